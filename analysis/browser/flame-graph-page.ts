@@ -5,24 +5,24 @@
 
 import { threadLabel } from '../reports/flamegraph/wording.ts'
 import { arrange, type Choice } from './flame-graph/arrangement.ts'
-import { followSorting, showFunctions } from './flame-graph/function-table.ts'
-import { canvas, showArranged, zoomTo } from './flame-graph/graph.ts'
-import { followKeys } from './flame-graph/keyboard.ts'
+import { bindSorting, showFunctions } from './flame-graph/function-table.ts'
+import { canvas, showArrangement, zoomTo } from './flame-graph/graph.ts'
+import { bindKeys } from './flame-graph/keyboard.ts'
 import { showLegend } from './flame-graph/legend.ts'
 import { shareText } from './flame-graph/node-text.ts'
-import { followPointer } from './flame-graph/pointer.ts'
-import { find, followSearch, search } from './flame-graph/searching.ts'
+import { bindPointer } from './flame-graph/pointer.ts'
+import { bindSearch, find, search } from './flame-graph/searching.ts'
 import { state, views } from './flame-graph/state.ts'
 import { showTabs } from './flame-graph/tabs.ts'
 import { elementOf } from './page-element.ts'
 
 /** Recomputes the arrangement from the current view and choice, and redraws the page. */
-function show(): void {
+function render(): void {
   const { view, choice } = state
   state.arrangement = arrange(view, choice)
   const { isAllWaiting } = state.arrangement
   elementOf('all-waiting', HTMLElement).hidden = !isAllWaiting || choice.showsWaiting
-  showArranged()
+  showArrangement()
   search()
   showViews()
   showThreads()
@@ -32,7 +32,7 @@ function show(): void {
 
 function choose(changed: Partial<Choice>): void {
   state.choice = { ...state.choice, ...changed }
-  show()
+  render()
 }
 
 /** Node indexes are per thread, so the zoom and the selection are reset. */
@@ -46,25 +46,25 @@ function showViews(): void {
   const list = elementOf('views', HTMLElement)
   const tabs = views.map(({ label }) => ({ text: label }))
   list.hidden = views.length < 2
-  showTabs(list, tabs, views.indexOf(state.view), (place) => {
-    const before = state.view.threads[state.choice.thread]
-    state.view = views[place] ?? state.view
+  showTabs(list, tabs, views.indexOf(state.view), (index) => {
+    const previousThread = state.view.threads[state.choice.thread]
+    state.view = views[index] ?? state.view
     // Stay on the same thread if the new view has it.
-    const same = state.view.threads.findIndex(
-      ({ name, tid }) => name === before?.name && tid === before.tid,
+    const sameThreadIndex = state.view.threads.findIndex(
+      ({ name, tid }) => name === previousThread?.name && tid === previousThread.tid,
     )
-    chooseThread(same < 0 ? state.view.first : same)
+    chooseThread(sameThreadIndex < 0 ? state.view.first : sameThreadIndex)
   })
 }
 
 function showThreads(): void {
   const { threads, hasMerged } = state.view
   const list = elementOf('threads', HTMLElement)
-  const whole = threads.slice(hasMerged ? 1 : 0).reduce((sum, { busy }) => sum + busy, 0)
-  const tabs = threads.map((thread, place) => ({
+  const totalBusy = threads.slice(hasMerged ? 1 : 0).reduce((sum, { busy }) => sum + busy, 0)
+  const tabs = threads.map((thread, index) => ({
     text: threadLabel(thread),
-    note: shareText(hasMerged && place === 0 ? whole : thread.busy, whole),
-    isQuiet: thread.busy === 0,
+    note: shareText(hasMerged && index === 0 ? totalBusy : thread.busy, totalBusy),
+    isDimmed: thread.busy === 0,
   }))
   list.hidden = threads.length < 2
   showTabs(
@@ -75,15 +75,15 @@ function showThreads(): void {
   )
 }
 
-function followControls(): void {
-  const onChange = (id: string, act: (isChecked: boolean) => void) => {
+function bindControls(): void {
+  const onChange = (id: string, handler: (isChecked: boolean) => void) => {
     const box = elementOf(id, HTMLInputElement)
-    box.addEventListener('change', () => act(box.checked))
+    box.addEventListener('change', () => handler(box.checked))
   }
   onChange('waiting', (showsWaiting) => choose({ showsWaiting }))
   onChange('upright', (isFlame) => {
     state.isFlame = isFlame
-    show()
+    render()
   })
   for (const side of document.querySelectorAll<HTMLInputElement>('[name=widths]')) {
     side.addEventListener('change', () =>
@@ -99,9 +99,9 @@ function followControls(): void {
   })
 }
 
-followControls()
-followSearch()
-followSorting()
-followPointer()
-followKeys()
-show()
+bindControls()
+bindSearch()
+bindSorting()
+bindPointer()
+bindKeys()
+render()

@@ -8,27 +8,27 @@ import { isPressed, whenReleased } from './live/press.ts'
 import { replaceChanged } from './live/replace-changed.ts'
 import { elementOf } from './page-element.ts'
 
-const live = elementOf('live', HTMLElement)
-const lost = elementOf('lost', HTMLParagraphElement)
+const container = elementOf('live', HTMLElement)
+const connectionLostNotice = elementOf('lost', HTMLParagraphElement)
 const aside = new LiveAside(elementOf('about', HTMLElement))
-const plots = new LivePlots(live, (member, why) => aside.open(`${why}-${member}`))
-let newest: LiveUpdate | undefined
+const plots = new LivePlots(container, (member, panel) => aside.open(`${panel}-${member}`))
+let latestUpdate: LiveUpdate | undefined
 
-function show(): void {
+function render(): void {
   // While the tab is hidden or a click is in progress, rendering is deferred.
-  if (newest === undefined || document.hidden || isPressed()) return
-  const { html, charts, members } = newest
-  replaceChanged(live, html)
+  if (latestUpdate === undefined || document.hidden || isPressed()) return
+  const { html, charts, members } = latestUpdate
+  replaceChanged(container, html)
   plots.draw(charts, members)
-  showControls(newest)
+  showControls(latestUpdate)
   aside.refresh()
 }
 
 const events = new EventSource('events')
 events.addEventListener('message', ({ data }) => {
-  newest = JSON.parse(data) as LiveUpdate
-  countDownFrom(newest.remainingS)
-  show()
+  latestUpdate = JSON.parse(data) as LiveUpdate
+  countDownFrom(latestUpdate.remainingS)
+  render()
 })
 events.addEventListener('finishing', showFinishing)
 events.addEventListener('end', () => {
@@ -36,12 +36,12 @@ events.addEventListener('end', () => {
   location.replace('report')
 })
 events.addEventListener('open', () => {
-  lost.hidden = true
+  connectionLostNotice.hidden = true
 })
 events.addEventListener('error', () => {
-  lost.hidden = false
+  connectionLostNotice.hidden = false
 })
-document.addEventListener('visibilitychange', show)
-whenReleased(show)
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', show)
-addEventListener('resize', show)
+document.addEventListener('visibilitychange', render)
+whenReleased(render)
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', render)
+addEventListener('resize', render)

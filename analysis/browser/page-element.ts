@@ -2,9 +2,9 @@
 
 /** Returns the element with this id. A missing element or a wrong type is a bug, and throws. */
 export function elementOf<T extends HTMLElement>(id: string, kind: new () => T): T {
-  const found = document.getElementById(id)
-  if (!(found instanceof kind)) throw new Error(`the page has no ${kind.name} with the id ${id}`)
-  return found
+  const element = document.getElementById(id)
+  if (!(element instanceof kind)) throw new Error(`the page has no ${kind.name} with the id ${id}`)
+  return element
 }
 
 /** Parses the JSON embedded in the script element with this id. */
@@ -17,10 +17,10 @@ export function newElement<Name extends keyof HTMLElementTagNameMap>(
   text = '',
   className = '',
 ): HTMLElementTagNameMap[Name] {
-  const made = document.createElement(name)
-  if (text !== '') made.textContent = text
-  if (className !== '') made.className = className
-  return made
+  const element = document.createElement(name)
+  if (text !== '') element.textContent = text
+  if (className !== '') element.className = className
+  return element
 }
 
 export function newButton(text: string, onClick: () => void): HTMLButtonElement {

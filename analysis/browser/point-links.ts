@@ -12,23 +12,23 @@ type Point = {
   readonly symbolOffset?: readonly [number, number]
 }
 type Series = { readonly name?: string; readonly data?: readonly (Point | undefined)[] }
-type Shown = {
+type RenderedOption = {
   readonly series: readonly Series[]
   readonly legend: readonly { readonly selected?: Readonly<Record<string, boolean>> }[]
 }
 
 /** The links follow the chart when it is drawn again. */
 export function linkPoints(plot: HTMLElement, chart: ECharts): void {
-  const shown = () => chart.getOption() as unknown as Shown
-  const places = shown().series.flatMap(({ data = [] }, seriesIndex) =>
+  const currentOption = () => chart.getOption() as unknown as RenderedOption
+  const linkedPoints = currentOption().series.flatMap(({ data = [] }, seriesIndex) =>
     data.flatMap((point, dataIndex) =>
       point?.leadsTo === undefined ? [] : [{ point, seriesIndex, dataIndex }],
     ),
   )
   const figure = plot.parentElement
   for (const old of figure?.querySelectorAll('.point') ?? []) old.remove()
-  if (places.length === 0) return
-  const links = places.map(({ point, seriesIndex, dataIndex }) => {
+  if (linkedPoints.length === 0) return
+  const links = linkedPoints.map(({ point, seriesIndex, dataIndex }) => {
     const link = newElement('a', '', 'point')
     link.href = `#${point.leadsTo}`
     link.ariaLabel = `slow probe cycle ${point.name}`
@@ -38,14 +38,14 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
     link.addEventListener('focus', showTooltip)
     link.addEventListener('pointerleave', hideTooltip)
     link.addEventListener('blur', hideTooltip)
-    link.addEventListener('click', () => unfold(link.hash))
+    link.addEventListener('click', () => expandLinkTarget(link.hash))
     return link
   })
   plot.after(...links)
 
-  const place = () => {
-    const { series, legend } = shown()
-    places.forEach(({ point, seriesIndex }, index) => {
+  const positionLinks = () => {
+    const { series, legend } = currentOption()
+    linkedPoints.forEach(({ point, seriesIndex }, index) => {
       const link = links[index] as HTMLAnchorElement
       const [x = 0, y = 0] = chart.convertToPixel({ seriesIndex }, [...point.value])
       const [right, down] = point.symbolOffset ?? [0, 0]
@@ -54,12 +54,12 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
       link.hidden = legend[0]?.selected?.[series[seriesIndex]?.name ?? ''] === false
     })
   }
-  place()
-  chart.on('finished', place)
+  positionLinks()
+  chart.on('finished', positionLinks)
 }
 
 /** Expands the `<details>` element that is, or contains, the link's target. */
-export function unfold(hash: string): void {
-  const fold = document.getElementById(hash.slice(1))?.closest('details')
-  if (fold !== null && fold !== undefined) fold.open = true
+export function expandLinkTarget(hash: string): void {
+  const details = document.getElementById(hash.slice(1))?.closest('details')
+  if (details !== null && details !== undefined) details.open = true
 }

@@ -8,16 +8,16 @@ import { gridFor } from '../charts/fit-width.ts'
 import { DARK, LIGHT } from '../charts/palette.ts'
 import { reviveOption } from '../charts/revive.ts'
 import { dataOf } from './page-element.ts'
-import { linkPoints, unfold } from './point-links.ts'
+import { expandLinkTarget, linkPoints } from './point-links.ts'
 import { sortOnClick } from './sort-table.ts'
 
 /** The page loads echarts as a separate script. */
 declare const echarts: typeof Echarts
 
 const options = dataOf<Readonly<Record<string, ChartOption>>>('charts')
-const dark = matchMedia('(prefers-color-scheme: dark)')
+const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 const plots = [...document.querySelectorAll<HTMLElement>('[data-chart]')]
-const drawn = new Map<Element, Echarts.ECharts>()
+const chartsByElement = new Map<Element, Echarts.ECharts>()
 let isPrinting = false
 
 function optionOf(plot: HTMLElement): ChartOption {
@@ -25,30 +25,30 @@ function optionOf(plot: HTMLElement): ChartOption {
 }
 
 function draw(plot: HTMLElement): void {
-  const palette = dark.matches && !isPrinting ? DARK : LIGHT
-  drawn.get(plot)?.dispose()
+  const palette = darkScheme.matches && !isPrinting ? DARK : LIGHT
+  chartsByElement.get(plot)?.dispose()
   const chart = echarts.init(plot, null, { renderer: 'svg' })
   const option = optionOf(plot)
   const fitted = { ...option, grid: gridFor(option, chart.getWidth()) }
   chart.setOption(reviveOption(fitted, palette) as Echarts.EChartsCoreOption)
   linkPoints(plot, chart)
-  drawn.set(plot, chart)
+  chartsByElement.set(plot, chart)
 }
 
-function print(isBeginning: boolean): void {
-  isPrinting = isBeginning
-  if (dark.matches) plots.forEach(draw)
+function setPrinting(isActive: boolean): void {
+  isPrinting = isActive
+  if (darkScheme.matches) plots.forEach(draw)
 }
 
 plots.forEach(draw)
-dark.addEventListener('change', () => plots.forEach(draw))
-addEventListener('beforeprint', () => print(true))
-addEventListener('afterprint', () => print(false))
+darkScheme.addEventListener('change', () => plots.forEach(draw))
+addEventListener('beforeprint', () => setPrinting(true))
+addEventListener('afterprint', () => setPrinting(false))
 
 // A hidden plot has no width, so it is resized when it becomes visible.
-const resized = new ResizeObserver((entries) => {
+const resizeObserver = new ResizeObserver((entries) => {
   for (const { target, contentRect } of entries) {
-    const chart = drawn.get(target)
+    const chart = chartsByElement.get(target)
     const widthPx = Math.floor(contentRect.width)
     if (chart === undefined || widthPx === 0 || chart.getWidth() === widthPx) continue
     chart.resize()
@@ -56,7 +56,7 @@ const resized = new ResizeObserver((entries) => {
     chart.setOption({ grid } as Echarts.EChartsCoreOption)
   }
 })
-for (const plot of plots) resized.observe(plot)
+for (const plot of plots) resizeObserver.observe(plot)
 
-unfold(location.hash)
+expandLinkTarget(location.hash)
 document.querySelectorAll<HTMLTableElement>('table[data-sortable]').forEach(sortOnClick)

@@ -13,7 +13,7 @@ export function log(seconds: number): number {
   return round(Math.log10(Math.max(NANOSECOND, seconds)))
 }
 
-/** Enough digits for a pixel on any screen; whole doubles would make the report several times larger. */
+/** Rounds to enough digits for a pixel on any screen. Full precision would make the report several times larger. */
 export function round(value: number): number {
   return Number(value.toPrecision(7))
 }
@@ -46,7 +46,7 @@ export function logDurationAxis({ min, max, ticks }: LogRange): ChartOption {
     type: 'value',
     min,
     max,
-    ...axisLook(),
+    ...axisStyle(),
     axisTick: { show: false, customValues: ticks },
     axisLabel: {
       color: color('muted'),
@@ -54,7 +54,7 @@ export function logDurationAxis({ min, max, ticks }: LogRange): ChartOption {
       formatter: fn('log-duration-short'),
       hideOverlap: true,
     },
-    axisPointer: pointer('log-duration'),
+    axisPointer: axisPointerOf('log-duration'),
   }
 }
 
@@ -65,8 +65,8 @@ const TIME_TICKS_MAX = 9
 function timeTicks(fromS: number, toS: number): number[] {
   const spanS = toS - fromS
   const decade = 10 ** Math.floor(Math.log10(spanS / TIME_TICKS_MAX))
-  const fine = [1, 2, 5, 10].map((step) => step * decade)
-  const steps = spanS < TIME_TICKS_MAX ? fine : TIME_STEPS_S
+  const shortSpanSteps = [1, 2, 5, 10].map((step) => step * decade)
+  const steps = spanS < TIME_TICKS_MAX ? shortSpanSteps : TIME_STEPS_S
   const days = Math.ceil(spanS / TIME_TICKS_MAX / 86_400)
   const step = steps.find((each) => spanS / each <= TIME_TICKS_MAX) ?? days * 86_400
   const ticks: number[] = []
@@ -83,7 +83,7 @@ export function timeAxis(fromS: number, toS: number): ChartOption {
     type: 'value',
     min: round(fromS),
     max: round(toS),
-    ...axisLook(),
+    ...axisStyle(),
     splitLine: { show: false },
     axisLine: { show: true, lineStyle: { color: color('grid') } },
     axisTick: { show: false, customValues: ticks },
@@ -94,7 +94,7 @@ export function timeAxis(fromS: number, toS: number): ChartOption {
       hideOverlap: true,
       margin: 12,
     },
-    axisPointer: pointer('duration'),
+    axisPointer: axisPointerOf('duration'),
   }
 }
 
@@ -122,7 +122,7 @@ export function tailAxis(nines: number): ChartOption {
     type: 'value',
     min: 0,
     max: round(nines),
-    ...axisLook(),
+    ...axisStyle(),
     axisTick: { show: false, customValues: [...ticks, round(Math.log10(2))] },
     axisLabel: {
       color: color('muted'),
@@ -130,7 +130,7 @@ export function tailAxis(nines: number): ChartOption {
       formatter: fn('tail-percent'),
       hideOverlap: true,
     },
-    axisPointer: pointer('tail-percent'),
+    axisPointer: axisPointerOf('tail-percent'),
   }
 }
 
@@ -148,12 +148,12 @@ export function linearAxis(
   return {
     type: 'value',
     min: 0,
-    ...axisLook(),
+    ...axisStyle(),
     axisLabel: { color: color('muted'), formatter: fn(format), hideOverlap: true },
   }
 }
 
-export function axisLook(): ChartOption {
+export function axisStyle(): ChartOption {
   return {
     axisLine: { show: false },
     axisTick: { show: false },
@@ -163,7 +163,7 @@ export function axisLook(): ChartOption {
   }
 }
 
-function pointer(format: 'duration' | 'log-duration' | 'tail-percent'): Json {
+function axisPointerOf(format: 'duration' | 'log-duration' | 'tail-percent'): Json {
   return {
     lineStyle: { color: color('muted') },
     label: { color: color('background'), backgroundColor: color('ink'), formatter: fn(format) },

@@ -77,7 +77,7 @@ export function baseOption(option: ChartOption): ChartOption {
   }
 }
 
-/** A flat bar, where echarts would put a circle on every line. */
+/** The legend icon for lines: a flat bar. The default icon of echarts has a circle on it. */
 const LINE_ICON = 'path://M0,0H16V2.5H0Z'
 
 /** A legend in one line above the plot, naming each of `series` once; none for a single name. */

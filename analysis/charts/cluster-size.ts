@@ -62,14 +62,14 @@ export function sizeLine<Size extends { readonly atS: number }>(
   name: string,
   hue: ColorName,
   sizes: readonly Size[],
-  of: (size: Size) => number,
+  valueOfSize: (size: Size) => number,
 ): ChartOption {
   return {
     type: 'line',
     name,
     step: 'end',
     symbol: 'none',
-    data: sizes.map((size) => [round(size.atS), round(of(size))]),
+    data: sizes.map((size) => [round(size.atS), round(valueOfSize(size))]),
     lineStyle: { color: color(hue), width: 1.5 },
     itemStyle: { color: color(hue) },
     tooltip: { valueFormatter: fn('number') },
@@ -81,8 +81,8 @@ export function sizeAxis(least: number, members: number): ChartOption {
   return { ...linearAxis('count'), min, max: members, minInterval: 1 }
 }
 
-/** The axis starts at zero, unless the drop from `whole` would then be too small to see. */
-export function axisStart(least: number, whole: number): number {
-  const missing = whole - least
-  return missing >= whole / 3 ? 0 : Math.max(0, whole - axisEnd(1.5 * missing))
+/** The axis starts at zero, unless the drop from `fullSize` would then be too small to see. */
+export function axisStart(least: number, fullSize: number): number {
+  const missing = fullSize - least
+  return missing >= fullSize / 3 ? 0 : Math.max(0, fullSize - axisEnd(1.5 * missing))
 }

@@ -3,30 +3,30 @@
 import { plural } from '../formatting/format.ts'
 import { changeIntervalText, changeText, isTooWide } from '../formatting/metric-text.ts'
 import type { MetricComparison } from '../records/comparison.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn, type Json } from './chart.ts'
 import { idOf } from './comparison-runs.ts'
 
-/** Undefined where runs are not paired, or the change is not a relative one. */
+/** Returns undefined if the runs are not paired, or if the change is not relative. */
 export function blocksChart(metric: MetricComparison): Chart | undefined {
   const { blocks, change, interval, margin, scale } = metric
   if (blocks.length === 0 || scale !== 'ratio') return undefined
   const isWeighted = blocks.some(({ weight }) => weight !== undefined)
-  const higher = blocks.filter((block) => block.change > 0).length
+  const increasedBlocks = blocks.filter((block) => block.change > 0).length
   const { min: _, ...unanchoredAxis } = linearAxis('percent-short')
   const band: Json[] =
     interval === null || isTooWide(interval)
       ? []
       : [[{ yAxis: round(interval[0]) }, { yAxis: round(interval[1]) }]]
-  const ends = [1 / (1 + margin) - 1, margin].map((end): Json => {
+  const marginLines = [1 / (1 + margin) - 1, margin].map((end): Json => {
     return { yAxis: round(end), lineStyle: { color: color('muted'), type: 'dashed' } }
   })
   return {
     id: `comparison-blocks-${idOf(metric.metric)}`,
     title: `${metric.title}, change by block`,
     summary:
-      `In ${higher} of ${plural(blocks.length, 'block')} the candidate is higher. Overall change: ` +
+      `In ${increasedBlocks} of ${plural(blocks.length, 'block')} the candidate is higher. Overall change: ` +
       `${changeText(metric, change)} (95 % interval: ${changeIntervalText(metric, interval)}). ` +
       'Dashed lines are the margin.',
     heightPx: 280,
@@ -38,7 +38,7 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
         xAxis: {
           type: 'category',
           data: blocks.map(({ block }) => String(block)),
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
         },
         yAxis: unanchoredAxis,
@@ -61,7 +61,10 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
               silent: true,
               symbol: 'none',
               label: { show: false },
-              data: [{ yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } }, ...ends],
+              data: [
+                { yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } },
+                ...marginLines,
+              ],
             },
           },
         ],

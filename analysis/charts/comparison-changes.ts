@@ -2,7 +2,7 @@
 
 import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../records/comparison.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
 
@@ -34,16 +34,18 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
   if (rows.length === 0) return undefined
   const extent = round(extentOf(rows, options.margin))
   const strips = rows.map(({ interval: [low, high], verdict }, row): Json => {
-    return [row, cut(low, extent), cut(high, extent), STRIP_LOW, STRIP_HIGH, COLORS[verdict]]
+    return [row, clamp(low, extent), clamp(high, extent), STRIP_LOW, STRIP_HIGH, COLORS[verdict]]
   })
-  const dots = rows.map(({ change }, row): Json => [cut(change, extent), row])
-  const wide = rows.filter(({ interval }) => interval.some((end) => Math.abs(end) > extent)).length
+  const dots = rows.map(({ change }, row): Json => [clamp(change, extent), row])
+  const truncatedCount = rows.filter(({ interval }) =>
+    interval.some((end) => Math.abs(end) > extent),
+  ).length
   return {
     id: 'comparison-changes',
     title: 'Change by metric',
     summary:
       `Candidate relative to base, with 95 % intervals. The shaded band is the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}.` +
-      (wide === 0 ? '' : ' Bars that reach the edge are truncated.'),
+      (truncatedCount === 0 ? '' : ' Bars that reach the edge are truncated.'),
     heightPx: rows.length * ROW_PX + 60,
     option: titledOption(
       { x: 'Change from base' },
@@ -56,7 +58,7 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
           type: 'category',
           inverse: true,
           data: rows.map(({ title }) => title),
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
           axisLabel: {
             color: color('ink'),
@@ -129,12 +131,15 @@ function extentOf(rows: readonly Row[], margin: number): number {
   const ends = rows.flatMap(({ role, change, interval }) =>
     role === 'primary' ? [change, ...interval] : [change],
   )
-  const decisive = rows.filter(({ role }) => role === 'primary')
-  const least = Math.min(...decisive.map(({ change }) => Math.abs(change)))
-  const most = Math.max(EXTENT_MAX, Number.isFinite(least) ? 1.3 * least : 0)
-  return Math.min(most, Math.max(3 * margin, 1.15 * Math.max(...ends.map(Math.abs))))
+  const primaryRows = rows.filter(({ role }) => role === 'primary')
+  const smallestChange = Math.min(...primaryRows.map(({ change }) => Math.abs(change)))
+  const extentLimit = Math.max(
+    EXTENT_MAX,
+    Number.isFinite(smallestChange) ? 1.3 * smallestChange : 0,
+  )
+  return Math.min(extentLimit, Math.max(3 * margin, 1.15 * Math.max(...ends.map(Math.abs))))
 }
 
-function cut(value: number, extent: number): number {
+function clamp(value: number, extent: number): number {
   return round(Math.max(-Math.min(1, extent), Math.min(extent, value)))
 }

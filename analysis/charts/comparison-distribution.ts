@@ -24,14 +24,14 @@ type Curve = { readonly name: string; readonly hue: 'first' | 'second'; readonly
 /** Returns no charts if a side has no RTTs. */
 export function distributionCharts({ base, candidate }: RttHistograms): Chart[] {
   const curves: readonly [Curve, Curve] = [
-    { name: 'base', hue: 'second', of: merged(base) },
-    { name: 'candidate', hue: 'first', of: merged(candidate) },
+    { name: 'base', hue: 'second', of: mergedHistogram(base) },
+    { name: 'candidate', hue: 'first', of: mergedHistogram(candidate) },
   ]
   if (curves.some(({ of }) => of.totalCount === 0)) return []
   return [cumulativeChart(curves), tailChart(curves)]
 }
 
-function merged(runs: readonly RunHistogram[]): Histogram {
+function mergedHistogram(runs: readonly RunHistogram[]): Histogram {
   return mergeHistograms(runs.map(({ encoded }) => encoded)).histogram
 }
 
@@ -73,9 +73,9 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
 }
 
 function tailChart(curves: readonly [Curve, Curve]): Chart {
-  const fewest = Math.min(...curves.map(({ of }) => of.totalCount))
+  const smallestCount = Math.min(...curves.map(({ of }) => of.totalCount))
   // The axis ends at the highest percentile that both sides have enough samples to resolve.
-  const nines = Math.min(NINES_MAX, Math.max(1, Math.log10(fewest)))
+  const nines = Math.min(NINES_MAX, Math.max(1, Math.log10(smallestCount)))
   const series = curves.map(({ name, hue, of }) =>
     lineSeries(
       name,

@@ -4,7 +4,7 @@ import { plural } from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
 import { valueReader } from '../metrics/comparison/compare-metric.ts'
 import type { CompareOptions, MetricComparison, RunValues, Side } from '../records/comparison.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
@@ -29,7 +29,7 @@ const TOOLTIPS: Readonly<Record<Format, 'duration' | 'bytes' | 'percent' | 'numb
   number: 'number',
 }
 
-/** Undefined where no run has the metric. */
+/** Returns undefined if no run has the metric. */
 export function runsChart(
   metric: MetricComparison,
   sides: Sides,
@@ -37,10 +37,10 @@ export function runsChart(
 ): Chart | undefined {
   const positions = positionsOf(sides)
   const read = valueReader(metric, options)
-  const of = (side: Side) => pointsOf(side, read, positions)
-  const [base, candidate] = [of(sides.base), of(sides.candidate)]
-  const all = [...base, ...candidate].sort((one, other) => one.position - other.position)
-  if (all.length === 0) return undefined
+  const sidePoints = (side: Side) => pointsOf(side, read, positions)
+  const [base, candidate] = [sidePoints(sides.base), sidePoints(sides.candidate)]
+  const allPoints = [...base, ...candidate].sort((one, other) => one.position - other.position)
+  if (allPoints.length === 0) return undefined
   const format = FORMATS[metric.unit]
   const series = [
     pointSeries('base', base, 'second', TOOLTIPS[format]),
@@ -54,7 +54,7 @@ export function runsChart(
     summary:
       `${plural(base.length, 'run')} of the base average ${metricText(metric.unit, metric.baseLevel)}, ` +
       `${plural(candidate.length, 'run')} of the candidate average ${metricText(metric.unit, metric.candidateLevel)}. ` +
-      (isTimed(sides)
+      (hasStartTimes(sides)
         ? 'Runs are in measurement order. When both sides move together, the cause is the machine.'
         : 'The measurement order is unknown, so runs are shown side by side.'),
     heightPx: 280,
@@ -65,9 +65,9 @@ export function runsChart(
         xAxis: {
           type: 'value',
           min: 0,
-          max: Math.max(1, ...all.map(({ position }) => position)) + 1,
+          max: Math.max(1, ...allPoints.map(({ position }) => position)) + 1,
           minInterval: 1,
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
           axisLine: { show: true, lineStyle: { color: color('grid') } },
           axisLabel: { show: false },
@@ -79,7 +79,7 @@ export function runsChart(
     ),
     table: {
       columns: ['run', 'side', 'block', metric.title],
-      rows: all.map(({ run, value }) => [
+      rows: allPoints.map(({ run, value }) => [
         run.id,
         base.some((point) => point.run === run) ? 'base' : 'candidate',
         run.block === undefined ? '' : String(run.block),
@@ -92,17 +92,17 @@ export function runsChart(
 /** The x position of each run: in order of start time if all runs have one, otherwise alternating between sides. */
 function positionsOf({ base, candidate }: Sides): ReadonlyMap<RunValues, number> {
   const runs = [...base.runs, ...candidate.runs]
-  if (isTimed({ base, candidate })) {
-    const began = ({ startedAt }: RunValues) => startedAt ?? ''
-    const inOrder = runs.toSorted((one, other) => (began(one) < began(other) ? -1 : 1))
+  if (hasStartTimes({ base, candidate })) {
+    const startOf = ({ startedAt }: RunValues) => startedAt ?? ''
+    const inOrder = runs.toSorted((one, other) => (startOf(one) < startOf(other) ? -1 : 1))
     return new Map(inOrder.map((run, index) => [run, index + 1]))
   }
-  const beside = (side: Side, offset: number) =>
+  const alternatingPositions = (side: Side, offset: number) =>
     side.runs.map((run, index): [RunValues, number] => [run, 2 * index + offset])
-  return new Map([...beside(base, 1), ...beside(candidate, 2)])
+  return new Map([...alternatingPositions(base, 1), ...alternatingPositions(candidate, 2)])
 }
 
-function isTimed({ base, candidate }: Sides): boolean {
+function hasStartTimes({ base, candidate }: Sides): boolean {
   return [...base.runs, ...candidate.runs].every(({ startedAt }) => startedAt !== null)
 }
 

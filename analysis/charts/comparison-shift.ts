@@ -1,9 +1,9 @@
-/** The quantile-difference plot: how much slower or faster each quantile is, with its band over runs. */
+/** The quantile-difference plot: how much slower or faster each quantile is, with a confidence band across runs. */
 
 import { formatDuration } from '../formatting/format.ts'
 import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
 import type { ShiftFunction, ShiftPoint } from '../metrics/comparison/shift-function.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
@@ -12,10 +12,12 @@ const RELATIVE = { scale: 'ratio', unit: 'seconds' } as const
 /** Returns a list, which is empty without points, so that it can be spread among other charts. */
 export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
   if (points.length === 0) return []
-  const outside = points.filter(({ changeBand }) => excludesZero(changeBand))
+  const significantPoints = points.filter(({ changeBand }) => excludesZero(changeBand))
   const hasBands = points.some(({ changeBand }) => changeBand !== null)
   const extent = extentOf(points)
-  const isCut = points.some(({ changeBand }) => changeBand?.some((end) => Math.abs(end) > extent))
+  const isTruncated = points.some(({ changeBand }) =>
+    changeBand?.some((end) => Math.abs(end) > extent),
+  )
   const series: ChartOption[] = [
     bandEdge(points, 0, extent),
     bandEdge(points, 1, extent),
@@ -44,9 +46,9 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
       title: 'Change by quantile',
       summary:
         (hasBands
-          ? `At ${outside.length} of ${points.length} quantiles the 95 % band excludes zero${whereText(outside)}. `
+          ? `At ${significantPoints.length} of ${points.length} quantiles the 95 % band excludes zero${quantileRangeText(significantPoints)}. `
           : 'Too few runs for bands. ') +
-        `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isCut ? ' Bands that reach the edge are truncated.' : ''}`,
+        `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isTruncated ? ' Bands that reach the edge are truncated.' : ''}`,
       heightPx: 280,
       option: titledOption(
         { x: 'Percentile', y: 'Change in RTT' },
@@ -56,7 +58,7 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
             type: 'category',
             boundaryGap: false,
             data: points.map(({ quantile }) => nameOf(quantile)),
-            ...axisLook(),
+            ...axisStyle(),
             splitLine: { show: false },
           },
           yAxis: { ...unanchoredAxis, scale: true },
@@ -77,7 +79,7 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
   ]
 }
 
-/** One end of the bands, dashed. */
+/** A dashed line through the lower (0) or upper (1) ends of the confidence bands. */
 function bandEdge(points: readonly ShiftPoint[], end: 0 | 1, extent: number): ChartOption {
   return {
     name: '95 % band',
@@ -98,19 +100,19 @@ function extentOf(points: readonly ShiftPoint[]): number {
   const widths = points
     .flatMap(({ changeBand }) => (changeBand === null ? [] : Math.max(...changeBand.map(Math.abs))))
     .sort((one, other) => one - other)
-  const usual = widths[Math.floor(widths.length * 0.75)] ?? 0
-  return 1.5 * Math.max(usual, ...points.map(({ change }) => Math.abs(change)))
+  const typicalWidth = widths[Math.floor(widths.length * 0.75)] ?? 0
+  return 1.5 * Math.max(typicalWidth, ...points.map(({ change }) => Math.abs(change)))
 }
 
 function excludesZero(band: ShiftPoint['changeBand']): boolean {
   return band !== null && (band[0] > 0 || band[1] < 0)
 }
 
-function whereText(outside: readonly ShiftPoint[]): string {
-  const [first, last] = [outside[0], outside.at(-1)]
+function quantileRangeText(significantPoints: readonly ShiftPoint[]): string {
+  const [first, last] = [significantPoints[0], significantPoints.at(-1)]
   if (first === undefined || last === undefined) return ''
   const range = [...new Set([first, last].map(({ quantile }) => nameOf(quantile)))].join(' to ')
-  const largest = outside.reduce((most, one) =>
+  const largest = significantPoints.reduce((most, one) =>
     Math.abs(one.change) > Math.abs(most.change) ? one : most,
   )
   return ` (${range}; largest at ${nameOf(largest.quantile)}: ${changeText(RELATIVE, largest.change)})`

@@ -23,12 +23,12 @@ const TABLE_QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9
 export function cumulativeChart(input: DistributionInput): Chart {
   const { rtts, relayed, timedOut, probeTimeoutS } = input
   const { count } = rtts
-  const decided = count + relayed + timedOut
+  const totalProbes = count + relayed + timedOut
   const points = Math.min(count, CURVE_POINTS)
   const data: Json[] = [[log(rtts.at(1)), 0]]
   for (let point = 1; point <= points; point += 1) {
     const rank = Math.round((point * count) / points)
-    data.push([log(rtts.at(rank)), round(rank / decided)])
+    data.push([log(rtts.at(rank)), round(rank / totalProbes)])
   }
   const ends = [rtts.at(1), rtts.at(count)]
   const timeout = timeoutMark(ends, probeTimeoutS, {
@@ -41,9 +41,9 @@ export function cumulativeChart(input: DistributionInput): Chart {
     summary:
       `Half of the probes are answered within ${formatDuration(rtts.quantile(0.5))}, ` +
       `nine in ten within ${formatDuration(rtts.quantile(0.9))}. ` +
-      (count === decided
+      (count === totalProbes
         ? 'Every probe was answered.'
-        : `The curve ends at ${formatPercent(count / decided)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
+        : `The curve ends at ${formatPercent(count / totalProbes)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
     heightPx: 280,
     option: titledOption(
       { x: 'RTT (log scale)', y: 'Share of probes' },
@@ -88,7 +88,7 @@ export function tailChart({ rtts }: DistributionInput): Chart {
     lower.push([round(position), log(rtts.at(ranks.lower))])
     upper.push([round(position), log(rtts.at(ranks.upper))])
   }
-  const bound = (data: Json[]): ChartOption => ({
+  const boundSeries = (data: Json[]): ChartOption => ({
     name: '95 % interval',
     type: 'line',
     symbol: 'none',
@@ -98,8 +98,8 @@ export function tailChart({ rtts }: DistributionInput): Chart {
     tooltip: { valueFormatter: fn('log-duration') },
   })
   const series: ChartOption[] = [
-    bound(lower),
-    bound(upper),
+    boundSeries(lower),
+    boundSeries(upper),
     {
       name: 'RTT',
       type: 'line',

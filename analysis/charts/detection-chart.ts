@@ -18,17 +18,19 @@ export function detectionChart(
   const check = checkDetection(record)
   const times = (key: 'firstSuspectS' | 'firstDeadS' | 'allDeadS') =>
     crashes.flatMap((crash) => crash[key] ?? []).sort((a, b) => a - b)
-  const suspect = times('firstSuspectS')
-  const dead = times('firstDeadS')
-  const all = times('allDeadS')
+  const firstSuspicionTimes = times('firstSuspectS')
+  const firstDetectionTimes = times('firstDeadS')
+  const fullDetectionTimes = times('allDeadS')
   const longestS = axisEnd(
     Math.max(
       check?.theory.firstSuspectS ?? 0,
-      ...[suspect, dead, all].map((times) => times.at(-1) ?? 0),
+      ...[firstSuspicionTimes, firstDetectionTimes, fullDetectionTimes].map(
+        (times) => times.at(-1) ?? 0,
+      ),
     ) * 1.05,
   )
 
-  const steps = (
+  const stepSeries = (
     name: string,
     hue: 'suspect' | 'second' | 'dead',
     values: number[],
@@ -48,9 +50,11 @@ export function detectionChart(
   })
   const series: ChartOption[] = [
     // A flat line would imply that there were no suspicions, but the implementation may just not report them.
-    ...(suspect.length === 0 ? [] : [steps('first suspicion', 'suspect', suspect)]),
-    steps('first detection', 'second', dead),
-    steps('full detection', 'dead', all),
+    ...(firstSuspicionTimes.length === 0
+      ? []
+      : [stepSeries('first suspicion', 'suspect', firstSuspicionTimes)]),
+    stepSeries('first detection', 'second', firstDetectionTimes),
+    stepSeries('full detection', 'dead', fullDetectionTimes),
   ]
   if (check !== undefined) {
     const { theory } = check

@@ -6,7 +6,7 @@
 import { formatDuration, formatNumber, plural } from '../formatting/format.ts'
 import { labelOf } from '../metrics/comparison/metrics.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
+import { axisEnd, axisStyle, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
 
@@ -30,15 +30,20 @@ export function detectionVsFalsePositivesChart(
   if (plotted.length === 0) return undefined
   const bySide = [...Map.groupBy(plotted, ({ point }) => point.side)]
   const ends = plotted.flatMap(({ falsePositives: { low, at, high } }) => [low || at / 4, high])
-  const [least, most] = [Math.min(...ends), Math.max(...ends)].map(Math.log10) as [number, number]
-  const min = 10 ** Math.floor(least)
-  const series = bySide.flatMap(([side, ofSide], index) => seriesOf(side, ofSide, index, min))
+  const [minExponent, maxExponent] = [Math.min(...ends), Math.max(...ends)].map(Math.log10) as [
+    number,
+    number,
+  ]
+  const min = 10 ** Math.floor(minExponent)
+  const series = bySide.flatMap(([side, sidePoints], index) =>
+    seriesOf(side, sidePoints, index, min),
+  )
   const longestS = Math.max(...plotted.map(({ delay }) => delay.high))
-  const unseen = plotted.filter(({ isUnseen }) => isUnseen).length
+  const zeroRateCount = plotted.filter(({ isUnseen }) => isUnseen).length
   return {
     id: 'speed-and-mistakes',
     title: 'Detection time and false positives',
-    summary: `Lower left is better. Full detection time runs from a crash until every survivor has declared the member dead. Bars are 95 % intervals over runs${unseen === 0 ? '' : '; a dot at the bottom had no false positives, and its bar shows the upper bound'}.`,
+    summary: `Lower left is better. Full detection time runs from a crash until every survivor has declared the member dead. Bars are 95 % intervals over runs${zeroRateCount === 0 ? '' : '; a dot at the bottom had no false positives, and its bar shows the upper bound'}.`,
     heightPx: 420,
     option: baseOption({
       grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
@@ -52,10 +57,10 @@ export function detectionVsFalsePositivesChart(
         nameGap: 26,
       },
       yAxis: {
-        ...axisLook(),
+        ...axisStyle(),
         type: 'log',
         min,
-        max: 10 ** Math.ceil(most),
+        max: 10 ** Math.ceil(maxExponent),
         name: `${labelOf('falsePositives.healthyDeaths')} per 1,000 member-hours`,
         nameLocation: 'end',
         nameTextStyle: { align: 'left', color: color('muted') },
@@ -101,17 +106,20 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
   // A point without false positives is drawn at the bottom.
   const heightOf = ({ falsePositives, isUnseen }: PlotPoint) =>
     isUnseen ? min : round(falsePositives.at)
-  const at = (plotPoint: PlotPoint): Json => [round(plotPoint.delay.at), heightOf(plotPoint)]
+  const coordinatesOf = (plotPoint: PlotPoint): Json => [
+    round(plotPoint.delay.at),
+    heightOf(plotPoint),
+  ]
   const hasDefaults = plotted.some(({ point }) => point.isAtDefaults)
   const line: ChartOption = {
     type: 'line',
     symbol: 'none',
     silent: true,
-    data: inOrder.map(at),
+    data: inOrder.map(coordinatesOf),
     lineStyle: { width: 1, opacity: 0.6 },
     itemStyle: { color: color(hue) },
   }
-  const crosses: ChartOption = {
+  const errorBars: ChartOption = {
     type: 'custom',
     silent: true,
     renderItem: fn('cross'),
@@ -137,7 +145,7 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
       const isMain = point.isAtDefaults || !hasDefaults
       const settingsLabel = Object.values(point.settings).join(', ')
       return {
-        value: at(plotPoint),
+        value: coordinatesOf(plotPoint),
         symbolSize: isMain ? 11 : 6,
         label: {
           show: !point.isAtDefaults,
@@ -151,5 +159,5 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
   }
   // A line is meaningful only between points that differ in a single setting.
   const variesOneSetting = Object.keys(inOrder[0]?.point.settings ?? {}).length === 1
-  return [...(variesOneSetting ? [line] : []), crosses, dots]
+  return [...(variesOneSetting ? [line] : []), errorBars, dots]
 }

@@ -15,7 +15,7 @@ import { type Chart, color, fn, type Json } from './chart.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = {
-  /** At least one. */
+  /** Holds at least one RTT. */
   readonly rtts: Ranked
   /** Probes acknowledged only through a relay, which have no RTT. */
   readonly relayed: number

@@ -6,28 +6,28 @@ import { round } from './axes.ts'
 import { type ChartOption, color, type Json } from './chart.ts'
 
 /** Labels run along their lines, and would overlap if the lines were closer than this share of the time axis. */
-const NAME_SHARE = 0.06
+const LABEL_SPACING_SHARE = 0.06
 /** With more faults than this, labels are omitted because they would overlap. */
-const NAMED_MARKS_MAX = 6
+const LABELLED_MARKS_MAX = 6
 
 /** Returns a series that draws only the marks, or no series if there are no faults. */
 export function faultMarks(
   faults: readonly Fault[],
-  short: (address: string) => string,
+  shortName: (address: string) => string,
   { fromS, toS }: TimeRange,
 ): ChartOption[] {
   if (faults.length === 0) return []
-  const named = faults.length <= NAMED_MARKS_MAX
-  let namedUntilS = Number.NEGATIVE_INFINITY
+  const hasLabels = faults.length <= LABELLED_MARKS_MAX
+  let nextLabelAtS = Number.NEGATIVE_INFINITY
   const hasRoom = (atS: number) => {
-    if (!named || atS < namedUntilS) return false
-    namedUntilS = atS + NAME_SHARE * (toS - fromS)
+    if (!hasLabels || atS < nextLabelAtS) return false
+    nextLabelAtS = atS + LABEL_SPACING_SHARE * (toS - fromS)
     return true
   }
   const lines: Json[] = faults.map((fault) => ({
     xAxis: round(fault.startedAtS),
     label: { show: hasRoom(fault.startedAtS) },
-    name: `${fault.kind} ${affectedMembersText(fault, short)} ${filterText(fault)}`.trimEnd(),
+    name: `${fault.kind} ${affectedMembersText(fault, shortName)} ${filterText(fault)}`.trimEnd(),
   }))
   const spans: Json[] = faults.map(({ startedAtS, endedAtS }) => [
     { xAxis: round(Math.max(fromS, startedAtS)) },
@@ -41,8 +41,13 @@ export function faultMarks(
       markArea: { silent: true, itemStyle: { color: color('dead'), opacity: 0.08 }, data: spans },
       markLine: {
         symbol: 'none',
-        silent: !named,
-        lineStyle: { color: color('dead'), type: 'dashed', width: 1, opacity: named ? 1 : 0.45 },
+        silent: !hasLabels,
+        lineStyle: {
+          color: color('dead'),
+          type: 'dashed',
+          width: 1,
+          opacity: hasLabels ? 1 : 0.45,
+        },
         label: {
           formatter: '{b}',
           // To the right of the line, because the first fault is often at the left edge, and at the bottom, because
@@ -57,11 +62,11 @@ export function faultMarks(
   ]
 }
 
-/** The sentence that goes with the marks. */
+/** The caption sentence that explains the fault marks. */
 export function faultSummary(faults: readonly Fault[]): string {
   if (faults.length === 0) return ''
   const kinds = [...Map.groupBy(faults, ({ kind }) => kind)].map(
-    ([kind, all]) => `${all.length} × ${kind}`,
+    ([kind, faultsOfKind]) => `${faultsOfKind.length} × ${kind}`,
   )
   return ` Shading marks injected faults (${kinds.join(', ')}).`
 }

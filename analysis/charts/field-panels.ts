@@ -21,7 +21,7 @@ import {
   valueText,
 } from '../metrics/field/standings.ts'
 import type { Field, Variant } from '../records/field.ts'
-import { axisEnd, axisLook, round } from './axes.ts'
+import { axisEnd, axisStyle, round } from './axes.ts'
 import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
 import { type ColorName, LIGHT } from './palette.ts'
 import { renderSvg, TITLE_PX } from './render-svg.ts'
@@ -39,8 +39,9 @@ const CHAR_PX = 6
 const INK = 4
 const STRIP_MARGIN = { share: 0.3, maxPx: 6 }
 /** One very wide interval must not flatten the bars: the axis ends at this multiple of the longest. */
-const REACH_MAX = 1.2
-const MARKS = '› the interval is cut off; * too few runs for an interval; red: some waits timed out'
+const AXIS_LIMIT_FACTOR = 1.2
+const MARKS_LEGEND =
+  '› the interval is cut off; * too few runs for an interval; red: some waits timed out'
 
 /** The ranked metrics that a variant has at any size. */
 export function panelMetrics(field: Field, variant: Variant): Metric[] {
@@ -77,9 +78,9 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
       return { entry, estimates, longest }
     })
     .sort((a, b) => ascending(a.longest, b.longest))
-  const finite = rows.flatMap(({ estimates }) => estimates.filter(hasBar))
-  const reach = REACH_MAX * Math.max(0, ...finite.map(({ value }) => value))
-  const max = round(axisEnd(Math.min(reach, Math.max(0, ...finite.map(highOf)))))
+  const barEstimates = rows.flatMap(({ estimates }) => estimates.filter(hasBar))
+  const axisLimit = AXIS_LIMIT_FACTOR * Math.max(0, ...barEstimates.map(({ value }) => value))
+  const max = round(axisEnd(Math.min(axisLimit, Math.max(0, ...barEstimates.map(upperBoundOf)))))
   const rowPx = groups.length * BAR_PX + ROW_GAP_PX
   const stripPx = rowPx - Math.min(STRIP_MARGIN.maxPx, STRIP_MARGIN.share * rowPx)
   const series = groups.flatMap((_, index): Json[] => {
@@ -103,7 +104,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
         encode: { x: [1, 2], y: 0 },
         z: 3,
         data: bars.map(({ row, of }) => {
-          const ends = [of.interval?.[0] ?? of.value, Math.min(highOf(of), max)]
+          const ends = [of.interval?.[0] ?? of.value, Math.min(upperBoundOf(of), max)]
           return [row, ...ends.map((end) => round(end)), bottom, top, INK]
         }),
       },
@@ -119,7 +120,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
               ? 'cannot be tuned'
               : barLabel(of, metric, max, timeoutS) +
                 (variant === 'tuned' && entry.tuned === 'preset' ? ' †' : ''),
-          value: [hasBar(of) ? round(Math.min(highOf(of), max)) : 0, row],
+          value: [hasBar(of) ? round(Math.min(upperBoundOf(of), max)) : 0, row],
           label: { color: color(of?.missed ? 'dead' : 'ink') },
         })),
       },
@@ -135,7 +136,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
       tooltip: { show: false },
       grid: { left: NAMES_PX, right: 40, top: 0, bottom: AXIS_PX, outerBoundsMode: 'none' },
       xAxis: {
-        ...axisLook(),
+        ...axisStyle(),
         type: 'value',
         min: 0,
         max,
@@ -146,14 +147,14 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
         splitLine: { show: false },
         axisLine: { show: true, lineStyle: { color: color('left') } },
         axisLabel: {
-          show: reach > 0,
+          show: axisLimit > 0,
           color: color('muted'),
           hideOverlap: true,
           showMaxLabel: false,
         },
       },
       yAxis: {
-        ...axisLook(),
+        ...axisStyle(),
         type: 'category',
         inverse: true,
         data: rows.map(({ entry }) => ({
@@ -178,7 +179,7 @@ function hasBar(estimate: Estimate | undefined): estimate is Estimate {
   return estimate !== undefined && Number.isFinite(estimate.value)
 }
 
-function highOf({ value, interval }: Estimate): number {
+function upperBoundOf({ value, interval }: Estimate): number {
   return interval?.[1] ?? value
 }
 
@@ -188,23 +189,28 @@ function barColor(isOurs: boolean, fromLargest: number): ColorName {
   return isOurs ? 'suspect' : 'alive'
 }
 
-function barLabel(of: Estimate | undefined, metric: Metric, max: number, timeoutS: number): string {
-  if (!hasBar(of)) return of ? `${metric.miss} in ${timeoutS} s` : 'not measured'
-  return `${highOf(of) > max ? '› ' : ''}${valueText(of.value, timeoutS)}${of.interval ? '' : '*'}`
+function barLabel(
+  estimate: Estimate | undefined,
+  metric: Metric,
+  max: number,
+  timeoutS: number,
+): string {
+  if (!hasBar(estimate)) return estimate ? `${metric.miss} in ${timeoutS} s` : 'not measured'
+  return `${upperBoundOf(estimate) > max ? '› ' : ''}${valueText(estimate.value, timeoutS)}${estimate.interval ? '' : '*'}`
 }
 
 /** An SVG of all ranked metrics. Its own background keeps it readable on dark pages. */
 export async function fieldOverview(field: Field, variant: Variant): Promise<string> {
   const metrics = panelMetrics(field, variant)
   const width = COLUMNS * PANEL_PX
-  const page = new Column(0, 14, width)
+  const page = new TextColumn(0, 14, width)
   page.write(`${variantTitle(field, variant)}: shorter bars are better`, 'title')
   page.write(`${INTERVALS}.`)
   const hasPreset = variant === 'tuned' && field.entries.some(({ tuned }) => tuned === 'preset')
-  page.write(`${MARKS}${hasPreset ? '; † a preset, not tuned' : ''}.`)
+  page.write(`${MARKS_LEGEND}${hasPreset ? '; † a preset, not tuned' : ''}.`)
   for (let first = 0; first < metrics.length; first += COLUMNS) {
     const panels = metrics.slice(first, first + COLUMNS).map((metric, index) => {
-      const column = new Column(index * PANEL_PX, page.y + LINE_PX, PANEL_PX)
+      const column = new TextColumn(index * PANEL_PX, page.y + LINE_PX, PANEL_PX)
       const caption = captionOf(field, variant, metric)
       column.write(metric.title, 'title')
       column.write(caption.conditions)
@@ -213,7 +219,7 @@ export async function fieldOverview(field: Field, variant: Variant): Promise<str
     const chartY = Math.max(...panels.map(({ column }) => column.y)) + 8
     for (const { column, caption, chart } of panels) {
       const svg = await renderSvg({ ...chart, title: '' }, { palette: LIGHT, widthPx: PANEL_PX })
-      // Its background would cover the text above it, so it is drawn first.
+      // The chart is drawn first, because its background would cover the text above it.
       page.parts.unshift(`<g transform="translate(${column.x} ${chartY - TITLE_PX})">${svg}</g>`)
       column.y = chartY + chart.heightPx - 10
       for (const cause of caption.causes) column.write(cause)
@@ -238,7 +244,7 @@ ${page.parts.join('\n')}
 }
 
 /** Lines of SVG text, wrapped to a width. */
-class Column {
+class TextColumn {
   readonly parts: string[] = []
   readonly x: number
   y: number

@@ -18,8 +18,8 @@ export function gridFor({ legend, grid }: ChartOption, widthPx: number): Json {
     (data as readonly Entry[]).map(({ name }) => name),
     widthPx,
   )
-  const { top, ...same } = grid as ChartOption
-  return { ...same, top: Math.max(Number(top), lines * LINE_PX) }
+  const { top, ...otherGridOptions } = grid as ChartOption
+  return { ...otherGridOptions, top: Math.max(Number(top), lines * LINE_PX) }
 }
 
 function linesOf(names: readonly string[], widthPx: number): number {

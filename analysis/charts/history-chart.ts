@@ -5,7 +5,7 @@ import { changeText, extentText, metricText, rangeText } from '../formatting/met
 import type { History, HistoryPoint, HistorySeries } from '../metrics/history/history.ts'
 import { clampOutliers } from '../metrics/history/strays.ts'
 import type { Quantity } from '../records/quantity.ts'
-import { axisLook, round } from './axes.ts'
+import { axisStyle, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import {
   type Chart,
@@ -31,9 +31,9 @@ const FORMATS: Readonly<Record<Quantity['unit'], Format>> = {
 export function historyChart(history: History, series: HistorySeries): Chart {
   const { points } = history
   // Plain samples have one run per point, so the median line already shows every run.
-  const dots = history.order === 'given' ? [] : [runs(series)]
-  const curves = [...dots, medians(points, series), strays(series), levels(series)]
-  const drawn = curves.filter((curve) => (curve['data'] as readonly Json[]).length > 0)
+  const dots = history.order === 'given' ? [] : [runSeries(series)]
+  const curves = [...dots, medianSeries(points, series), outlierSeries(series), levelSeries(series)]
+  const nonEmptySeries = curves.filter((curve) => (curve['data'] as readonly Json[]).length > 0)
   return {
     id: chartIdOf(series),
     title: series.title === series.id ? series.id : `${series.title} (${series.id})`,
@@ -42,24 +42,24 @@ export function historyChart(history: History, series: HistorySeries): Chart {
     option: titledOption(
       { x: history.order === 'commits' ? 'Commit' : 'Run', y: series.title },
       {
-        legend: legend(drawn),
+        legend: legend(nonEmptySeries),
         xAxis: {
           type: 'category',
           data: points.map(({ label }) => label),
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
           axisLine: { show: true, lineStyle: { color: color('grid') } },
           axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
         },
         yAxis: valueAxis(series),
-        series: drawn,
+        series: nonEmptySeries,
       },
     ),
     table: pointTable(history, series),
   }
 }
 
-function runs({ spreads, strays: outliers }: HistorySeries): ChartOption {
+function runSeries({ spreads, strays: outliers }: HistorySeries): ChartOption {
   return {
     name: 'run',
     type: 'scatter',
@@ -74,7 +74,7 @@ function runs({ spreads, strays: outliers }: HistorySeries): ChartOption {
 }
 
 /** A point measured with uncommitted changes is hollow. */
-function medians(
+function medianSeries(
   points: readonly HistoryPoint[],
   { spreads, strays: outliers, unit }: HistorySeries,
 ): ChartOption {
@@ -95,19 +95,22 @@ function medians(
   }
 }
 
-/** Outliers are drawn at the edge and labelled with their value. To scale, one would flatten all other points. */
-function strays({ spreads, strays: outliers, unit }: HistorySeries): ChartOption {
+/** Outliers are drawn at the edge and labelled with their value. Drawn to scale, they would flatten the chart. */
+function outlierSeries({ spreads, strays: outliers, unit }: HistorySeries): ChartOption {
   const medians = spreads.map(({ median }) => median)
-  const drawn = clampOutliers(medians, outliers)
+  const clampedMedians = clampOutliers(medians, outliers)
   return {
     name: 'outlier',
     type: 'scatter',
     symbol: 'triangle',
     data: outliers.map((index): Json => {
-      const [own, shown] = [medians[index] ?? 0, drawn[index] ?? 0]
+      const [actual, clamped] = [medians[index] ?? 0, clampedMedians[index] ?? 0]
       // The label points inwards, because the change point labels are at the edge.
-      const label = { formatter: metricText(unit, own), position: own > shown ? 'bottom' : 'top' }
-      return { value: [index, round(shown)], label }
+      const label = {
+        formatter: metricText(unit, actual),
+        position: actual > clamped ? 'bottom' : 'top',
+      }
+      return { value: [index, round(clamped)], label }
     }),
     symbolSize: 9,
     itemStyle: { color: color('muted') },
@@ -118,7 +121,7 @@ function strays({ spreads, strays: outliers, unit }: HistorySeries): ChartOption
 }
 
 /** The metric's level between successive change points. */
-function levels(series: HistorySeries): ChartOption {
+function levelSeries(series: HistorySeries): ChartOption {
   const last = series.spreads.length - 1
   const data = series.steps.flatMap((step, index): Json[] => {
     const next = series.steps[index + 1]
@@ -164,11 +167,13 @@ function levels(series: HistorySeries): ChartOption {
 
 /** The axis does not start at zero, because the differences are small relative to the values. */
 function valueAxis({ unit, spreads, strays: outliers }: HistorySeries): ChartOption {
-  const values = spreads.flatMap(({ values: of }, index) => (outliers.includes(index) ? [] : of))
+  const values = spreads.flatMap(({ values: runValues }, index) =>
+    outliers.includes(index) ? [] : runValues,
+  )
   return {
     type: 'value',
     scale: true,
-    ...axisLook(),
+    ...axisStyle(),
     axisLabel: {
       color: color('muted'),
       formatter: fn(FORMATS[unit].axis),
@@ -178,13 +183,13 @@ function valueAxis({ unit, spreads, strays: outliers }: HistorySeries): ChartOpt
   }
 }
 
-/** A few ticks at round numbers of binary units, where echarts would round in tens. */
+/** A few ticks at round numbers of binary units, because echarts would choose decimal round numbers. */
 function binaryTicks(values: readonly number[]): ChartOption {
   const [low, high] = [Math.min(...values), Math.max(...values)]
-  const rough = Math.max(high - low, high * 0.02, 4) / 4
-  const unit = 1024 ** Math.floor(Math.log(rough) / Math.log(1024))
+  const rawInterval = Math.max(high - low, high * 0.02, 4) / 4
+  const unit = 1024 ** Math.floor(Math.log(rawInterval) / Math.log(1024))
   const steps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1024].map((step) => step * unit)
-  const interval = steps.find((step) => step >= rough) ?? rough
+  const interval = steps.find((step) => step >= rawInterval) ?? rawInterval
   return {
     interval,
     min: Math.max(0, Math.floor(low / interval - 0.5) * interval),
@@ -196,13 +201,15 @@ function summarize({ order, points }: History, { spreads, steps, unit }: History
   const medians = spreads.flatMap(({ median }) => median ?? [])
   if (medians.length === 0) return 'No run has this metric.'
   const extent = extentText(unit, Math.min(...medians), Math.max(...medians))
-  const what =
+  const description =
     order === 'given'
       ? `${plural(medians.length, 'run')}, ${extent}`
       : `The runs of ${plural(medians.length, 'point')} and their medians, ${extent}`
-  const found = steps.length === 0 ? 'no change point' : plural(steps.length, 'change point')
-  const hollow = points.some(({ dirty }) => dirty) ? ' Hollow points had uncommitted changes.' : ''
-  return `${what}; ${found}.${hollow} The axis may not start at zero.`
+  const changePoints = steps.length === 0 ? 'no change point' : plural(steps.length, 'change point')
+  const hollowNote = points.some(({ dirty }) => dirty)
+    ? ' Hollow points had uncommitted changes.'
+    : ''
+  return `${description}; ${changePoints}.${hollowNote} The axis may not start at zero.`
 }
 
 function pointTable({ order, points }: History, series: HistorySeries): Chart['table'] {

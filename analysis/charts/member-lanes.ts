@@ -3,7 +3,7 @@ import type { Diagnosis } from '../diagnosis/diagnose.ts'
 import { durationOf } from '../diagnosis/history/episodes.ts'
 import { burstsOf, spanOf } from '../diagnosis/history/events.ts'
 import type { Span } from '../diagnosis/model/event.ts'
-import { axisLook, clockAxis, timeAxis } from './axes.ts'
+import { axisStyle, clockAxis, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn, legend } from './chart.ts'
 
@@ -24,16 +24,17 @@ export type Lane = { readonly label: string; readonly members: readonly string[]
 
 export function memberLanesChart(
   { history, episodes, suspicions, findings, clock }: Diagnosis,
-  shown: readonly Lane[],
+  laneMembers: readonly Lane[],
   timeText: (atS: number) => string,
 ): Chart {
   const { fromS } = history.span
   const toS = Math.max(history.span.toS, fromS + 1)
   const stepS = (toS - fromS) * RESOLUTION
-  const episodesOf = Map.groupBy(episodes, ({ member }) => member)
-  const ofMember = Map.groupBy(findings, ({ member }) => member)
-  // Without an incident, a suspicion is that of a member that left, or a faulty member's mistake.
-  const explained = new Set(
+  const episodesByMember = Map.groupBy(episodes, ({ member }) => member)
+  const findingsByMember = Map.groupBy(findings, ({ member }) => member)
+  // Show only the episodes that a finding explains. The others concern a member that left, or are false positives
+  // from a faulty reporter.
+  const explainedEpisodes = new Set(
     suspicions.flatMap(({ episode, finding }) =>
       finding &&
       (finding.member === episode.member || finding.member === undefined || finding.group)
@@ -41,28 +42,33 @@ export function memberLanesChart(
         : [],
     ),
   )
-  const lanes = shown.map(({ members }): Span[][] => {
-    const own = members
-      .flatMap((member) => episodesOf.get(member) ?? [])
-      .filter((one) => explained.has(one))
+  const lanes = laneMembers.map(({ members }): Span[][] => {
+    const laneEpisodes = members
+      .flatMap((member) => episodesByMember.get(member) ?? [])
+      .filter((one) => explainedEpisodes.has(one))
     const names = new Set(members)
     // A finding without a member is shown in the lanes of the members that could not be reached.
-    const shared = (ofMember.get(undefined) ?? []).map(({ symptoms }) =>
+    const sharedSymptoms = (findingsByMember.get(undefined) ?? []).map(({ symptoms }) =>
       symptoms.filter(({ subject }) => names.has(subject)),
     )
     const symptoms = members
-      .flatMap((member) => ofMember.get(member) ?? [])
+      .flatMap((member) => findingsByMember.get(member) ?? [])
       .map((one) => one.symptoms)
     return [
       members
         .map((member) => history.lifetimeOf(member))
         .map((life) => ({ fromS: Math.max(fromS, life.fromS), toS: Math.min(toS, life.toS) })),
-      own.map((one) => ({ fromS: one.fromS, toS: one.death?.atS ?? durationOf(one).toS })),
-      own.flatMap((one) =>
-        one.death ? { fromS: one.death.atS, toS: Math.min(toS, durationOf(one).toS) } : [],
+      laneEpisodes.map((episode) => ({
+        fromS: episode.fromS,
+        toS: episode.death?.atS ?? durationOf(episode).toS,
+      })),
+      laneEpisodes.flatMap((episode) =>
+        episode.death
+          ? { fromS: episode.death.atS, toS: Math.min(toS, durationOf(episode).toS) }
+          : [],
       ),
-      [...symptoms, ...shared].flatMap((events) => burstsOf(events, stepS)).map(spanOf),
-    ].map((spans) => merged(spans, stepS))
+      [...symptoms, ...sharedSymptoms].flatMap((events) => burstsOf(events, stepS)).map(spanOf),
+    ].map((spans) => mergeSpans(spans, stepS))
   })
   const series = LAYERS.map(({ name, tone, paint, low, high }, layer) => ({
     name,
@@ -75,14 +81,14 @@ export function memberLanesChart(
     data: lanes.flatMap((lane, row) =>
       (lane[layer] ?? []).map((span) => {
         const endS = Math.max(span.toS, span.fromS + stepS)
-        return [row, inMs(span.fromS), inMs(endS), low, high, paint]
+        return [row, roundToMs(span.fromS), roundToMs(endS), low, high, paint]
       }),
     ),
   }))
   const rows = lanes.flatMap((lane, row) =>
     LAYERS.flatMap(({ name }, layer) =>
       (layer === 0 ? [] : (lane[layer] ?? [])).map((span) => [
-        shown[row]?.label ?? '',
+        laneMembers[row]?.label ?? '',
         name,
         timeText(span.fromS),
         timeText(span.toS),
@@ -93,7 +99,7 @@ export function memberLanesChart(
     id: 'member-lanes',
     title: 'Member states',
     summary: `${clock === 'relative' ? 'Time since the start of the run' : `From ${timeText(fromS)}`}. A lane shows the worst state that a peer reported. Marks below it are the symptoms attributed to that member.`,
-    heightPx: 108 + shown.length * LANE_PX,
+    heightPx: 108 + laneMembers.length * LANE_PX,
     option: titledOption(
       { x: clock === 'relative' ? 'Time' : 'Time (UTC)', y: 'Member' },
       {
@@ -102,9 +108,9 @@ export function memberLanesChart(
         xAxis: (clock === 'relative' ? timeAxis : clockAxis)(fromS, toS + stepS),
         yAxis: {
           type: 'category',
-          data: shown.map(({ label }) => label),
+          data: laneMembers.map(({ label }) => label),
           inverse: true,
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
           axisLabel: { color: color('muted'), interval: 0, width: 200, overflow: 'truncate' },
         },
@@ -115,11 +121,11 @@ export function memberLanesChart(
   }
 }
 
-function inMs(atS: number): number {
+function roundToMs(atS: number): number {
   return Number(atS.toFixed(3))
 }
 
-function merged(spans: readonly Span[], gapS: number): Span[] {
+function mergeSpans(spans: readonly Span[], gapS: number): Span[] {
   const result: { fromS: number; toS: number }[] = []
   for (const span of spans.toSorted((one, other) => one.fromS - other.fromS)) {
     const last = result.at(-1)

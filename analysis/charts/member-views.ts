@@ -10,16 +10,16 @@ import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/vie
 import { viewIntervals } from '../metrics/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
-import { axisLook, round, timeAxis } from './axes.ts'
+import { axisStyle, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { shortNames } from './short-names.ts'
 import { statePeriodsTable } from './state-periods-table.ts'
 
-/** Up to this many members all get a strip of their own. */
+/** In a cluster of up to this many members, every member gets its own strip. */
 const ALL_ROWS_MAX = 16
 /** At most this many members get their own strip, chosen by how long they were not seen as alive. */
-const OWN_ROWS_MAX = 40
+const INDIVIDUAL_ROWS_MAX = 40
 const COLUMNS = 800
 /** The stacking order from the bottom of a strip, worst state first. */
 const STACKED = [2, 1, 3, 0] as const
@@ -47,7 +47,7 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
   const outages = outagesOf(faults)
   const counts = viewCounts(viewIntervals(changes, durationS, outages), members, outages, range)
   const strips = stripsOf(counts, shortNames(members))
-  const shown = VIEW_STATUSES.filter((_, status) =>
+  const presentStatuses = VIEW_STATUSES.filter((_, status) =>
     strips.some((strip) => strip.steps.some((step) => (step.counts[status] as number) > 0)),
   )
   const rowPx = Math.min(30, Math.max(14, 320 / strips.length))
@@ -60,7 +60,9 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
       { x: 'Time', y: 'Member' },
       {
         legend: {
-          ...legend([...shown, ...(outages.length > 0 ? [DOWN] : [])].map((name) => ({ name }))),
+          ...legend(
+            [...presentStatuses, ...(outages.length > 0 ? [DOWN] : [])].map((name) => ({ name })),
+          ),
           show: true,
           selectedMode: false,
         },
@@ -70,7 +72,7 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
           type: 'category',
           data: strips.map((strip) => strip.name),
           inverse: true,
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
           axisLabel: { color: color('muted'), interval: 0, fontSize: rowPx < 16 ? 10 : 12 },
         },
@@ -150,30 +152,30 @@ function outageSeries(
 /** Returns the individual strips in address order, then one strip that combines all other members. */
 function stripsOf(
   counts: ReadonlyMap<string, readonly ViewCounts[]>,
-  short: (address: string) => string,
+  shortName: (address: string) => string,
 ): Strip[] {
-  const all = [...counts].map(([member, steps]) => ({
-    name: short(member),
+  const memberStrips = [...counts].map(([member, steps]) => ({
+    name: shortName(member),
     member,
     steps,
     notAliveS: notAliveS(steps),
   }))
-  if (all.length <= ALL_ROWS_MAX) return all
-  const own = new Set(
-    all
+  if (memberStrips.length <= ALL_ROWS_MAX) return memberStrips
+  const individualStrips = new Set(
+    memberStrips
       .filter((strip) => strip.notAliveS > 0)
       .sort((a, b) => b.notAliveS - a.notAliveS)
-      .slice(0, OWN_ROWS_MAX),
+      .slice(0, INDIVIDUAL_ROWS_MAX),
   )
-  const others = all.filter((strip) => !own.has(strip))
-  const strips: Strip[] = all.filter((strip) => own.has(strip))
-  if (others.length === 0) return strips
+  const combinedStrips = memberStrips.filter((strip) => !individualStrips.has(strip))
+  const strips: Strip[] = memberStrips.filter((strip) => individualStrips.has(strip))
+  if (combinedStrips.length === 0) return strips
   return [
     ...strips,
     {
-      name: `${others.length} others`,
+      name: `${combinedStrips.length} others`,
       member: undefined,
-      steps: sumOf(others.map((o) => o.steps)),
+      steps: sumOf(combinedStrips.map((o) => o.steps)),
     },
   ]
 }
@@ -186,21 +188,21 @@ function notAliveS(steps: readonly ViewCounts[]): number {
 }
 
 function sumOf(lists: readonly (readonly ViewCounts[])[]): ViewCounts[] {
-  const cuts = [...new Set(lists.flat().flatMap((step) => [step.fromS, step.toS]))].sort(
+  const boundaries = [...new Set(lists.flat().flatMap((step) => [step.fromS, step.toS]))].sort(
     (a, b) => a - b,
   )
-  const next = lists.map(() => 0)
-  return cuts.slice(0, -1).map((fromS, cut) => {
+  const cursors = lists.map(() => 0)
+  return boundaries.slice(0, -1).map((fromS, boundaryIndex) => {
     const counts: [number, number, number, number] = [0, 0, 0, 0]
     lists.forEach((steps, index) => {
-      while ((steps[next[index] as number]?.toS ?? Number.POSITIVE_INFINITY) <= fromS) {
-        next[index] = (next[index] as number) + 1
+      while ((steps[cursors[index] as number]?.toS ?? Number.POSITIVE_INFINITY) <= fromS) {
+        cursors[index] = (cursors[index] as number) + 1
       }
-      const step = steps[next[index] as number]
+      const step = steps[cursors[index] as number]
       if (step === undefined || step.fromS > fromS) return
       for (const status of STACKED) counts[status] += step.counts[status]
     })
-    return { fromS, toS: cuts[cut + 1] as number, counts }
+    return { fromS, toS: boundaries[boundaryIndex + 1] as number, counts }
   })
 }
 
@@ -209,12 +211,12 @@ function summarize(
   outages: readonly Outage[],
 ): string {
   const affected = [...counts.values()].filter((steps) => notAliveS(steps) > 0).length
-  const every = plural(counts.size, 'member')
+  const memberCount = plural(counts.size, 'member')
   if (counts.size === 0) return 'No member was seen.'
-  const truth =
+  const outageNote =
     outages.length === 0 ? '' : ' The line under a strip marks when the member was actually down.'
-  const height = `The height of a colour is the share of running agents that reported that state.${truth}`
+  const heightNote = `The height of a colour is the share of running agents that reported that state.${outageNote}`
   return affected === 0
-    ? `Every agent saw ${every === '1 member' ? 'the one member' : `all ${every}`} alive throughout. ${height}`
-    : `${affected} of ${every} were marked suspect, dead or left at some point. ${height}`
+    ? `Every agent saw ${memberCount === '1 member' ? 'the one member' : `all ${memberCount}`} alive throughout. ${heightNote}`
+    : `${affected} of ${memberCount} were marked suspect, dead or left at some point. ${heightNote}`
 }

@@ -2,7 +2,7 @@
 
 import { formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
 import type { RunRecord } from '../records/run-record.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
@@ -13,14 +13,14 @@ export type MessageLoadInput = {
 }
 
 export function messageLoadChart({ byType, members, durationS }: MessageLoadInput): Chart {
-  const per = members * durationS
+  const memberSeconds = members * durationS
   const kinds = Object.entries(byType)
     .map(([kind, { count, bytes }]) => ({
       kind,
       count,
       bytes,
-      rate: count / per,
-      load: bytes / per,
+      rate: count / memberSeconds,
+      load: bytes / memberSeconds,
     }))
     .sort((a, b) => b.count - a.count)
   const rate = kinds.reduce((sum, { rate }) => sum + rate, 0)
@@ -47,7 +47,7 @@ export function messageLoadChart({ byType, members, durationS }: MessageLoadInpu
     gridIndex: index,
     inverse: true,
     data: kinds.map(({ kind }) => kind),
-    ...axisLook(),
+    ...axisStyle(),
     splitLine: { show: false },
     axisLabel: { show: true, color: color('muted') },
   })

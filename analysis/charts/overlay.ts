@@ -25,35 +25,35 @@ const BUCKETS = 60
 const NAMES_MAX = 8
 
 /** Overlays several measurements, omitting those without RTTs. Empty for a single measurement. */
-export function chartsTogether(all: readonly Measured[]): Chart[] {
-  const measured = all
+export function chartsTogether(inputs: readonly Measured[]): Chart[] {
+  const measurements = inputs
     .map((one) => ({ ...one, samples: rttsOf(one.probes) }))
     .filter(({ samples }) => samples.count > 0)
     .map((one) => ({ ...one, rtts: rank([one.samples]) }))
-  if (measured.length < 2) return []
-  return [cumulative(measured), medians(measured)]
+  if (measurements.length < 2) return []
+  return [cumulativeOverlay(measurements), medianOverlay(measurements)]
 }
 
-type Sorted = Measured & { readonly samples: Samples; readonly rtts: Ranked }
+type RankedMeasurement = Measured & { readonly samples: Samples; readonly rtts: Ranked }
 
-function cumulative(measured: readonly Sorted[]): Chart {
-  const series = measured.map(({ name, rtts }, index) => {
+function cumulativeOverlay(measurements: readonly RankedMeasurement[]): Chart {
+  const series = measurements.map(({ name, rtts }, index) => {
     const data = Array.from({ length: CURVE_POINTS + 1 }, (_, point): Json => {
       const share = point / CURVE_POINTS
       return [log(rtts.quantile(share)), round(share)]
     })
     return { ...curve(name, index, data), tooltip: { valueFormatter: fn('percent') } }
   })
-  const ends = measured.flatMap(({ samples }) => [samples.minS, samples.maxS])
+  const ends = measurements.flatMap(({ samples }) => [samples.minS, samples.maxS])
   return {
-    ...frame(measured, series),
+    ...heightAndTable(measurements, series),
     id: 'cumulative-together',
     title: 'RTT distribution by input',
-    summary: `Cumulative share of round trips at or below each RTT. ${fastestText(measured)}`,
+    summary: `Cumulative share of round trips at or below each RTT. ${fastestText(measurements)}`,
     option: titledOption(
       { x: 'RTT (log scale)', y: 'Cumulative share' },
       {
-        legend: namesOf(series),
+        legend: legendOf(series),
         xAxis: logDurationAxis(logRange(ends)),
         yAxis: { ...linearAxis('percent-short'), max: 1 },
         series,
@@ -62,28 +62,28 @@ function cumulative(measured: readonly Sorted[]): Chart {
   }
 }
 
-function medians(measured: readonly Sorted[]): Chart {
-  const ranges = measured.map(({ probes, durationS }) => rangeOf(probes, durationS))
+function medianOverlay(measurements: readonly RankedMeasurement[]): Chart {
+  const ranges = measurements.map(({ probes, durationS }) => rangeOf(probes, durationS))
   const toS = Math.max(...ranges.map((range) => range.toS))
   const fromS = Math.min(...ranges.map((range) => range.fromS))
-  const buckets = measured.map(({ probes }) =>
+  const buckets = measurements.map(({ probes }) =>
     rttBuckets(probes, { fromS, toS }, BUCKETS).filter(({ p50S }) => Number.isFinite(p50S)),
   )
-  const series = measured.map(({ name }, index) => {
+  const series = measurements.map(({ name }, index) => {
     const data = (buckets[index] ?? []).map((bucket): Json => {
       return [round((bucket.fromS + bucket.toS) / 2), log(bucket.p50S)]
     })
     return { ...curve(name, index, data), tooltip: { valueFormatter: fn('log-duration') } }
   })
   return {
-    ...frame(measured, series),
+    ...heightAndTable(measurements, series),
     id: 'medians-together',
     title: 'Median RTT over time by input',
     summary: `The median RTT per ${formatDuration((toS - fromS) / BUCKETS)}. Time is relative to the start of each measurement.`,
     option: titledOption(
       { x: 'Time', y: 'Median RTT (log scale)' },
       {
-        legend: namesOf(series),
+        legend: legendOf(series),
         xAxis: timeAxis(fromS, toS),
         yAxis: logDurationAxis(logRange(buckets.flat().map(({ p50S }) => p50S))),
         series,
@@ -106,33 +106,36 @@ function curve(name: string, index: number, data: readonly Json[]): ChartOption 
   }
 }
 
-function namesOf(series: readonly ChartOption[]): ChartOption {
+function legendOf(series: readonly ChartOption[]): ChartOption {
   return { ...legend(series), ...(series.length > NAMES_MAX && { type: 'scroll' }) }
 }
 
 /** The height allows a legend line for each name. */
-function frame(measured: readonly Sorted[], series: readonly ChartOption[]) {
+function heightAndTable(
+  measurements: readonly RankedMeasurement[],
+  series: readonly ChartOption[],
+) {
   return {
     heightPx: 300 + 14 * Math.min(series.length, NAMES_MAX),
-    table: summaryTable(measured),
+    table: summaryTable(measurements),
   }
 }
 
-function summaryTable(measured: readonly Sorted[]): Chart['table'] {
+function summaryTable(measurements: readonly RankedMeasurement[]): Chart['table'] {
   return {
     columns: ['', 'RTTs', 'p50', 'p90', 'p99', 'max', 'jitter'],
-    rows: measured.map(({ name, samples }) => {
+    rows: measurements.map(({ name, samples }) => {
       const { count, p50, p90, p99, max, jitter } = summarizeSamples([samples])
       return [name, formatCount(count), ...[p50, p90, p99, max, jitter].map(formatDuration)]
     }),
   }
 }
 
-function fastestText(measured: readonly Sorted[]): string {
-  const [first, ...others] = measured
+function fastestText(measurements: readonly RankedMeasurement[]): string {
+  const [fastest, ...others] = measurements
     .map(({ name, rtts }) => ({ name, p50S: rtts.quantile(0.5) }))
     .sort((a, b) => a.p50S - b.p50S)
-  const last = others.at(-1)
-  if (first === undefined || last === undefined) return ''
-  return `Of ${plural(measured.length, 'measurement')} the lowest median is ${formatDuration(first.p50S)} (${first.name}), the highest ${formatDuration(last.p50S)} (${last.name}).`
+  const slowest = others.at(-1)
+  if (fastest === undefined || slowest === undefined) return ''
+  return `Of ${plural(measurements.length, 'measurement')} the lowest median is ${formatDuration(fastest.p50S)} (${fastest.name}), the highest ${formatDuration(slowest.p50S)} (${slowest.name}).`
 }

@@ -9,27 +9,27 @@ import { type ChartOption, color, fn, type Json } from './chart.ts'
 import { shortNames } from './short-names.ts'
 
 /** Shifts a dot on the upper edge of the axis down into the plot. */
-const TOP_EDGE_LOOK: ChartOption = {
+const TOP_EDGE_STYLE: ChartOption = {
   symbolOffset: [0, 6],
   tooltip: { formatter: '{b}: timed out' },
 }
 
 /** Converts rows of a probe table to points. Unanswered probes are placed at `topLog`, the top of the axis. */
 export function dotsOf(probes: ProbeTable, topLog: number): (row: number) => ChartOption {
-  const short = shortNames(probes.addresses)
-  const nameOf = (id: number | undefined) => short(probes.addresses[id ?? -1] ?? '')
+  const shortName = shortNames(probes.addresses)
+  const nameOf = (id: number | undefined) => shortName(probes.addresses[id ?? -1] ?? '')
   return (row) => {
     const name = `${nameOf(probes.agent[row])} → ${nameOf(probes.target[row])}`
     const atS = round(probes.sentAtS[row] as number)
     const answerS = probes.answerS[row] as number
     return Number.isNaN(answerS)
-      ? { name, value: [atS, topLog], ...TOP_EDGE_LOOK }
+      ? { name, value: [atS, topLog], ...TOP_EDGE_STYLE }
       : { name, value: [atS, log(answerS)] }
   }
 }
 
 /** Options shared by all dot series. A tooltip describes one dot rather than everything at that time. */
-export const DOT_LOOK: ChartOption = {
+export const DOT_STYLE: ChartOption = {
   type: 'scatter',
   encode: { x: 0, y: 1, tooltip: [1] },
   tooltip: { trigger: 'item', valueFormatter: fn('log-duration') },
@@ -49,7 +49,7 @@ export function ringsOf(
   dotOf: (row: number) => ChartOption,
 ): ChartOption {
   return {
-    ...DOT_LOOK,
+    ...DOT_STYLE,
     name: 'slowest (listed below)',
     symbol: 'circle',
     symbolSize: RING_PX,
@@ -68,13 +68,13 @@ export function ringsOf(
 function rowOf(probes: ProbeTable, { agent, target, atS }: SlowCycle): number | undefined {
   const [from, to] = [probes.addresses.indexOf(agent), probes.addresses.indexOf(target)]
   let nearest: number | undefined
-  let leastS = 1e-3
+  let nearestOffsetS = 1e-3
   for (let row = 0; row < probes.length; row += 1) {
     if (probes.agent[row] !== from || probes.target[row] !== to) continue
-    const offS = Math.abs((probes.intendedAtS[row] as number) - atS)
-    if (offS >= leastS) continue
+    const offsetS = Math.abs((probes.intendedAtS[row] as number) - atS)
+    if (offsetS >= nearestOffsetS) continue
     nearest = row
-    leastS = offS
+    nearestOffsetS = offsetS
   }
   return nearest
 }

@@ -26,13 +26,13 @@ export async function renderSvg(chart: Chart, { palette, widthPx }: Picture): Pr
 
 /** Loads the single-file build, because the main entry's hundreds of modules take a second to load. */
 async function loadEcharts(): Promise<typeof import('echarts')> {
-  // @ts-expect-error It has types for its main entry alone.
+  // @ts-expect-error echarts has types only for its main entry.
   return await import('echarts/dist/echarts.esm.min.mjs')
 }
 
 /** Labels may come from logs, and XML does not allow control characters, even as entities. */
 function validXml(svg: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what this replaces
   return svg.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd')
 }
 
@@ -55,29 +55,29 @@ function withTitle(chart: Chart): ChartOption {
     },
     legend: { ...(option['legend'] as ChartOption), left: MARGIN_PX, top: TITLE_PX, itemGap: 28 },
     grid: grids.map((grid) => {
-      const own = grid as ChartOption & {
+      const margins = grid as ChartOption & {
         top: number
         left: number
         right: number
         bottom?: number
       }
       return {
-        ...own,
-        top: own.top + TITLE_PX,
-        left: own.left + MARGIN_PX,
-        right: own.right + MARGIN_PX,
-        ...(own.bottom === undefined ? {} : { bottom: own.bottom + MARGIN_PX }),
+        ...margins,
+        top: margins.top + TITLE_PX,
+        left: margins.left + MARGIN_PX,
+        right: margins.right + MARGIN_PX,
+        ...(margins.bottom === undefined ? {} : { bottom: margins.bottom + MARGIN_PX }),
       }
     }),
   }
 }
 
-/** echarts numbers charts and clip paths process-wide; here they count from zero in every picture. */
+/** echarts numbers its ids process-wide. Renumbering them from zero in every SVG makes the output deterministic. */
 function withStableIds(svg: string): string {
   const names = new Map<string, string>()
   return svg.replace(/zr\d+-[A-Za-z0-9-]+/g, (name) => {
-    const known = names.get(name) ?? `p${names.size}`
-    names.set(name, known)
-    return known
+    const stableId = names.get(name) ?? `p${names.size}`
+    names.set(name, stableId)
+    return stableId
   })
 }

@@ -3,7 +3,7 @@
 import { formatBytes, formatPercent, plural } from '../formatting/format.ts'
 import { processOf } from '../metrics/process-of.ts'
 import type { AgentRecord } from '../records/run-record.ts'
-import { axisLook, linearAxis, round } from './axes.ts'
+import { axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { shortNames } from './short-names.ts'
@@ -14,7 +14,7 @@ type Process = {
   readonly rssBytes: number | null
 }
 
-/** Undefined when neither was measured. */
+/** Returns undefined if neither CPU nor memory was measured. */
 export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefined {
   const processes = processesOf(agents)
   const cpu = processes.flatMap(({ cpuCores }) => cpuCores ?? [])
@@ -39,7 +39,7 @@ export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefine
     type: 'category',
     gridIndex: index,
     data: processes.map(({ name }) => name),
-    ...axisLook(),
+    ...axisStyle(),
     splitLine: { show: false },
   })
   const grid = (top: number): Json => ({
@@ -92,12 +92,12 @@ export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefine
   }
 }
 
-/** Three or four ticks at round numbers of binary units, where echarts would round in tens. */
-function binaryTicks(most: number): { max: number; interval: number } {
-  const unit = 1024 ** Math.floor(Math.log(most) / Math.log(1024))
+/** Three or four ticks at round numbers of binary units, because echarts would choose decimal round numbers. */
+function binaryTicks(maxBytes: number): { max: number; interval: number } {
+  const unit = 1024 ** Math.floor(Math.log(maxBytes) / Math.log(1024))
   const steps = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 400].map((step) => step * unit)
-  const interval = steps.find((step) => most / step <= 4) ?? most
-  return { max: Math.ceil(most / interval) * interval, interval }
+  const interval = steps.find((step) => maxBytes / step <= 4) ?? maxBytes
+  return { max: Math.ceil(maxBytes / interval) * interval, interval }
 }
 
 /** Agents in one process report the same values, so they share a bar named after the first. */

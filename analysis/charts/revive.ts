@@ -26,38 +26,38 @@ export function reviveOption(node: unknown, palette: Readonly<Record<string, str
 
 function chartFunction(name: string, palette: Readonly<Record<string, string>>): unknown {
   // echarts passes a number, an object that holds it, or (for "no value") undefined, "-" or NaN.
-  const given = (format: (value: number) => string) => (passed: unknown) => {
-    const value = (passed as { value?: unknown } | undefined)?.value ?? passed
+  const formatterOf = (format: (value: number) => string) => (argument: unknown) => {
+    const value = (argument as { value?: unknown } | undefined)?.value ?? argument
     return typeof value === 'number' && !Number.isNaN(value) ? format(value) : ABSENT
   }
   switch (name) {
     case 'duration':
-      return given(formatDuration)
+      return formatterOf(formatDuration)
     case 'duration-short':
-      return given(formatDurationShort)
+      return formatterOf(formatDurationShort)
     case 'log-duration':
-      return given((value) => formatDuration(10 ** value))
+      return formatterOf((value) => formatDuration(10 ** value))
     case 'log-duration-short':
-      return given((value) => formatDurationShort(10 ** value))
+      return formatterOf((value) => formatDurationShort(10 ** value))
     case 'percent':
-      return given(formatPercent)
+      return formatterOf(formatPercent)
     case 'percent-short':
-      return given((value) => `${Number((100 * value).toPrecision(3))} %`)
+      return formatterOf((value) => `${Number((100 * value).toPrecision(3))} %`)
     case 'count':
-      return given(formatCount)
+      return formatterOf(formatCount)
     case 'number':
-      return given(formatNumber)
+      return formatterOf(formatNumber)
     case 'bytes':
-      return given(formatBytes)
+      return formatterOf(formatBytes)
     case 'bytes-short':
-      return given((value) => formatBytes(value).replace(/\.0+ /, ' '))
+      return formatterOf((value) => formatBytes(value).replace(/\.0+ /, ' '))
     case 'tail-percent':
       // 1 → 90 %, 2 → 99 %, 3 → 99.9 %: the axis counts nines.
-      return given((nines) => `${Number((100 - 100 * 10 ** -nines).toPrecision(6))} %`)
+      return formatterOf((nines) => `${Number((100 - 100 * 10 ** -nines).toPrecision(6))} %`)
     case 'utc-time':
-      return given((atS) => new Date(atS * 1000).toISOString().slice(11, 19))
+      return formatterOf((atS) => new Date(atS * 1000).toISOString().slice(11, 19))
     case 'utc-date-time':
-      return given((atS) => new Date(atS * 1000).toISOString().slice(5, 16).replace('T', ' '))
+      return formatterOf((atS) => new Date(atS * 1000).toISOString().slice(5, 16).replace('T', ' '))
     case 'strip':
       return stripRenderer(palette)
     case 'cross':

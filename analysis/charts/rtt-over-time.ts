@@ -18,7 +18,7 @@ import { log, logDurationAxis, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
-import { DOT_LOOK, dotsOf, ringsOf } from './probe-dots.ts'
+import { DOT_STYLE, dotsOf, ringsOf } from './probe-dots.ts'
 import { shortNames } from './short-names.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
@@ -47,13 +47,13 @@ export function rttOverTime(input: TimeChartInput): Chart {
     Math.max(6, Math.floor(probes.length / SAMPLES_PER_BUCKET)),
   )
   const buckets = rttBuckets(probes, range, bucketCount)
-  const all = probes.length <= POINTS_MAX
-  const single = highestRtts(probes, all ? POINTS_MAX : OUTLIERS_MAX)
+  const showsAllSamples = probes.length <= POINTS_MAX
+  const plottedSamples = highestRtts(probes, showsAllSamples ? POINTS_MAX : OUTLIERS_MAX)
   const relayed = sampleWithOutcome(probes, 'acked-indirect', MARKS_MAX)
-  const lost = sampleWithOutcome(probes, 'timed-out', MARKS_MAX)
+  const timedOutProbes = sampleWithOutcome(probes, 'timed-out', MARKS_MAX)
   const samplesS = [
     ...buckets.flatMap((bucket) => [bucket.p50S, bucket.maxS]),
-    ...[...single.rows, ...relayed.rows].map((row) => probes.answerS[row] as number),
+    ...[...plottedSamples.rows, ...relayed.rows].map((row) => probes.answerS[row] as number),
   ]
   const timeout = timeoutMark(samplesS, probeTimeoutS, {
     axis: 'yAxis',
@@ -63,16 +63,16 @@ export function rttOverTime(input: TimeChartInput): Chart {
   const dotOf = dotsOf(probes, timeout.range.max)
   const curves: ChartOption[] = [
     {
-      name: all ? 'one probe' : 'highest samples',
-      ...DOT_LOOK,
-      data: single.rows.map(dotOf),
-      symbolSize: all && single.rows.length < 400 ? 5 : 4,
+      name: showsAllSamples ? 'one probe' : 'highest samples',
+      ...DOT_STYLE,
+      data: plottedSamples.rows.map(dotOf),
+      symbolSize: showsAllSamples && plottedSamples.rows.length < 400 ? 5 : 4,
       itemStyle: { color: color('faint') },
       ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
     },
     curve('p50', 'first', 2, buckets, (bucket) => bucket.p50S),
   ]
-  if (!all) {
+  if (!showsAllSamples) {
     curves.push(
       curve('p99', 'third', 1.5, buckets, (bucket) => bucket.p99S ?? Number.NaN),
       curve('max', 'muted', 1, buckets, (bucket) => bucket.maxS),
@@ -81,7 +81,7 @@ export function rttOverTime(input: TimeChartInput): Chart {
   curves.push(
     {
       name: 'indirect ack',
-      ...DOT_LOOK,
+      ...DOT_STYLE,
       symbol: 'diamond',
       symbolSize: 7,
       data: relayed.rows.map(dotOf),
@@ -89,30 +89,33 @@ export function rttOverTime(input: TimeChartInput): Chart {
     },
     {
       name: 'timed out',
-      ...DOT_LOOK,
+      ...DOT_STYLE,
       symbol: 'triangle',
       symbolRotate: 180,
       symbolSize: 9,
-      data: lost.rows.map(dotOf),
+      data: timedOutProbes.rows.map(dotOf),
       itemStyle: { color: color('second') },
     },
     ringsOf(probes, slowest, dotOf),
   )
-  const drawn = curves.filter((series) => (series['data'] as readonly Json[]).length > 0)
+  const nonEmptySeries = curves.filter((series) => (series['data'] as readonly Json[]).length > 0)
   return {
     id: 'rtt-over-time',
     title: 'RTT over time',
-    summary: summarize(buckets, all, single) + withoutRttText(relayed, lost) + faultSummary(faults),
+    summary:
+      summarize(buckets, showsAllSamples, plottedSamples) +
+      withoutRttText(relayed, timedOutProbes) +
+      faultSummary(faults),
     heightPx: 340,
     option: titledOption(
       { x: 'Time', y: 'RTT (log scale)' },
       {
-        legend: legend(drawn),
+        legend: legend(nonEmptySeries),
         xAxis: timeAxis(range.fromS, range.toS),
         yAxis: logDurationAxis(timeout.range),
         series: [
-          ...(all ? [] : bandOf(buckets)),
-          ...drawn,
+          ...(showsAllSamples ? [] : bandOf(buckets)),
+          ...nonEmptySeries,
           ...faultMarks(faults, shortNames(probes.addresses), range),
         ],
       },
@@ -123,10 +126,12 @@ export function rttOverTime(input: TimeChartInput): Chart {
 
 /** A shaded band from the median to p99, or to the maximum if a bucket has no p99. */
 function bandOf(buckets: readonly RttBucket[]): ChartOption[] {
-  const known = buckets.filter(({ p50S }) => Number.isFinite(p50S))
-  const edge = (of: (bucket: RttBucket) => number, opacity: number): ChartOption => ({
+  const bucketsWithMedian = buckets.filter(({ p50S }) => Number.isFinite(p50S))
+  const edge = (heightOf: (bucket: RttBucket) => number, opacity: number): ChartOption => ({
     type: 'line',
-    data: known.map((bucket): Json => [round((bucket.fromS + bucket.toS) / 2), round(of(bucket))]),
+    data: bucketsWithMedian.map(
+      (bucket): Json => [round((bucket.fromS + bucket.toS) / 2), round(heightOf(bucket))],
+    ),
     stack: 'band',
     stackStrategy: 'all',
     symbol: 'none',
@@ -164,28 +169,32 @@ function curve(
   }
 }
 
-function summarize(buckets: readonly RttBucket[], all: boolean, single: Points): string {
+function summarize(
+  buckets: readonly RttBucket[],
+  showsAllSamples: boolean,
+  plottedSamples: Points,
+): string {
   const [first] = buckets
   if (first === undefined) return 'No probe cycle was recorded.'
-  const slice = formatDurationShort(first.toS - first.fromS)
-  const shown = single.rows.length
-  if (all) {
-    return `Each dot is one of ${plural(shown, 'answered probe')}; the line is the median per ${slice}.`
+  const bucketLength = formatDurationShort(first.toS - first.fromS)
+  const dotCount = plottedSamples.rows.length
+  if (showsAllSamples) {
+    return `Each dot is one of ${plural(dotCount, 'answered probe')}; the line is the median per ${bucketLength}.`
   }
   return (
-    `Median, p99 and maximum of ${plural(shown + single.left, 'answered probe')} per ${slice}; ` +
-    `the ${formatCount(shown)} highest are drawn as dots.`
+    `Median, p99 and maximum of ${plural(dotCount + plottedSamples.left, 'answered probe')} per ${bucketLength}; ` +
+    `the ${formatCount(dotCount)} highest are drawn as dots.`
   )
 }
 
-function withoutRttText(relayed: Points, lost: Points): string {
+function withoutRttText(relayed: Points, timedOutProbes: Points): string {
   const countOf = ({ rows, left }: Points) => rows.length + left
-  const through = countOf(relayed)
-  const timedOut = countOf(lost)
+  const indirectCount = countOf(relayed)
+  const timedOut = countOf(timedOutProbes)
   return (
-    (through === 0
+    (indirectCount === 0
       ? ''
-      : ` ${plural(through, 'probe')} received only an indirect ack (diamonds).`) +
+      : ` ${plural(indirectCount, 'probe')} received only an indirect ack (diamonds).`) +
     (timedOut === 0
       ? ' No probe timed out.'
       : ` ${plural(timedOut, 'probe')} timed out (triangles on the upper edge).`)
@@ -194,17 +203,17 @@ function withoutRttText(relayed: Points, lost: Points): string {
 
 /** Adjacent buckets are merged to give at most 30 rows. */
 function bucketTable(buckets: readonly RttBucket[]): Chart['table'] {
-  const group = Math.ceil(buckets.length / 30)
+  const bucketsPerRow = Math.ceil(buckets.length / 30)
   const rows: string[][] = []
-  for (let index = 0; index < buckets.length; index += group) {
-    const some = buckets.slice(index, index + group)
-    const [first, last] = [some[0] as RttBucket, some.at(-1) as RttBucket]
-    const medians = some.map((bucket) => bucket.p50S).filter(Number.isFinite)
-    const maxima = some.map((bucket) => bucket.maxS).filter(Number.isFinite)
+  for (let index = 0; index < buckets.length; index += bucketsPerRow) {
+    const rowBuckets = buckets.slice(index, index + bucketsPerRow)
+    const [first, last] = [rowBuckets[0] as RttBucket, rowBuckets.at(-1) as RttBucket]
+    const medians = rowBuckets.map((bucket) => bucket.p50S).filter(Number.isFinite)
+    const maxima = rowBuckets.map((bucket) => bucket.maxS).filter(Number.isFinite)
     rows.push([
       `${formatDurationShort(first.fromS)} – ${formatDurationShort(last.toS)}`,
-      formatCount(some.reduce((sum, bucket) => sum + bucket.count + bucket.relayed, 0)),
-      formatCount(some.reduce((sum, bucket) => sum + bucket.timedOut, 0)),
+      formatCount(rowBuckets.reduce((sum, bucket) => sum + bucket.count + bucket.relayed, 0)),
+      formatCount(rowBuckets.reduce((sum, bucket) => sum + bucket.timedOut, 0)),
       formatDuration(medians.length === 0 ? undefined : Math.min(...medians)),
       formatDuration(medians.length === 0 ? undefined : Math.max(...medians)),
       formatDuration(maxima.length === 0 ? undefined : Math.max(...maxima)),

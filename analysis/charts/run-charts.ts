@@ -42,10 +42,12 @@ export function runCharts(
 ): Chart[] {
   const { probeTimeoutS } = record.implementation.settings
   const { durationS, faults, messages } = record
-  const own = record.perAgent.map(({ agent }) => agent)
+  const measuredMembers = record.perAgent.map(({ agent }) => agent)
   // In a large cluster, only some members have per-agent metrics.
-  const isWhole = record.config.nodes <= own.length
-  const members = isWhole ? own : [...new Set([...own, ...changes.map(({ member }) => member)])]
+  const hasAllMembers = record.config.nodes <= measuredMembers.length
+  const members = hasAllMembers
+    ? measuredMembers
+    : [...new Set([...measuredMembers, ...changes.map(({ member }) => member)])]
   const observers = new Set(changes.map(({ agent }) => agent)).size
   const isSampled =
     observers < record.config.nodes &&

@@ -12,7 +12,7 @@ import {
   sumOfMedians,
 } from '../metrics/latency/segments.ts'
 import type { Distribution, RunRecord, Segments } from '../records/run-record.ts'
-import { axisLook, linearAxis, log, logDurationAxis, logRange, round } from './axes.ts'
+import { axisStyle, linearAxis, log, logDurationAxis, logRange, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
 import { segmentTable } from './segment-table.ts'
@@ -33,12 +33,12 @@ const ROWS_TOP_PX = 128
 const NAMES_PX = 148
 const VALUE_LABEL_PX = 58
 
-/** A part of the stack that is narrower has no room for its number. */
+/** A segment with a smaller share of the stacked bar has no room for its number. */
 const NUMBERED_SHARE_MIN = 0.05
 
-const NONE: Json = { show: false }
+const HIDDEN: Json = { show: false }
 
-/** Undefined where no cycle could be split. */
+/** Returns undefined if no probe cycle could be split into segments. */
 export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined {
   const { segments = null, p50 = null } = record.rtt ?? {}
   const sumS = segments === null ? null : sumOfMedians(segments)
@@ -47,8 +47,8 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
   const grid = (top: number, height: number): Json => {
     return { left: NAMES_PX, right: VALUE_LABEL_PX, top, height, outerBoundsMode: 'none' }
   }
-  const names = (gridIndex: number, data: readonly string[]): Json => {
-    return { type: 'category', gridIndex, data, inverse: true, ...axisLook(), splitLine: NONE }
+  const categoryAxis = (gridIndex: number, data: readonly string[]): Json => {
+    return { type: 'category', gridIndex, data, inverse: true, ...axisStyle(), splitLine: HIDDEN }
   }
   return {
     id: 'segments',
@@ -58,7 +58,7 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
     option: titledOption(
       { x: ['Cumulative duration', 'Duration (log scale)'] },
       {
-        legend: NONE,
+        legend: HIDDEN,
         tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
         grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
         xAxis: [
@@ -71,8 +71,8 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
           { ...logDurationAxis(rangeOf(segments)), gridIndex: 1 },
         ],
         yAxis: [
-          names(0, [`medians: ${formatDuration(sumS)}`]),
-          names(
+          categoryAxis(0, [`medians: ${formatDuration(sumS)}`]),
+          categoryAxis(
             1,
             SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`),
           ),
@@ -90,15 +90,16 @@ function summaryOf({ cycles, unsplit, parts }: Segments, sumS: number, p50: numb
   const shares = largest.map(
     (name) => `${SEGMENT_LABELS[name]} (${formatPercent(medianOf(name) / sumS)})`,
   )
-  const rest = unsplit === 0 ? '' : ` ${plural(unsplit, 'cycle')} could not be split into segments.`
+  const unsplitNote =
+    unsplit === 0 ? '' : ` ${plural(unsplit, 'cycle')} could not be split into segments.`
   return (
     `${plural(cycles, 'round trip')} from the send call to the ack; blue is the prober’s thread, amber the peer’s. ` +
     `The segments’ medians sum to ${formatDuration(sumS)} (the median RTT is ${formatDuration(p50)}); ` +
-    `the largest are ${shares.join(' and ')}. The rows show each segment’s p50, p90 and p99.${rest}`
+    `the largest are ${shares.join(' and ')}. The rows show each segment’s p50, p90 and p99.${unsplitNote}`
   )
 }
 
-/** The medians end to end. */
+/** A stacked bar of the segments' medians. */
 function stackOf({ parts }: Segments, sumS: number): ChartOption[] {
   return SEGMENT_NAMES.map((name, index) => {
     const medianS = parts[name].p50 ?? 0
@@ -134,7 +135,7 @@ function rowOf({ parts }: Segments) {
     yAxisIndex: 1,
     lineStyle: { color: color(HUES[SEGMENT_SIDES[name]]), opacity: 0.5, width: 3 },
     itemStyle: { color: color(HUES[SEGMENT_SIDES[name]]) },
-    tooltip: NONE,
+    tooltip: HIDDEN,
     data: pointsOf(parts[name]).map(({ valueS, position, symbolPx, ink }): Json => {
       const valueLabel = { formatter: formatDuration(valueS), color: color(ink), fontSize: 11 }
       return {

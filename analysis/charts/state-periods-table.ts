@@ -8,27 +8,27 @@ const ROWS_MAX = 200
 export function statePeriodsTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): DataTable {
   const rows: { from: number; cells: string[] }[] = []
   for (const [member, steps] of counts) {
-    let open:
+    let period:
       | { fromS: number; toS: number; suspect: number; dead: number; left: number }
       | undefined
     const flush = () => {
-      if (open === undefined) return
-      const { fromS, toS, suspect, dead, left } = open
+      if (period === undefined) return
+      const { fromS, toS, suspect, dead, left } = period
       const cells = [member, formatDurationShort(fromS), formatDuration(toS - fromS)]
       rows.push({ from: fromS, cells: [...cells, ...[suspect, dead, left].map(String)] })
-      open = undefined
+      period = undefined
     }
-    for (const { fromS, toS, counts: seen } of steps) {
-      const [, suspect, dead, left] = seen
+    for (const { fromS, toS, counts: observerCounts } of steps) {
+      const [, suspect, dead, left] = observerCounts
       if (suspect + dead + left === 0) {
         flush()
         continue
       }
-      open ??= { fromS, toS, suspect: 0, dead: 0, left: 0 }
-      open.toS = toS
-      open.suspect = Math.max(open.suspect, suspect)
-      open.dead = Math.max(open.dead, dead)
-      open.left = Math.max(open.left, left)
+      period ??= { fromS, toS, suspect: 0, dead: 0, left: 0 }
+      period.toS = toS
+      period.suspect = Math.max(period.suspect, suspect)
+      period.dead = Math.max(period.dead, dead)
+      period.left = Math.max(period.left, left)
     }
     flush()
   }

@@ -67,22 +67,22 @@ function multiPointChart(entries: readonly PointSizes[], points: number): Chart 
     ({ nodes }: PointSizes) =>
     (size: SizesOverRuns) =>
       size.least / nodes
-  const series = entries.map((one, index) => ({
-    ...sizeLine(one.point.name, HUES[index] ?? 'first', one.sizes, shareOf(one)),
+  const series = entries.map((entry, index) => ({
+    ...sizeLine(entry.point.name, HUES[index] ?? 'first', entry.sizes, shareOf(entry)),
     tooltip: { valueFormatter: fn('percent') },
   }))
-  const lowest = Math.min(...entries.flatMap((one) => one.sizes.map(shareOf(one))))
-  const others = points - entries.length
+  const lowest = Math.min(...entries.flatMap((entry) => entry.sizes.map(shareOf(entry))))
+  const omittedCount = points - entries.length
   const [longest] = entries.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
   return chartOf(series, longest?.sizes ?? [], {
-    summary: `Smallest cluster size that any member reports, averaged over runs.${others === 0 ? '' : ` Not shown: ${plural(others, 'configuration')} with less disagreement.`}`,
+    summary: `Smallest cluster size that any member reports, averaged over runs.${omittedCount === 0 ? '' : ` Not shown: ${plural(omittedCount, 'configuration')} with less disagreement.`}`,
     yAxis: { ...linearAxis('percent'), min: round(axisStart(lowest, 1)), max: 1 },
     table: {
       columns: ['', 'smallest view, mean over runs', 'smallest view in any run'],
-      rows: entries.map((one) => [
-        one.point.name,
-        formatPercent(Math.min(...one.sizes.map(shareOf(one)))),
-        `${one.lowest} of ${one.nodes}`,
+      rows: entries.map((entry) => [
+        entry.point.name,
+        formatPercent(Math.min(...entry.sizes.map(shareOf(entry)))),
+        `${entry.lowest} of ${entry.nodes}`,
       ]),
     },
   })

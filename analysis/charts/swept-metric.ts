@@ -3,7 +3,7 @@
 import type { RunsFigure, RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
+import { axisEnd, axisStyle, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { HUES } from './detection-vs-false-positives.ts'
@@ -32,17 +32,17 @@ export function sweptMetricChart(
       ),
     ].join(', ')
   const lines = [...Map.groupBy(measured, ({ point }) => lineOf(point))]
-  const placed = (point: MeasuredPoint) => values.indexOf(point.settings[flag] ?? '')
-  const series = lines.flatMap(([line, ofLine], index): ChartOption[] => {
+  const xIndexOf = (point: MeasuredPoint) => values.indexOf(point.settings[flag] ?? '')
+  const series = lines.flatMap(([line, linePoints], index): ChartOption[] => {
     const itemStyle = { color: color(HUES[index % HUES.length] ?? 'first') }
-    const inOrder = ofLine.toSorted((one, other) => placed(one.point) - placed(other.point))
+    const inOrder = linePoints.toSorted((one, other) => xIndexOf(one.point) - xIndexOf(other.point))
     return [
       {
         name: line,
         type: 'line',
         symbol: 'circle',
         symbolSize: 6,
-        data: inOrder.map(({ point, figure }): Json => [placed(point), round(figure.mean)]),
+        data: inOrder.map(({ point, figure }): Json => [xIndexOf(point), round(figure.mean)]),
         itemStyle,
         tooltip: { valueFormatter: fn(AXES[unit]) },
       },
@@ -51,12 +51,14 @@ export function sweptMetricChart(
         silent: true,
         renderItem: fn('cross'),
         itemStyle,
-        data: inOrder.map(({ point, figure }) => barOf(placed(point), figure)),
+        data: inOrder.map(({ point, figure }) => errorBarOf(xIndexOf(point), figure)),
         tooltip: { show: false },
       },
     ]
   })
-  const most = Math.max(...measured.map(({ figure }) => figure.interval?.[1] ?? figure.mean))
+  const highestValue = Math.max(
+    ...measured.map(({ figure }) => figure.interval?.[1] ?? figure.mean),
+  )
   return {
     id: `swept-${flag}-${figureName.toLowerCase()}`,
     title: `${name.charAt(0).toUpperCase()}${name.slice(1)}, by ${flag}`,
@@ -66,8 +68,8 @@ export function sweptMetricChart(
       { x: flag, y: short },
       {
         legend: legend(series.filter(({ type }) => type === 'line')),
-        xAxis: { type: 'category', data: values, ...axisLook(), splitLine: { show: false } },
-        yAxis: { ...linearAxis(AXES[unit]), max: round(axisEnd(most)) },
+        xAxis: { type: 'category', data: values, ...axisStyle(), splitLine: { show: false } },
+        yAxis: { ...linearAxis(AXES[unit]), max: round(axisEnd(highestValue)) },
         series,
       },
     ),
@@ -81,7 +83,7 @@ export function sweptMetricChart(
   }
 }
 
-function barOf(x: number, { mean, interval }: RunsFigure): Json {
+function errorBarOf(x: number, { mean, interval }: RunsFigure): Json {
   const [low, high] = interval ?? [mean, mean]
   return [x, round(mean), x, x, round(Math.max(0, low)), round(high), 0, 0]
 }

@@ -3,7 +3,7 @@ import { formatDuration, plural } from '../formatting/format.ts'
 import { printableStrings } from '../formatting/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
 import type { BusiestMoment } from '../records/syscall-report.ts'
-import { axisLook, round, timeAxis } from './axes.ts'
+import { axisStyle, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
@@ -13,7 +13,7 @@ const ROW_PX = 44
 /** `ready` is a poll or futex call that returned too quickly to count as a wait. */
 type BarKind = CallKind | 'ready'
 
-type Look = {
+type BarStyle = {
   readonly kind: BarKind
   readonly label: string
   readonly color: ColorName
@@ -21,7 +21,7 @@ type Look = {
   readonly status: number
 }
 
-const LOOKS: readonly Look[] = [
+const BAR_STYLES: readonly BarStyle[] = [
   { kind: 'send', label: 'sends and writes', color: 'first', status: 5 },
   { kind: 'receive', label: 'receives and reads', color: 'second', status: 6 },
   { kind: 'other', label: 'other calls', color: 'third', status: 7 },
@@ -35,40 +35,40 @@ const THICK = [0.1, 0.9] as const
 
 type Bar = BusiestMoment['bars'][number]
 
-/** Undefined where the capture has no times. */
-export function syscallTimeline(foreign: BusiestMoment | null): Chart | undefined {
-  if (foreign === null || foreign.bars.length === 0) return undefined
-  const moment = printableStrings(foreign)
-  const threads = moment.threads.map(threadName)
-  const looks = LOOKS.filter(({ kind }) => moment.bars.some((bar) => kindOf(bar) === kind))
+/** Returns undefined if the capture has no timestamps. */
+export function syscallTimeline(untrustedInterval: BusiestMoment | null): Chart | undefined {
+  if (untrustedInterval === null || untrustedInterval.bars.length === 0) return undefined
+  const interval = printableStrings(untrustedInterval)
+  const threads = interval.threads.map(threadName)
+  const styles = BAR_STYLES.filter(({ kind }) => interval.bars.some((bar) => kindOf(bar) === kind))
   return {
     id: 'syscall-timeline',
     title: 'System calls in the busiest interval',
-    summary: summaryOf(moment),
+    summary: summaryOf(interval),
     heightPx: 108 + threads.length * ROW_PX,
     option: titledOption(
       { x: 'Time since the start of the interval', y: 'Thread' },
       {
         legend: {
-          ...legend(looks.map(({ label }) => ({ name: label }))),
+          ...legend(styles.map(({ label }) => ({ name: label }))),
           show: true,
           selectedMode: false,
         },
         tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
-        xAxis: timeAxis(0, moment.lengthS),
+        xAxis: timeAxis(0, interval.lengthS),
         yAxis: {
           type: 'category',
           data: threads,
           inverse: true,
-          ...axisLook(),
+          ...axisStyle(),
           splitLine: { show: false },
         },
-        series: looks.map((look) => seriesOf(look, moment)),
+        series: styles.map((style) => seriesOf(style, interval)),
       },
     ),
     table: {
       columns: ['time', 'thread', 'call', 'message', 'duration'],
-      rows: moment.bars.map((bar) => [
+      rows: interval.bars.map((bar) => [
         formatDuration(bar.startS),
         threads[bar.thread] ?? '',
         bar.name,
@@ -89,13 +89,16 @@ function kindOf({ kind, isWait }: Bar): BarKind {
   return kind === 'wait' ? 'ready' : kind
 }
 
-function seriesOf({ kind, label, color: hue, status }: Look, moment: BusiestMoment): ChartOption {
+function seriesOf(
+  { kind, label, color: hue, status }: BarStyle,
+  interval: BusiestMoment,
+): ChartOption {
   const [low, high] = kind === 'wait' ? THIN : THICK
-  const data = moment.bars
+  const data = interval.bars
     .filter((bar) => kindOf(bar) === kind)
     .map(({ thread, name, text, startS, durationS }): Json => {
       const fromS = round(Math.max(0, startS))
-      const toS = round(Math.min(moment.lengthS, startS + durationS))
+      const toS = round(Math.min(interval.lengthS, startS + durationS))
       return {
         name: text === '' ? name : `${name}: ${text}`,
         value: [thread, fromS, toS, low, high, status, round(durationS)],
@@ -115,10 +118,10 @@ function seriesOf({ kind, label, color: hue, status }: Look, moment: BusiestMome
 }
 
 function summaryOf({ atS, lengthS, calls, left, threads }: BusiestMoment): string {
-  const rest = left === 0 ? '' : ` The next ${plural(left, 'call')} are not shown.`
+  const omittedNote = left === 0 ? '' : ` The next ${plural(left, 'call')} are not shown.`
   return (
     `${plural(calls, 'call')} (excluding waits) completed in ${formatDuration(lengthS)}, ` +
     `${formatDuration(atS)} into the capture, on ${plural(threads.length, 'thread')}. ` +
-    `Thin grey bars are waits.${rest}`
+    `Thin grey bars are waits.${omittedNote}`
   )
 }

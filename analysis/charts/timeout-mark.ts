@@ -18,18 +18,18 @@ export function timeoutMark(
 ): TimeoutMark {
   const range = logRange(samplesS)
   if (timeoutS === undefined) return { range, markLine: undefined }
-  const near = log(timeoutS) <= range.max + STRETCH_DECADES
-  const shown = near ? logRange([...samplesS, timeoutS]) : range
-  const at = Math.min(shown.max, Math.max(shown.min, log(timeoutS)))
-  const beyond = log(timeoutS) > shown.max
+  const isNearData = log(timeoutS) <= range.max + STRETCH_DECADES
+  const axisRange = isNearData ? logRange([...samplesS, timeoutS]) : range
+  const at = Math.min(axisRange.max, Math.max(axisRange.min, log(timeoutS)))
+  const isOffAxis = log(timeoutS) > axisRange.max
   return {
-    range: shown,
+    range: axisRange,
     markLine: {
       symbol: 'none',
       silent: true,
-      lineStyle: { color: color('second'), type: 'dashed', width: beyond ? 0 : 1 },
+      lineStyle: { color: color('second'), type: 'dashed', width: isOffAxis ? 0 : 1 },
       label: {
-        formatter: beyond ? (axis === 'xAxis' ? `${text} →` : `${text} ↑`) : text,
+        formatter: isOffAxis ? (axis === 'xAxis' ? `${text} →` : `${text} ↑`) : text,
         // Below a horizontal line, because timed-out probes are drawn above it.
         position: axis === 'xAxis' ? 'insideEndTop' : 'insideEndBottom',
         color: color('second'),

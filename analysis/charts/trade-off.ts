@@ -8,7 +8,7 @@ import {
 } from '../formatting/format.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import type { Wish } from '../searches/advising/wish.ts'
-import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
+import { axisEnd, axisStyle, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 type Dot = {
@@ -37,7 +37,7 @@ const COSTS: readonly Cost[] = [
       deaths && { cost: deaths.mean || deaths.interval[1], isBound: deaths.count === 0 },
     format: formatNumber,
     axis: (costs) => ({
-      ...axisLook(),
+      ...axisStyle(),
       type: 'log',
       min: 10 ** Math.floor(Math.log10(Math.min(...costs) / 2)),
       max: 10 ** Math.ceil(Math.log10(Math.max(...costs) * 2)),
@@ -93,16 +93,16 @@ function chartOf(
   ] as const
   const longestS = axisEnd(1.1 * Math.max(withinS, ...dots.map(({ seconds }) => seconds)))
   const series = groups
-    .filter(([, , , own]) => own.length > 0)
+    .filter(([, , , groupDots]) => groupDots.length > 0)
     .map(
-      ([group, hue, symbol, own]): ChartOption => ({
+      ([group, hue, symbol, groupDots]): ChartOption => ({
         name: group,
         type: 'scatter',
         symbol,
         symbolSize: group === 'others' ? 9 : 14,
         itemStyle: { color: color(hue), opacity: 1 },
         labelLayout: { hideOverlap: true },
-        data: own.map(
+        data: groupDots.map(
           ({ tried, seconds, cost, isBound }): Json => ({
             value: [round(seconds), round(cost)],
             ...(isBound && {

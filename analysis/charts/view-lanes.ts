@@ -10,7 +10,7 @@ import {
 import { VIEW_STATUSES } from '../metrics/views/view-counts.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { Timeline } from '../records/timeline.ts'
-import { axisLook, round, timeAxis } from './axes.ts'
+import { axisStyle, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn, legend } from './chart.ts'
 import { faultMarks } from './fault-marks.ts'
@@ -23,19 +23,19 @@ const SPANS_MAX = 200
 /** A case ends right after a violation, so the final states are drawn a little longer to be visible. */
 const OVERHANG = 1.03
 
-/** `wrong` views come first and are flagged. */
+/** The lanes of `violatingViews` come first and are marked with ✗. */
 export function viewLanesChart(
   timeline: Timeline,
   { faults, durationS }: Pick<RunRecord, 'faults' | 'durationS'>,
-  wrong: readonly Pair[],
+  violatingViews: readonly Pair[],
 ): Chart {
   const toS = Math.max(1, durationS * OVERHANG)
   const members = [...new Set(timeline.lives.map(({ member }) => member))]
-  const short = shortNames(members)
-  const isWrong = (pair: Pair) => wrong.some((one) => isSame(one, pair))
+  const shortName = shortNames(members)
+  const isWrong = (pair: Pair) => violatingViews.some((one) => isSamePair(one, pair))
   const observers = [...runningAt(timeline, 0), ...runningAt(timeline, durationS)]
   // Shading for members that never return would pile up and look like a state.
-  const marked = faults.map((fault) =>
+  const markedFaults = faults.map((fault) =>
     fault.kind === 'crash' || fault.kind === 'leave'
       ? { ...fault, endedAtS: fault.endedAtS ?? fault.startedAtS }
       : fault,
@@ -45,13 +45,13 @@ export function viewLanesChart(
     .filter((pair) => isWrong(pair) || observers.includes(pair.agent))
     .sort((one, other) => Number(isWrong(other)) - Number(isWrong(one)))
     .map((pair) => ({
-      name: `${isWrong(pair) ? '✗ ' : ''}${short(pair.agent)} sees ${short(pair.member)}`,
+      name: `${isWrong(pair) ? '✗ ' : ''}${shortName(pair.agent)} sees ${shortName(pair.member)}`,
       isWrong: isWrong(pair),
       spans: spansOf(timeline, pair, toS),
     }))
     .filter((lane) => lane.isWrong || lane.spans.length > 0)
     .slice(0, LANES_MAX)
-  const series = VIEW_STATUSES.map((name, paint) => ({
+  const series = VIEW_STATUSES.map((name, colorIndex) => ({
     name,
     type: 'custom',
     renderItem: fn('strip'),
@@ -61,13 +61,13 @@ export function viewLanesChart(
     data: lanes.flatMap(({ spans }, row) =>
       spans
         .filter(({ status }) => status === name)
-        .map((span) => [row, round(span.fromS), round(span.toS), 0, 1, paint]),
+        .map((span) => [row, round(span.fromS), round(span.toS), 0, 1, colorIndex]),
     ),
   }))
   return {
     id: 'view-lanes',
     title: 'What each member reported',
-    summary: `Dashed lines and shading mark faults. A lane is empty while its observer is down or does not know the peer.${wrong.length > 0 ? ' ✗ marks the views that violated the expectation.' : ''}`,
+    summary: `Dashed lines and shading mark faults. A lane is empty while its observer is down or does not know the peer.${violatingViews.length > 0 ? ' ✗ marks the views that violated the expectation.' : ''}`,
     heightPx: 100 + lanes.length * 20,
     option: titledOption(
       { x: 'Time', y: 'View' },
@@ -75,7 +75,7 @@ export function viewLanesChart(
         legend: { ...legend(series), selectedMode: false },
         xAxis: timeAxis(0, toS),
         yAxis: {
-          ...axisLook(),
+          ...axisStyle(),
           type: 'category',
           data: lanes.map(({ name }) => name),
           inverse: true,
@@ -83,7 +83,7 @@ export function viewLanesChart(
           axisLabel: { color: color('muted'), interval: 0 },
         },
         tooltip: { show: false },
-        series: [...series, ...faultMarks(marked, short, { fromS: 0, toS })],
+        series: [...series, ...faultMarks(markedFaults, shortName, { fromS: 0, toS })],
       },
     ),
     table: {
@@ -94,7 +94,7 @@ export function viewLanesChart(
 }
 
 function spansOf(timeline: Timeline, pair: Pair, endS: number): Span[] {
-  const reports = timeline.reports.filter((report) => isSame(report, pair))
+  const reports = timeline.reports.filter((report) => isSamePair(report, pair))
   return transitionsOf({ ...timeline, reports }, endS)
     .filter(({ before, after }) => before !== after)
     .map(({ atS, after }, index, changes) => ({
@@ -109,6 +109,6 @@ function spansOf(timeline: Timeline, pair: Pair, endS: number): Span[] {
     .slice(-SPANS_MAX)
 }
 
-function isSame(one: Pair, other: Pair): boolean {
+function isSamePair(one: Pair, other: Pair): boolean {
   return one.agent === other.agent && one.member === other.member
 }

@@ -22,16 +22,16 @@ const ROWS_PX = 560
 const [ROW_PX_MIN, ROW_PX_MAX] = [3, 34]
 const HEAD_PX = 86
 /** The table names at most this many observers per row, and otherwise counts them. */
-const NAMED_MAX = 12
+const NAMED_OBSERVERS_MAX = 12
 /** Above this many members, grid lines would hide the cells. */
-const LINED_MAX = 60
+const GRID_MEMBERS_MAX = 60
 /** More column labels than this fit only at an angle. */
-const LEVEL_LABELS_MAX = 8
+const HORIZONTAL_LABELS_MAX = 8
 
-type Shown = { readonly name: string; readonly hue: ColorName; readonly mark: CellMark }
-const UNKNOWN: Shown = { name: 'unknown', hue: 'faint', mark: 'none' }
-const GONE: Shown = { name: 'left', hue: 'left', mark: 'dash' }
-const SHOWN: Readonly<Record<Exclude<MemberStatus, 'alive'>, Shown>> = {
+type CellStyle = { readonly name: string; readonly hue: ColorName; readonly mark: CellMark }
+const UNKNOWN: CellStyle = { name: 'unknown', hue: 'faint', mark: 'none' }
+const GONE: CellStyle = { name: 'left', hue: 'left', mark: 'dash' }
+const CELL_STYLES: Readonly<Record<Exclude<MemberStatus, 'alive'>, CellStyle>> = {
   suspect: { name: 'suspect', hue: 'suspect', mark: 'question' },
   dead: { name: 'dead', hue: 'dead', mark: 'cross' },
   left: GONE,
@@ -39,18 +39,18 @@ const SHOWN: Readonly<Record<Exclude<MemberStatus, 'alive'>, Shown>> = {
 }
 
 export function viewMatrix({ members, views }: Standing): Chart {
-  const short = shortNames(members.map(({ address }) => address))
-  const names = members.map(({ address }) => short(address))
+  const shortName = shortNames(members.map(({ address }) => address))
+  const names = members.map(({ address }) => shortName(address))
   const notAlive = members.flatMap(({ isRunning }, by) => {
     if (!isRunning) return []
     return members.flatMap((_, of) => {
       const state = views[by]?.[of]
       if (by === of || state === 'alive') return []
-      return [{ by, of, shown: state ? SHOWN[state] : UNKNOWN }]
+      return [{ by, of, shown: state ? CELL_STYLES[state] : UNKNOWN }]
     })
   })
   // Blank out each member's view of itself, and the rows of members that are not running.
-  const empty = members.flatMap(({ isRunning }, by): Json[] =>
+  const blankCells = members.flatMap(({ isRunning }, by): Json[] =>
     isRunning ? [[by, by, 0]] : members.map((_, of) => [of, by, 0]),
   )
   const cells = (name: string, hue: ColorName, data: Json[]): ChartOption => ({
@@ -63,11 +63,11 @@ export function viewMatrix({ members, views }: Standing): Chart {
   })
   const series = [
     { type: 'custom', name: 'alive', itemStyle: { color: color('alive') }, data: [] },
-    ...[...Map.groupBy(notAlive, ({ shown }) => shown)].map(([{ name, hue, mark }, own]) =>
+    ...[...Map.groupBy(notAlive, ({ shown }) => shown)].map(([{ name, hue, mark }, groupCells]) =>
       cells(
         name,
         hue,
-        own.map(({ by, of }) => ({
+        groupCells.map(({ by, of }) => ({
           name: `${names[by]}: ${names[of]} is ${name}`,
           value: [of, by, CELL_MARKS.indexOf(mark)],
         })),
@@ -83,7 +83,7 @@ export function viewMatrix({ members, views }: Standing): Chart {
     axisTick: { show: false },
     axisLabel: { color: color('muted'), hideOverlap: true },
     splitLine: {
-      show: members.length <= LINED_MAX,
+      show: members.length <= GRID_MEMBERS_MAX,
       interval: 0,
       lineStyle: { color: color('background'), width: 2 },
     },
@@ -111,22 +111,22 @@ export function viewMatrix({ members, views }: Standing): Chart {
         xAxis: {
           ...axis,
           position: 'top',
-          axisLabel: { ...axis.axisLabel, rotate: members.length > LEVEL_LABELS_MAX ? 45 : 0 },
+          axisLabel: { ...axis.axisLabel, rotate: members.length > HORIZONTAL_LABELS_MAX ? 45 : 0 },
         },
         yAxis: { ...axis, inverse: true },
-        series: [...series, { ...cells('', 'background', empty), silent: true }],
+        series: [...series, { ...cells('', 'background', blankCells), silent: true }],
       },
     ),
     table: {
       columns: ['member', 'state', 'observers'],
       rows: [
         ...Map.groupBy(notAlive, ({ of, shown }) => `${names[of]} ${shown.name}`).values(),
-      ].map((own) => [
-        names[own[0]?.of ?? 0] ?? '',
-        own[0]?.shown.name ?? '',
-        own.length > NAMED_MAX
-          ? formatCount(own.length)
-          : own.map(({ by }) => names[by]).join(', '),
+      ].map((groupCells) => [
+        names[groupCells[0]?.of ?? 0] ?? '',
+        groupCells[0]?.shown.name ?? '',
+        groupCells.length > NAMED_OBSERVERS_MAX
+          ? formatCount(groupCells.length)
+          : groupCells.map(({ by }) => names[by]).join(', '),
       ]),
     },
   }

@@ -22,7 +22,7 @@ export type Finding = {
 type Side = 'accused-down' | 'accused' | 'accuser' | 'path' | 'network' | 'unknown'
 type Tally = Readonly<Record<'count' | 'refuted' | 'confirmed' | 'open', number>>
 
-type Explained = Accusation & {
+type ExplainedSuspicion = Accusation & {
   readonly ping: UnansweredPing | undefined
   readonly evidence:
     | { readonly toAccuser: Answers; readonly ofAccused: Answers; readonly cause: Side }
@@ -36,7 +36,7 @@ type Culprit = {
   readonly made: Tally
   readonly got: Tally
   readonly deaths: number
-  /** How many peers those involve, one of them, and how many of them are not at fault themselves. */
+  /** The number of peers in those suspicions. `partner` is one of them, and `credible` counts those not at fault. */
   readonly others: number
   readonly partner: string
   readonly credible: number
@@ -46,7 +46,7 @@ type Culprit = {
 export type Explanation = {
   readonly story: Story
   /** In time order. */
-  readonly accusations: readonly Explained[]
+  readonly accusations: readonly ExplainedSuspicion[]
   readonly tally: Tally
   readonly members: number
   /** The member that caused the most suspicions comes first. */
@@ -56,7 +56,7 @@ export type Explanation = {
 export function explain(story: Story): Explanation {
   const diagnosis = diagnoseStory(story)
   const { suspicions, members, history } = diagnosis
-  const accusations = suspicions.map((suspicion): Explained => {
+  const accusations = suspicions.map((suspicion): ExplainedSuspicion => {
     const { member, by, startedAtS, endedAtS, outcome, finding } = suspicion
     return {
       member,
@@ -101,14 +101,14 @@ function sideOf({ member, finding }: Suspicion): Side {
 }
 
 function culpritsOf(suspicions: readonly Suspicion[], { probes }: Story): Culprit[] {
-  const shares = Map.groupBy(suspicions, ({ finding }) => finding?.member)
-  shares.delete(undefined)
-  return [...shares]
+  const suspicionsByCulprit = Map.groupBy(suspicions, ({ finding }) => finding?.member)
+  suspicionsByCulprit.delete(undefined)
+  return [...suspicionsByCulprit]
     .sort(([, one], [, other]) => other.length - one.length)
-    .map(([member = '', share]) => {
-      const got = share.filter((one) => one.member === member)
-      const made = share.filter((one) => one.member !== member)
-      const peers = [...new Set(share.map((one) => (one.member === member ? one.by : one.member)))]
+    .map(([member = '', caused]) => {
+      const got = caused.filter((one) => one.member === member)
+      const made = caused.filter((one) => one.member !== member)
+      const peers = [...new Set(caused.map((one) => (one.member === member ? one.by : one.member)))]
       const [typical] = got.length >= made.length ? got : made
       return {
         member,
@@ -117,15 +117,15 @@ function culpritsOf(suspicions: readonly Suspicion[], { probes }: Story): Culpri
         deaths: new Set(got.flatMap(({ episode }) => episode.death ?? [])).size,
         others: peers.length,
         partner: peers[0] ?? '',
-        credible: peers.filter((peer) => !shares.has(peer)).length,
+        credible: peers.filter((peer) => !suspicionsByCulprit.has(peer)).length,
         cause: probes && typical && sideOf(typical),
       }
     })
 }
 
 function tallyOf(suspicions: readonly Suspicion[]): Tally {
-  const count = (wanted: Suspicion['outcome']): number =>
-    suspicions.filter(({ outcome }) => outcome === wanted).length
+  const count = (expectedOutcome: Suspicion['outcome']): number =>
+    suspicions.filter(({ outcome }) => outcome === expectedOutcome).length
   return {
     count: suspicions.length,
     refuted: count('refuted'),

@@ -22,12 +22,12 @@ const FRACTION_FAULTS: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', '
 /** The affected members: `:9002`, or `:9000 → :9002` for a fault on the packets between them. */
 export function affectedMembersText(
   { kind, from, to }: Pick<Fault, 'kind' | 'from' | 'to'>,
-  short = (address: string) => address,
+  shortName = (address: string) => address,
 ): string {
   const names = (members: readonly string[] | null) => {
     if (members === null) return 'all'
     if (members.length > NAMED_MEMBERS_MAX) return plural(members.length, 'member')
-    return members.map(short).join(', ')
+    return members.map(shortName).join(', ')
   }
   const isPacketFault = !MEMBER_FAULTS.has(kind) && (from !== null || to !== null)
   return isPacketFault ? `${names(from)} → ${names(to)}` : names(to)

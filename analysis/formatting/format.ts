@@ -13,10 +13,11 @@ export function formatDuration(seconds: number | null | undefined): string {
   if (rounded < 1e-3) return `${sign}${significant(rounded * 1e6)} µs`
   if (rounded < 1) return `${sign}${significant(rounded * 1e3)} ms`
   if (rounded < 60) return `${sign}${significant(rounded)} s`
-  const whole = Math.round(Math.abs(seconds))
-  const two = (value: number) => String(value).padStart(2, '0')
-  if (whole < 3600) return `${sign}${Math.floor(whole / 60)}m ${two(whole % 60)}s`
-  return `${sign}${Math.floor(whole / 3600)}h ${two(Math.floor((whole % 3600) / 60))}m`
+  const wholeSeconds = Math.round(Math.abs(seconds))
+  const twoDigits = (value: number) => String(value).padStart(2, '0')
+  if (wholeSeconds < 3600)
+    return `${sign}${Math.floor(wholeSeconds / 60)}m ${twoDigits(wholeSeconds % 60)}s`
+  return `${sign}${Math.floor(wholeSeconds / 3600)}h ${twoDigits(Math.floor((wholeSeconds % 3600) / 60))}m`
 }
 
 /** Like `formatDuration` without trailing zeros, for axes and settings: `20 µs`, `30 s`, `2m`. */
@@ -80,6 +81,6 @@ export function formatInterval(interval: readonly [number, number] | null | unde
 }
 
 /** `1 agent`, `4 agents`. */
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${formatCount(count)} ${count === 1 ? one : many}`
+export function plural(count: number, singular: string, pluralForm = `${singular}s`): string {
+  return `${formatCount(count)} ${count === 1 ? singular : pluralForm}`
 }

@@ -43,7 +43,7 @@ const PROGRAMS: Readonly<Record<string, { readonly title: string; readonly note?
   swimbench: { title: 'Try it on real processes' },
 }
 
-/** Below this, ordinary pauses of a runtime or a virtual machine come close to the timeout. */
+/** Ordinary pauses of a runtime or a virtual machine come close to a suspicion timeout shorter than this. */
 const SHORT_SUSPICION_S = 3
 const MORE_RUNS = 4
 
@@ -52,7 +52,7 @@ export type AdviceReport = {
   readonly blocks: readonly (Block | undefined)[]
 }
 
-/** Shown with its command in a summary too, unlike the advice of a warning. */
+/** A limit of the result. The terminal summary shows its command, whereas it omits the advice of a warning. */
 type Caveat = { readonly text: string; readonly command?: string }
 
 export function libraryAdviceReport(
@@ -61,13 +61,17 @@ export function libraryAdviceReport(
   search: { readonly id: string; readonly isOver: boolean },
 ): AdviceReport {
   const { advised, defaults, tried } = advice
-  const resume = `swimbench simulate --resume ${search.id}`
+  const resumeCommand = `swimbench simulate --resume ${search.id}`
   const caveats = advised
-    ? [shortSuspicion(advised), renewals(advised), unboundedRate(advised, userGoal, resume)]
+    ? [
+        shortSuspicionCaveat(advised),
+        identityRenewalCaveat(advised),
+        unboundedRateCaveat(advised, userGoal, resumeCommand),
+      ]
     : [
         search.isOver
-          ? nextStep(tried, userGoal, resume)
-          : { text: 'No settings are confirmed yet. To continue:', command: resume },
+          ? nextStep(tried, userGoal, resumeCommand)
+          : { text: 'No settings are confirmed yet. To continue:', command: resumeCommand },
       ]
   return {
     verdict: verdictOf(advice, userGoal, search.isOver),
@@ -114,8 +118,8 @@ function verdictOf({ advised, tried }: LibraryAdvice, userGoal: Wish, isOver: bo
   const { simulatedS, falseDeathsPerDayMax } = advised.metrics
   const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`
   if (advised.standing === 'good') return { tone: 'good', text: `${detects}, with ${deathRate}` }
-  const unseen = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
-  return { tone: 'attention', text: `${detects}. There was ${unseen}` }
+  const noFalseDeaths = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
+  return { tone: 'attention', text: `${detects}. There was ${noFalseDeaths}` }
 }
 
 function comparisonTable(
@@ -180,17 +184,21 @@ function isUndecided({ stage, judged }: TriedSettings, userGoal: Wish): boolean 
   return stage === 'confirmation' && meetsGoalOnAverage(judged, userGoal)
 }
 
-function unboundedRate(advised: TriedSettings, userGoal: Wish, resume: string): Caveat | undefined {
+function unboundedRateCaveat(
+  advised: TriedSettings,
+  userGoal: Wish,
+  resumeCommand: string,
+): Caveat | undefined {
   if (advised.standing !== 'unseen') return undefined
   const hoursEach = advised.metrics.simulatedS / 3600 / advised.records.length
   const runs = runsToTell(userGoal, hoursEach)
   return {
     text: `Showing fewer than ${plural(userGoal.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation:`,
-    command: `${resume} --runs ${runs}`,
+    command: `${resumeCommand} --runs ${runs}`,
   }
 }
 
-function shortSuspicion({ suspicionS }: TriedSettings): Caveat | undefined {
+function shortSuspicionCaveat({ suspicionS }: TriedSettings): Caveat | undefined {
   if (suspicionS === null || suspicionS >= SHORT_SUSPICION_S) return undefined
   return {
     text: `A member that stalls for ${formatDurationShort(suspicionS)}, as in a garbage collection, can be declared dead. The simulated members never lack CPU, so try the settings on your own machines`,
@@ -198,7 +206,7 @@ function shortSuspicion({ suspicionS }: TriedSettings): Caveat | undefined {
 }
 
 /** The cause of foca's failure in the `short-pause` case. */
-function renewals({ inOtherWords, metrics }: TriedSettings): Caveat | undefined {
+function identityRenewalCaveat({ inOtherWords, metrics }: TriedSettings): Caveat | undefined {
   if (inOtherWords?.['foca'] === undefined || !metrics.falseSuspicions) return undefined
   return {
     text: 'In foca 2.0.0, a member that refutes a suspicion is still told that it is down, and renews its identity. So expect renewals after false suspicions. They count as false deaths only if a peer reports the member as down',
@@ -209,22 +217,22 @@ function renewals({ inOtherWords, metrics }: TriedSettings): Caveat | undefined 
 function nextStep(
   tried: readonly TriedSettings[],
   userGoal: Wish,
-  resume: string,
+  resumeCommand: string,
 ): Caveat | undefined {
   const undecided = tried.find((one) => isUndecided(one, userGoal))
   if (undecided !== undefined) {
     return {
       text: `With ${undecided.label}, the goal was met on average over ${plural(undecided.records.length, 'run')}, but not significantly. To add runs:`,
-      command: `${resume} --runs ${MORE_RUNS * undecided.records.length}`,
+      command: `${resumeCommand} --runs ${MORE_RUNS * undecided.records.length}`,
     }
   }
   const [fastest] = tried
     .filter(({ metrics }) => metrics.falseDeaths === 0 && metrics.detectionP95S !== null)
     .toSorted((a, b) => Number(a.metrics.detectionP95S) - Number(b.metrics.detectionP95S))
-  const nearest = fastest
+  const nearestMiss = fastest
     ? `The fastest settings without a false death were ${fastest.label}, with a p95 of ${formatDuration(fastest.metrics.detectionP95S)} in ${plural(fastest.records.length, 'run')}`
     : 'All settings tried had false deaths or missed crashes'
-  return { text: `${nearest}. Allow more time with --advise, or raise --false-deaths` }
+  return { text: `${nearestMiss}. Allow more time with --advise, or raise --false-deaths` }
 }
 
 function detectionText(seconds: number | null): string {
@@ -247,9 +255,9 @@ function rateText(bytes: number | null): string {
 
 export function rangeText(
   range: readonly [number, number] | undefined,
-  write: (value: number) => string = formatNumber,
+  format: (value: number) => string = formatNumber,
 ): string {
   if (range === undefined) return ABSENT
   const [low, high] = range
-  return low === 0 ? `at most ${write(high)}` : `${write(low)} … ${write(high)}`
+  return low === 0 ? `at most ${format(high)}` : `${format(low)} … ${format(high)}`
 }

@@ -70,13 +70,13 @@ export function adviceOf(
 ): { readonly verdict: Document['verdict']; readonly blocks: readonly (Block | undefined)[] } {
   const tried = points.map((point) => triedOf(point, goal))
   const best = advised(tried)
-  const likely = tried.find(
+  const promising = tried.find(
     ({ standing, judged }) => standing === 'open' && meetsGoalOnAverage(judged, goal),
   )
-  const more = (runs: number) => `swimbench simulate --resume ${sweep.id} --runs ${runs}`
+  const moreRunsCommand = (runs: number) => `swimbench simulate --resume ${sweep.id} --runs ${runs}`
   const warnings = [
-    best?.standing === 'unseen' ? tooShort(best, goal, more) : undefined,
-    best === undefined && likely ? notCertain(likely, more) : undefined,
+    best?.standing === 'unseen' ? tooShortWarning(best, goal, moreRunsCommand) : undefined,
+    best === undefined && promising ? notSignificantWarning(promising, moreRunsCommand) : undefined,
   ]
   return {
     verdict: verdictOf(best, tried.length, goal, sweep.planned !== undefined),
@@ -91,16 +91,18 @@ export function adviceOf(
 }
 
 /**
- * The command that repeats this search for memberlist. `--runs` and `--duration` are dropped, because it needs other
- * values.
+ * The command that repeats this search for memberlist. `--runs` and `--duration` are dropped, because a
+ * library search needs different values.
  */
 function libraryCommand(
   { withinS }: Wish,
   args = ['--advise', `${withinS}s`] as readonly string[],
 ): string {
-  const isSize = (word = ''): boolean => /^--(?:runs|duration)$/.test(word)
-  const kept = args.filter((word, at) => !isSize(word) && !isSize(args[at - 1]))
-  return ['swimbench', 'simulate', 'memberlist', ...kept].map(shellWord).join(' ')
+  const isRunsOrDurationFlag = (word = ''): boolean => /^--(?:runs|duration)$/.test(word)
+  const keptArgs = args.filter(
+    (word, at) => !isRunsOrDurationFlag(word) && !isRunsOrDurationFlag(args[at - 1]),
+  )
+  return ['swimbench', 'simulate', 'memberlist', ...keptArgs].map(shellWord).join(' ')
 }
 
 /** A one-line progress message with a configuration's result. */
@@ -136,21 +138,28 @@ function verdictOf(
       }
 }
 
-type MoreRuns = (runs: number) => string
+type MoreRunsCommand = (runs: number) => string
 
-function tooShort({ point, judged }: TriedPoint, goal: Wish, more: MoreRuns): ReportWarning {
+function tooShortWarning(
+  { point, judged }: TriedPoint,
+  goal: Wish,
+  moreRunsCommand: MoreRunsCommand,
+): ReportWarning {
   const hours = hoursOf(point.records)
   const runs = runsToTell(goal, hours / point.records.length)
   return {
     message: `No healthy member was declared dead in ${formatDurationShort(hours * 3600)}: the false positive rate is between 0 and ${formatNumber(judged.deaths?.interval[1])} per day`,
-    advice: `To check that it is below ${formatCount(goal.deathsPerDay)}: ${more(runs)}`,
+    advice: `To check that it is below ${formatCount(goal.deathsPerDay)}: ${moreRunsCommand(runs)}`,
   }
 }
 
-function notCertain({ point: { name, records } }: TriedPoint, more: MoreRuns): ReportWarning {
+function notSignificantWarning(
+  { point: { name, records } }: TriedPoint,
+  moreRunsCommand: MoreRunsCommand,
+): ReportWarning {
   return {
     message: `${name} met the targets on average over ${plural(records.length, 'run')}, but the result is not significant`,
-    advice: `Add runs: ${more(MORE_RUNS * records.length)}`,
+    advice: `Add runs: ${moreRunsCommand(MORE_RUNS * records.length)}`,
   }
 }
 
@@ -173,7 +182,7 @@ function triedTable(tried: readonly TriedPoint[]): Table {
       const { late, deaths } = judged
       const { messages, bytes } = point.figures
       return [
-        ...settingsIn(point),
+        ...settingCells(point),
         RESULT_LABELS[standing],
         ...(late
           ? [formatPercent(late.mean), rangeText(late.interval, formatPercent)]
@@ -187,7 +196,7 @@ function triedTable(tried: readonly TriedPoint[]): Table {
 }
 
 /** The table cells for a configuration. Settings that are the same in all but the presets are omitted to save width. */
-function settingsIn({ settings }: MeasuredPoint): [string, suspicion: string] {
+function settingCells({ settings }: MeasuredPoint): [string, suspicion: string] {
   const { preset, suspicion = '', 'probe-interval': interval } = settings
   return [interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`, suspicion]
 }

@@ -46,7 +46,7 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
   const skipped = steps.filter(({ reason }) => reason !== null)
   return {
     command: 'bisect',
-    title: `${soughtFailure(steps) ? 'failing runs' : metric} from ${named(good)} to ${named(bad)}`,
+    title: `${soughtFailure(steps) ? 'failing runs' : metric} from ${endpointText(good)} to ${endpointText(bad)}`,
     verdict: verdictOf(bisection),
     about: [
       id,
@@ -91,22 +91,27 @@ export function stepText(step: BisectionStep): Text {
 function verdictOf(bisection: Bisection): Verdict {
   const { outcome, steps, suspects, reason } = bisection
   const failing = steps.filter(({ failures }) => failures !== undefined)
-  const shown = failing.find(({ sha }) => sha === suspects.at(-1)?.sha) ?? failing[0]
-  const counts = shown?.failures ? [shown.failures.candidate, shown.failures.base] : []
-  const owners = [shown?.sha.slice(0, 8) ?? '', shortName(bisection.good)]
+  const failingStep = failing.find(({ sha }) => sha === suspects.at(-1)?.sha) ?? failing[0]
+  const counts = failingStep?.failures
+    ? [failingStep.failures.candidate, failingStep.failures.base]
+    : []
+  const commitNames = [failingStep?.sha.slice(0, 8) ?? '', shortName(bisection.good)]
   const failures = counts.flatMap(
-    (count, index) => describeFailures(count, owners[index] ?? '') || [],
+    (count, index) => describeFailures(count, commitNames[index] ?? '') || [],
   )
-  const isSought = soughtFailure(steps) !== undefined && reason === undefined
-  const text = (isSought ? failureVerdictText(bisection) : undefined) ?? verdictText(bisection)
-  const exited = bisection.warnings?.find(({ code }) => code === TRIAL_EXITED)
-  if (exited !== undefined) failures.push(asSentence(exited.message))
+  const isFailureSearch = soughtFailure(steps) !== undefined && reason === undefined
+  const text =
+    (isFailureSearch ? failureVerdictText(bisection) : undefined) ?? verdictText(bisection)
+  const exitWarning = bisection.warnings?.find(({ code }) => code === TRIAL_EXITED)
+  if (exitWarning !== undefined) failures.push(asSentence(exitWarning.message))
   return {
     tone:
-      outcome === 'found' && !exited && (isSought || shown === undefined) ? 'good' : 'attention',
+      outcome === 'found' && !exitWarning && (isFailureSearch || failingStep === undefined)
+        ? 'good'
+        : 'attention',
     word: WORDS[outcome],
     text: [text, ...failures.map((failure) => `${failure}.`)].join(' '),
-    ...(shown && { quote: quoteOf(counts) }),
+    ...(failingStep && { quote: quoteOf(counts) }),
   }
 }
 
@@ -117,12 +122,12 @@ function failureVerdictText({
   confidence,
 }: Bisection): string | undefined {
   if (confidence === null) return undefined
-  const sought = soughtFailure(steps)
-  const verb = sought && failureName(sought) === 'exit' ? 'crashes' : 'fails to converge'
-  const found = culprit
+  const failureKind = soughtFailure(steps)
+  const verb = failureKind && failureName(failureKind) === 'exit' ? 'crashes' : 'fails to converge'
+  const finding = culprit
     ? `${culprit.sha.slice(0, 8)} “${culprit.subject}” is the first commit that ${verb}`
     : `The first commit that ${verb} is one of ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}`
-  return `${found}. Confidence ${confidenceText(confidence)}.`
+  return `${finding}. Confidence ${confidenceText(confidence)}.`
 }
 
 function verdictText(bisection: Bisection): string {
@@ -132,26 +137,27 @@ function verdictText(bisection: Bisection): string {
   const { outcome, culprit, suspects, confidence, metric, good, bad, steps, looks, margin } =
     bisection
   const confidenceNote = confidence === null ? '' : ` Confidence ${confidenceText(confidence)}.`
-  const [ends] = steps
-  const between = ends === undefined ? '' : `${changeOf(ends)} (${rangeOf(ends)})`
+  const [endpointStep] = steps
+  const endpointChange =
+    endpointStep === undefined ? '' : `${changeOf(endpointStep)} (${rangeOf(endpointStep)})`
   const [before, after] = [shortName(good), shortName(bad)]
-  const whole = `From ${before} to ${after} it changed by ${between}.`
+  const overallChange = `From ${before} to ${after} it changed by ${endpointChange}.`
   switch (outcome) {
     case 'found':
-      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that changed ${metric}. ${whole}${confidenceNote}`
+      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that changed ${metric}. ${overallChange}${confidenceNote}`
     case 'range':
-      return `${metric} changed in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: the measurements could not narrow it further. ${whole}${confidenceNote}`
+      return `${metric} changed in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: the measurements could not narrow it further. ${overallChange}${confidenceNote}`
     case 'no-difference':
-      return `${before} and ${after} have the same ${metric}: ${between} is within ±${percent(margin)}. There is no commit to find.`
+      return `${before} and ${after} have the same ${metric}: ${endpointChange} is within ±${percent(margin)}. There is no commit to find.`
     case 'undecided':
-      return `It is unclear whether ${before} and ${after} differ in ${metric} by more than ${percent(margin)}: ${between}. Try --blocks ${2 * (looks.at(-1) ?? 0)}.`
+      return `It is unclear whether ${before} and ${after} differ in ${metric} by more than ${percent(margin)}: ${endpointChange}. Try --blocks ${2 * (looks.at(-1) ?? 0)}.`
     case 'interrupted':
       return `To continue, repeat the command with --resume ${bisection.id}`
   }
 }
 
 /** Formats an endpoint as `main (1a2b3c4d)`, or as the short hash alone if the user gave a hash. */
-function named(end: Bisection['good']): string {
+function endpointText(end: Bisection['good']): string {
   const short = end.sha.slice(0, 8)
   return shortName(end) === short ? short : `${end.name} (${short})`
 }
@@ -164,13 +170,13 @@ function commitTable({ commits, steps, suspects }: Bisection): Table {
   const suspected = new Set(suspects.map(({ sha }) => sha))
   const rows = commits.map(({ sha, subject }): Cell[] => {
     const step = steps.find((one) => one.sha === sha)
-    const mark: Cell = suspected.has(sha)
+    const commitCell: Cell = suspected.has(sha)
       ? { text: `${sha.slice(0, 8)} ←`, tone: 'bad' }
       : sha.slice(0, 8)
-    if (step === undefined) return [mark, '', '', '', '', '', subject]
+    if (step === undefined) return [commitCell, '', '', '', '', '', subject]
     const { verdict, confidence, blocks } = step
     return [
-      mark,
+      commitCell,
       { text: verdict, tone: TONES[verdict] },
       changeOf(step) || failedShare(step),
       rangeOf(step),

@@ -42,7 +42,7 @@ import {
 } from './document.ts'
 
 /** The last rows of a ranking are its worst results, so a terminal shows them too. */
-const WHOLE = { rowsShort: Number.MAX_SAFE_INTEGER }
+const ALL_ROWS = { rowsShort: Number.MAX_SAFE_INTEGER }
 
 /** The metrics in sets that fit the width of a page. */
 const TABLES: readonly (readonly Metric['key'][])[] = [
@@ -77,19 +77,19 @@ export function fieldDocument(field: Field): Document {
         INTERVALS,
         `Versions: ${entries.map((entry) => `${entry.name} ${versionOf(field, entry)}`).join(', ')}`,
       ),
-      warningsOf(gaps(field)),
+      warningsOf(coverageWarnings(field)),
       part('answer', 'limits', 'Limits of these results', [listOf(limitsOf(field))]),
-      losses(field),
-      ...variantsOf(field).map((variant) => results(field, variant)),
-      predictions(field),
-      unranked(field),
+      lossesPart(field),
+      ...variantsOf(field).map((variant) => resultsPart(field, variant)),
+      predictionsPart(field),
+      unrankedPart(field),
       part(
         'detail',
         'adapters',
         'Versions, adapters and guarantees',
-        entries.flatMap((entry) => adapter(field, entry)),
+        entries.flatMap((entry) => adapterBlocks(field, entry)),
       ),
-      part('detail', 'problems', 'Failed and incomplete runs', [problems(field)]),
+      part('detail', 'problems', 'Failed and incomplete runs', [problemList(field)]),
     ]),
   }
 }
@@ -110,7 +110,7 @@ export function fieldSummary(field: Field): Document {
     const id = `${group.variant}-${group.nodes}`
     return metrics.length === 0
       ? undefined
-      : part('answer', id, title, [tableOf(title, { columns, rows }, WHOLE)])
+      : part('answer', id, title, [tableOf(title, { columns, rows }, ALL_ROWS)])
   })
   const legend = textOf(
     'Median seconds to detect a killed process, a silent host, a hung process and a silent host under loss, and to heal a partition',
@@ -119,7 +119,7 @@ export function fieldSummary(field: Field): Document {
   )
   return {
     ...fieldDocument(field),
-    blocks: presentOf<Block>([...tables, legend, warningsOf(gaps(field))]),
+    blocks: presentOf<Block>([...tables, legend, warningsOf(coverageWarnings(field))]),
   }
 }
 
@@ -131,7 +131,7 @@ function listOf(texts: readonly string[]): Block | undefined {
   return texts.length === 0 ? undefined : { kind: 'list', items: texts.map((text) => ({ text })) }
 }
 
-function gaps(field: Field): ReportWarning[] {
+function coverageWarnings(field: Field): ReportWarning[] {
   const { runs, plannedRuns, wholeRounds, unavailable, design } = field
   const warnings: ReportWarning[] = unavailable.map(({ name, reason }) => ({
     message: `could not measure ${name}: ${reason}`,
@@ -140,11 +140,11 @@ function gaps(field: Field): ReportWarning[] {
   const isResumable = field.schemaVersion !== 1
   if (field.schemaVersion === 1) warnings.push(OTHER_ESTIMATORS)
   if (runs.length < plannedRuns) {
-    const counted = wholeRounds
+    const roundsNote = wholeRounds
       ? `; the results use the ${countedRuns(field).length} of ${plural(wholeRounds, 'whole round')}`
       : '; no round is whole yet, so slow runs are under-represented'
     warnings.push({
-      message: `${runs.length} of ${plannedRuns} planned runs are finished${wholeRounds === undefined ? '' : counted}`,
+      message: `${runs.length} of ${plannedRuns} planned runs are finished${wholeRounds === undefined ? '' : roundsNote}`,
       advice: isResumable ? 'Repeat the command to continue.' : null,
     })
   }
@@ -169,7 +169,7 @@ function gaps(field: Field): ReportWarning[] {
 }
 
 /** A row per implementation and size. Undefined if none of the metrics was measured. */
-function table(
+function metricTable(
   field: Field,
   groups: readonly Group[],
   metrics: readonly Metric[],
@@ -192,10 +192,10 @@ function table(
   )
   const titles = metrics.map(({ title, unit }) => `${title} (${unit})`)
   const columns = ['Implementation', 'Members', ...titles, 'Runs']
-  return tableOf(titles.join('; '), { columns, rows }, WHOLE)
+  return tableOf(titles.join('; '), { columns, rows }, ALL_ROWS)
 }
 
-function results(field: Field, variant: Variant): Block | undefined {
+function resultsPart(field: Field, variant: Variant): Block | undefined {
   const measured = panelMetrics(field, variant)
   const inWords = TABLES.flatMap((keys) => {
     const metrics = measured.filter(({ key }) => keys.includes(key))
@@ -204,20 +204,20 @@ function results(field: Field, variant: Variant): Block | undefined {
       const conditions = `${metric.title}: ${conditionsOf(field.design, metric)}`
       return [conditions, ...causes.map((cause) => `${cause}.`)].join(' ')
     })
-    return [table(field, groupsOf(field, [variant]), metrics), listOf(captions)]
+    return [metricTable(field, groupsOf(field, [variant]), metrics), listOf(captions)]
   })
-  const named = (label: string, tuning: Entry['tuned']): string | undefined => {
+  const tuningNote = (label: string, tuning: Entry['tuned']): string | undefined => {
     const names = field.entries.flatMap(({ name, tuned }) => (tuned === tuning ? name : []))
     return variant === 'tuned' && names.length > 0 ? `${label}: ${names.join(', ')}` : undefined
   }
   return part('answer', variant, variantTitle(field, variant), [
     textOf(
-      named(
+      tuningNote(
         'Predicted to meet the target at their defaults, and shown with the same runs',
         'on-target',
       ),
-      named('Presets that are not tuned (†), and shown with the same runs', 'preset'),
-      named('No setting is known to reach the target', 'untunable'),
+      tuningNote('Presets that are not tuned (†), and shown with the same runs', 'preset'),
+      tuningNote('No setting is known to reach the target', 'untunable'),
     ),
     chartsOf(
       measured.map((metric) => fieldPanel(field, variant, metric)),
@@ -226,10 +226,10 @@ function results(field: Field, variant: Variant): Block | undefined {
   ])
 }
 
-function unranked(field: Field): Block | undefined {
+function unrankedPart(field: Field): Block | undefined {
   const blocks = FIELD_METRICS.filter(({ isUnranked }) => isUnranked).flatMap((metric) =>
     variantsOf(field).flatMap((variant) => {
-      const values = table(field, groupsOf(field, [variant]), [metric])
+      const values = metricTable(field, groupsOf(field, [variant]), [metric])
       const text = `${variantTitle(field, variant)}. ${conditionsOf(field.design, metric)}`
       return values ? [{ kind: 'text' as const, text }, values] : []
     }),
@@ -237,26 +237,29 @@ function unranked(field: Field): Block | undefined {
   return part('detail', 'unranked', 'How long false removals lasted (not ranked)', blocks)
 }
 
-function losses(field: Field): Block | undefined {
+function lossesPart(field: Field): Block | undefined {
   if (field.entries.every(({ isOurs }) => isOurs)) return undefined
   const text = (value: number): string => valueText(value, field.design.timeoutS)
   const blocks = field.entries
     .filter(({ isOurs }) => isOurs)
-    .map((ours) => {
-      const rows = lossesOf(field, ours).map(({ group, metric, estimate, ahead }) => {
-        const names = (clear: boolean): string =>
+    .map((ownEntry) => {
+      const rows = lossesOf(field, ownEntry).map(({ group, metric, estimate, ahead }) => {
+        const names = (isSignificant: boolean): string =>
           ahead
-            .filter(({ isClear }) => isClear === clear)
+            .filter(({ isClear }) => isClear === isSignificant)
             .map((other) => `${other.name} ${text(other.estimate.value)}`)
             .join(', ') || ABSENT
         const cluster = `${group.nodes}${group.variant === 'tuned' ? ', tuned' : ''}`
         const title = `${metric.title} (${metric.unit})`
         return [title, cluster, text(estimate.value), names(true), names(false)]
       })
-      const columns = ['Metric', 'Members', ours.name, 'Clearly better', 'Ahead, inconclusive']
+      const columns = ['Metric', 'Members', ownEntry.name, 'Clearly better', 'Ahead, inconclusive']
       return (
-        tableOf(`Where ${ours.name} loses`, { columns, rows }, { ...WHOLE, texts: [0, 1, 3, 4] }) ??
-        textOf(`No implementation is ahead of ${ours.name} in the finished runs`)
+        tableOf(
+          `Where ${ownEntry.name} loses`,
+          { columns, rows },
+          { ...ALL_ROWS, texts: [0, 1, 3, 4] },
+        ) ?? textOf(`No implementation is ahead of ${ownEntry.name} in the finished runs`)
       )
     })
   const rule = textOf(
@@ -271,7 +274,7 @@ function losses(field: Field): Block | undefined {
     : part('answer', 'losses', 'Where the swimbench agent loses', [rule, ...blocks])
 }
 
-function predictions(field: Field): Block | undefined {
+function predictionsPart(field: Field): Block | undefined {
   const { nodes, timeoutS } = field.design
   const rows = field.entries.flatMap((entry) =>
     variantsOf(field).flatMap((variant) => {
@@ -296,11 +299,11 @@ function predictions(field: Field): Block | undefined {
   const columns = ['Implementation', 'Settings', 'Predicted (s)', 'Measured (s)', 'Result']
   const title = `Predicted and measured detection time, killed process, ${nodes} members`
   return part('answer', 'predictions', title, [
-    tableOf(title, { columns, rows }, { ...WHOLE, texts: [0, 1, 4] }),
+    tableOf(title, { columns, rows }, { ...ALL_ROWS, texts: [0, 1, 4] }),
   ])
 }
 
-function adapter(field: Field, entry: Entry): Block[] {
+function adapterBlocks(field: Field, entry: Entry): Block[] {
   const { name, version, warmupS, notes, notGuaranteed } = entry
   const byReason = Map.groupBy(Object.keys(notGuaranteed), (key) => notGuaranteed[key])
   const lines = [
@@ -317,13 +320,13 @@ function adapter(field: Field, entry: Entry): Block[] {
   ]
 }
 
-function problems({ runs, design }: Field): Block | undefined {
+function problemList({ runs, design }: Field): Block | undefined {
   const items = runs.flatMap((run) => {
     const { name, variant, kind, nodes = design.nodes, round, problem } = run
     if (problem === undefined) return []
-    const kept = hasValues(run) ? ' (its earlier phases count)' : ''
+    const partialNote = hasValues(run) ? ' (its earlier phases count)' : ''
     return {
-      text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}${kept}: ${problem}`,
+      text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}${partialNote}: ${problem}`,
     }
   })
   return items.length === 0 ? undefined : { kind: 'list', items }

@@ -35,7 +35,7 @@ export function latencyTable({
   slowest,
 }: Latencies): Table | undefined {
   if (rtt === null || rtt.count === 0) return undefined
-  const others = [
+  const extraColumns = [
     { name: 'indirect acks', of: relayed?.count === 0 ? null : relayed, rank: 2 },
     { name: 'lag', of: lag, rank: 2 },
     { name: 'baseline, before', of: bareRtt?.before, rank: 3 },
@@ -45,11 +45,11 @@ export function latencyTable({
     label,
     cell(rtt),
     interval,
-    ...others.map(({ of }) => cell(of)),
+    ...extraColumns.map(({ of }) => cell(of)),
   ]
-  const rough = (name: PercentileName): number | null =>
+  const roughValue = (name: PercentileName): number | null =>
     rtt[name] === null ? roughPercentile(rtt, name, slowest) : null
-  const plain = (label: string, key: Key) => row(label, '', (of) => formatDuration(of[key]))
+  const durationRow = (label: string, key: Key) => row(label, '', (of) => formatDuration(of[key]))
   return {
     kind: 'table',
     label: 'RTT and scheduling lag',
@@ -57,25 +57,25 @@ export function latencyTable({
       { name: '', holds: 'text', rank: 0 },
       { name: 'RTT', holds: 'number', rank: 0 },
       { name: '95 % interval', holds: 'text', rank: 1 },
-      ...others.map(({ name, rank }) => ({ name, holds: 'number' as const, rank })),
+      ...extraColumns.map(({ name, rank }) => ({ name, holds: 'number' as const, rank })),
     ],
     rows: [
       row('samples', '', ({ count }) => formatCount(count)),
-      plain('min', 'min'),
+      durationRow('min', 'min'),
       ...PERCENTILE_NAMES.map((name) =>
         row(
           PERCENTILE_LABELS[name],
-          intervalCell(rtt, name, rough(name) !== null, durationS),
+          intervalCell(rtt, name, roughValue(name) !== null, durationS),
           (of) =>
-            of === rtt && rough(name) !== null
-              ? `~${formatDuration(rough(name))}`
+            of === rtt && roughValue(name) !== null
+              ? `~${formatDuration(roughValue(name))}`
               : formatDuration(of[name]),
         ),
       ),
-      plain('max', 'max'),
-      plain('mean', 'mean'),
-      plain('jitter', 'jitter'),
-      plain('successive diff.', 'meanSuccessiveDifference'),
+      durationRow('max', 'max'),
+      durationRow('mean', 'mean'),
+      durationRow('jitter', 'jitter'),
+      durationRow('successive diff.', 'meanSuccessiveDifference'),
     ],
   }
 }

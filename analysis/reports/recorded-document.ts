@@ -19,7 +19,7 @@ import {
 import { verdictOf } from './run/run-verdict.ts'
 
 /** A stored result, and the path of its report, if any, relative to the list. */
-export type StoredResult<Thing> = { readonly record: Thing; readonly page?: string | undefined }
+export type StoredResult<Result> = { readonly record: Result; readonly page?: string | undefined }
 
 type Progress = {
   readonly id: string
@@ -47,8 +47,8 @@ export type Recorded = {
   })[]
 }
 
-/** Lists stored results. `where` is the directory that was searched. */
-export function recordedDocument(recorded: Recorded, where: string): Document {
+/** Lists stored results. `directory` is the directory that was searched. */
+export function recordedDocument(recorded: Recorded, directory: string): Document {
   const { runs, captures, comparisons, surveys, unfinished, bisections, checks, fields } = recorded
   const sections = presentOf([
     section('runs', 'run', runs, RUN_COLUMNS, runRow),
@@ -72,7 +72,7 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
   }
   return {
     command: 'report',
-    title: `${sections.map(({ count }) => count).join(', ') || 'No runs'} in ${where}`,
+    title: `${sections.map(({ count }) => count).join(', ') || 'No runs'} in ${directory}`,
     about: [],
     blocks: sections.length === 0 ? [hint] : presentOf(sections.map(({ block }) => block)),
   }
@@ -84,7 +84,7 @@ function section<Entry extends Dated | StoredResult<Dated>>(
   id: string,
   noun: string,
   entries: readonly Entry[] | undefined,
-  others: readonly Column[],
+  otherColumns: readonly Column[],
   row: (entry: Entry) => Cell[],
 ) {
   if (entries === undefined || entries.length === 0) return undefined
@@ -92,7 +92,7 @@ function section<Entry extends Dated | StoredResult<Dated>>(
     ('startedAt' in one ? one : one.record).startedAt
   const rows = entries.toSorted((a, b) => dateOf(b).localeCompare(dateOf(a))).map(row)
   const label = `${noun.charAt(0).toUpperCase()}${noun.slice(1)}s`
-  const columns = [{ name: noun, ...text, rank: 0 }, ...others]
+  const columns = [{ name: noun, ...text, rank: 0 }, ...otherColumns]
   const table: Table = { kind: 'table', label, columns, rows, isSortable: true }
   return { count: plural(entries.length, noun), block: part('answer', id, label, [table]) }
 }
@@ -133,9 +133,9 @@ function runRow({ record, page }: StoredResult<RunRecord>): Cell[] {
 function detectionCell({ detection, falsePositives }: RunRecord): Cell {
   if (detection.length === 0) return ''
   if (falsePositives.deaths === null) return 'unknown'
-  const known = detection.flatMap(({ allDeadS }) => allDeadS ?? [])
-  if (known.length < detection.length) return { text: 'missed', tone: 'bad' }
-  const longestS = Math.max(...known)
+  const detectionTimes = detection.flatMap(({ allDeadS }) => allDeadS ?? [])
+  if (detectionTimes.length < detection.length) return { text: 'missed', tone: 'bad' }
+  const longestS = Math.max(...detectionTimes)
   return { text: formatDuration(longestS), sortBy: longestS }
 }
 

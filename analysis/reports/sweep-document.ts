@@ -72,8 +72,12 @@ export function surveyDocument(sweep: {
   const records = points.flatMap((point) => point.records)
   const invalid = invalidWarnings(sweep)
   if (records[0] === undefined) {
-    const none = { tone: 'attention', word: 'Inconclusive', text: 'No run was valid.' } as const
-    const verdict = withFailures(none, sweep.points) ?? none
+    const noValidRun = {
+      tone: 'attention',
+      word: 'Inconclusive',
+      text: 'No run was valid.',
+    } as const
+    const verdict = withFailures(noValidRun, sweep.points) ?? noValidRun
     const blocks = presentOf([warningsOf(invalid)])
     return { command: sweep.command, title: 'no valid runs', verdict, about: [sweep.id], blocks }
   }
@@ -81,8 +85,9 @@ export function surveyDocument(sweep: {
     return libraryAdviceDocument({ ...sweep, wish: sweep.wish, search: sweep.search }, records)
   const { config, seed, environment, world } = records[0]
   // The title lists only shared settings. Those that differ are in the configuration names.
-  const isSame = (of: (record: RunRecord) => unknown) => new Set(records.map(of)).size === 1
-  const hasOneSize = isSame((record) => record.config.nodes)
+  const isSameInAllRuns = (settingOf: (record: RunRecord) => unknown) =>
+    new Set(records.map(settingOf)).size === 1
+  const hasOneSize = isSameInAllRuns((record) => record.config.nodes)
   const figures = metricBlocks(points, sweep.points.length)
   const isSimulated = world === 'simulated'
   const advice = sweep.wish && adviceOf(points, sweep.wish, sweep)
@@ -92,20 +97,20 @@ export function surveyDocument(sweep: {
     message: `${side} was skipped: ${reason}`,
     advice: `When it is available: swimbench compare --resume ${sweep.id}`,
   }))
-  const what = [
+  const titleParts = [
     ...(records[0].simulation ? [subjectText(records[0])] : []),
     `${plural(records.length, isSimulated ? 'simulated run' : 'run')} of ${hasOneSize ? plural(config.nodes, 'member') : 'clusters'}`,
-    ...(isSame((record) => record.config.scenario) ? [config.scenario] : []),
-    ...(isSame((record) => record.config.requestedDurationS)
+    ...(isSameInAllRuns((record) => record.config.scenario) ? [config.scenario] : []),
+    ...(isSameInAllRuns((record) => record.config.requestedDurationS)
       ? [formatDurationShort(config.requestedDurationS)]
       : []),
-    ...(config.preset !== null && isSame((record) => record.config.preset)
+    ...(config.preset !== null && isSameInAllRuns((record) => record.config.preset)
       ? [`preset ${config.preset}`]
       : []),
   ]
   return {
     command: sweep.command,
-    title: what.join(', '),
+    title: titleParts.join(', '),
     ...(verdict && { verdict }),
     about: [
       `seeds from ${seed}${repeatText(records[0])}`,
@@ -117,7 +122,7 @@ export function surveyDocument(sweep: {
     blocks: presentOf([
       ...(advice?.blocks ?? []),
       ...(advice ? [part('detail', 'figures', 'All metrics', figures)] : figures),
-      unfinished(records.length, sweep),
+      interruptionWarning(records.length, sweep),
       thresholdTable(records),
       warningsOf([...skipped, ...invalid, ...distinctWarnings(records)]),
       ...chartParts(points, advice === undefined),
@@ -174,7 +179,7 @@ function metricBlocks(points: readonly MeasuredPoint[], planned: number): (Block
   return [pointTable(points), textOf(caption)]
 }
 
-/** Also names the configurations that are missing from the tables. */
+/** Warns about invalid runs, and names the configurations that have no valid run and so appear in no table. */
 function invalidWarnings({
   id,
   points,
@@ -193,7 +198,7 @@ function invalidWarnings({
   ]
 }
 
-function unfinished(
+function interruptionWarning(
   runs: number,
   { planned, command, id }: Parameters<typeof surveyDocument>[0],
 ): Block | undefined {
@@ -221,8 +226,8 @@ function pointName({ side, settings }: SurveyPoint): string {
 }
 
 function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
-  const found = points.length > 1 ? soonest(points) : undefined
-  return found && { tone: found.isBetter ? 'good' : 'attention', text: found.text }
+  const fastest = points.length > 1 ? soonest(points) : undefined
+  return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
 }
 
 function metricTable({ figures }: MeasuredPoint): Table | undefined {
@@ -241,13 +246,15 @@ function metricTable({ figures }: MeasuredPoint): Table | undefined {
 /** A row per configuration, and a column for each metric that any of them has. */
 function pointTable(points: readonly MeasuredPoint[]): Table {
   // IP traffic is counted in the same way for every implementation, unlike decoded messages.
-  const hidden = points.every(({ figures }) => figures.ipBytes) ? ['messages', 'bytes'] : []
-  const shown = METRIC_NAMES.filter(
-    (name) => !hidden.includes(name) && points.some(({ figures }) => figures[name]),
+  const redundantMetrics = points.every(({ figures }) => figures.ipBytes)
+    ? ['messages', 'bytes']
+    : []
+  const metricNames = METRIC_NAMES.filter(
+    (name) => !redundantMetrics.includes(name) && points.some(({ figures }) => figures[name]),
   )
   const rankOf = (name: RunsFigureName) => {
-    const place = BY_PRIORITY.indexOf(name)
-    return place === -1 ? BY_PRIORITY.length + 1 : place
+    const priority = BY_PRIORITY.indexOf(name)
+    return priority === -1 ? BY_PRIORITY.length + 1 : priority
   }
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
   const isSimulated = points.every(({ records }) => records[0]?.world === 'simulated')
@@ -264,7 +271,7 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
       ...(hasCrashes
         ? [{ name: 'missed', holds: 'number' as const, rank: BY_PRIORITY.length }]
         : []),
-      ...shown.flatMap((name) => {
+      ...metricNames.flatMap((name) => {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
         const rank = isSimulated && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
         return [
@@ -277,7 +284,7 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
     rows: points.map((point): Cell[] => [
       point.name,
       ...(hasCrashes ? [`${point.missed} of ${point.crashes}`] : []),
-      ...shown.flatMap((name) => {
+      ...metricNames.flatMap((name) => {
         const figure = point.figures[name]
         if (figure === undefined) return [ABSENT, ABSENT]
         const { mean, interval } = figureText(figure)
@@ -332,10 +339,10 @@ const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set(['false-positives'])
 /** Lists each kind of warning once, with the number of runs that had it. */
 function distinctWarnings(records: readonly RunRecord[]) {
   const runWarnings = records.flatMap(({ id, warnings }) => warnings.map((one) => ({ ...one, id })))
-  return [...Map.groupBy(runWarnings, ({ code }) => code)].flatMap(([code, same]) => {
-    const [first] = same
+  return [...Map.groupBy(runWarnings, ({ code }) => code)].flatMap(([code, occurrences]) => {
+    const [first] = occurrences
     if (first === undefined || REDUNDANT_WARNINGS.has(code)) return []
-    const runs = new Set(same.map(({ id }) => id)).size
+    const runs = new Set(occurrences.map(({ id }) => id)).size
     const { message, advice } = first
     return { message: runs === 1 ? message : `${message} (in ${runs} runs)`, advice }
   })

@@ -67,13 +67,13 @@ export function visualizationDocument(visualizations: readonly Visualization[]):
     title: plural(visualizations.length, 'measurement'),
     about: [],
     blocks: presentOf([
-      togetherPart(visualizations),
+      overlayPart(visualizations),
       ...visualizations.map((one, index) => measurementPart(one, `m${index + 1}`)),
     ]),
   }
 }
 
-function togetherPart(visualizations: readonly Visualization[]): Part | undefined {
+function overlayPart(visualizations: readonly Visualization[]): Part | undefined {
   const charts = chartsTogether(visualizations)
   const [first] = charts
   return part('answer', 'together', 'All inputs on one scale', [
@@ -86,12 +86,12 @@ function measurementPart(
   { name, rtt, relayed, lag, charts, notes }: Visualization,
   id: string,
 ): Part | undefined {
-  const [first, ...rest] = charts.map((chart) => ({ ...chart, id: `${id}-${chart.id}` }))
+  const [first, ...otherCharts] = charts.map((chart) => ({ ...chart, id: `${id}-${chart.id}` }))
   return part('answer', id, name, [
     ...notes.map(asideOf),
     first === undefined ? textOf('no answered probe was found') : undefined,
     chartsOf([first]),
-    chartsOf(rest),
+    chartsOf(otherCharts),
     latencyTable({ rtt, relayed, lag }),
   ])
 }

@@ -25,7 +25,7 @@ export type Arrangement = {
   readonly view: GraphSheet
   readonly threadLabel: string
   /** All threads are shown, each as a box in the first row. */
-  readonly isTogether: boolean
+  readonly showsEveryThread: boolean
   readonly frames: readonly Frame[]
   readonly tree: Pick<StackTree, 'frames' | 'parents'>
   readonly isWaiting: readonly boolean[]
@@ -53,19 +53,20 @@ export type Difference = {
 type Weights = readonly number[]
 
 export function arrange(view: GraphSheet, choice: Choice): Arrangement {
-  const chosen = treeOf<StackTree | DiffTree>(view.threads, view.frames, choice.thread)
-  const { tree, frames } = chosen
+  const selectedTree = treeOf<StackTree | DiffTree>(view.threads, view.frames, choice.thread)
+  const { tree, frames } = selectedTree
   const isWaiting = waitingNodes(tree, frames)
-  const busyOf = (weights: Weights) => weights.map((weight, node) => (isWaiting[node] ? 0 : weight))
+  const withoutWaiting = (weights: Weights) =>
+    weights.map((weight, node) => (isWaiting[node] ? 0 : weight))
   const widths = 'self' in tree ? tree.self : tree[choice.widths]
-  const isAllWaiting = busyOf(widths).every((weight) => weight === 0)
+  const isAllWaiting = withoutWaiting(widths).every((weight) => weight === 0)
   const hidesWaiting = !choice.showsWaiting && !isAllWaiting
-  const shownOf = (weights: Weights) => (hidesWaiting ? busyOf(weights) : weights)
-  const totals = (weights: Weights) => totalsOf(tree, shownOf(weights))
-  const self = shownOf(widths)
+  const visibleWeights = (weights: Weights) => (hidesWaiting ? withoutWaiting(weights) : weights)
+  const totals = (weights: Weights) => totalsOf(tree, visibleWeights(weights))
+  const self = visibleWeights(widths)
   return {
     view,
-    ...chosen,
+    ...selectedTree,
     isWaiting,
     isAllWaiting,
     hidesWaiting,
@@ -79,19 +80,19 @@ export function arrange(view: GraphSheet, choice: Choice): Arrangement {
   }
 }
 
-type ChosenTree<T> = Pick<Arrangement, 'threadLabel' | 'isTogether' | 'frames'> & {
+type ChosenTree<T> = Pick<Arrangement, 'threadLabel' | 'showsEveryThread' | 'frames'> & {
   readonly tree: T
 }
 
 function treeOf<T extends Pick<StackTree, 'frames' | 'parents'>>(
   threads: readonly SheetThread<T>[],
   frames: readonly Frame[],
-  place: number,
+  threadIndex: number,
 ): ChosenTree<T> {
-  const thread = threads[place]
+  const thread = threads[threadIndex]
   return thread === undefined
-    ? { ...mergedThreadTree(threads, frames), threadLabel: 'all threads', isTogether: true }
-    : { tree: thread.tree, frames, threadLabel: threadLabel(thread), isTogether: false }
+    ? { ...mergedThreadTree(threads, frames), threadLabel: 'all threads', showsEveryThread: true }
+    : { tree: thread.tree, frames, threadLabel: threadLabel(thread), showsEveryThread: false }
 }
 
 function differenceOf(

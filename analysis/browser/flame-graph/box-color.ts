@@ -22,12 +22,14 @@ function changeColor(difference: Difference, node: number, neutral: string): str
   if (change === 0 || changeMax === 0) return neutral
   const strength = Math.min(1, Math.sqrt(Math.abs(change) / changeMax))
   const share = isBeyondChance[node] === false ? 0.18 : 0.25 + 0.75 * strength
-  return mixed(neutral, change > 0 ? GREW : SHRANK, share)
+  return blend(neutral, change > 0 ? GREW : SHRANK, share)
 }
 
 /** Blends two `#rrggbb` colours. `share` is the weight of the second. */
-function mixed(from: string, to: string, share: number): string {
-  const part = (color: string, at: number) => Number.parseInt(color.slice(at, at + 2), 16)
-  const mix = [1, 3, 5].map((at) => Math.round(part(from, at) * (1 - share) + part(to, at) * share))
+function blend(from: string, to: string, share: number): string {
+  const channel = (color: string, at: number) => Number.parseInt(color.slice(at, at + 2), 16)
+  const mix = [1, 3, 5].map((at) =>
+    Math.round(channel(from, at) * (1 - share) + channel(to, at) * share),
+  )
   return `rgb(${mix.join(',')})`
 }

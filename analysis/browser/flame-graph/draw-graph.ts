@@ -37,24 +37,29 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
     const top = topOf(depth)
     if (top <= -ROW_PX || top >= height) continue
     const x = Math.max(0, leftPx)
-    const shown = Math.min(width, leftPx + widthPx) - x
+    const visiblePx = Math.min(width, leftPx + widthPx) - x
     const isFaded = matches === undefined ? depth < zoomedDepth : !matches.has(node)
     context.globalAlpha = isFaded ? 0.3 : 1
     context.fillStyle = boxColor(arrangement, node, scheme)
-    // A gap between neighbours, as long as there is room for one.
-    context.fillRect(x, top, Math.max(shown > 2 ? shown - 1 : shown, WIDTH_MIN_PX), ROW_PX - 1)
-    const room = Math.floor((shown - MARGINS_PX) / characterPx)
-    if (room >= 2) {
+    // Leave a gap between neighbouring boxes, unless the box is too narrow.
+    context.fillRect(
+      x,
+      top,
+      Math.max(visiblePx > 2 ? visiblePx - 1 : visiblePx, WIDTH_MIN_PX),
+      ROW_PX - 1,
+    )
+    const maxChars = Math.floor((visiblePx - MARGINS_PX) / characterPx)
+    if (maxChars >= 2) {
       context.globalAlpha = isFaded ? 0.55 : 1
       context.fillStyle = isFaded ? ink : LABEL_INK
-      const text = labelFor(nameAt(arrangement, node), room)
-      context.fillText(text, x + 3, top + ROW_PX / 2, shown - 6)
+      const text = labelFor(nameAt(arrangement, node), maxChars)
+      context.fillText(text, x + 3, top + ROW_PX / 2, visiblePx - 6)
     }
     if (node === selected || node === hovered) {
       context.globalAlpha = 1
       context.strokeStyle = ink
       context.lineWidth = node === selected ? 2 : 1
-      context.strokeRect(x + 1, top + 1, Math.max(1, shown - 3), ROW_PX - 3)
+      context.strokeRect(x + 1, top + 1, Math.max(1, visiblePx - 3), ROW_PX - 3)
     }
   }
 }
@@ -62,14 +67,14 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
 /** Sizes the canvas for the screen's pixel density and clears it. */
 function clearedContext(canvas: HTMLCanvasElement): CanvasRenderingContext2D | null {
   const { clientWidth, clientHeight } = canvas
-  const pixels = devicePixelRatio || 1
-  const width = Math.round(clientWidth * pixels)
-  const height = Math.round(clientHeight * pixels)
+  const pixelRatio = devicePixelRatio || 1
+  const width = Math.round(clientWidth * pixelRatio)
+  const height = Math.round(clientHeight * pixelRatio)
   if (canvas.width !== width) canvas.width = width
   if (canvas.height !== height) canvas.height = height
   const context = canvas.getContext('2d')
   if (context === null) return null
-  context.setTransform(pixels, 0, 0, pixels, 0, 0)
+  context.setTransform(pixelRatio, 0, 0, pixelRatio, 0, 0)
   context.clearRect(0, 0, clientWidth, clientHeight)
   context.font = FONT
   context.textBaseline = 'middle'

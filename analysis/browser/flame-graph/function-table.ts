@@ -10,26 +10,26 @@ import { state } from './state.ts'
 
 const FUNCTIONS_MAX = 40
 
-let sortsBy: 'self' | 'total' = 'self'
+let sortColumn: 'self' | 'total' = 'self'
 
 export function showFunctions(): void {
   const { view, choice, arrangement } = state
   if (view.isDiff) return
-  const chosen = view.threads[choice.thread]
+  const selectedThread = view.threads[choice.thread]
   const { functions, busy, busySamples } = summarizeProfile(
     view,
-    chosen === undefined ? view.threads : [chosen],
+    selectedThread === undefined ? view.threads : [selectedThread],
   )
   const rows = functions
-    .toSorted((a, b) => b[sortsBy] - a[sortsBy])
+    .toSorted((a, b) => b[sortColumn] - a[sortColumn])
     .slice(0, FUNCTIONS_MAX)
     .map(({ frame, self, total, selfSamples }) => {
-      const head = newElement('th', '', 'text')
-      head.scope = 'row'
-      head.append(newButton(frame.name, () => find(frame.name)))
+      const nameCell = newElement('th', '', 'text')
+      nameCell.scope = 'row'
+      nameCell.append(newButton(frame.name, () => find(frame.name)))
       const row = newElement('tr')
       row.append(
-        head,
+        nameCell,
         newElement('td', placeOf(frame), 'text'),
         newElement('td', LAYERS[frame.layer].label, 'text'),
         newElement('td', shareText(self, busy)),
@@ -47,11 +47,11 @@ export function showFunctions(): void {
   )
 }
 
-export function followSorting(): void {
+export function bindSorting(): void {
   const buttons = document.querySelectorAll<HTMLElement>('#functions thead button')
   for (const button of buttons) {
     button.addEventListener('click', () => {
-      sortsBy = button.dataset['by'] === 'total' ? 'total' : 'self'
+      sortColumn = button.dataset['by'] === 'total' ? 'total' : 'self'
       for (const other of buttons) {
         const order = other === button ? 'descending' : 'none'
         other.parentElement?.setAttribute('aria-sort', order)

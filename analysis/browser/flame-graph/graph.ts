@@ -15,9 +15,9 @@ const REVEALED_MIN_PX = 30
 
 export const canvas = elementOf('graph', HTMLCanvasElement)
 const pane = elementOf('pane', HTMLElement)
-const dark = matchMedia('(prefers-color-scheme: dark)')
+const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 let rows = 1
-let isDrawing = false
+let isDrawScheduled = false
 let isPrinting = false
 
 /** Converts a depth to a row. The mapping is its own inverse. */
@@ -27,22 +27,22 @@ function rowOf(depth: number): number {
 
 /** Schedules a redraw. Calls before the next animation frame are coalesced. */
 export function draw(): void {
-  if (isDrawing) return
-  isDrawing = true
+  if (isDrawScheduled) return
+  isDrawScheduled = true
   requestAnimationFrame(() => {
-    isDrawing = false
+    isDrawScheduled = false
     drawNow()
   })
 }
 
 function drawNow(): void {
-  const scheme = dark.matches && !isPrinting ? 'dark' : 'light'
+  const scheme = darkScheme.matches && !isPrinting ? 'dark' : 'light'
   const { scrollTop } = pane
   drawGraph(canvas, { ...state, scheme, topOf: (depth) => rowOf(depth) * ROW_PX - scrollTop })
 }
 
 /** Sets the pane's height to fit the visible rows. */
-function fit(): void {
+function fitPaneHeight(): void {
   rows = shownRows(state.arrangement.layout, state.zoom, pane.clientWidth)
   const heightPx = rows * ROW_PX
   const heightMaxPx = Math.max(HEIGHT_MIN_PX, Math.round(innerHeight * HEIGHT_MAX_SHARE))
@@ -52,12 +52,12 @@ function fit(): void {
 }
 
 /** Displays a new arrangement, keeping the zoom and the selection if their nodes still have boxes. */
-export function showArranged(): void {
+export function showArrangement(): void {
   const { boxes } = state.arrangement.layout
-  const isThere = (node: number) => (boxes[node] ?? -1) >= 0
-  if (!isThere(state.zoom)) state.zoom = 0
-  if (!isThere(state.selected)) state.selected = state.zoom
-  fit()
+  const hasBox = (node: number) => (boxes[node] ?? -1) >= 0
+  if (!hasBox(state.zoom)) state.zoom = 0
+  if (!hasBox(state.selected)) state.selected = state.zoom
+  fitPaneHeight()
   pane.scrollTop = state.isFlame ? pane.scrollHeight : 0
   showPosition(zoomTo)
   draw()
@@ -77,7 +77,7 @@ export function select(node: number): void {
 
 export function zoomTo(node: number): void {
   state.zoom = node
-  fit()
+  fitPaneHeight()
   select(node)
 }
 
@@ -99,13 +99,13 @@ export function nodeAt({ offsetX, offsetY }: MouseEvent): number {
   return layout.nodes[boxAt(layout, depth, weight)] ?? -1
 }
 
-function print(isBeginning: boolean): void {
-  isPrinting = isBeginning
+function setPrinting(isActive: boolean): void {
+  isPrinting = isActive
   drawNow()
 }
 
-dark.addEventListener('change', draw)
+darkScheme.addEventListener('change', draw)
 new ResizeObserver(draw).observe(pane)
-addEventListener('resize', fit)
-addEventListener('beforeprint', () => print(true))
-addEventListener('afterprint', () => print(false))
+addEventListener('resize', fitPaneHeight)
+addEventListener('beforeprint', () => setPrinting(true))
+addEventListener('afterprint', () => setPrinting(false))

@@ -17,7 +17,7 @@ const MOVES: Readonly<Record<string, () => void>> = {
   Home: () => zoomTo(0),
 }
 
-export function followKeys(): void {
+export function bindKeys(): void {
   canvas.addEventListener('keydown', (event) => {
     const move = Object.hasOwn(MOVES, event.key) ? MOVES[event.key] : undefined
     if (move === undefined) return

@@ -32,9 +32,9 @@ export function layoutTree(parents: readonly number[], self: readonly number[]):
   const ends: number[] = []
   const boxes = parents.map(() => -1)
   // A stack of nodes still to be placed. `~box` marks the end of that box's subtree.
-  const next: { item: number; depth: number; left: number }[] = [{ item: 0, depth: 0, left: 0 }]
-  for (let at = next.pop(); at !== undefined; at = next.pop()) {
-    const { item: node, depth, left } = at
+  const pending: { item: number; depth: number; left: number }[] = [{ item: 0, depth: 0, left: 0 }]
+  for (let entry = pending.pop(); entry !== undefined; entry = pending.pop()) {
+    const { item: node, depth, left } = entry
     if (node < 0) {
       ends[~node] = nodes.length
       continue
@@ -45,12 +45,12 @@ export function layoutTree(parents: readonly number[], self: readonly number[]):
     depths.push(depth)
     lefts.push(left)
     ends.push(0)
-    next.push({ item: ~box, depth, left })
-    const called = (children[node] ?? []).sort((a, b) => (totals[b] ?? 0) - (totals[a] ?? 0))
-    let right = left + called.reduce((sum, child) => sum + (totals[child] ?? 0), 0)
-    for (const child of called.reverse()) {
+    pending.push({ item: ~box, depth, left })
+    const callees = (children[node] ?? []).sort((a, b) => (totals[b] ?? 0) - (totals[a] ?? 0))
+    let right = left + callees.reduce((sum, child) => sum + (totals[child] ?? 0), 0)
+    for (const child of callees.reverse()) {
       right -= totals[child] ?? 0
-      next.push({ item: child, depth: depth + 1, left: Math.max(left, right) })
+      pending.push({ item: child, depth: depth + 1, left: Math.max(left, right) })
     }
   }
   return { nodes, depths, lefts, ends, totals, boxes }
@@ -61,9 +61,9 @@ export function matchedWeight(layout: Layout, isMatch: (node: number) => boolean
   let weight = 0
   for (let box = 0; box < layout.nodes.length; ) {
     const node = layout.nodes[box] ?? 0
-    const found = node > 0 && isMatch(node)
-    if (found) weight += layout.totals[node] ?? 0
-    box = found ? (layout.ends[box] ?? box + 1) : box + 1
+    const isMatching = node > 0 && isMatch(node)
+    if (isMatching) weight += layout.totals[node] ?? 0
+    box = isMatching ? (layout.ends[box] ?? box + 1) : box + 1
   }
   return weight
 }
@@ -87,7 +87,7 @@ export function mergedThreadTree<
   threads: readonly Omit<SheetThread<T>, 'busy'>[],
   frames: readonly Frame[],
 ): { tree: T; frames: Frame[] } {
-  const all = [...frames]
+  const mergedFrames = [...frames]
   const tree: Record<string, unknown[]> = {}
   for (const key of Object.keys(threads[0]?.tree ?? {})) tree[key] = [key === 'frames' ? -1 : 0]
   tree['parents'] = [-1]
@@ -96,14 +96,14 @@ export function mergedThreadTree<
     for (const [key, values] of Object.entries(thread.tree as Record<string, readonly unknown[]>)) {
       for (const value of values) tree[key]?.push(value)
     }
-    const placed = tree['parents']
-    for (let node = offset + 1; node < placed.length; node += 1) {
-      placed[node] = (placed[node] as number) + offset
+    const mergedParents = tree['parents']
+    for (let node = offset + 1; node < mergedParents.length; node += 1) {
+      mergedParents[node] = (mergedParents[node] as number) + offset
     }
-    placed[offset] = 0
-    if (tree['frames'] !== undefined) tree['frames'][offset] = all.length
+    mergedParents[offset] = 0
+    if (tree['frames'] !== undefined) tree['frames'][offset] = mergedFrames.length
     const name = threadLabel(thread)
-    all.push({ name, file: '', line: 0, layer: 'native', isWaiting: false, tiers: {} })
+    mergedFrames.push({ name, file: '', line: 0, layer: 'native', isWaiting: false, tiers: {} })
   }
-  return { tree: tree as unknown as T, frames: all }
+  return { tree: tree as unknown as T, frames: mergedFrames }
 }

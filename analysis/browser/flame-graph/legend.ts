@@ -7,21 +7,21 @@ import { search } from './searching.ts'
 import { state } from './state.ts'
 
 const list = elementOf('legend', HTMLElement)
-const dark = matchMedia('(prefers-color-scheme: dark)')
+const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 
 /** Does nothing for a diff, which has a static legend in the page. */
 export function showLegend(): void {
   if (state.view.isDiff) return
-  const focused = [...list.children].findIndex((item) => item.contains(document.activeElement))
+  const focusedIndex = [...list.children].findIndex((item) => item.contains(document.activeElement))
   const buttons = layerShares(state.arrangement).map(({ layer, share }) => {
-    const { label, light, dark: darker } = LAYERS[layer]
+    const { label, light, dark: darkColor } = LAYERS[layer]
     const isPicked = state.search.layer === layer
     const button = newButton('', () => {
       search({ layer: isPicked ? undefined : layer })
       showLegend()
     })
     const swatch = newElement('i')
-    swatch.style.background = dark.matches ? darker : light
+    swatch.style.background = darkScheme.matches ? darkColor : light
     button.setAttribute('aria-pressed', String(isPicked))
     button.append(swatch, `${label} `, newElement('span', formatPercent(share)))
     return button
@@ -33,7 +33,7 @@ export function showLegend(): void {
       return item
     }),
   )
-  buttons[focused]?.focus()
+  buttons[focusedIndex]?.focus()
 }
 
-dark.addEventListener('change', showLegend)
+darkScheme.addEventListener('change', showLegend)

@@ -10,7 +10,7 @@ export type Search = { readonly text: string; readonly layer: Layer | undefined 
 
 export type Matches = {
   readonly has: (node: number) => boolean
-  /** The heaviest first. */
+  /** The matching nodes, heaviest first. */
   readonly nodes: readonly number[]
   /** The matches' share of the time, as text. */
   readonly summary: string
@@ -21,16 +21,16 @@ export function findMatches(
   arrangement: Arrangement,
   { text, layer }: Search,
 ): Matches | undefined {
-  const wanted = text.trim().toLowerCase()
-  if (wanted === '' && layer === undefined) return undefined
+  const query = text.trim().toLowerCase()
+  if (query === '' && layer === undefined) return undefined
   const { frames, tree, layout, hidesWaiting, isWaiting } = arrangement
-  const found = frames.map(
+  const frameMatches = frames.map(
     (frame) =>
-      `${frame.name} ${placeOf(frame)}`.toLowerCase().includes(wanted) &&
+      `${frame.name} ${placeOf(frame)}`.toLowerCase().includes(query) &&
       (layer === undefined || frame.layer === layer),
   )
   const has = (node: number) =>
-    found[tree.frames[node] ?? -1] === true &&
+    frameMatches[tree.frames[node] ?? -1] === true &&
     !(layer !== undefined && hidesWaiting && isWaiting[node])
   const total = (node: number) => layout.totals[node] ?? 0
   const nodes = layout.nodes

@@ -4,9 +4,9 @@ import type { Arrangement } from './arrangement.ts'
 
 /** The layer of a node's self time. The root and the thread boxes have no layer. */
 export function layerAt(arrangement: Arrangement, node: number): Layer | undefined {
-  const { tree, frames, isWaiting, isTogether } = arrangement
+  const { tree, frames, isWaiting, showsEveryThread } = arrangement
   if (isWaiting[node]) return 'waiting'
-  if (isTogether && tree.parents[node] === 0) return undefined
+  if (showsEveryThread && tree.parents[node] === 0) return undefined
   return frames[tree.frames[node] ?? -1]?.layer
 }
 

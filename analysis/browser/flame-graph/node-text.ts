@@ -21,18 +21,18 @@ export function nameAt({ tree, frames, threadLabel }: Arrangement, node: number)
   return `${name} ${placeOf(frame).slice(file.lastIndexOf('/') + 1)}`
 }
 
-/** Fits a name into a box. Qualifiers go first, because neighbouring boxes tend to share them. */
-export function labelFor(name: string, room: number): string {
-  if (name.length <= room) return name
+/** Fits a name into a box. Qualifiers are dropped first, because neighbouring boxes tend to share them. */
+export function labelFor(name: string, maxChars: number): string {
+  if (name.length <= maxChars) return name
   const masked = withoutBrackets(name)
   // A closure's name means nothing without the function around it.
   const separators = masked.matchAll(/(?:::|[./])(?![{<\d]|(?:func|gowrap|deferwrap)\d)/g)
   // The name of an anonymous JavaScript function ends in its file.
-  const ends = name.startsWith('(')
+  const suffixes = name.startsWith('(')
     ? []
     : [...separators].map((one) => name.slice(one.index + one[0].length))
-  const label = ends.find((end) => end.length <= room) ?? ends.at(-1) ?? name
-  return label.length <= room ? label : `${label.slice(0, room - 1)}…`
+  const label = suffixes.find((suffix) => suffix.length <= maxChars) ?? suffixes.at(-1) ?? name
+  return label.length <= maxChars ? label : `${label.slice(0, maxChars - 1)}…`
 }
 
 /** Blanks out what is inside brackets, and keeps the length. */
@@ -92,11 +92,11 @@ export function shareText(part: number, whole: number | undefined): string {
 
 /** `; ran turbofan 80.0 %, interpreted 20.0 %`. */
 function tierText(tiers: Frame['tiers']): string {
-  const all = Object.entries(tiers).sort(([, a], [, b]) => b - a)
-  const whole = all.reduce((sum, [, count]) => sum + count, 0)
+  const tierCounts = Object.entries(tiers).sort(([, a], [, b]) => b - a)
+  const whole = tierCounts.reduce((sum, [, count]) => sum + count, 0)
   if (whole === 0) return ''
-  const texts = all.map(([tier, count]) =>
-    all.length === 1 ? tier : `${tier} ${shareText(count, whole)}`,
+  const texts = tierCounts.map(([tier, count]) =>
+    tierCounts.length === 1 ? tier : `${tier} ${shareText(count, whole)}`,
   )
   return `; JIT tier: ${texts.join(', ')}`
 }

@@ -17,7 +17,7 @@ function hover(node: number): void {
   draw()
 }
 
-/** Below the pointer, or above it where there is no room. */
+/** Places the tooltip below the pointer, or above the pointer if there is no room below. */
 function placeTooltip({ clientX, clientY }: PointerEvent): void {
   const { width, height } = tooltip.getBoundingClientRect()
   const left = Math.min(clientX + 12, innerWidth - width - 8)
@@ -26,7 +26,7 @@ function placeTooltip({ clientX, clientY }: PointerEvent): void {
   tooltip.style.top = `${Math.max(4, top)}px`
 }
 
-export function followPointer(): void {
+export function bindPointer(): void {
   canvas.addEventListener('pointermove', (event) => {
     if (event.pointerType === 'touch') return
     const node = nodeAt(event)

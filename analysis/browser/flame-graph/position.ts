@@ -20,9 +20,9 @@ export function showPosition(zoomTo: (node: number) => void): void {
 function showCrumbs(zoomTo: (node: number) => void): void {
   const { arrangement, zoom } = state
   const path = pathTo(arrangement, zoom)
-  const isCut = path.length > CRUMBS_MAX + 1
-  const shown = isCut ? [0, ...path.slice(-CRUMBS_MAX)] : path
-  const crumbs = shown.map((node) => {
+  const isTruncated = path.length > CRUMBS_MAX + 1
+  const crumbNodes = isTruncated ? [0, ...path.slice(-CRUMBS_MAX)] : path
+  const crumbs = crumbNodes.map((node) => {
     const button = newButton(nameAt(arrangement, node), () => zoomTo(node))
     if (node === zoom) {
       button.className = 'current'
@@ -32,7 +32,7 @@ function showCrumbs(zoomTo: (node: number) => void): void {
     crumb.append(button)
     return crumb
   })
-  if (isCut) crumbs[0]?.classList.add('cut')
+  if (isTruncated) crumbs[0]?.classList.add('cut')
   elementOf('crumbs', HTMLElement).replaceChildren(...crumbs)
   elementOf('reset', HTMLButtonElement).disabled = zoom === 0
 }

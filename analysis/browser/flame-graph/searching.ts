@@ -22,13 +22,13 @@ export function find(text: string): void {
   goToMatch(0)
 }
 
-function goToMatch(place: number): void {
+function goToMatch(matchIndex: number): void {
   const nodes = state.matches?.nodes ?? []
-  const node = nodes.at(place % nodes.length)
+  const node = nodes.at(matchIndex % nodes.length)
   if (node !== undefined) reveal(node)
 }
 
-export function followSearch(): void {
+export function bindSearch(): void {
   field.addEventListener('input', () => search({ text: field.value }))
   field.addEventListener('keydown', (event) => {
     if (event.key === 'Escape') {

@@ -13,24 +13,28 @@ export type ShownBox = {
 }
 
 /** A box that is too narrow is skipped with all its callees. */
-export function* shownBoxes(layout: Layout, zoom: number, roomPx: number): Generator<ShownBox> {
+export function* shownBoxes(
+  layout: Layout,
+  zoom: number,
+  canvasWidthPx: number,
+): Generator<ShownBox> {
   const { nodes, depths, lefts, ends, totals, boxes } = layout
-  const from = lefts[boxes[zoom] ?? 0] ?? 0
-  const scale = roomPx / (totals[zoom] ?? 0)
+  const zoomStart = lefts[boxes[zoom] ?? 0] ?? 0
+  const scale = canvasWidthPx / (totals[zoom] ?? 0)
   if (!(scale > 0) || !Number.isFinite(scale)) return
   for (let box = 0; box < nodes.length; ) {
     const node = nodes[box] ?? 0
-    const leftPx = ((lefts[box] ?? 0) - from) * scale
+    const leftPx = ((lefts[box] ?? 0) - zoomStart) * scale
     const widthPx = (totals[node] ?? 0) * scale
-    const isShown = widthPx >= WIDTH_MIN_PX && leftPx + widthPx > 0 && leftPx < roomPx
-    if (isShown) yield { node, depth: depths[box] ?? 0, leftPx, widthPx }
-    box = isShown ? box + 1 : (ends[box] ?? nodes.length)
+    const isVisible = widthPx >= WIDTH_MIN_PX && leftPx + widthPx > 0 && leftPx < canvasWidthPx
+    if (isVisible) yield { node, depth: depths[box] ?? 0, leftPx, widthPx }
+    box = isVisible ? box + 1 : (ends[box] ?? nodes.length)
   }
 }
 
 /** The number of rows that the visible boxes need. */
-export function shownRows(layout: Layout, zoom: number, roomPx: number): number {
+export function shownRows(layout: Layout, zoom: number, canvasWidthPx: number): number {
   let rows = 1
-  for (const { depth } of shownBoxes(layout, zoom, roomPx)) rows = Math.max(rows, depth + 1)
+  for (const { depth } of shownBoxes(layout, zoom, canvasWidthPx)) rows = Math.max(rows, depth + 1)
   return rows
 }

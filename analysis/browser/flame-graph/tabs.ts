@@ -5,24 +5,24 @@ export type Tab = {
   readonly text: string
   readonly note?: string
   /** Dims a tab that has little to show. */
-  readonly isQuiet?: boolean
+  readonly isDimmed?: boolean
 }
 
 export function showTabs(
   list: HTMLElement,
   tabs: readonly Tab[],
-  chosen: number,
-  choose: (place: number) => void,
+  selectedIndex: number,
+  onSelect: (index: number) => void,
 ): void {
   const hadFocus = list.contains(document.activeElement)
-  const buttons = tabs.map(({ text, note, isQuiet }, place) => {
-    const button = newButton(text, () => choose(place))
+  const buttons = tabs.map(({ text, note, isDimmed }, index) => {
+    const button = newButton(text, () => onSelect(index))
     if (note !== undefined) button.append(' ', newElement('span', note))
-    if (isQuiet) button.className = 'quiet'
+    if (isDimmed) button.className = 'quiet'
     button.setAttribute('role', 'tab')
-    button.setAttribute('aria-selected', String(place === chosen))
+    button.setAttribute('aria-selected', String(index === selectedIndex))
     button.setAttribute('aria-controls', 'content')
-    button.tabIndex = place === chosen ? 0 : -1
+    button.tabIndex = index === selectedIndex ? 0 : -1
     return button
   })
   list.replaceChildren(...buttons)
@@ -30,7 +30,7 @@ export function showTabs(
     if (event.key !== 'ArrowLeft' && event.key !== 'ArrowRight') return
     event.preventDefault()
     const step = event.key === 'ArrowLeft' ? -1 : 1
-    choose((chosen + step + tabs.length) % tabs.length)
+    onSelect((selectedIndex + step + tabs.length) % tabs.length)
   }
-  if (hadFocus) buttons[chosen]?.focus()
+  if (hadFocus) buttons[selectedIndex]?.focus()
 }

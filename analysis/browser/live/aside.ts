@@ -42,9 +42,9 @@ export class LiveAside {
   }
 
   async #fetch(path: string): Promise<void> {
-    const answer = await fetch(encodeURIComponent(path)).catch(() => undefined)
-    if (answer?.ok !== true) return
-    const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
+    const response = await fetch(encodeURIComponent(path)).catch(() => undefined)
+    if (response?.ok !== true) return
+    const page = new DOMParser().parseFromString(await response.text(), 'text/html')
     const content = this.#aside.querySelector('div')
     // Drop the response if the user has opened another member or is clicking. The next update fetches it again.
     if (content === null || path !== this.#path || isPressed()) return

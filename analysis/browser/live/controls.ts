@@ -12,18 +12,18 @@ const CONDITIONS = [
 export function showControls({ members, underWay }: LiveUpdate): void {
   if (!hasControls) return
   const names = members.filter(({ isRunning }) => isRunning).map(({ address }) => address)
-  const choice = elementOf('member', HTMLSelectElement)
-  if (names.join() !== [...choice.options].map(({ value }) => value).join()) {
-    const [chosen, isFirst] = [choice.value, choice.options.length === 0]
-    choice.replaceChildren(...names.map((name) => new Option(name)))
+  const memberSelect = elementOf('member', HTMLSelectElement)
+  if (names.join() !== [...memberSelect.options].map(({ value }) => value).join()) {
+    const [selectedMember, wasEmpty] = [memberSelect.value, memberSelect.options.length === 0]
+    memberSelect.replaceChildren(...names.map((name) => new Option(name)))
     // The browser would select the first option, so a double click would kill a member that the user never chose.
-    if (!isFirst) choice.selectedIndex = names.indexOf(chosen)
+    if (!wasEmpty) memberSelect.selectedIndex = names.indexOf(selectedMember)
   }
-  for (const [what, units] of CONDITIONS) {
+  for (const [what, displayScale] of CONDITIONS) {
     const input = elementOf(what, HTMLInputElement)
     const amount = underWay.find((one) => one.what === what)?.amount ?? 0
     // Do not overwrite a field that the user is editing.
-    if (input !== document.activeElement) input.value = String(+(amount * units).toFixed(3))
+    if (input !== document.activeElement) input.value = String(+(amount * displayScale).toFixed(3))
   }
   const list = elementOf('under-way', HTMLUListElement)
   const key = JSON.stringify(underWay)
@@ -42,33 +42,36 @@ export function showControls({ members, underWay }: LiveUpdate): void {
 /** Makes the member shown in the side panel the target of the controls. */
 export function choose(member: string): void {
   if (!hasControls) return
-  const choice = elementOf('member', HTMLSelectElement)
-  if ([...choice.options].some(({ value }) => value === member)) choice.value = member
+  const memberSelect = elementOf('member', HTMLSelectElement)
+  if ([...memberSelect.options].some(({ value }) => value === member)) memberSelect.value = member
 }
 
 async function send(action: Readonly<Record<string, unknown>>): Promise<void> {
   const problem = elementOf('problem', HTMLParagraphElement)
   try {
-    const answer = await fetch('deed', { method: 'POST', body: JSON.stringify(action) })
-    problem.textContent = answer.ok ? '' : await answer.text()
+    const response = await fetch('deed', { method: 'POST', body: JSON.stringify(action) })
+    problem.textContent = response.ok ? '' : await response.text()
   } catch {
     problem.textContent = 'swimbench is no longer responding'
   }
 }
 
-function listen(): void {
+function bindControls(): void {
   for (const button of document.querySelectorAll<HTMLButtonElement>('[data-deed]')) {
     const kind = button.dataset['deed']
     button.addEventListener('click', () => {
       void send({ kind, member: elementOf('member', HTMLSelectElement).value })
     })
   }
-  for (const [kind, units] of CONDITIONS) {
+  for (const [kind, displayScale] of CONDITIONS) {
     const input = elementOf(kind, HTMLInputElement)
-    input.addEventListener('change', () => void send({ kind, amount: input.valueAsNumber / units }))
+    input.addEventListener(
+      'change',
+      () => void send({ kind, amount: input.valueAsNumber / displayScale }),
+    )
   }
   const form = elementOf('hands', HTMLFormElement)
   form.addEventListener('submit', (event) => event.preventDefault())
 }
 
-if (hasControls) listen()
+if (hasControls) bindControls()

@@ -9,31 +9,31 @@ import type { LiveUpdate } from '../../reports/live/live-update.ts'
 /** The page loads echarts as a separate script. */
 declare const echarts: typeof Echarts
 
-type Open = (member: string, why: 'about' | 'evidence') => void
+type OpenPanel = (member: string, panel: 'about' | 'evidence') => void
 
 export class LivePlots {
-  readonly #live: HTMLElement
-  readonly #open: Open
-  readonly #drawn = new Map<HTMLElement, Echarts.ECharts>()
+  readonly #container: HTMLElement
+  readonly #openPanel: OpenPanel
+  readonly #chartsByElement = new Map<HTMLElement, Echarts.ECharts>()
   #members: LiveUpdate['members'] = []
 
-  constructor(live: HTMLElement, open: Open) {
-    this.#live = live
-    this.#open = open
+  constructor(container: HTMLElement, openPanel: OpenPanel) {
+    this.#container = container
+    this.#openPanel = openPanel
   }
 
   draw(charts: LiveUpdate['charts'], members: LiveUpdate['members']): void {
     this.#members = members
-    const plots = [...this.#live.querySelectorAll<HTMLElement>('[data-chart]')]
-    for (const [plot, chart] of this.#drawn) {
+    const plots = [...this.#container.querySelectorAll<HTMLElement>('[data-chart]')]
+    for (const [plot, chart] of this.#chartsByElement) {
       if (plots.includes(plot)) continue
       chart.dispose()
-      this.#drawn.delete(plot)
+      this.#chartsByElement.delete(plot)
     }
     const palette = matchMedia('(prefers-color-scheme: dark)').matches ? DARK : LIGHT
     for (const plot of plots) {
       const option = (charts[plot.dataset['chart'] ?? ''] ?? {}) as ChartOption
-      const chart = this.#drawn.get(plot) ?? this.#begin(plot)
+      const chart = this.#chartsByElement.get(plot) ?? this.#createChart(plot)
       chart.resize()
       const fitted = { ...option, grid: gridFor(option, chart.getWidth()) }
       const revived = reviveOption(fitted, palette) as Echarts.EChartsCoreOption
@@ -41,17 +41,17 @@ export class LivePlots {
     }
   }
 
-  #begin(plot: HTMLElement): Echarts.ECharts {
+  #createChart(plot: HTMLElement): Echarts.ECharts {
     const chart = echarts.init(plot)
-    this.#drawn.set(plot, chart)
+    this.#chartsByElement.set(plot, chart)
     chart.on('click', ({ componentType, value, name }) => {
       if (plot.dataset['chart'] !== 'view-matrix') return
       const isCell = componentType === 'series'
-      const place = isCell
+      const memberIndex = isCell
         ? (value as readonly number[])[0]
         : this.#indexOf(chart, String(value ?? name))
-      const member = this.#members[place ?? -1]
-      if (member !== undefined) this.#open(member.address, isCell ? 'evidence' : 'about')
+      const member = this.#members[memberIndex ?? -1]
+      if (member !== undefined) this.#openPanel(member.address, isCell ? 'evidence' : 'about')
     })
     return chart
   }

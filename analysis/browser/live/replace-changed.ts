@@ -5,40 +5,40 @@
 
 /** The elements that are compared and replaced individually. */
 const PARTS = 'header, section'
-const written = new WeakMap<Element, string>()
+const renderedHtml = new WeakMap<Element, string>()
 
-export function replaceChanged(live: HTMLElement, text: string): void {
+export function replaceChanged(container: HTMLElement, text: string): void {
   const template = document.createElement('template')
   template.innerHTML = text
-  const before = [...live.querySelectorAll(PARTS)]
+  const oldParts = [...container.querySelectorAll(PARTS)]
   const parts = [...template.content.querySelectorAll(PARTS)]
-  const focused = focusOf(live)
-  const isSame =
-    before.length === parts.length && parts.every(({ id }, at) => id === before[at]?.id)
+  const focusSelector = focusedLinkSelector(container)
+  const hasSameParts =
+    oldParts.length === parts.length && parts.every(({ id }, at) => id === oldParts[at]?.id)
   for (const [at, part] of parts.entries()) {
-    written.set(part, part.outerHTML)
-    const old = isSame ? before[at] : before.find(({ id }) => id !== '' && id === part.id)
-    if (old === undefined || (isSame && written.get(old) === part.outerHTML)) continue
+    renderedHtml.set(part, part.outerHTML)
+    const old = hasSameParts ? oldParts[at] : oldParts.find(({ id }) => id !== '' && id === part.id)
+    if (old === undefined || (hasSameParts && renderedHtml.get(old) === part.outerHTML)) continue
     keepState(old, part)
-    if (isSame) old.replaceWith(part)
+    if (hasSameParts) old.replaceWith(part)
   }
-  if (!isSame) live.replaceChildren(template.content)
-  if (focused !== undefined) {
-    live.querySelector<HTMLElement>(focused)?.focus({ preventScroll: true })
+  if (!hasSameParts) container.replaceChildren(template.content)
+  if (focusSelector !== undefined) {
+    container.querySelector<HTMLElement>(focusSelector)?.focus({ preventScroll: true })
   }
 }
 
 function keepState(old: Element, part: Element): void {
   for (const plot of part.querySelectorAll<HTMLElement>('[data-chart]')) {
-    const drawn = old.querySelector<HTMLElement>(`[data-chart="${plot.dataset['chart']}"]`)
-    if (drawn === null) continue
-    drawn.style.height = plot.style.height
-    drawn.ariaLabel = plot.ariaLabel
-    plot.replaceWith(drawn)
+    const existingPlot = old.querySelector<HTMLElement>(`[data-chart="${plot.dataset['chart']}"]`)
+    if (existingPlot === null) continue
+    existingPlot.style.height = plot.style.height
+    existingPlot.ariaLabel = plot.ariaLabel
+    plot.replaceWith(existingPlot)
   }
-  const folds = [...old.querySelectorAll('details')]
-  for (const [at, fold] of part.querySelectorAll('details').entries()) {
-    fold.open = folds[at]?.open ?? false
+  const oldDetails = [...old.querySelectorAll('details')]
+  for (const [at, details] of part.querySelectorAll('details').entries()) {
+    details.open = oldDetails[at]?.open ?? false
   }
   const scrolls = [...old.querySelectorAll('.scroll')]
   // An element can be scrolled only once it is in the document.
@@ -50,8 +50,8 @@ function keepState(old: Element, part: Element): void {
 }
 
 /** A selector that finds the focused link again after the update. */
-function focusOf(live: HTMLElement): string | undefined {
+function focusedLinkSelector(container: HTMLElement): string | undefined {
   const { activeElement } = document
   const href = activeElement?.getAttribute('href')
-  return href && live.contains(activeElement) ? `a[href="${CSS.escape(href)}"]` : undefined
+  return href && container.contains(activeElement) ? `a[href="${CSS.escape(href)}"]` : undefined
 }

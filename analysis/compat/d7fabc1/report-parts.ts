@@ -160,7 +160,7 @@ export function segmentText(changes: SegmentChanges): string {
   return pieces.map(plainText).join('')
 }
 
-/** Without the column of calls per cycle or second. */
+/** The call table as in d7fabc1, which had no column for calls per cycle or second. */
 function formerCallTable(report: SyscallReport): Table | undefined {
   const table = callTable(report)
   return (

@@ -9,11 +9,11 @@ const HOSTS_MAX = 100_000
 
 export class LogsByHost {
   readonly #entries = new EntryReader({
-    entry: (text, _, section) => this.#take(text, section),
+    entry: (text, _, section) => this.#addEntry(text, section),
     skip: () => {},
   })
   readonly #logs: { readonly host: string; readonly log: MemberLogParser }[] = []
-  readonly #current = new Map<string, MemberLogParser>()
+  readonly #currentByHost = new Map<string, MemberLogParser>()
 
   push(piece: Uint8Array): void {
     this.#entries.push(piece)
@@ -27,21 +27,21 @@ export class LogsByHost {
     return relevant.length === 0 ? logs.slice(0, 1) : relevant
   }
 
-  #take(entry: string, section: Section | undefined): void {
+  #addEntry(entry: string, section: Section | undefined): void {
     // Any other line can supply neither an event nor a time.
     if (this.#logs.length > 0 && !/\d:\d\d:\d\d|info/i.test(entry) && !mayBeGossip(entry)) return
     const record = unwrap(entry.slice(0, ENTRY_CHARS_MAX), section)
     const origin = record.pod ?? record.host ?? ''
     const host = origin.startsWith('localhost') ? '' : origin
-    const log = this.#current.get(host) ?? this.#begin(host)
-    if (!log.take(entry, record)) this.#begin(host).take(entry, record)
+    const log = this.#currentByHost.get(host) ?? this.#startLog(host)
+    if (!log.take(entry, record)) this.#startLog(host).take(entry, record)
   }
 
-  #begin(host: string): MemberLogParser {
+  #startLog(host: string): MemberLogParser {
     const log = new MemberLogParser()
     if (this.#logs.length < HOSTS_MAX) {
       this.#logs.push({ host, log })
-      this.#current.set(host, log)
+      this.#currentByHost.set(host, log)
     }
     return log
   }

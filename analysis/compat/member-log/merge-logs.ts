@@ -33,26 +33,27 @@ type MemberEvents = Pick<MergedLogs, 'changes' | 'unreached'> & {
 export function mergeLogs(logs: readonly NamedLog[]): MergedLogs {
   const nameOf = namesBy(logs)
   const members = Map.groupBy(logs, ({ name }) => name)
-  const events = [...members].map(([name, own]) => eventsOf(name, own, nameOf))
+  const events = [...members].map(([name, memberLogs]) => eventsOf(name, memberLogs, nameOf))
   const [reference] = events.toSorted((one, other) => other.changes.length - one.changes.length)
   const aheadS = new Map<string, number>()
   for (const { name, changes } of events) {
-    const ahead =
+    const offsetS =
       changes === reference?.changes ? 0 : clockOffsetS(changes, reference?.changes ?? [])
-    if (ahead !== 0) aheadS.set(name, ahead)
+    if (offsetS !== 0) aheadS.set(name, offsetS)
   }
-  const timed = events.map((one) => shiftBack(one, aheadS.get(one.name) ?? 0))
-  const changes = timed
+  const alignedEvents = events.map((one) => shiftBack(one, aheadS.get(one.name) ?? 0))
+  const changes = alignedEvents
     // Another member's view is taken from its own log if there is one, because that is more reliable.
     .flatMap((one) => one.changes.filter(({ agent }) => agent === one.name || !members.has(agent)))
     .sort(byTime)
   const withoutUdp = new Map<string, string[]>()
-  for (const { name, withoutUdp: own } of events) {
-    for (const member of own) withoutUdp.set(member, [...(withoutUdp.get(member) ?? []), name])
+  for (const { name, withoutUdp: tcpOnlyPeers } of events) {
+    for (const member of tcpOnlyPeers)
+      withoutUdp.set(member, [...(withoutUdp.get(member) ?? []), name])
   }
   return {
-    changes: [...changes, ...refutedSuspicions(timed, changes)].sort(byTime),
-    unreached: timed.flatMap((one) => one.unreached).sort(byTime),
+    changes: [...changes, ...refutedSuspicions(alignedEvents, changes)].sort(byTime),
+    unreached: alignedEvents.flatMap((one) => one.unreached).sort(byTime),
     withoutUdp,
     aheadS,
     nameOf,
@@ -62,18 +63,18 @@ export function mergeLogs(logs: readonly NamedLog[]): MergedLogs {
 /** Returns a function that maps any name or id of a member to one canonical name. */
 function namesBy(logs: readonly NamedLog[]): (member: string) => string {
   const addresses = new Map(logs.flatMap(({ log }) => [...log.addresses]))
-  const named = new Map<string | undefined, string>()
+  const canonicalNames = new Map<string | undefined, string>()
   for (const { name, log } of logs) {
-    for (const id of log.ids) named.set(id, name).set(addresses.get(id), name)
+    for (const id of log.ids) canonicalNames.set(id, name).set(addresses.get(id), name)
   }
-  named.delete(undefined)
-  const [datacenter, ...others] = new Set(logs.flatMap(({ log }) => log.datacenter ?? []))
+  canonicalNames.delete(undefined)
+  const [datacenter, ...otherDatacenters] = new Set(logs.flatMap(({ log }) => log.datacenter ?? []))
   // A Consul server has two names: `web1` in the LAN pool, and `web1.dc1` in the WAN pool.
-  const suffix = others.length === 0 ? `.${datacenter}` : undefined
+  const suffix = otherDatacenters.length === 0 ? `.${datacenter}` : undefined
   return (member) => {
     const hasSuffix = suffix !== undefined && member.endsWith(suffix)
     const address = addresses.get(member)
-    const name = named.get(member) ?? named.get(address) ?? address
+    const name = canonicalNames.get(member) ?? canonicalNames.get(address) ?? address
     return name ?? (hasSuffix ? member.slice(0, -suffix.length) : member)
   }
 }
@@ -81,13 +82,13 @@ function namesBy(logs: readonly NamedLog[]): (member: string) => string {
 function eventsOf(
   name: string,
   logs: readonly NamedLog[],
-  known: (member: string) => string,
+  canonicalNameOf: (member: string) => string,
 ): MemberEvents {
-  const canonical = (member: string) => (member === OWN ? name : known(member))
-  const all = logs.map(({ log }) => log)
+  const canonical = (member: string) => (member === OWN ? name : canonicalNameOf(member))
+  const memberLogs = logs.map(({ log }) => log)
   return {
     name,
-    changes: all
+    changes: memberLogs
       .flatMap((log) => log.changes)
       .map(({ agent, member, by, ...change }) => {
         return {
@@ -99,11 +100,11 @@ function eventsOf(
       })
       // A member that was declared dead logs this as its own view of itself, which is dropped here.
       .filter(({ agent, member, status }) => agent !== member || status === 'alive'),
-    unreached: all
+    unreached: memberLogs
       .flatMap((log) => log.unreached)
       .map(({ atS, member }) => ({ atS, agent: name, member: canonical(member) })),
-    withoutUdp: all.flatMap((log) => [...log.withoutUdp]).map(canonical),
-    objectedS: all.flatMap((log) => log.objectedS).sort((one, other) => one - other),
+    withoutUdp: memberLogs.flatMap((log) => [...log.withoutUdp]).map(canonical),
+    objectedS: memberLogs.flatMap((log) => log.objectedS).sort((one, other) => one - other),
   }
 }
 

@@ -45,7 +45,7 @@ const ASSUMED = 'assumed'
 
 /** In a very long log only the latest changes are kept, because they show what is wrong now. */
 const CHANGES_MAX = 2 ** 18
-/** More members than any cluster has. */
+/** Bounds memory use. No real cluster has this many members. */
 const NAMES_MAX = 100_000
 const INFO = /\binfo\b/i
 
@@ -55,7 +55,7 @@ export class MemberLogParser {
   readonly #withoutUdp = new Set<string>()
   #unreached: Unreached[] = []
   /** Member names by host, because some lines contain only an address. */
-  readonly #names = new Map<string, string>()
+  readonly #namesByHost = new Map<string, string>()
   #objectedS: number[] = []
   readonly #addresses = new Map<string, string>()
   readonly #ids = new Set<string>()
@@ -85,11 +85,11 @@ export class MemberLogParser {
     this.#lastS = record.time?.atS ?? this.#lastS
     this.#hasInfo ||= INFO.test(text)
     if (event?.kind === 'started') this.#hasStarted = true
-    else if (event !== undefined) this.#learn(event, record.time?.atS)
+    else if (event !== undefined) this.#recordEvent(event, record.time?.atS)
     return true
   }
 
-  #learn(event: Exclude<MemberEvent, { kind: 'started' }>, atS: number | undefined): void {
+  #recordEvent(event: Exclude<MemberEvent, { kind: 'started' }>, atS: number | undefined): void {
     this.#memberLines += 1
     switch (event.kind) {
       case 'name':
@@ -103,15 +103,15 @@ export class MemberLogParser {
         this.#noteAddress(event)
         return
       case 'alive':
-        this.#joined(event)
+        this.#recordJoin(event)
     }
 
     if (atS === undefined) {
       this.#untimed += 1
       return
     }
-    if (event.host !== undefined && this.#names.size < NAMES_MAX) {
-      this.#names.set(event.host, event.member)
+    if (event.host !== undefined && this.#namesByHost.size < NAMES_MAX) {
+      this.#namesByHost.set(event.host, event.member)
     }
     this.#applyTimed(event, atS)
   }
@@ -135,7 +135,7 @@ export class MemberLogParser {
     }
   }
 
-  #joined(event: Timed): void {
+  #recordJoin(event: Timed): void {
     if (this.#hasStarted) this.#name ??= event.address ?? event.member
     this.#hasStarted = false
     if (this.#joinedMembers.size < NAMES_MAX) this.#joinedMembers.add(event.member)
@@ -154,7 +154,7 @@ export class MemberLogParser {
         return
       case 'unreached': {
         const host = event.member.slice(0, event.member.lastIndexOf(':'))
-        const member = this.#names.get(host) ?? event.member
+        const member = this.#namesByHost.get(host) ?? event.member
         this.#unreached = trimmedIfFull(this.#unreached)
         this.#unreached.push({ atS, member })
         return
@@ -175,12 +175,12 @@ export class MemberLogParser {
       }
       default: {
         const { member, kind } = event
-        const left = this.#suspicions.isSuspect(member, atS) ? 'dead' : 'left'
-        if (kind === 'gone' && left === 'left' && !this.#suspicions.isGone(member, atS)) {
+        const inferredStatus = this.#suspicions.isSuspect(member, atS) ? 'dead' : 'left'
+        if (kind === 'gone' && inferredStatus === 'left' && !this.#suspicions.isGone(member, atS)) {
           this.#unclear += 1
         }
         this.#suspicions.end(member, atS, kind !== 'alive')
-        this.#add(atS, kind === 'gone' ? left : kind, member, '')
+        this.#add(atS, kind === 'gone' ? inferredStatus : kind, member, '')
       }
     }
   }
@@ -199,6 +199,6 @@ export class MemberLogParser {
   }
 }
 
-function trimmedIfFull<One>(list: One[]): One[] {
+function trimmedIfFull<Item>(list: Item[]): Item[] {
   return list.length < CHANGES_MAX ? list : list.slice(CHANGES_MAX / 2)
 }

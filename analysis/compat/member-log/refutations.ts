@@ -16,12 +16,13 @@ export function refutedSuspicions(
   return refutations.flatMap(({ name: member, objectedS }) => {
     if (objectedS.length === 0) return []
     const byAgent = Map.groupBy(byMember.get(member) ?? [], ({ agent }) => agent)
-    return [...byAgent].flatMap(([agent, own]) => {
-      let at = 0
-      return own.flatMap(({ status, atS }, index): ViewChange[] => {
-        while ((objectedS[at] ?? Number.POSITIVE_INFINITY) < atS - CLOCK_ERROR_S) at += 1
-        const endS = Math.max(atS, objectedS[at] ?? Number.POSITIVE_INFINITY)
-        const next = own[index + 1]
+    return [...byAgent].flatMap(([agent, agentChanges]) => {
+      let refutationIndex = 0
+      return agentChanges.flatMap(({ status, atS }, index): ViewChange[] => {
+        while ((objectedS[refutationIndex] ?? Number.POSITIVE_INFINITY) < atS - CLOCK_ERROR_S)
+          refutationIndex += 1
+        const endS = Math.max(atS, objectedS[refutationIndex] ?? Number.POSITIVE_INFINITY)
+        const next = agentChanges[index + 1]
         // If the member was then declared dead, the refutation did not reach this reporter.
         const isOver = next !== undefined && (next.status === 'dead' || next.atS <= endS)
         if (status !== 'suspect' || isOver || endS === Number.POSITIVE_INFINITY) return []

@@ -8,18 +8,18 @@
 const IN_FLIGHT_S = 40
 /** Further lines within one suspicion add no information. */
 const LINES_MAX = 100
-/** More members than any cluster has. */
+/** Bounds memory use. No real cluster has this many members. */
 const MEMBERS_MAX = 100_000
 
 /** memberlist's timeout for an unconfirmed suspicion in a cluster of ten, with LAN and WAN settings. */
 const LONGEST_S = { local: 24, wide: 180 }
 /** The cluster size that is assumed if the log does not show it. */
-const MEMBERS = 1000
+const ASSUMED_MEMBERS = 1000
 
 /** The longest that a suspicion can last in a cluster of this size, with WAN settings if `isWide` and LAN otherwise. */
 export function longestSuspicionS(members: number, isWide: boolean): number {
-  const growth = Math.max(1, Math.log10(members === 0 ? MEMBERS : members))
-  return growth * LONGEST_S[isWide ? 'wide' : 'local'] + 1
+  const sizeFactor = Math.max(1, Math.log10(members === 0 ? ASSUMED_MEMBERS : members))
+  return sizeFactor * LONGEST_S[isWide ? 'wide' : 'local'] + 1
 }
 
 /** `linesS` holds the times of the log lines about this suspicion that are still unresolved. */
@@ -29,20 +29,20 @@ export class Suspicions {
   readonly #open = new Map<string, Suspicion>()
   /** When each member was declared dead or left. */
   readonly #goneS = new Map<string, number>()
-  readonly #outlived: (member: string, atS: number) => void
+  readonly #onRefuted: (member: string, atS: number) => void
 
-  /** `outlived` is called when a member must have been seen alive between two lines, with an estimate of the time. */
-  constructor(outlived: (member: string, atS: number) => void) {
-    this.#outlived = outlived
+  /** `onRefuted` is called when a member must have been seen alive between two lines, with an estimate of the time. */
+  constructor(onRefuted: (member: string, atS: number) => void) {
+    this.#onRefuted = onRefuted
   }
 
   /** Records a line about an unanswered ping. Returns false if the member is already gone. */
   suspect(member: string, atS: number, longestS: number): boolean {
     if (this.isGone(member, atS)) return false
     this.#expire(member, atS)
-    const open = this.#open.get(member)
-    if (open !== undefined) {
-      if (open.linesS.length < LINES_MAX) open.linesS.push(atS)
+    const suspicion = this.#open.get(member)
+    if (suspicion !== undefined) {
+      if (suspicion.linesS.length < LINES_MAX) suspicion.linesS.push(atS)
     } else if (this.#open.size < MEMBERS_MAX) this.#open.set(member, { linesS: [atS], longestS })
     return true
   }
@@ -75,7 +75,7 @@ export class Suspicions {
     while (linesS.length > 0) {
       const [fromS = 0, nextS = nowS] = linesS
       if (nowS - fromS <= longestS) return
-      this.#outlived(member, Math.min((fromS + nextS) / 2, fromS + longestS))
+      this.#onRefuted(member, Math.min((fromS + nextS) / 2, fromS + longestS))
       linesS.shift()
     }
     this.#open.delete(member)

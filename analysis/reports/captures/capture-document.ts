@@ -17,19 +17,19 @@ export function captureDocument(
   record: CaptureRecord,
   profiles: readonly Profile[] = [],
 ): Document {
-  const where = targetLabel(record.target)
+  const targetName = targetLabel(record.target)
   switch (record.kind) {
     case 'syscalls':
-      return { ...syscallDocument(findingsOf(record)), ...endedEarly(record) }
+      return { ...syscallDocument(findingsOf(record)), ...earlyEndVerdict(record) }
     case 'perf-stat':
-      return documentOf(record, `Counters for ${where}`, perfStatBlocks(record.perfStat))
+      return documentOf(record, `Counters for ${targetName}`, perfStatBlocks(record.perfStat))
     case 'flamegraph':
-      return documentOf(record, `Profile of ${where}`, profileBlocks(record.profile, profiles))
+      return documentOf(record, `Profile of ${targetName}`, profileBlocks(record.profile, profiles))
     // clinic's own HTML page has the details.
     case 'clinic':
       return documentOf(
         record,
-        `clinic ${record.clinic.view} for ${where}`,
+        `clinic ${record.clinic.view} for ${targetName}`,
         clinicBlocks(record.clinic.conclusion),
       )
   }
@@ -40,7 +40,7 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
   return {
     command: kind,
     title,
-    ...endedEarly(record),
+    ...earlyEndVerdict(record),
     about: [
       id,
       target.startedByUs
@@ -53,7 +53,11 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
   }
 }
 
-function endedEarly({ outcome, exits = [], target }: CaptureRecord): Pick<Document, 'verdict'> {
+function earlyEndVerdict({
+  outcome,
+  exits = [],
+  target,
+}: CaptureRecord): Pick<Document, 'verdict'> {
   if (exits.length > 0) {
     const effect = outcome === 'target-ended' ? 'ended early' : 'is not of a steady cluster'
     const text = `${describeExits(exits, target.cluster?.nodes ?? 1)}, so the capture ${effect}.`

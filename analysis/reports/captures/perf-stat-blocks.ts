@@ -85,7 +85,7 @@ function threadPart({ threads, threadsIdle }: CounterReport): Block | undefined 
 }
 
 function counterText({ counters }: PerfThread, event: string): string {
-  const found = counters.find((one) => one.event === event)
-  if (found === undefined || found.value === null) return ''
-  return found.unit === 'ms' ? formatDuration(found.value / 1000) : formatCount(found.value)
+  const counter = counters.find((one) => one.event === event)
+  if (counter === undefined || counter.value === null) return ''
+  return counter.unit === 'ms' ? formatDuration(counter.value / 1000) : formatCount(counter.value)
 }

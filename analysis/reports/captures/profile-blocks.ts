@@ -51,9 +51,9 @@ export function profileBlocks(
 
 function samplingText({ frequencyHz, members, probeCycles }: Partial<ProfileReport>): string[] {
   if (frequencyHz === undefined || members === undefined) return []
-  const together = members > 1 ? ` in ${members} members together` : ''
+  const membersNote = members > 1 ? ` in ${members} members together` : ''
   const cycles = probeCycles ? `, over ${plural(probeCycles, 'probe cycle')}` : ''
-  return [`Sampled at ${formatCount(frequencyHz)} Hz${together}${cycles}`]
+  return [`Sampled at ${formatCount(frequencyHz)} Hz${membersNote}${cycles}`]
 }
 
 function summary(view: ProfileView): string {
@@ -62,8 +62,8 @@ function summary(view: ProfileView): string {
 }
 
 function viewPart(view: ProfileView): Part | undefined {
-  const { kind, threads, shown } = view
-  const thread = threads[shown ?? -1]
+  const { kind, threads, shown: shownThreadIndex } = view
+  const thread = threads[shownThreadIndex ?? -1]
   const precisionNote = samplingErrorText(
     kind,
     (thread ?? view).busySamples ?? estimateBusySamples(view),
@@ -84,7 +84,9 @@ function viewPart(view: ProfileView): Part | undefined {
             asideOf(precisionNote === '' ? '' : `${asSentence(precisionNote)}.`),
           ],
         ),
-    part('answer', `own-${kind}`, 'Own code, with its library and kernel calls', [ownTable(view)]),
+    part('answer', `own-${kind}`, 'Own code, with its library and kernel calls', [
+      ownCodeTable(view),
+    ]),
   ])
 }
 
@@ -123,19 +125,19 @@ function functionTable({ functions, kind }: ProfileView): Block {
     ],
     rows: functions
       .filter(({ self }) => self > 0)
-      .map((hot): Cell[] => [
-        { text: hot.name, look: 'code' },
-        formatPercent(hot.self),
-        formatPercent(hot.total),
-        LAYERS[hot.layer].label,
-        { text: placeOf(hot), look: 'code' },
-        formatCount(hot.samples),
+      .map((entry): Cell[] => [
+        { text: entry.name, look: 'code' },
+        formatPercent(entry.self),
+        formatPercent(entry.total),
+        LAYERS[entry.layer].label,
+        { text: placeOf(entry), look: 'code' },
+        formatCount(entry.samples),
       ]),
     rowsShort: FUNCTIONS_SHORT,
   }
 }
 
-function ownTable({ ownFunctions }: ProfileView): Block | undefined {
+function ownCodeTable({ ownFunctions }: ProfileView): Block | undefined {
   if (ownFunctions === undefined) return undefined
   return {
     kind: 'table',
@@ -161,6 +163,7 @@ function layersText({ layers }: ProfileView): string {
 
 /** For older records, which list only the hottest functions and not the thread's count. */
 function estimateBusySamples({ functions }: ProfileView): number {
-  const sum = (of: 'samples' | 'self') => functions.reduce((total, hot) => total + hot[of], 0)
+  const sum = (field: 'samples' | 'self') =>
+    functions.reduce((total, entry) => total + entry[field], 0)
   return Math.round(sum('samples') / sum('self'))
 }

@@ -26,16 +26,16 @@ import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
 /** `linkTo` makes a path relative to the document. */
 export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
   const { implementation, cases, limits, simulation } = check
-  const having = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
+  const casesWith = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
   const rows = cases.map(({ name, result, runs, durationS }) => [
     `${LOOKS[result].mark} ${name}`,
     { text: resultText(result, runs), tone: LOOKS[result].tone },
     formatDurationShort(durationS > 0 ? durationS : null),
   ])
-  const detailed = (['not-simulated', 'not-guaranteed', 'inconclusive', 'failed'] as const).flatMap(
-    having,
-  )
-  const passed = having('passed').map(({ name, observed }) => [name, observed] as const)
+  const casesToDetail = (
+    ['not-simulated', 'not-guaranteed', 'inconclusive', 'failed'] as const
+  ).flatMap(casesWith)
+  const passed = casesWith('passed').map(({ name, observed }) => [name, observed] as const)
   return {
     command: 'check',
     title:
@@ -48,7 +48,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         { columns: ['case', 'result', simulation ? 'simulated time' : 'time'], rows },
         { texts: [0, 1] },
       ),
-      ...detailed
+      ...casesToDetail
         .filter(({ reason }) => reason !== 'interrupted')
         .map((one) => casePart(one, linkTo)),
       part(
@@ -63,7 +63,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         textOf(simulation?.notes.join(' ').replace(/\.$/, '')),
       ]),
       asideOf(
-        `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${having('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
+        `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${casesWith('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
       ),
     ]),
   }
@@ -72,18 +72,18 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
 function verdictOf({ cases, durationS, interrupted, exits = [] }: CheckResult): Verdict {
   const tone = LOOKS[overallResult(cases)].tone ?? 'attention'
   const text = `${countsText(cases)} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`
-  const [first, ...others] = exits
+  const [first, ...otherRuns] = exits
   if (first === undefined) return { tone, text }
-  const more =
-    others.length === 0 ? '' : `, and members exited in ${plural(others.length, 'other run')}`
+  const otherExitsNote =
+    otherRuns.length === 0 ? '' : `, and members exited in ${plural(otherRuns.length, 'other run')}`
   return {
     tone: tone === 'good' ? 'attention' : tone,
-    text: `${text}. In ${first.run}, ${describeExits(first.exits, first.nodes)}${more}`,
+    text: `${text}. In ${first.run}, ${describeExits(first.exits, first.nodes)}${otherExitsNote}`,
     quote: lastLinesOf(exits.flatMap((run) => run.exits)),
   }
 }
 
-/** The other results show their approximations with their details. */
+/** Warns about cases that passed on an approximation. Other cases list their approximations in their details. */
 function approximatePasses(cases: readonly CaseResult[]): ReportWarning[] {
   return cases.flatMap(({ name, result, approximations = [], repeat }) =>
     result === 'passed' && approximations.length > 0
@@ -101,14 +101,17 @@ function seedText(isRepeatable: boolean): string {
     : 'A seed repeats the choice of victims, but not the whole simulated run.'
 }
 
-function casePart(one: CaseResult, linkTo: (path: string) => string): Block | undefined {
-  const { name, result, runs, timeline } = one
+function casePart(caseResult: CaseResult, linkTo: (path: string) => string): Block | undefined {
+  const { name, result, runs, timeline } = caseResult
   const isExempt = result === 'not-guaranteed'
   return part('answer', name, `${name}: ${resultText(result, runs)}`, [
-    { kind: 'facts', facts: caseFacts(isExempt ? { ...one, expected: null, events: [] } : one) },
+    {
+      kind: 'facts',
+      facts: caseFacts(isExempt ? { ...caseResult, expected: null, events: [] } : caseResult),
+    },
     timeline === null
       ? undefined
       : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
-    isExempt ? undefined : repeatBlock(one),
+    isExempt ? undefined : repeatBlock(caseResult),
   ])
 }

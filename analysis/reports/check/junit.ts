@@ -30,12 +30,12 @@ ${cases.map((one) => testCase(one, suite))}  </testsuite>
 `.text.replace(NOT_XML, '\ufffd')
 }
 
-function testCase(one: CaseResult, suite: string): Html {
-  const { name, result, runs, observed, timeline, repeat } = one
-  const attributes = html`name="${name}" classname="${suite}" time="${one.durationS.toFixed(3)}"`
+function testCase(caseResult: CaseResult, suite: string): Html {
+  const { name, result, runs, observed, timeline, repeat } = caseResult
+  const attributes = html`name="${name}" classname="${suite}" time="${caseResult.durationS.toFixed(3)}"`
   if (result === 'passed') return html`    <testcase ${attributes}/>\n`
   const facts = [
-    ...caseFacts(one),
+    ...caseFacts(caseResult),
     ...(timeline === null ? [] : [['Timeline', timeline]]),
     ['Repeat', repeat],
   ]

@@ -35,11 +35,11 @@ export function changeSummary(
 ): Block | undefined {
   const metricOf = ({ kind, name }: Change): MetricComparison | undefined =>
     metrics.find(({ metric }) => kind === 'metric' && metric === name)
-  const shown = changes.filter(
+  const listedChanges = changes.filter(
     (change) => change.kind !== 'failure' && metricOf(change)?.role !== 'primary',
   )
   const lines = Map.groupBy(
-    shown,
+    listedChanges,
     (change) => (metricOf(change) && STATISTIC.exec(change.name)?.[1]) ?? change,
   )
   const facts = [...lines.values()].flatMap((line): Fact[] => {
@@ -66,9 +66,11 @@ function labelOf({ kind, name }: Change): string {
 function metricsText(metrics: readonly MetricComparison[]): string {
   const [first, ...others] = metrics
   if (first === undefined || others.length > 0) {
-    const named = ({ title }: MetricComparison, at: number): string =>
+    const shortTitle = ({ title }: MetricComparison, at: number): string =>
       at === 0 ? title : (title.split(' ').at(-1) ?? '')
-    return metrics.map((one, at) => `${named(one, at)} ${changeText(one, one.change)}`).join(', ')
+    return metrics
+      .map((one, at) => `${shortTitle(one, at)} ${changeText(one, one.change)}`)
+      .join(', ')
   }
   const { title, unit, baseLevel, candidateLevel, change, interval } = first
   const levels = `${metricText(unit, baseLevel)} → ${metricText(unit, candidateLevel)}`
@@ -82,11 +84,11 @@ function trialText(change: Change): string {
   const [from, to] = [base, candidate].map((value) => (value === 0 ? '0' : format(value)))
   const title = kind === 'metric' && name === INSTRUCTIONS ? 'instructions' : name
   const origin = caller === undefined ? '' : ` (called from ${caller})`
-  const each =
+  const sizeNote =
     bytesEach === undefined
       ? ''
       : ` (${wholeBytes(bytesEach.base)} → ${wholeBytes(bytesEach.candidate)} each)`
-  return `${title}${origin}: ${from} → ${to} per ${PERIODS[per]}${each}`
+  return `${title}${origin}: ${from} → ${to} per ${PERIODS[per]}${sizeNote}`
 }
 
 function wholeBytes(bytes: number): string {

@@ -31,17 +31,17 @@ import { segmentChangeBlocks } from './segment-changes.ts'
 
 /** The part of the report that comparison.json alone provides. */
 export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
-  const others = metricTable(comparison, 'exploratory')
+  const exploratoryTable = metricTable(comparison, 'exploratory')
   const { verdict, failures } = comparison
   const hasPassiveMembers = comparison.warnings.some(({ code }) => code === MEMBERS_NOT_PROBING)
-  const isQualified =
+  const hasCaveat =
     hasOtherRegressions(comparison) || ((failures || hasPassiveMembers) && verdict !== 'regression')
   const hasFailed = failures?.blamed === 'both'
   return {
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
-      tone: hasFailed ? 'bad' : isQualified ? 'attention' : VERDICT_TONES[verdict],
+      tone: hasFailed ? 'bad' : hasCaveat ? 'attention' : VERDICT_TONES[verdict],
       word: VERDICT_WORDS[verdict],
       ...(failures && { quote: quoteOf([failures.candidate, failures.base]) }),
       text: headline(comparison),
@@ -55,11 +55,11 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
       asideOf(noise),
       part('detail', 'metrics', 'Exploratory metrics', [
         chartsOf([changesChart(comparison)]),
-        others,
+        exploratoryTable,
         asideOf(
-          others === undefined
+          exploratoryTable === undefined
             ? ''
-            : `Base and candidate are means over runs${weighting(comparison.metrics)}. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.`,
+            : `Base and candidate are means over runs${weightingNote(comparison.metrics)}. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.`,
         ),
       ]),
     ]),
@@ -79,8 +79,8 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
     blocks: presentOf([
       ...summary.blocks,
       flameGraphPart(findings.profiles),
-      runByRun(findings),
-      distributions(findings),
+      runsPart(findings),
+      distributionsPart(findings),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
       syscalls &&
         part(
@@ -96,12 +96,12 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
   }
 }
 
-function weighting(metrics: ComparisonFindings['comparison']['metrics']): string {
+function weightingNote(metrics: ComparisonFindings['comparison']['metrics']): string {
   const isWeighted = metrics.some(({ blocks }) => blocks.some(({ weight = 1 }) => weight < 1))
   return isWeighted ? '; for RTT, noisy blocks count less' : ''
 }
 
-function runByRun({ comparison, sides }: ComparisonFindings): Part | undefined {
+function runsPart({ comparison, sides }: ComparisonFindings): Part | undefined {
   const primary = comparison.metrics.filter(({ role }) => role === 'primary')
   const charts = primary.flatMap((metric) => [
     runsChart(metric, sides, comparison.options),
@@ -110,7 +110,7 @@ function runByRun({ comparison, sides }: ComparisonFindings): Part | undefined {
   return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
 }
 
-function distributions({ rtts, shift }: ComparisonFindings): Part | undefined {
+function distributionsPart({ rtts, shift }: ComparisonFindings): Part | undefined {
   return part('detail', 'distributions', 'RTT distribution', [
     shift && chartsOf(shiftCharts(shift)),
     rtts && chartsOf(distributionCharts(rtts)),

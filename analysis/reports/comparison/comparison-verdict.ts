@@ -51,9 +51,9 @@ export function headline(comparison: Comparison): string {
   const decided = metrics.filter(
     ({ role, verdict }) => role === 'primary' && verdict !== 'inconclusive',
   )
-  const others =
+  const otherRunsNote =
     decided.length === 0 ? '' : `. In the other runs: ${decided.map(clause).join('. ')}`
-  return asSentence(failuresText(failures)) + others
+  return asSentence(failuresText(failures)) + otherRunsNote
 }
 
 function isDecidedByFailures({
@@ -66,22 +66,26 @@ function isDecidedByFailures({
 function metricsHeadline(comparison: Comparison): string {
   const { metrics, verdict, reason, options } = comparison
   const primary = metrics.filter(({ role }) => role === 'primary')
-  const others = hasOtherRegressions(comparison) ? ['Other measurements got worse:'] : []
+  const otherRegressionsNote = hasOtherRegressions(comparison)
+    ? ['Other measurements got worse:']
+    : []
   if (reason !== undefined || primary.length === 0)
-    return [...verdictSentences(comparison), ...others].join(' ')
+    return [...verdictSentences(comparison), ...otherRegressionsNote].join(' ')
   const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']
   const clauses = order.flatMap((one) =>
     primary.filter((metric) => metric.verdict === one).map(clause),
   )
-  const open = primary.filter(
+  const undecided = primary.filter(
     (metric) => metric.verdict === 'inconclusive' && countsForVerdict(metric, options),
   )
-  return [...clauses, ...(verdict === 'inconclusive' ? advice(open, options) : []), ...others].join(
-    '. ',
-  )
+  return [
+    ...clauses,
+    ...(verdict === 'inconclusive' ? advice(undecided, options) : []),
+    ...otherRegressionsNote,
+  ].join('. ')
 }
 
-/** Whether something got worse although the verdict does not say so. */
+/** Whether any measurement regressed although the overall verdict is not a regression. */
 export function hasOtherRegressions({ verdict, changes = [] }: Comparison): boolean {
   return verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
 }
@@ -99,18 +103,18 @@ function clause(metric: MetricComparison): string {
 }
 
 /** Explains why the first inconclusive metric is undecided, and how many blocks would decide them all. */
-function advice(open: readonly MetricComparison[], options: Comparison['options']): string[] {
-  const measured = open.filter(({ change }) => change !== null)
+function advice(undecided: readonly MetricComparison[], options: Comparison['options']): string[] {
+  const measured = undecided.filter(({ change }) => change !== null)
   const reason = measured[0]?.reason
   if (!reason) return []
   const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
   if (needed.length < measured.length) return [asSentence(reason)]
   const blocks = Math.max(...needed)
-  const how =
+  const remedy =
     options.design === 'interleaved'
       ? `--measure --blocks ${blocks}${options.sequential ? ', or a larger --budget,' : ''}`
       : `about ${plural(blocks, 'run')} per side`
-  return [`${asSentence(reason)}; ${how} should decide`]
+  return [`${asSentence(reason)}; ${remedy} should decide`]
 }
 
 function sentence(metric: MetricComparison): string {
@@ -121,24 +125,24 @@ function sentence(metric: MetricComparison): string {
   switch (metric.verdict) {
     case 'regression':
     case 'improvement':
-      return `${metric.title} ${moved(metric)} (${interval}).`
+      return `${metric.title} ${changePhrase(metric)} (${interval}).`
     case 'equivalent':
       return `${metric.title} is the same within the margin: ${changeText(metric, metric.change)} (${interval}).`
     case 'inconclusive': {
       const why = metric.reason ?? 'the interval extends beyond the margin'
-      const more =
+      const blocksNote =
         metric.blocksToDecide === null
           ? ''
           : `; about ${plural(metric.blocksToDecide, 'block')} in total should be enough`
       const intervalNote = interval === '' ? '' : ` (${interval})`
-      const what =
+      const estimate =
         metric.change === null ? '' : `${changeText(metric, metric.change)}${intervalNote}, `
-      return `${metric.title} is inconclusive: ${what}${why}${more}.`
+      return `${metric.title} is inconclusive: ${estimate}${why}${blocksNote}.`
     }
   }
 }
 
-function moved({ change, scale, unit }: MetricComparison): string {
+function changePhrase({ change, scale, unit }: MetricComparison): string {
   if (change === null) return 'moved'
   const isHigher = change > 0
   if (scale === 'difference') {

@@ -14,7 +14,7 @@ export function metricTable(
   { metrics }: Comparison,
   role: MetricComparison['role'],
 ): Table | undefined {
-  const known = metrics.filter(
+  const listedMetrics = metrics.filter(
     (metric) =>
       metric.role === role && (role === 'primary' || metric.base.runs + metric.candidate.runs > 0),
   )
@@ -31,7 +31,7 @@ export function metricTable(
         'p or q',
         'runs',
       ],
-      rows: known.map(cellsOf),
+      rows: listedMetrics.map(cellsOf),
     },
     { texts: [0, 4, 5, 6], ranks: [0, 2, 2, 0, 3, 1, 4, 5] },
   )
@@ -60,6 +60,6 @@ function significanceText({ role, pAdjusted, q }: MetricComparison): string {
 /** Only the verdicts of primary metrics are coloured, so that exploratory ones do not draw attention. */
 function verdictCell({ verdict, role }: MetricComparison): Cell {
   if (role === 'primary') return { text: verdict, tone: VERDICT_TONES[verdict] }
-  const isClaim = verdict === 'regression' || verdict === 'improvement'
-  return isClaim ? verdict : { text: verdict, look: 'quiet' }
+  const isChange = verdict === 'regression' || verdict === 'improvement'
+  return isChange ? verdict : { text: verdict, look: 'quiet' }
 }

@@ -7,7 +7,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
 import type { SegmentChanges } from './comparison-findings.ts'
 
-/** Undefined where a side has no run whose cycles could be split. */
+/** Returns undefined if a side has no run whose probe cycles could be split into segments. */
 export function segmentChanges(
   base: readonly RunRecord[],
   candidate: readonly RunRecord[],
@@ -22,8 +22,10 @@ export function segmentChanges(
       candidateS: levelOf(after.map(ruler.toScale), ruler),
     }
   })
-  const isKnown = changes.some(({ baseS, candidateS }) => baseS !== null && candidateS !== null)
-  return isKnown ? changes : undefined
+  const hasBothSides = changes.some(
+    ({ baseS, candidateS }) => baseS !== null && candidateS !== null,
+  )
+  return hasBothSides ? changes : undefined
 }
 
 export function segmentChangeBlocks(changes: SegmentChanges | undefined): (Block | undefined)[] {
@@ -41,12 +43,12 @@ export function segmentChangeBlocks(changes: SegmentChanges | undefined): (Block
 
 /** Names the segment that changed most. Empty if none changed. */
 function largestChangeText(changes: SegmentChanges): string {
-  const moved = changes.flatMap(({ label, baseS, candidateS }) =>
+  const differences = changes.flatMap(({ label, baseS, candidateS }) =>
     baseS === null || candidateS === null ? [] : [{ label, byS: candidateS - baseS }],
   )
-  const most = moved.toSorted((one, other) => Math.abs(other.byS) - Math.abs(one.byS))[0]
-  if (most === undefined || most.byS === 0) return ''
-  return `the largest change is in “${most.label}”: ${signed(most.byS)} (mean of each run’s p50)`
+  const largest = differences.toSorted((one, other) => Math.abs(other.byS) - Math.abs(one.byS))[0]
+  if (largest === undefined || largest.byS === 0) return ''
+  return `the largest change is in “${largest.label}”: ${signed(largest.byS)} (mean of each run’s p50)`
 }
 
 function differenceText(baseS: number | null, candidateS: number | null): string {

@@ -73,25 +73,25 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
   const { member, aliases, evidence, group = [] } = finding
   const { settings, wan, transport } = history.profile
   const isWan = wan !== undefined && evidence.every(({ traits }) => traits.isWan)
-  const example = member ?? group[0] ?? ''
+  const exampleMember = member ?? group[0] ?? ''
   const labels = [
-    example,
-    ...(member === undefined ? history.identities.aliasesOf(example) : aliases),
+    exampleMember,
+    ...(member === undefined ? history.identities.aliasesOf(exampleMember) : aliases),
   ]
   const port = portOf(finding, labels, isWan, history)
   const portName = port === undefined ? 'the gossip port' : `port ${port}`
   const hosts = hostsIn(labels)
   const peers = [...peersIn(evidence, member)].sort()
-  const steps = stepsFor(placeOf(finding, diagnosis), labels, peers, diagnosis)
-  const named = { ...settings, ...(isWan && wan.settings) }
+  const steps = stepsFor(commandTargetOf(finding, diagnosis), labels, peers, diagnosis)
+  const poolSettings = { ...settings, ...(isWan && wan.settings) }
   return {
-    ...named,
+    ...poolSettings,
     ...steps,
-    seedExample: named.seedExample.replace(
+    seedExample: poolSettings.seedExample.replace(
       'PORT',
       history.configuration.gossipPort(isWan) ?? 'PORT',
     ),
-    member: placeOf(finding, diagnosis),
+    member: commandTargetOf(finding, diagnosis),
     host: hosts[0] ?? 'HOST',
     hosts: namesText(hosts),
     port: port ?? 'PORT',
@@ -114,13 +114,13 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
     count: evidence.length,
     isGroup: group.length > 0,
     isOver: finding.endedAtS !== undefined,
-    hasOwnLog: history.writers.has(example),
+    hasOwnLog: history.writers.has(exampleMember),
     isPlaintext: evidence.every(({ traits }) => traits.kind === 'rejection' && traits.isPlaintext),
     hasTimeouts: only(finding.symptoms, 'stream:connect-timeout').length > 0,
   }
 }
 
-/** A member by its name, unless that is only the name of its log file. */
+/** Returns the member's name, or a description if the member is only known by the name of its log file. */
 export function writerText(member: string, history: History): string {
   const file = history.namesakeFile(member)
   return file === undefined ? member : `the member that wrote ${file}`
@@ -135,7 +135,7 @@ export function hostsIn(labels: readonly string[]): string[] {
 }
 
 /** Names the member on which to run a command. The port is kept only if several members share the host. */
-function placeOf(finding: Finding, diagnosis: Diagnosis): string {
+function commandTargetOf(finding: Finding, diagnosis: Diagnosis): string {
   const { member, aliases, isUnattributed } = finding
   if (isUnattributed || diagnosis.history.namesakeFile(member)) return 'the host that logged this'
   if (member === undefined) return finding.group?.[0] ?? 'any member'
@@ -157,29 +157,32 @@ function membersByHost(diagnosis: Diagnosis): ReadonlyMap<string, readonly strin
   return byHost
 }
 
-/** The port in the evidence, else the member's, else the one that the pool is seen to use, else the default. */
+/** Prefers the port in the evidence, then the member's port, then the pool's observed port, then the default. */
 function portOf(
   { member, evidence, cause }: Finding,
   labels: readonly string[],
   isWan: boolean,
   history: History,
 ): string | undefined {
-  const stated = evidence.slice(0, SAMPLE_MAX).flatMap((event) => {
+  const evidencePorts = evidence.slice(0, SAMPLE_MAX).flatMap((event) => {
     const { traits, subject } = event
     if (traits.kind === 'bind-failure') return traits.port ?? []
     // A bad seed's port is the fault, and a stray client's is ephemeral.
     if (subject !== member || cause === 'bad-seed' || cause === 'stray-traffic') return []
-    const { subject: spelled, ref } = history.original(event)
+    const { subject: loggedAddress, ref } = history.original(event)
     const dialled = /(?:dial tcp|->) ?(\S+:\d+):/.exec(
       traits.kind === 'stream' && traits.purpose !== 'inbound' ? (ref.text ?? '') : '',
     )
-    return parseAddress(dialled?.[1] ?? spelled)?.port ?? []
+    return parseAddress(dialled?.[1] ?? loggedAddress)?.port ?? []
   })
   // A Consul server has an address in each pool, and its labels do not say which is which.
   const hasTwoPools = history.profile.wan !== undefined
   const poolPort = history.configuration.gossipPort(isWan)
-  const own = labels.flatMap((label) => parseAddress(label)?.port ?? [])
-  return stated[0] ?? (hasTwoPools && (isWan || own.length > 1) ? poolPort : (own[0] ?? poolPort))
+  const memberPorts = labels.flatMap((label) => parseAddress(label)?.port ?? [])
+  return (
+    evidencePorts[0] ??
+    (hasTwoPools && (isWan || memberPorts.length > 1) ? poolPort : (memberPorts[0] ?? poolPort))
+  )
 }
 
 function seedOf(evidence: readonly Event[], history: History): string | undefined {
@@ -192,7 +195,7 @@ function seedOf(evidence: readonly Event[], history: History): string | undefine
 }
 
 function stepsFor(
-  place: string,
+  target: string,
   labels: readonly string[],
   peers: readonly string[],
   { coverage, history }: Diagnosis,
@@ -201,10 +204,10 @@ function stepsFor(
   if (origin === undefined) {
     return {
       isKubernetes: false,
-      here: (command) => `on ${place}: ${command}`,
+      here: (command) => `on ${target}: ${command}`,
       fromPeer: (command) => `from a peer: ${command}`,
-      exitCheck: `on ${place}: read the end of its log, and look for OOM kills with journalctl -k`,
-      loadCheck: `on ${place}: check CPU throttling, steal time, swapping and garbage collection (vmstat 1)`,
+      exitCheck: `on ${target}: read the end of its log, and look for OOM kills with journalctl -k`,
+      loadCheck: `on ${target}: check CPU throttling, steal time, swapping and garbage collection (vmstat 1)`,
       configCheck: '',
     }
   }

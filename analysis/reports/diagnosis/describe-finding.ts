@@ -50,8 +50,10 @@ function isAboutNetwork({ member, isUnattributed }: Finding): boolean {
 
 /** `13 members in subnet 10.0.3.0/24`, or their names if they share no location. */
 export function groupTitle(members: readonly string[], places: readonly Place[]): string {
-  const where = places.map(({ kind, name }) => `${kind === 'node' ? 'on' : 'in'} ${kind} ${name}`)
-  return `${plural(members.length, 'member')} ${where.join(', ') || `(${namesText(members)})`}`
+  const locations = places.map(
+    ({ kind, name }) => `${kind === 'node' ? 'on' : 'in'} ${kind} ${name}`,
+  )
+  return `${plural(members.length, 'member')} ${locations.join(', ') || `(${namesText(members)})`}`
 }
 
 /** Whether the cause describes the path between two members, and the input does not show at which end. */
@@ -82,8 +84,8 @@ function titleOf(finding: Finding, diagnosis: Diagnosis): string {
   const file = diagnosis.history.namesakeFile(member)
   if (file !== undefined) return `The member that wrote ${file}`
   const name = readableName([member, ...aliases]) ?? member
-  const other = name === member ? hostsIn(aliases).join(', ') : member
-  return other && !parseAddress(name) && !['name-conflict', 'address-change'].includes(cause)
-    ? `${name} (${other})`
+  const alias = name === member ? hostsIn(aliases).join(', ') : member
+  return alias && !parseAddress(name) && !['name-conflict', 'address-change'].includes(cause)
+    ? `${name} (${alias})`
     : name
 }

@@ -10,7 +10,7 @@ const OFFSETS_MAX = 3
 const COLLECT =
   'Collect logs at info level from several members (Alertmanager: debug), or a capture of the gossip port.'
 
-/** Each of these rules out the status "healthy". */
+/** Describes the gaps in the input. Any gap rules out the status "healthy". */
 export function describeGaps(diagnosis: Diagnosis): ReportWarning[] {
   return distinct(diagnosis.gaps.flatMap((gap) => describeGap(gap, diagnosis)))
 }
@@ -42,7 +42,7 @@ function describeClocks({
       const names = namesText(logs.map(([member]) => member).sort())
       return `${names}: ${formatDuration(Math.abs(offsetS))} ${offsetS > 0 ? 'ahead' : 'behind'}`
     })
-  const more = byOffset.splice(OFFSETS_MAX).length
+  const omittedOffsets = byOffset.splice(OFFSETS_MAX).length
   return presentOf([
     unalignedClocks.length === 0
       ? undefined
@@ -54,13 +54,13 @@ function describeClocks({
     byOffset.length === 0
       ? undefined
       : {
-          message: `the clocks of the logs differ, and all times were converted to the most common one (${byOffset.join('; ')}${more > 0 ? `; ${plural(more, 'smaller offset')}` : ''})`,
+          message: `the clocks of the logs differ, and all times were converted to the most common one (${byOffset.join('; ')}${omittedOffsets > 0 ? `; ${plural(omittedOffsets, 'smaller offset')}` : ''})`,
           advice: null,
         },
   ])
 }
 
-/** Asks only for what the input lacks. */
+/** Advice on what to collect. It does not ask for more logs if every member's log is already in the input. */
 function collectText({ history, members }: Diagnosis): string {
   return members.length > 1 && members.every((member) => history.writers.has(member))
     ? 'Collect a longer period, at debug level, or a capture of the gossip port.'
@@ -69,7 +69,7 @@ function collectText({ history, members }: Diagnosis): string {
 
 function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarning[] {
   const { coverage } = diagnosis
-  const where = (events: readonly Event[]): string =>
+  const firstLocation = (events: readonly Event[]): string =>
     referencesTo(events, 1, diagnosis).map(locationText).join('')
   switch (gap.kind) {
     case 'blind-spot':
@@ -89,19 +89,19 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
       }
     case 'unexplained':
       return {
-        message: `too little evidence to explain ${countsText(gap.events)} (${where(gap.events)})`,
+        message: `too little evidence to explain ${countsText(gap.events)} (${firstLocation(gap.events)})`,
         advice: collectText(diagnosis),
       }
     case 'unclear-departures':
       return {
-        message: `${plural(gap.events.length, 'departure')} could be either a failure or a graceful leave (${where(gap.events)})`,
+        message: `${plural(gap.events.length, 'departure')} could be either a failure or a graceful leave (${firstLocation(gap.events)})`,
         advice: gap.events.every(({ subject }) => diagnosis.history.writers.has(subject))
           ? 'Check how the member that departed was stopped; its own log does not say.'
           : 'Add the log of the member that departed.',
       }
     case 'unsettled':
       return {
-        message: `the log ends too soon after ${countsText(gap.events)} to tell a start or rollout from a stuck instance (${where(gap.events)})`,
+        message: `the log ends too soon after ${countsText(gap.events)} to tell a start or rollout from a stuck instance (${firstLocation(gap.events)})`,
         advice: 'Check the ring page, or collect the log again in ten minutes.',
       }
     case 'no-gossip':
@@ -131,7 +131,7 @@ const HARMLESS: Readonly<Record<Harmless['kind'], string>> = {
 /** Log warnings that need no action. */
 export function describeHarmless(diagnosis: Diagnosis): string[] {
   return diagnosis.harmless.map(({ kind, events }) => {
-    const where = referencesTo(events, 1, diagnosis).map(locationText).join('')
-    return `${countsText(events)} ${HARMLESS[kind]} (${where})`
+    const firstLocation = referencesTo(events, 1, diagnosis).map(locationText).join('')
+    return `${countsText(events)} ${HARMLESS[kind]} (${firstLocation})`
   })
 }

@@ -13,35 +13,35 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   const { scope, findings, members, isCertain, fromS } = incident
   const first = findings[0] as Finding
   if (scope.kind !== 'group' || first.member === undefined) return describeFinding(first, diagnosis)
-  // The advice is for one member, as an example of all.
-  const restarted = findings.filter(({ variant }) => variant === 'crash-loop').length
-  const variant = restarted > 0 ? 'crash-loop' : undefined
+  // The advice uses the first member as an example for the whole group.
+  const crashLoopCount = findings.filter(({ variant }) => variant === 'crash-loop').length
+  const variant = crashLoopCount > 0 ? 'crash-loop' : undefined
   const { summary, confirm, fix } = describeFinding({ ...first, variant }, diagnosis)
   // A member's own summary counts its deaths, which differ within a group.
-  const flapping =
-    restarted === 0
+  const flappingSummary =
+    crashLoopCount === 0
       ? 'flapping; each was declared dead repeatedly, and back in between'
-      : `flapping; the process was down repeatedly, and restarted in between${restarted < findings.length ? ` (shown for ${restarted} of them)` : ''}`
+      : `flapping; the process was down repeatedly, and restarted in between${crashLoopCount < findings.length ? ` (shown for ${crashLoopCount} of them)` : ''}`
   const evidence = evidenceOf(incident)
   const lastStartS = findings.reduce((last, one) => Math.max(last, one.fromS), fromS)
   const when = spanText(fromS, lastStartS, diagnosis)
-  const isLost = first.cause === 'down' || first.cause === 'unreachable'
-  const shared = scope.places.map(({ kind, name }) => `${kind} ${name}`).join(', ')
+  const isOutage = first.cause === 'down' || first.cause === 'unreachable'
+  const sharedLocations = scope.places.map(({ kind, name }) => `${kind} ${name}`).join(', ')
   const isSequential = findings.some(
     ({ endedAtS }) => endedAtS !== undefined && endedAtS < lastStartS,
   )
-  const how = isSequential ? 'one after the other' : 'together'
-  const lost = {
+  const timing = isSequential ? 'one after the other' : 'together'
+  const outageText = {
     summary:
       first.cause === 'down'
-        ? `their processes went down ${how}`
-        : `became unreachable ${how}, without leaving`,
-    confirm: `look for one event that hit ${shared || 'all their hosts'} at that time: a scale-in, a preemption, a rollout or a network change`,
+        ? `their processes went down ${timing}`
+        : `became unreachable ${timing}, without leaving`,
+    confirm: `look for one event that hit ${sharedLocations || 'all their hosts'} at that time: a scale-in, a preemption, a rollout or a network change`,
     fix: 'restore the hosts or their network; before hosts are terminated, have members leave gracefully',
   }
-  const text = isLost
-    ? lost
-    : { summary: first.cause === 'flapping' ? flapping : summary, confirm, fix }
+  const text = isOutage
+    ? outageText
+    : { summary: first.cause === 'flapping' ? flappingSummary : summary, confirm, fix }
   return {
     ...text,
     text: `${groupTitle(members, scope.places)}: ${text.summary}${isCertain ? '' : ' (unconfirmed)'}`,

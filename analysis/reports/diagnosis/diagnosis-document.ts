@@ -38,33 +38,35 @@ export type DocumentOptions = {
 }
 
 const WARNINGS_SHORT = 5
-const NO_TRACE: Verdict = {
+const NO_RECORDED_FAILURE: Verdict = {
   tone: 'attention',
   text: 'The injected faults caused no failure that the run recorded.',
 }
 
 export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions): Document {
-  const { label, member, atS, again, details = {}, faults = [], extras = [] } = options
+  const { label, member, atS, again: commandLine, details = {}, faults = [], extras = [] } = options
   const { suspicions, members, status } = diagnosis
   const incidents = diagnosis.incidents.filter(
     ({ members, findings }) =>
       member === undefined || members.includes(member) || findings[0]?.otherEnd === member,
   )
-  const own =
+  const relevantSuspicions =
     member === undefined
       ? suspicions
       : suspicions.filter((one) => one.member === member || one.by === member)
   const warnings = describeWarnings(diagnosis)
   const reason = status === 'inconclusive' ? warnings.shift() : undefined
-  const more = warnings.splice(WARNINGS_SHORT)
-  const next =
-    member === undefined && own.length > 0 ? incidents[0]?.findings[0]?.member : undefined
+  const extraWarnings = warnings.splice(WARNINGS_SHORT)
+  const suggestedMember =
+    member === undefined && relevantSuspicions.length > 0
+      ? incidents[0]?.findings[0]?.member
+      : undefined
   return {
     command: 'explain',
     title: `${plural(members.length, 'member')} and ${plural(suspicions.length, 'suspicion')} in ${label}`,
     verdict:
       status === 'healthy' && faults.length > 0
-        ? NO_TRACE
+        ? NO_RECORDED_FAILURE
         : verdictOf(incidents[0], diagnosis, member),
     about: [],
     blocks: presentOf<Block>([
@@ -73,25 +75,27 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
       injectedFaultsPart(faults),
       ...describeHarmless(diagnosis).map((text) => asideOf(`Harmless: ${text}.`)),
       warningsOf(warnings),
-      more.length > 0
-        ? asideOf(`${plural(more.length, 'more warning')} under "Coverage".`)
+      extraWarnings.length > 0
+        ? asideOf(`${plural(extraWarnings.length, 'more warning')} under "Coverage".`)
         : undefined,
       ...extras,
       member === undefined
         ? part('detail', 'members', 'Suspicions by member', [suspicionTable(diagnosis)])
         : part('answer', 'story', `Timeline of ${member}`, [
-            timelineTable(own, diagnosis) ??
+            timelineTable(relevantSuspicions, diagnosis) ??
               textOf('the input has no suspicion of or by this member'),
           ]),
       member === undefined && atS === undefined
         ? undefined
-        : stepsPart(own, diagnosis, details, atS),
+        : stepsPart(relevantSuspicions, diagnosis, details, atS),
       part('detail', 'peers', member === undefined ? 'Probes by target' : 'Its probes by target', [
         peerTable(diagnosis, member),
       ]),
-      part('detail', 'coverage', 'Coverage', [coverageTable(diagnosis), warningsOf(more)]),
+      part('detail', 'coverage', 'Coverage', [coverageTable(diagnosis), warningsOf(extraWarnings)]),
       asideOf(coverageText(diagnosis)),
-      next === undefined || !again ? undefined : timelineHint(again, next),
+      suggestedMember === undefined || !commandLine
+        ? undefined
+        : timelineHint(commandLine, suggestedMember),
     ]),
   }
 }
@@ -134,13 +138,13 @@ function coverageText(diagnosis: Diagnosis): string {
       formatCount(sources.reduce((sum, source) => sum + source[field], 0))
     return `${total('understood')} of ${total('read')} ${unit}`
   })
-  const used = `Used ${amounts.join(' and ')} ${spanText(history.span.fromS, history.span.toS, diagnosis)}`
+  const usageText = `Used ${amounts.join(' and ')} ${spanText(history.span.fromS, history.span.toS, diagnosis)}`
   const { size } = history.writers
-  const logs =
+  const missingLogsNote =
     diagnosis.clock !== 'relative' && size > 0 && size < members.length
       ? ` The logs come from ${size} of ${plural(members.length, 'member')}; a fault between the others may not show in them.`
       : ''
-  return `${used.trimEnd()}.${logs}`
+  return `${usageText.trimEnd()}.${missingLogsNote}`
 }
 
 function coverageTable({ coverage }: Diagnosis): Block | undefined {

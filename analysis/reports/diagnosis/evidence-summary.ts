@@ -25,22 +25,24 @@ export function evidenceSummary({ member, evidence }: Finding, diagnosis: Diagno
   const traits = evidence[0]?.traits
   if (traits?.kind === 'rejection' && traits.total !== undefined)
     return `members rejected ${plural(traits.total, 'connection')} with a wrong key during the run; this member was outside the cluster`
-  const linked = evidence.filter(isDescribable)
-  const inbound = linked.filter(({ subject }) => subject === member)
-  const outbound = linked.filter(({ observer }) => observer === member)
+  const pairEvents = evidence.filter(isDescribable)
+  const inbound = pairEvents.filter(({ subject }) => subject === member)
+  const outbound = pairEvents.filter(({ observer }) => observer === member)
   const isInbound = inbound.length * 2 >= outbound.length
   const bySignal = Map.groupBy(isInbound ? inbound : outbound, ({ signal }) => signal)
-  const [main = []] = [...bySignal.values()].sort((one, other) => other.length - one.length)
-  const predicate = main[0] && predicateOf(main[0])
+  const [dominantEvents = []] = [...bySignal.values()].sort(
+    (one, other) => other.length - one.length,
+  )
+  const predicate = dominantEvents[0] && predicateOf(dominantEvents[0])
   if (predicate === undefined) {
     const observers = [...new Set(evidence.map(({ observer }) => observer))].filter(Boolean).sort()
     return countsText(evidence) + (observers.length > 0 ? ` at ${namesText(observers)}` : '')
   }
-  const peers = peersText([...peersIn(main, member)].sort(), member, diagnosis)
+  const peers = peersText([...peersIn(dominantEvents, member)].sort(), member, diagnosis)
   const sentence = isInbound ? `${peers} ${predicate('it')}` : `it ${predicate(peers)}`
-  const others = evidence.filter(({ signal }) => signal !== main[0]?.signal)
-  const times = main.length === 1 ? 'once' : plural(main.length, 'time')
-  return `${sentence}, ${times}${others.length > 0 ? ` (also ${countsText(others)})` : ''}`
+  const otherEvidence = evidence.filter(({ signal }) => signal !== dominantEvents[0]?.signal)
+  const times = dominantEvents.length === 1 ? 'once' : plural(dominantEvents.length, 'time')
+  return `${sentence}, ${times}${otherEvidence.length > 0 ? ` (also ${countsText(otherEvidence)})` : ''}`
 }
 
 function predicateOf({ signal, traits }: Event): ((peer: string) => string) | undefined {
@@ -53,15 +55,15 @@ function isDescribable(event: Event): boolean {
   return isLink && event.signal in PREDICATES
 }
 
-/** A share would be misleading unless the input covers every peer. */
+/** `3 of 4 peers` if the input covers every peer. Otherwise a share would mislead, so the peers are named. */
 function peersText(
   peers: readonly string[],
   member: string | undefined,
   { members, history }: Diagnosis,
 ): string {
-  const all = new Set([...members, ...peers].filter((one) => one !== member))
-  const isCovered = all.size === peers.length || history.writers.size >= members.length
+  const allPeers = new Set([...members, ...peers].filter((one) => one !== member))
+  const isCovered = allPeers.size === peers.length || history.writers.size >= members.length
   return peers.length > 1 && history.hasRoster && isCovered
-    ? `${peers.length} of ${all.size} peers`
+    ? `${peers.length} of ${allPeers.size} peers`
     : namesText(peers)
 }

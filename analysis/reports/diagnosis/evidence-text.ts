@@ -14,7 +14,7 @@ export type EvidenceReference = Reference & {
   readonly text: string
 }
 
-/** Nouns whose plural ends in "s". */
+/** The noun for each signal. Its plural must be formed by appending "s". */
 const NOUNS: Partial<Record<Signal, string>> = {
   suspicion: 'suspicion',
   'membership:dead': 'death',
@@ -95,7 +95,7 @@ function nounOf({ signal, traits, value }: Event): string {
 export function countsText(events: readonly Event[]): string {
   return [...Map.groupBy(events, nounOf)]
     .sort(([, one], [, other]) => other.length - one.length)
-    .map(([noun, own]) => plural(own.length, noun))
+    .map(([noun, group]) => plural(group.length, noun))
     .join(', ')
 }
 
@@ -106,13 +106,13 @@ export function referencesTo(
   diagnosis: Diagnosis,
 ): EvidenceReference[] {
   const firstOfEach = (key: 'signal' | 'observer'): Event[] =>
-    [...Map.groupBy(events, (event) => event[key]).values()].flatMap((own) => own.slice(0, 1))
-  const chosen = new Set([
+    [...Map.groupBy(events, (event) => event[key]).values()].flatMap((group) => group.slice(0, 1))
+  const examples = new Set([
     ...firstOfEach('signal'),
     ...firstOfEach('observer'),
     ...events.slice(0, count),
   ])
-  return [...chosen]
+  return [...examples]
     .slice(0, count)
     .sort((one, other) => one.atS - other.atS)
     .map((event) => {
@@ -136,6 +136,6 @@ export function locationText({ source, line, packet }: Reference): string {
 const NAMES_MAX = 3
 
 export function namesText(names: readonly string[], max = NAMES_MAX): string {
-  const more = names.length - max
-  return more > 1 ? `${names.slice(0, max).join(', ')} and ${more} others` : names.join(', ')
+  const omitted = names.length - max
+  return omitted > 1 ? `${names.slice(0, max).join(', ')} and ${omitted} others` : names.join(', ')
 }

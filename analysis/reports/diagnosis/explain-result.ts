@@ -13,7 +13,7 @@ import { type EvidenceReference, referencesTo } from './evidence-text.ts'
 import { isoTime } from './time-text.ts'
 
 export type ExplainFinding = {
-  /** Absent if it is about a group or the whole cluster, or with `isUnattributed`. */
+  /** Absent if the finding is about a group or the whole cluster, or with `isUnattributed`. */
   readonly member?: string
   /** The input shows the cause, but not which member has it. */
   readonly isUnattributed?: boolean
@@ -42,13 +42,13 @@ export type ExplainIncident = {
     | { readonly kind: 'member'; readonly member: string | null }
     | {
         readonly kind: 'group'
-        /** `moment`: when they began to fail together, in seconds like `startedAtS`. */
+        /** `moment`: when the members began to fail together, in seconds like `startedAtS`. */
         readonly shares: Readonly<Partial<Record<Place['kind'], string> & { moment: number }>>
       }
     | { readonly kind: 'cluster' }
   readonly members: readonly string[]
   readonly startedAtS: number | null
-  /** Null unless the input shows that it is over. */
+  /** Null unless the input shows that the incident is over. */
   readonly endedAtS: number | null
   /** Indexes into the result's `findings`. */
   readonly findings: readonly number[]
@@ -73,7 +73,7 @@ export type ExplainResult = {
     readonly to: string | null
     readonly sources: readonly Omit<SourceCoverage, 'assumedWriter'>[]
   }
-  /** For a run. The diagnosis does not use them. */
+  /** Present for a run. The diagnosis does not use the injected faults as evidence. */
   readonly injectedFaults?: readonly Fault[]
 }
 
@@ -87,8 +87,8 @@ export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): 
     for (const finding of incident.findings) {
       const groupFinding = findings.length
       findings.push(findingOf(finding, diagnosis))
-      for (const own of memberFindings(finding, diagnosis))
-        findings.push({ ...findingOf(own, diagnosis), groupFinding })
+      for (const memberFinding of memberFindings(finding, diagnosis))
+        findings.push({ ...findingOf(memberFinding, diagnosis), groupFinding })
     }
     const indexes = Array.from({ length: findings.length - first }, (_, index) => first + index)
     return incidentOf(incident, indexes, diagnosis)
@@ -136,15 +136,15 @@ function memberFindings(finding: Finding, { history }: Diagnosis): Finding[] {
   const bySubject = Map.groupBy(finding.evidence, ({ subject }) => subject)
   const byObserver = Map.groupBy(finding.evidence, ({ observer }) => observer)
   return finding.group.map((member) => {
-    const own = bySubject.get(member) ?? byObserver.get(member)
-    const evidence = own ?? finding.evidence.slice(0, REFERENCES_MAX)
+    const memberEvidence = bySubject.get(member) ?? byObserver.get(member)
+    const evidence = memberEvidence ?? finding.evidence.slice(0, REFERENCES_MAX)
     return {
       ...finding,
-      ...(own && spanOf(own)),
+      ...(memberEvidence && spanOf(memberEvidence)),
       member,
       group: undefined,
       aliases: history.identities.aliasesOf(member),
-      isCertain: finding.isCertain && own !== undefined,
+      isCertain: finding.isCertain && memberEvidence !== undefined,
       evidence,
       symptoms: evidence,
     }

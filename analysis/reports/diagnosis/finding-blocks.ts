@@ -23,8 +23,8 @@ export function findingBlocks(incidents: readonly Incident[], diagnosis: Diagnos
     const title = `${markOf(incident)} ${describeIncident(incident, diagnosis).text}`
     return index === 0 ? blocks : [part(weight, `finding-${index + 1}`, title, blocks)]
   })
-  const others = incidents.slice(DETAILED_MAX)
-  const rows = others.slice(0, SECTIONS_MAX).map((incident) => {
+  const otherIncidents = incidents.slice(DETAILED_MAX)
+  const rows = otherIncidents.slice(0, SECTIONS_MAX).map((incident) => {
     const { cause, isCertain, fromS, endedAtS } = incident
     const ended = endedAtS === undefined ? ABSENT : timeText(endedAtS, diagnosis)
     return [
@@ -38,10 +38,10 @@ export function findingBlocks(incidents: readonly Incident[], diagnosis: Diagnos
   const columns = ['members', 'cause', 'confirmed', 'began', 'ended']
   const look = { texts: [0, 1, 2, 3, 4], ranks: [0, 0, 2, 0, 1], rowsShort: 10 }
   const table = tableOf('More incidents', { columns, rows }, look)
-  const rest = presentOf([table, ...sections.slice(DETAILED_MAX).flat()])
+  const otherBlocks = presentOf([table, ...sections.slice(DETAILED_MAX).flat()])
   return presentOf([
     ...sections.slice(0, DETAILED_MAX).flat(),
-    part('answer', 'more', plural(others.length, 'more incident'), rest),
+    part('answer', 'more', plural(otherIncidents.length, 'more incident'), otherBlocks),
   ])
 }
 
@@ -84,11 +84,11 @@ function factsOf(incident: Incident, diagnosis: Diagnosis): Block {
 
 function evidencePart(incident: Incident, index: number, diagnosis: Diagnosis): Block | undefined {
   const evidence = evidenceOf(incident)
-  const rows = referencesTo(evidence, REFERENCES_MAX, diagnosis).map((one) => [
-    one.atS === null ? ABSENT : timeText(one.atS, diagnosis, 3),
-    one.observer,
-    one.text,
-    locationText(one),
+  const rows = referencesTo(evidence, REFERENCES_MAX, diagnosis).map((reference) => [
+    reference.atS === null ? ABSENT : timeText(reference.atS, diagnosis, 3),
+    reference.observer,
+    reference.text,
+    locationText(reference),
   ])
   const title = `Evidence (${rows.length} of ${plural(evidence.length, 'event')})`
   const columns = ['time', 'observer', 'event', 'source']

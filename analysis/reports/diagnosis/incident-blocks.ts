@@ -16,63 +16,74 @@ const MATRIX_MAX = 12
 const OBSERVERS_MIN = 4
 /** Longer names do not fit beside a lane. */
 const NAME_LENGTH_MAX = 22
-const NATURAL = new Intl.Collator('en', { numeric: true })
+const NATURAL_ORDER = new Intl.Collator('en', { numeric: true })
 
 /** Whether an event shows that a protocol worked or failed; undefined if it shows neither. */
-type Judge = (event: Event) => boolean | undefined
+type OutcomeOf = (event: Event) => boolean | undefined
 
-const byProbe: Judge = ({ signal, traits }) => {
+const probeOutcome: OutcomeOf = ({ signal, traits }) => {
   if (signal === 'probe:acked') return true
   return MISSED_PINGS.includes(signal) || (traits.kind === 'suspicion' && traits.isLogged)
     ? false
     : undefined
 }
-const byConnection: Judge = ({ signal, traits }) => {
+const connectionOutcome: OutcomeOf = ({ signal, traits }) => {
   if (signal === 'probe:tcp-only' || signal === 'stream:ok') return true
   return traits.kind === 'stream' ? false : undefined
 }
 
 export function incidentBlocks(diagnosis: Diagnosis): Block[] {
   const { history, incidents, members, clock } = diagnosis
-  const inOrder = (names: readonly string[]): string[] => names.toSorted(NATURAL.compare)
-  const seen = new Set<string>()
+  const inOrder = (names: readonly string[]): string[] => names.toSorted(NATURAL_ORDER.compare)
+  const membersWithLane = new Set<string>()
   // A member has one lane, under its most important incident.
-  const byIncident = incidents.map(({ scope, members: own }) =>
-    scope.kind === 'cluster' ? [] : inOrder(own).filter((one) => !seen.has(one) && seen.add(one)),
+  const byIncident = incidents.map(({ scope, members: incidentMembers }) =>
+    scope.kind === 'cluster'
+      ? []
+      : inOrder(incidentMembers).filter(
+          (one) => !membersWithLane.has(one) && membersWithLane.add(one),
+        ),
   )
-  const affected = new Set([...byIncident.flatMap((own) => own.slice(0, 2)), ...seen])
-  const others = inOrder(members.filter((member) => !affected.has(member)))
-  const short = distinctNames([...affected, ...others])
-  const lanesOf = (names: readonly string[], max: number, rest: string): Lane[] =>
+  const affected = new Set([
+    ...byIncident.flatMap((incidentMembers) => incidentMembers.slice(0, 2)),
+    ...membersWithLane,
+  ])
+  const unaffected = inOrder(members.filter((member) => !affected.has(member)))
+  const shortName = distinctNames([...affected, ...unaffected])
+  const lanesOf = (names: readonly string[], max: number, overflowNoun: string): Lane[] =>
     names.length <= max
-      ? names.map((member) => ({ label: short(member), members: [member] }))
+      ? names.map((member) => ({ label: shortName(member), members: [member] }))
       : [
-          ...lanesOf(names.slice(0, max - 1), max, rest),
-          { label: plural(names.length - max + 1, rest), members: names.slice(max - 1) },
+          ...lanesOf(names.slice(0, max - 1), max, overflowNoun),
+          { label: plural(names.length - max + 1, overflowNoun), members: names.slice(max - 1) },
         ]
-  const ofIncidents = byIncident.flatMap((own) => lanesOf(own, GROUP_LANES_MAX, 'similar member'))
-  const overflow = ofIncidents.splice(LANES_MAX).flatMap((lane) => lane.members)
+  const incidentLanes = byIncident.flatMap((incidentMembers) =>
+    lanesOf(incidentMembers, GROUP_LANES_MAX, 'similar member'),
+  )
+  const overflow = incidentLanes.splice(LANES_MAX).flatMap((lane) => lane.members)
   const healthyMax = members.length <= MATRIX_MAX ? MATRIX_MAX : 1
-  const shown = [
-    ...ofIncidents,
+  const allLanes = [
+    ...incidentLanes,
     ...lanesOf(overflow, 1, 'more affected member'),
-    ...lanesOf(others, healthyMax, affected.size > 0 ? 'other member' : 'member'),
+    ...lanesOf(unaffected, healthyMax, affected.size > 0 ? 'other member' : 'member'),
   ]
-  const lanes =
-    clock === 'none' || shown.length === 0
+  const lanesChart =
+    clock === 'none' || allLanes.length === 0
       ? undefined
-      : memberLanesChart(diagnosis, shown, (atS) => timeText(atS, diagnosis))
+      : memberLanesChart(diagnosis, allLanes, (atS) => timeText(atS, diagnosis))
   // Only the rows of members whose log or traffic is in the input have anything to show.
-  const observers = others.toSorted(
+  const observers = unaffected.toSorted(
     (a, b) =>
       Number(history.writers.has(b)) - Number(history.writers.has(a)) ||
       history.of(b).length - history.of(a).length,
   )
-  const sample = [...[...affected].slice(0, MATRIX_MAX - Math.min(others.length, OBSERVERS_MIN))]
+  const sample = [
+    ...[...affected].slice(0, MATRIX_MAX - Math.min(unaffected.length, OBSERVERS_MIN)),
+  ]
   sample.push(...inOrder(observers.slice(0, MATRIX_MAX - sample.length)))
   const matrices = presentOf([
-    matrix(usesUdp(history.profile) ? 'UDP' : 'Probes', byProbe, sample, short, diagnosis),
-    matrix('TCP', byConnection, sample, short, diagnosis),
+    matrix(usesUdp(history.profile) ? 'UDP' : 'Probes', probeOutcome, sample, shortName, diagnosis),
+    matrix('TCP', connectionOutcome, sample, shortName, diagnosis),
   ])
   const omitted =
     members.length > sample.length
@@ -80,7 +91,7 @@ export function incidentBlocks(diagnosis: Diagnosis): Block[] {
       : ''
   const legend = `${omitted}Rows are senders, columns are targets. ✓ counts successes and ✗ reports of failure, highlighted if a finding rests on them; · means no evidence. Logs omit most successes.`
   return presentOf([
-    lanes && part('detail', 'lanes', 'Timeline', [chartsOf([lanes])]),
+    lanesChart && part('detail', 'lanes', 'Timeline', [chartsOf([lanesChart])]),
     part(
       'detail',
       'reachability',
@@ -98,29 +109,29 @@ export function distinctNames(members: readonly string[]): (member: string) => s
     if (name.length <= NAME_LENGTH_MAX || words.length < 3) return words.join('-')
     const hasHash = /^(?=.*\d)[a-z\d]{8,10}$/.test(words.at(-2) ?? '')
     const head = words.slice(0, hasHash ? -2 : -1).join('-')
-    const room = NAME_LENGTH_MAX - (words.at(-1) ?? '').length
-    return `${head.length > room ? `…${head.slice(-Math.max(1, room))}` : head}-${words.at(-1)}`
+    const maxHeadChars = NAME_LENGTH_MAX - (words.at(-1) ?? '').length
+    return `${head.length > maxHeadChars ? `…${head.slice(-Math.max(1, maxHeadChars))}` : head}-${words.at(-1)}`
   }
-  const byShort = Map.groupBy(members, abbreviated)
-  const ofAddress = shortNames(members)
+  const byAbbreviation = Map.groupBy(members, abbreviated)
+  const shortAddress = shortNames(members)
   return (member) =>
-    byShort.get(abbreviated(member))?.length === 1
-      ? ofAddress(abbreviated(member))
-      : ofAddress(member)
+    byAbbreviation.get(abbreviated(member))?.length === 1
+      ? shortAddress(abbreviated(member))
+      : shortAddress(member)
 }
 
 function matrix(
   protocol: string,
-  judge: Judge,
+  outcomeOf: OutcomeOf,
   members: readonly string[],
-  short: (member: string) => string,
+  shortName: (member: string) => string,
   { history, findings }: Diagnosis,
 ): Block | undefined {
   const symptoms = new Set(findings.flatMap((finding) => finding.symptoms))
   const cellOf = (events: readonly Event[] = []): Cell => {
-    const failures = events.filter((event) => judge(event) === false)
+    const failures = events.filter((event) => outcomeOf(event) === false)
     const successes = events
-      .filter(judge)
+      .filter(outcomeOf)
       .reduce(
         (sum, { signal }) => sum + (signal === 'probe:tcp-only' ? 1 : history.successWeight),
         0,
@@ -139,13 +150,13 @@ function matrix(
       hasPurpose(event, 'inbound') ? event.observer : event.subject,
     )
     return [
-      short(sender),
+      shortName(sender),
       ...members.map((target) => (target === sender ? '·' : cellOf(byTarget.get(target)))),
     ]
   })
   if (rows.every((row) => row.slice(1).every((cell) => cell === '·'))) return undefined
   return tableOf(`Reachability: ${protocol}`, {
-    columns: [protocol, ...members.map(short)],
+    columns: [protocol, ...members.map(shortName)],
     rows,
   })
 }

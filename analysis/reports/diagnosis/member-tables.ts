@@ -20,10 +20,18 @@ export function suspicionTable({ suspicions }: Diagnosis): Table | undefined {
   const rows = [...new Set([...suspected.keys(), ...reported.keys()])]
     .sort((one, other) => total(other) - total(one))
     .map((member): Cell[] => {
-      const own = suspected.get(member) ?? []
-      const refuted = own.filter(({ outcome }) => outcome === 'refuted').length
-      const deaths = new Set(own.flatMap(({ episode }) => episode.death ?? [])).size
-      return [member, ...[own.length, refuted, deaths, total(member) - own.length].map(countCell)]
+      const suspicionsOfMember = suspected.get(member) ?? []
+      const refuted = suspicionsOfMember.filter(({ outcome }) => outcome === 'refuted').length
+      const deaths = new Set(suspicionsOfMember.flatMap(({ episode }) => episode.death ?? [])).size
+      return [
+        member,
+        ...[
+          suspicionsOfMember.length,
+          refuted,
+          deaths,
+          total(member) - suspicionsOfMember.length,
+        ].map(countCell),
+      ]
     })
   const columns = ['member', 'suspected', 'refuted', 'declared dead', 'suspected others']
   const table = tableOf('Suspicions', { columns, rows }, { rowsShort: ROWS_SHORT })
@@ -31,15 +39,26 @@ export function suspicionTable({ suspicions }: Diagnosis): Table | undefined {
 }
 
 /** The latest suspicions of or by one member. */
-export function timelineTable(own: readonly Suspicion[], diagnosis: Diagnosis): Table | undefined {
+export function timelineTable(
+  suspicions: readonly Suspicion[],
+  diagnosis: Diagnosis,
+): Table | undefined {
   const share = ({ probes, answered }: Answers): string =>
     probes === 0 ? ABSENT : `${answered} of ${probes}`
-  const rows = own.slice(-ROWS_MAX).map((one) => {
-    const { startedAtS, by, member, finding } = one
-    const { toAccuser, ofAccused } = answersAround(one, diagnosis.history)
+  const rows = suspicions.slice(-ROWS_MAX).map((suspicion) => {
+    const { startedAtS, by, member, finding } = suspicion
+    const { toAccuser, ofAccused } = answersAround(suspicion, diagnosis.history)
     const cause = finding ? `${finding.cause} (${finding.member ?? 'cluster'})` : ABSENT
     const time = timeText(startedAtS, diagnosis, 3)
-    return [time, by || ABSENT, member, outcomeText(one), share(toAccuser), share(ofAccused), cause]
+    return [
+      time,
+      by || ABSENT,
+      member,
+      outcomeText(suspicion),
+      share(toAccuser),
+      share(ofAccused),
+      cause,
+    ]
   })
   const columns = [
     'time',
@@ -52,8 +71,8 @@ export function timelineTable(own: readonly Suspicion[], diagnosis: Diagnosis): 
   ]
   const look = { texts: [0, 1, 2, 3, 6], ranks: [0, 0, 0, 0, 2, 2, 1] }
   const table = tableOf('Timeline', { columns, rows }, look)
-  const more = `the latest ${ROWS_MAX} of ${formatCount(own.length)}`
-  return table && own.length > ROWS_MAX ? { ...table, more } : table
+  const more = `the latest ${ROWS_MAX} of ${formatCount(suspicions.length)}`
+  return table && suspicions.length > ROWS_MAX ? { ...table, more } : table
 }
 
 /** An ack through a relay or over TCP counts as a failed direct probe. `by`: only that member's probes. */
@@ -66,9 +85,9 @@ export function peerTable({ history }: Diagnosis, by?: string): Table | undefine
   }
   const probes = events.filter(({ traits }) => traits.kind === 'probe' && !traits.isLogged)
   const rows = [...Map.groupBy(probes, ({ subject }) => subject)]
-    .map(([member, own]) => {
-      const acked = only(own, 'probe:acked')
-      const missed = own.length - acked.length
+    .map(([member, peerProbes]) => {
+      const acked = only(peerProbes, 'probe:acked')
+      const missed = peerProbes.length - acked.length
       const count = missed + acked.length * history.successWeight
       const rttsS = acked.flatMap(({ value }) => value ?? []).sort((one, other) => one - other)
       return { member, count, share: missed / count, medianS: rttsS[rttsS.length >> 1] }
@@ -81,8 +100,8 @@ export function peerTable({ history }: Diagnosis, by?: string): Table | undefine
       { text: formatDuration(medianS), sortBy: medianS },
       states.get(member) ?? ABSENT,
     ])
-  const counted = history.successWeight > 1 ? 'probes (estimated)' : 'probes'
-  const columns = ['peer', counted, 'no direct ack', 'median RTT', 'last state']
+  const probesHeading = history.successWeight > 1 ? 'probes (estimated)' : 'probes'
+  const columns = ['peer', probesHeading, 'no direct ack', 'median RTT', 'last state']
   const look = { texts: [0, 4], ranks: [0, 1, 0, 0, 0], rowsShort: ROWS_SHORT }
   return tableOf('Peers', { columns, rows }, look)
 }

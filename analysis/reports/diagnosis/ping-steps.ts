@@ -25,16 +25,21 @@ export function pingText({ ping, answer }: UnansweredPing, seesArrivals: boolean
 
 /** Relays with the same outcome share a line. */
 export function relayTexts({ relays }: UnansweredPing, seesArrivals: boolean): readonly string[] {
-  const alike = Map.groupBy(relays, (relay) => outcomeOf(relay, seesArrivals))
-  return [...alike].map(([fate, own]) => `${listOf(own.map(({ relay }) => relay))}: ${fate}`)
+  const relaysByOutcome = Map.groupBy(relays, (relay) => outcomeOf(relay, seesArrivals))
+  return [...relaysByOutcome].map(
+    ([outcome, group]) => `${listOf(group.map(({ relay }) => relay))}: ${outcome}`,
+  )
 }
 
 type Relay = UnansweredPing['relays'][number]
 
-function outcomeOf({ request, ping, answer, word }: Relay, seesArrivals: boolean): string {
+function outcomeOf(
+  { request, ping, answer, word: relayReply }: Relay,
+  seesArrivals: boolean,
+): string {
   if (isLost(request)) return 'the request was lost'
-  if (word?.kind === 'ack') {
-    return isLost(word) ? 'its forwarded ack was lost' : 'got an ack too late'
+  if (relayReply?.kind === 'ack') {
+    return isLost(relayReply) ? 'its forwarded ack was lost' : 'got an ack too late'
   }
   if (ping === null) return seesArrivals ? 'did not ping it in time' : 'was not seen to ping it'
   if (isLost(ping)) return 'its ping was lost'

@@ -5,14 +5,14 @@ import { formatDuration } from '../../formatting/format.ts'
 import type { AccuserState } from '../../records/accuser-state.ts'
 
 /** One sample covers all of a member's suspicions in the same second. */
-const SAME_S = 1
+const SAMPLE_WINDOW_S = 1
 const WAITED_S_MIN = 0.05
-/** Of the elapsed time. */
+/** The time spent waiting for a CPU, as a share of the elapsed time. */
 const WAITED_SHARE_MIN = 0.1
 /** Members need little CPU: on a machine that is merely busy they wait about as long as they run. */
 const WAITED_PER_USED_MIN = 5
 const GARBAGE_S_MIN = 0.05
-/** A single unanswered ping already raises it to 1. */
+/** A single unanswered ping already raises the local health score to 1. */
 const LOCAL_HEALTH_MIN = 2
 
 export function reporterState(
@@ -20,7 +20,7 @@ export function reporterState(
   states: readonly AccuserState[],
 ): string[] {
   const state = states.findLast(
-    ({ agent, atS }) => agent === by && Math.abs(startedAtS - atS) <= SAME_S,
+    ({ agent, atS }) => agent === by && Math.abs(startedAtS - atS) <= SAMPLE_WINDOW_S,
   )
   if (state === undefined) return []
   const { cpu, garbage, localHealth } = state
@@ -42,6 +42,7 @@ export function reporterState(
 }
 
 function isShortOfCpu({ usedS, waitedS, withinS }: NonNullable<AccuserState['cpu']>): boolean {
-  const isMuch = waitedS >= WAITED_SHARE_MIN * withinS || waitedS >= WAITED_PER_USED_MIN * usedS
-  return waitedS >= WAITED_S_MIN && isMuch
+  const isDisproportionate =
+    waitedS >= WAITED_SHARE_MIN * withinS || waitedS >= WAITED_PER_USED_MIN * usedS
+  return waitedS >= WAITED_S_MIN && isDisproportionate
 }

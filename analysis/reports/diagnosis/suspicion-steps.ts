@@ -19,7 +19,7 @@ const SHOWN_MAX = 3
 
 const LAG_S_MIN = 0.05
 
-/** For the suspicion nearest to `atS`, or else for the most harmful ones. */
+/** Traces the suspicion nearest to `atS` or, without `atS`, the most severe suspicions. */
 export function stepsPart(
   suspicions: readonly Suspicion[],
   diagnosis: Diagnosis,
@@ -27,23 +27,23 @@ export function stepsPart(
   atS?: number,
 ): Part | undefined {
   const rank = (one: Suspicion): number =>
-    atS === undefined ? -harmOf(one) : Math.abs(one.startedAtS - atS)
+    atS === undefined ? -severityOf(one) : Math.abs(one.startedAtS - atS)
   const items = suspicions
     .toSorted((one, other) => rank(one) - rank(other))
     .slice(0, atS === undefined ? SHOWN_MAX : 1)
     .sort((one, other) => one.startedAtS - other.startedAtS)
-    .map((one) => ({
+    .map((suspicion) => ({
       text: {
-        text: `${timeText(one.startedAtS, diagnosis, 3)}: ${one.by || 'a peer'} suspected ${one.member}`,
+        text: `${timeText(suspicion.startedAtS, diagnosis, 3)}: ${suspicion.by || 'a peer'} suspected ${suspicion.member}`,
         look: 'strong' as const,
       },
       notes: [
-        ...lagSteps(one, details),
-        ...probeSteps(one, diagnosis, details),
-        ...reporterState(one, details.accusers ?? []),
-        ...spreadSteps(one, diagnosis),
-        outcomeText(one),
-        ...returnSteps(one),
+        ...lagSteps(suspicion, details),
+        ...probeSteps(suspicion, diagnosis, details),
+        ...reporterState(suspicion, details.accusers ?? []),
+        ...otherReporterSteps(suspicion, diagnosis),
+        outcomeText(suspicion),
+        ...rejoinSteps(suspicion),
       ],
     }))
   return items.length === 0
@@ -81,7 +81,7 @@ function precedes(sentAtS: number, { startedAtS }: Suspicion): boolean {
 }
 
 /** A false death is worse than a refuted suspicion, which is worse than a correct one. */
-function harmOf({ outcome, finding }: Suspicion): number {
+function severityOf({ outcome, finding }: Suspicion): number {
   if (outcome === 'confirmed') return finding?.cause === 'down' ? 0 : 2
   return outcome === 'refuted' ? 1 : 0
 }
@@ -111,24 +111,27 @@ function probeSteps(suspicion: Suspicion, diagnosis: Diagnosis, details: ProbeDe
   ]
 }
 
-function spreadSteps(
+function otherReporterSteps(
   { member, by, startedAtS, endedAtS, episode }: Suspicion,
   { history }: Diagnosis,
 ): string[] {
   const events = history.of(member, { fromS: startedAtS, toS: endedAtS ?? episode.toS })
-  const shared = only(events, 'suspicion', 'membership:suspect').filter(
+  const peerSuspicions = only(events, 'suspicion', 'membership:suspect').filter(
     ({ observer, subject }) => subject === member && observer !== by,
   )
-  const last = shared.at(-1)
+  const last = peerSuspicions.at(-1)
   if (last === undefined) return []
-  const others = plural(new Set(shared.map(({ observer }) => observer)).size, 'other member')
-  return [`at least ${others} suspected it too, within ${formatDuration(last.atS - startedAtS)}`]
+  const peerCount = plural(
+    new Set(peerSuspicions.map(({ observer }) => observer)).size,
+    'other member',
+  )
+  return [`at least ${peerCount} suspected it too, within ${formatDuration(last.atS - startedAtS)}`]
 }
 
-function returnSteps({ episode: { fromS, death, end }, finding }: Suspicion): string[] {
+function rejoinSteps({ episode: { fromS, death, end }, finding }: Suspicion): string[] {
   if (death === undefined || end === undefined || end.atS <= death.atS) return []
-  const back = `it was back ${formatDuration(end.atS - death.atS)} later`
+  const rejoinText = `it was back ${formatDuration(end.atS - death.atS)} later`
   const wasRunning = !isRestart(end) && ['stalled', 'packet-loss'].includes(finding?.cause ?? '')
   const remedy = `a suspicion timeout of ${formatDuration(end.atS - fromS)} would have avoided this`
-  return [wasRunning ? `${back}: ${remedy}` : back]
+  return [wasRunning ? `${rejoinText}: ${remedy}` : rejoinText]
 }

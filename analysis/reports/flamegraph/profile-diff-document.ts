@@ -87,14 +87,14 @@ function changeTable(
 
 /** `1.21 s busy in 10.0 s, 1,207 samples`. */
 function sideText(kind: ProfileKind, { samples, busy, durationS, unit }: DiffSide): string {
-  const watched = durationS === undefined ? '' : ` in ${formatDuration(durationS)}`
-  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${watched}, ${plural(samples, WORDS[kind].sample)}`
+  const durationNote = durationS === undefined ? '' : ` in ${formatDuration(durationS)}`
+  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}, ${plural(samples, WORDS[kind].sample)}`
 }
 
 function measureText({ measure, before }: ProfileDiff): string {
-  const whole = before.unit === 'bytes' ? 'all bytes' : 'busy time'
+  const totalName = before.unit === 'bytes' ? 'all bytes' : 'busy time'
   return measure === 'share'
-    ? `as a share of ${whole}, so when one function shrinks, the shares of the others grow`
+    ? `as a share of ${totalName}, so when one function shrinks, the shares of the others grow`
     : 'per second of capture'
 }
 

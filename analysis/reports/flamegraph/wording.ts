@@ -37,9 +37,9 @@ export function threadLabel(thread: {
   readonly name: string
   readonly tid?: number | null | undefined
 }): string {
-  const known =
+  const displayName =
     thread.name === '' ? (typeof thread.tid === 'number' ? 'thread' : 'all threads') : thread.name
-  return typeof thread.tid === 'number' ? `${known} (${thread.tid})` : known
+  return typeof thread.tid === 'number' ? `${displayName} (${thread.tid})` : displayName
 }
 
 /** With fewer samples than this, the report warns that shares are imprecise. */

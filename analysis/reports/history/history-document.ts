@@ -36,14 +36,14 @@ import { sparkline } from './sparkline.ts'
 
 const POINTS_SHORT = 15
 /** Only the most similar groups of excluded runs are listed, because runs that a user expected are most likely there. */
-const OTHERS_SHOWN = 3
+const EXCLUDED_GROUPS_MAX = 3
 /** Fits the narrowest terminals in common use. */
 const SPARK_COLUMNS = 60
 
-export function historyDocument(given: History): Document {
+export function historyDocument(untrustedHistory: History): Document {
   // File names and commit subjects also end up in chart data, so they are sanitized here.
-  const history = printableStrings(given)
-  const { series, order, circumstances, others } = history
+  const history = printableStrings(untrustedHistory)
+  const { series, order, circumstances, others: excludedGroups } = history
   const steps = series.flatMap((one) =>
     one.steps.filter(isRelevant).map((step) => stepItem(history, one, step)),
   )
@@ -54,10 +54,10 @@ export function historyDocument(given: History): Document {
     about: [commonText(history)],
     blocks: presentOf<Block>([
       steps.length === 0 ? undefined : { kind: 'list', items: steps },
-      asideOf(slightText(history)),
-      factsBlock(series.filter((one) => !isLine(one))),
+      asideOf(negligibleChangesText(history)),
+      factsBlock(series.filter((one) => !isChartable(one))),
       ...series
-        .filter(isLine)
+        .filter(isChartable)
         .map((one) => chartsOf([historyChart(history, one)], [sparklineBlock(one)])),
       warningsOf(history.warnings),
       part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [pointTable(history)]),
@@ -67,10 +67,13 @@ export function historyDocument(given: History): Document {
             { kind: 'facts', facts: factsOf(circumstances) },
           ]),
       part('detail', 'others', 'Excluded runs with other settings', [
-        others.length === 0
+        excludedGroups.length === 0
           ? undefined
-          : { kind: 'list', items: others.slice(0, OTHERS_SHOWN).map(otherItem) },
-        asideOf(moreOthersText(others.length - OTHERS_SHOWN)),
+          : {
+              kind: 'list',
+              items: excludedGroups.slice(0, EXCLUDED_GROUPS_MAX).map(excludedGroupItem),
+            },
+        asideOf(moreExcludedText(excludedGroups.length - EXCLUDED_GROUPS_MAX)),
       ]),
     ]),
     note: 'Each point is the median of a commit’s runs. Change points are found with E-divisive. The interval of a change assumes that its position is correct.',
@@ -85,13 +88,13 @@ function factsOf(circumstances: History['circumstances']): Fact[] {
 }
 
 function verdictOf({ series }: History): Verdict {
-  const all = series.flatMap((one) => one.steps)
-  const steps = all.filter(isRelevant)
+  const allSteps = series.flatMap((one) => one.steps)
+  const steps = allSteps.filter(isRelevant)
   const worse = steps.filter(({ direction }) => direction === 'worse').length
   if (steps.length === 0) {
-    const isSearched = series.some(({ considered }) => considered >= POINTS_MIN)
-    return isSearched
-      ? { tone: 'good', text: all.length === 0 ? 'No change point.' : 'No relevant change.' }
+    const hasEnoughPoints = series.some(({ considered }) => considered >= POINTS_MIN)
+    return hasEnoughPoints
+      ? { tone: 'good', text: allSteps.length === 0 ? 'No change point.' : 'No relevant change.' }
       : { tone: 'attention', text: 'Too few points to detect changes.' }
   }
   const entries = [
@@ -108,7 +111,7 @@ function isRelevant({ isSlight }: HistoryStep): boolean {
 }
 
 /** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. */
-function slightText({ points, series }: History): string {
+function negligibleChangesText({ points, series }: History): string {
   const entries = series.flatMap(({ id, unit, steps }) =>
     steps
       .filter(({ isSlight }) => isSlight)
@@ -138,15 +141,15 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
 }
 
 /** A series needs at least two points to get a chart. */
-function isLine({ spreads }: HistorySeries): boolean {
+function isChartable({ spreads }: HistorySeries): boolean {
   return spreads.filter(({ median }) => median !== null).length > 1
 }
 
 function factsBlock(series: readonly HistorySeries[]): Block | undefined {
   if (series.length === 0) return undefined
   const facts = series.map(({ title, unit, spreads }): Fact => {
-    const known = spreads.find(({ median }) => median !== null)
-    const text = known && metricText(unit, known.median)
+    const measuredPoint = spreads.find(({ median }) => median !== null)
+    const text = measuredPoint && metricText(unit, measuredPoint.median)
     return [title, text ?? 'no data: too few samples, or not measured']
   })
   return { kind: 'facts', facts }
@@ -155,8 +158,8 @@ function factsBlock(series: readonly HistorySeries[]): Block | undefined {
 /** The series as a sparkline, with marks at its change points. */
 function sparklineBlock({ title, unit, spreads, steps, strays }: HistorySeries): Block {
   const medians = spreads.map(({ median }) => median)
-  const known = medians.filter((value) => value !== null)
-  const extent = extentText(unit, Math.min(...known), Math.max(...known))
+  const measuredMedians = medians.filter((value) => value !== null)
+  const extent = extentText(unit, Math.min(...measuredMedians), Math.max(...measuredMedians))
   const { line, marks } = sparkline(
     clampOutliers(medians, strays),
     steps.filter(isRelevant).map(({ to }) => to),
@@ -170,18 +173,18 @@ function sparklineBlock({ title, unit, spreads, steps, strays }: HistorySeries):
   }
 }
 
-/** Newest first. */
+/** A row per commit or run, newest first. */
 function pointTable({ order, points, series }: History): Table {
-  const isGiven = order === 'given'
+  const isInInputOrder = order === 'given'
   const rows = points.map(({ label, at, runs, subject }, index): Cell[] => [
     label,
     ...series.flatMap((one): Cell[] => {
       const step = one.steps.filter(isRelevant).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
       const value = step && ({ text, tone: step.direction === 'worse' ? 'bad' : 'good' } as const)
-      return isGiven ? [value ?? text] : [value ?? text, rangeText(one, index)]
+      return isInInputOrder ? [value ?? text] : [value ?? text, rangeText(one, index)]
     }),
-    ...(isGiven ? [] : [String(runs.length), at?.slice(0, 10) ?? '', subject ?? '']),
+    ...(isInInputOrder ? [] : [String(runs.length), at?.slice(0, 10) ?? '', subject ?? '']),
   ])
   const count = series.length
   const text = (name: string, rank: number) => ({ name, holds: 'text', rank }) as const
@@ -190,11 +193,13 @@ function pointTable({ order, points, series }: History): Table {
     kind: 'table',
     label: 'Points',
     columns: [
-      text(isGiven ? 'run' : 'commit', 0),
+      text(isInInputOrder ? 'run' : 'commit', 0),
       ...series.flatMap(({ id }, index) =>
-        isGiven ? [number(id, index)] : [number(id, index), text('range', 1 + count + index)],
+        isInInputOrder
+          ? [number(id, index)]
+          : [number(id, index), text('range', 1 + count + index)],
       ),
-      ...(isGiven
+      ...(isInInputOrder
         ? []
         : [
             number('runs', count),
@@ -207,7 +212,7 @@ function pointTable({ order, points, series }: History): Table {
   }
 }
 
-function otherItem(group: History['others'][number]): ListItem {
+function excludedGroupItem(group: History['others'][number]): ListItem {
   const { runs, commits, run } = group
   return {
     text: `${plural(runs, 'run')} of ${plural(commits, 'commit')}: ${differenceText(group)}`,
@@ -215,7 +220,7 @@ function otherItem(group: History['others'][number]): ListItem {
   }
 }
 
-function moreOthersText(count: number): string {
+function moreExcludedText(count: number): string {
   if (count <= 0) return ''
   const [kinds, differ] = count === 1 ? ['kind', 'differs'] : ['kinds', 'differ']
   return `${count} more ${kinds} of run ${differ} at least as much. Use --like RUN to select one.`

@@ -16,19 +16,20 @@ const DIFFERENCES_NAMED = 4
 export function titleOf({ order, points, series }: History): string {
   const runs = points.reduce((sum, point) => sum + point.runs.length, 0)
   const commits = new Set(points.map(({ sha, label }) => sha ?? label)).size
-  const over =
+  const extent =
     order === 'given' ? plural(runs, 'run') : `${plural(commits, 'commit')}, ${plural(runs, 'run')}`
   const ids = series.map(({ id }) => id)
   const last = ids.pop() ?? ''
-  return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${over}`
+  return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${extent}`
 }
 
 /** `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */
 export function stepText(step: HistoryStep, { unit }: HistorySeries): string {
   const scaled = { scale: step.scale, unit }
-  const within = step.interval === null ? '' : ` (${changeIntervalText(scaled, step.interval)})`
+  const intervalNote =
+    step.interval === null ? '' : ` (${changeIntervalText(scaled, step.interval)})`
   const levels = `${metricText(unit, step.before)} → ${metricText(unit, step.after)}`
-  return `${changeText(scaled, step.change)}${within}, ${step.direction}: ${levels}`
+  return `${changeText(scaled, step.change)}${intervalNote}, ${step.direction}: ${levels}`
 }
 
 /**
@@ -39,8 +40,8 @@ export function culpritText({ points }: History, { from, commits }: HistoryStep)
   const before = points[from]?.label ?? ''
   if (commits === null) return `after ${before}`
   if (commits === 1) return `the first commit after ${before}`
-  const others = commits === 2 ? 'the commit' : `one of the ${commits - 1} commits`
-  return `or ${others} before it, after ${before}`
+  const candidates = commits === 2 ? 'the commit' : `one of the ${commits - 1} commits`
+  return `or ${candidates} before it, after ${before}`
 }
 
 /** The `bisect` command that narrows a change down. Returns undefined unless there are commits between the points. */
@@ -62,9 +63,9 @@ export function differenceText({ differences }: OtherGroup): string {
     const text = `${name} ${circumstanceText(key, there)}`
     return here === null ? text : `${text} instead of ${circumstanceText(key, here)}`
   })
-  const left = texts.length - DIFFERENCES_NAMED
-  const named = texts.slice(0, DIFFERENCES_NAMED).join(', ')
-  return left > 0 ? `${named} and ${left} more` : named
+  const omitted = texts.length - DIFFERENCES_NAMED
+  const listed = texts.slice(0, DIFFERENCES_NAMED).join(', ')
+  return omitted > 0 ? `${listed} and ${omitted} more` : listed
 }
 
 /** Summarizes the most important settings that the runs share. */

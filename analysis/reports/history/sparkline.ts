@@ -17,16 +17,16 @@ export function sparkline(
   steps: readonly number[],
   columns: number,
 ): Sparkline {
-  const shared = Math.max(1, Math.ceil(values.length / columns))
-  const slots = Array.from({ length: Math.ceil(values.length / shared) }, (_, slot) =>
-    meanOf(values.slice(slot * shared, (slot + 1) * shared)),
+  const pointsPerBlock = Math.max(1, Math.ceil(values.length / columns))
+  const slots = Array.from({ length: Math.ceil(values.length / pointsPerBlock) }, (_, slot) =>
+    meanOf(values.slice(slot * pointsPerBlock, (slot + 1) * pointsPerBlock)),
   )
-  const known = slots.filter((value) => value !== undefined)
-  if (known.length === 0) return { line: '', marks: '' }
-  const [low, high] = [Math.min(...known), Math.max(...known)]
+  const presentValues = slots.filter((value) => value !== undefined)
+  if (presentValues.length === 0) return { line: '', marks: '' }
+  const [low, high] = [Math.min(...presentValues), Math.max(...presentValues)]
   const span = Math.max(high - low, SPAN_MIN * Math.max(Math.abs(low), Math.abs(high)))
   const base = (low + high - span) / 2
-  const marked = new Set(steps.map((step) => Math.floor(step / shared)))
+  const marked = new Set(steps.map((step) => Math.floor(step / pointsPerBlock)))
   return {
     line: slots.map((value) => blockAt(value, base, span)).join(''),
     marks: slots
@@ -45,7 +45,7 @@ function blockAt(value: number | undefined, base: number, span: number): string 
 }
 
 function meanOf(values: readonly (number | null)[]): number | undefined {
-  const known = values.filter((value) => value !== null)
-  if (known.length === 0) return undefined
-  return known.reduce((sum, value) => sum + value, 0) / known.length
+  const presentValues = values.filter((value) => value !== null)
+  if (presentValues.length === 0) return undefined
+  return presentValues.reduce((sum, value) => sum + value, 0) / presentValues.length
 }

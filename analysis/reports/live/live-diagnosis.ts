@@ -10,7 +10,7 @@ import type { LiveState } from './live-state.ts'
 
 const INCIDENTS_MAX = 5
 
-/** The injected faults are not an input. */
+/** Diagnoses the current state without using the injected faults as evidence. */
 export function diagnosisOf({ diagnosis, story }: LiveState): Diagnosis {
   return diagnosis ?? diagnoseStory(story)
 }

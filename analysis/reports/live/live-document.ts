@@ -24,7 +24,7 @@ import { thresholdTable } from '../run/threshold-table.ts'
 import { diagnosisParts } from './live-diagnosis.ts'
 import { stateEventsOf } from './live-events.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
-import { runningSuspicions } from './live-suspicions.ts'
+import { activeSuspicionRows } from './live-suspicions.ts'
 
 /** A larger matrix would be unreadable. */
 const MATRIX_MAX = 200
@@ -42,13 +42,13 @@ export function liveDocument(
   const { probes } = story
   const addresses = members.map(({ address }) => address)
   const hasMatrix = members.length <= MATRIX_MAX
-  const suspicions = runningSuspicions(state)
-  const conditions = conditionsOf(state)
-  const counts = countsOf(state, conditions)
+  const suspicions = activeSuspicionRows(state)
+  const actualStates = actualStatesOf(state)
+  const counts = countsOf(state, actualStates)
   return {
     command,
     title,
-    verdict: verdictOf(state, conditions),
+    verdict: verdictOf(state, actualStates),
     about: presentOf([`${formatDuration(durationS)} measured`, story.label || undefined]),
     blocks: presentOf<Block>([
       { kind: 'numbers', numbers: numbersOf(state, suspicions.length) },
@@ -78,49 +78,51 @@ export function liveDocument(
 }
 
 /** The actual state of each member, regardless of how its peers see it. */
-function conditionsOf({ members, faults, durationS }: LiveState): string[] {
+function actualStatesOf({ members, faults, durationS }: LiveState): string[] {
   const addresses = members.map(({ address }) => address)
   const outages = [...outagesOf(faults), ...isolationsOf(faults, addresses)]
-  const last = outages.filter(({ toS, kind }) => toS > durationS && kind !== 'apart')
-  const now = new Map(last.map(({ member, kind }) => [member, kind]))
+  const ongoingOutages = outages.filter(({ toS, kind }) => toS > durationS && kind !== 'apart')
+  const outageKinds = new Map(ongoingOutages.map(({ member, kind }) => [member, kind]))
   return members.map(({ address, isRunning }) => {
-    if (!isRunning) return now.get(address) === 'leave' ? 'left' : 'down'
-    const kind = now.get(address)
+    if (!isRunning) return outageKinds.get(address) === 'leave' ? 'left' : 'down'
+    const kind = outageKinds.get(address)
     return kind === 'pause' ? 'paused' : kind === 'cut' ? 'isolated' : 'running'
   })
 }
 
 function verdictOf(
   { members, views, isPartial }: LiveState,
-  conditions: readonly string[],
+  actualStates: readonly string[],
 ): NonNullable<Document['verdict']> {
-  const healthy = [...members.keys()].filter((member) => conditions[member] === 'running')
+  const healthy = [...members.keys()].filter((member) => actualStates[member] === 'running')
   const misjudged = new Set<number>()
-  let isAllSeen = true
-  for (const by of healthy) {
-    const row = views[by] ?? []
-    for (const of of healthy) {
-      if (by === of || row[of] === 'alive') continue
-      if (isPartial && !row[of]) isAllSeen = false
-      else misjudged.add(of)
+  let hasAllViews = true
+  for (const observer of healthy) {
+    const row = views[observer] ?? []
+    for (const peer of healthy) {
+      if (observer === peer || row[peer] === 'alive') continue
+      if (isPartial && !row[peer]) hasAllViews = false
+      else misjudged.add(peer)
     }
   }
-  const misjudgedMembers = healthy.filter((of) => misjudged.has(of))
+  const misjudgedMembers = healthy.filter((peer) => misjudged.has(peer))
   if (misjudgedMembers.length === 0) {
-    if (!isAllSeen) return { tone: 'good', text: 'No false suspicions observed.' }
-    const whom = healthy.length === members.length ? '' : ' healthy'
-    return { tone: 'good', text: `All ${healthy.length}${whom} members see each other alive.` }
+    if (!hasAllViews) return { tone: 'good', text: 'No false suspicions observed.' }
+    const qualifier = healthy.length === members.length ? '' : ' healthy'
+    return { tone: 'good', text: `All ${healthy.length}${qualifier} members see each other alive.` }
   }
-  const names = misjudgedMembers.slice(0, 3).map((of) => members[of]?.address ?? '')
+  const names = misjudgedMembers.slice(0, 3).map((peer) => members[peer]?.address ?? '')
   const more = misjudgedMembers.length - names.length
-  const whom = more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
-  return { tone: 'attention', text: `Running, but not seen as alive by every member: ${whom}.` }
+  const nameList = more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
+  return { tone: 'attention', text: `Running, but not seen as alive by every member: ${nameList}.` }
 }
 
 function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
   const running = members.filter(({ isRunning }) => isRunning).length
-  const dead = members.filter((_, of) => {
-    return members.some(({ isRunning }, by) => isRunning && views[by]?.[of] === 'dead')
+  const dead = members.filter((_, peer) => {
+    return members.some(
+      ({ isRunning }, observer) => isRunning && views[observer]?.[peer] === 'dead',
+    )
   }).length
   const plain = { note: '', alarming: false }
   const rtt = { label: 'RTT p50', ...plain, value: formatDuration(rttP50S) }
@@ -134,13 +136,13 @@ function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
 
 /** The detection times of recent crashes, newest first. */
 function crashesOf({ detection, members }: LiveState): Table | undefined {
-  const short = shortNames(members.map(({ address }) => address))
+  const shortName = shortNames(members.map(({ address }) => address))
   const after = (seconds: number | null) => (seconds === null ? ABSENT : formatDuration(seconds))
   const rows = detection
     .toReversed()
     .slice(0, DETECTIONS_MAX)
     .map(({ member, firstSuspectS, firstDeadS, allDeadS }): Cell[] => [
-      { text: short(member), leadsTo: evidencePath(member) },
+      { text: shortName(member), leadsTo: evidencePath(member) },
       ...[firstSuspectS, firstDeadS, allDeadS].map(after),
     ])
   const columns = ['crashed', 'suspected after', 'dead after', 'full detection']
@@ -149,30 +151,35 @@ function crashesOf({ detection, members }: LiveState): Table | undefined {
 
 /** The event feed of injected faults and state changes, newest first. */
 function eventList(state: LiveState, notes: readonly LiveNote[]): Block {
-  const short = shortNames(state.members.map(({ address }) => address))
-  const done = notes.map(({ atS, text }) => ({ atS, text: text.split(' ').map(short).join(' ') }))
-  const all = [...done, ...stateEventsOf(state)].sort((one, other) => other.atS - one.atS)
-  if (all.length === 0) return { kind: 'text', text: 'No events yet.' }
-  const items = all.slice(0, EVENTS_MAX).map(({ atS, text }) => ({
+  const shortName = shortNames(state.members.map(({ address }) => address))
+  const injectedEvents = notes.map(({ atS, text }) => ({
+    atS,
+    text: text.split(' ').map(shortName).join(' '),
+  }))
+  const events = [...injectedEvents, ...stateEventsOf(state)].sort(
+    (one, other) => other.atS - one.atS,
+  )
+  if (events.length === 0) return { kind: 'text', text: 'No events yet.' }
+  const items = events.slice(0, EVENTS_MAX).map(({ atS, text }) => ({
     text: [{ text: `${formatDuration(atS)}  `, look: 'quiet' as const }, text],
   }))
   return { kind: 'list', items }
 }
 
 /** Counts the views of each member. Members that the fewest peers see as alive come first. */
-function countsOf(state: LiveState, conditions: readonly string[]): Table | undefined {
+function countsOf(state: LiveState, actualStates: readonly string[]): Table | undefined {
   const { members, views } = state
   const tallies = members.map(() => ({ alive: 0, suspect: 0, dead: 0, left: 0, reaped: 0 }))
-  for (const by of runningOf(state)) {
-    for (const [of, tally] of tallies.entries()) {
-      const status = views[by]?.[of]
-      if (by !== of && status) tally[status] += 1
+  for (const observer of runningOf(state)) {
+    for (const [peer, tally] of tallies.entries()) {
+      const status = views[observer]?.[peer]
+      if (observer !== peer && status) tally[status] += 1
     }
   }
-  const rows = members.map(({ address }, of) => {
-    const { alive, suspect, dead, left, reaped } = tallies[of] as (typeof tallies)[number]
+  const rows = members.map(({ address }, peer) => {
+    const { alive, suspect, dead, left, reaped } = tallies[peer] as (typeof tallies)[number]
     const counts = [alive, suspect, dead, left + reaped]
-    return { address, condition: conditions[of] ?? '', counts, alive }
+    return { address, condition: actualStates[peer] ?? '', counts, alive }
   })
   rows.sort((one, other) => one.alive - other.alive)
   const cells = rows
@@ -191,6 +198,8 @@ function countsOf(state: LiveState, conditions: readonly string[]): Table | unde
     'seen as left by',
   ]
   const table = tableOf('Member states', { columns, rows: cells }, { texts: [0, 1] })
-  const left = rows.length - cells.length
-  return table && left > 0 ? { ...table, more: `and ${plural(left, 'member')} not shown` } : table
+  const omittedRows = rows.length - cells.length
+  return table && omittedRows > 0
+    ? { ...table, more: `and ${plural(omittedRows, 'member')} not shown` }
+    : table
 }

@@ -12,33 +12,33 @@ export function stateEventsOf({
   story,
   members,
 }: Pick<LiveState, 'story' | 'members'>): LiveNote[] {
-  const short = shortNames(members.map(({ address }) => address))
+  const shortName = shortNames(members.map(({ address }) => address))
   const notAlive = new Set<string>()
   const listed = new Set<string>()
-  const lives = new InferredIncarnations()
+  const incarnations = new InferredIncarnations()
   // Every member reports each event.
-  const newest = story.changes.slice(-EVENTS_MAX * members.length)
-  return newest.flatMap((change) => {
+  const recentChanges = story.changes.slice(-EVENTS_MAX * members.length)
+  return recentChanges.flatMap((change) => {
     const { member, status, atS } = change
-    const incarnation = lives.of(change)
+    const incarnation = incarnations.of(change)
     if (status === 'alive') {
       // "Alive" is an event only after the member was in another state.
       if (!notAlive.delete(member)) return []
-      return [{ atS, text: `${short(change.agent)} sees ${short(member)} alive again` }]
+      return [{ atS, text: `${shortName(change.agent)} sees ${shortName(member)} alive again` }]
     }
     const key = `${member} ${status} ${incarnation}`
     if (listed.has(key)) return []
     listed.add(key)
     notAlive.add(member)
-    return [{ atS, text: textOf(change, short) }]
+    return [{ atS, text: textOf(change, shortName) }]
   })
 }
 
 function textOf(
   { agent, member, status, by }: ViewChange,
-  short: (address: string) => string,
+  shortName: (address: string) => string,
 ): string {
-  if (status === 'suspect') return `${short(by ?? agent)} suspects ${short(member)}`
-  if (status === 'dead') return `${short(agent)} declares ${short(member)} dead`
-  return `${short(agent)} reports that ${short(member)} left`
+  if (status === 'suspect') return `${shortName(by ?? agent)} suspects ${shortName(member)}`
+  if (status === 'dead') return `${shortName(agent)} declares ${shortName(member)} dead`
+  return `${shortName(agent)} reports that ${shortName(member)} left`
 }

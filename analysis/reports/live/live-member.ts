@@ -30,7 +30,8 @@ export function memberDocument(
     ...(report.verdict && { verdict: report.verdict }),
     about: [`the last ${formatDuration(durationS)}`],
     blocks: presentOf<Block>([
-      agent && part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: costOf(agent) }]),
+      agent &&
+        part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: resourceFacts(agent) }]),
       ...report.blocks,
     ]),
   }
@@ -43,8 +44,8 @@ export function evidenceDocument(
   { unanswered }: LiveDetails,
 ): Document {
   const diagnosis = diagnosisOf(state)
-  const newest = diagnosis.suspicions.filter((one) => one.member === member).slice(-1)
-  const steps = stepsPart(newest, diagnosis, { ...state.story, unanswered })
+  const latestSuspicion = diagnosis.suspicions.filter((one) => one.member === member).slice(-1)
+  const steps = stepsPart(latestSuspicion, diagnosis, { ...state.story, unanswered })
   const notSuspected = { kind: 'text', text: 'No member has suspected it.' } as const
   return {
     command: 'explain',
@@ -57,7 +58,7 @@ export function evidenceDocument(
   }
 }
 
-function costOf({
+function resourceFacts({
   cpuCores,
   rssBytes,
   rtt,
@@ -66,7 +67,7 @@ function costOf({
   localHealthMax,
 }: AgentRecord): Fact[] {
   const sent = Object.values(messages?.sent ?? {})
-  const total = (of: 'count' | 'bytes') => sent.reduce((sum, one) => sum + one[of], 0)
+  const total = (field: 'count' | 'bytes') => sent.reduce((sum, one) => sum + one[field], 0)
   const facts: readonly (readonly [string, string | null | undefined])[] = [
     ['CPU', cpuCores === null ? null : `${formatPercent(cpuCores)} of a core`],
     ['Memory', rssBytes === null ? null : formatBytes(rssBytes)],

@@ -7,32 +7,37 @@ import { evidencePath, type LiveState, runningOf } from './live-state.ts'
 
 const REPORTERS_MAX = 3
 
-export function runningSuspicions(state: LiveState): Cell[][] {
+export function activeSuspicionRows(state: LiveState): Cell[][] {
   const { members, views, story, durationS, suspicionS } = state
-  const short = shortNames(members.map(({ address }) => address))
+  const shortName = shortNames(members.map(({ address }) => address))
   const running = runningOf(state)
   /** For each suspect, the observers that suspect it and their latest state change for it. */
   const bySuspect = new Map<string, Map<string | undefined, ViewChange | undefined>>()
-  for (const [of, { address }] of members.entries()) {
-    const by = running.filter((member) => views[member]?.[of] === 'suspect')
-    if (by.length > 0)
-      bySuspect.set(address, new Map(by.map((at) => [members[at]?.address, undefined])))
+  for (const [suspectIndex, { address }] of members.entries()) {
+    const observers = running.filter((member) => views[member]?.[suspectIndex] === 'suspect')
+    if (observers.length > 0)
+      bySuspect.set(address, new Map(observers.map((at) => [members[at]?.address, undefined])))
   }
   for (const change of story.changes) {
-    const own = bySuspect.get(change.member)
-    if (own?.has(change.agent)) own.set(change.agent, change)
+    const changesByObserver = bySuspect.get(change.member)
+    if (changesByObserver?.has(change.agent)) changesByObserver.set(change.agent, change)
   }
-  return [...bySuspect].map(([member, own]) => {
-    const held = [...own.values()].flatMap((change) => (change?.status === 'suspect' ? change : []))
-    const reporters = [...new Set(held.map(({ by, agent }) => by ?? agent))].map(short)
+  return [...bySuspect].map(([member, changesByObserver]) => {
+    const suspicions = [...changesByObserver.values()].flatMap((change) =>
+      change?.status === 'suspect' ? change : [],
+    )
+    const reporters = [...new Set(suspicions.map(({ by, agent }) => by ?? agent))].map(shortName)
     const more =
       reporters.length > REPORTERS_MAX ? ` and ${reporters.length - REPORTERS_MAX} more` : ''
-    const forS = Math.max(0, durationS - Math.min(durationS, ...held.map(({ atS }) => atS)))
+    const elapsedS = Math.max(
+      0,
+      durationS - Math.min(durationS, ...suspicions.map(({ atS }) => atS)),
+    )
     return [
-      { text: short(member), leadsTo: evidencePath(member) },
+      { text: shortName(member), leadsTo: evidencePath(member) },
       reporters.length === 0 ? ABSENT : reporters.slice(0, REPORTERS_MAX).join(', ') + more,
-      formatDuration(forS),
-      timeLeft(suspicionS, reporters.length, forS),
+      formatDuration(elapsedS),
+      timeLeft(suspicionS, reporters.length, elapsedS),
     ]
   })
 }
@@ -41,11 +46,11 @@ export function runningSuspicions(state: LiveState): Cell[][] {
  * Members report only a suspicion's first reporter. Further confirmations shorten the timeout, so the result is a
  * range.
  */
-function timeLeft(suspicionS: readonly number[], reporters: number, forS: number): string {
+function timeLeft(suspicionS: readonly number[], reporters: number, elapsedS: number): string {
   const longestS = suspicionS[Math.min(Math.max(1, reporters), suspicionS.length) - 1]
   const shortestS = suspicionS.at(-1)
   if (longestS === undefined || shortestS === undefined) return ABSENT
-  const [leastS, mostS] = [shortestS - forS, Math.max(0, longestS - forS)]
+  const [leastS, mostS] = [shortestS - elapsedS, Math.max(0, longestS - elapsedS)]
   if (leastS <= 0) return `at most ${formatDuration(mostS)}`
   return leastS === mostS
     ? formatDuration(mostS)

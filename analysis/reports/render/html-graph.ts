@@ -16,13 +16,13 @@ export function graphHtml({ sheets }: Graph): Html {
   const [first] = sheets
   if (first === undefined) return html``
   return first.isDiff
-    ? graphSection({ switches: WIDTHS, legend: CHANGES })
+    ? graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })
     : html`${graphSection({})}${functionSection(first)}`
 }
 
-const WIDTHS = html`<fieldset><legend>Widths </legend><label><input type="radio" name="widths" value="after" checked> after</label><label><input type="radio" name="widths" value="before"> before</label></fieldset>`
+const WIDTH_SWITCH = html`<fieldset><legend>Widths </legend><label><input type="radio" name="widths" value="after" checked> after</label><label><input type="radio" name="widths" value="before"> before</label></fieldset>`
 
-const CHANGES = html`<li class="key"><i style="background:${GREW}"></i>grew</li><li class="key"><i style="background:${SHRANK}"></i>shrank</li><li class="key"><i style="background:linear-gradient(90deg,#e6d3d1 50%,#cbdae4 50%)"></i>within sampling error</li>`
+const DIFF_LEGEND = html`<li class="key"><i style="background:${GREW}"></i>grew</li><li class="key"><i style="background:${SHRANK}"></i>shrank</li><li class="key"><i style="background:linear-gradient(90deg,#e6d3d1 50%,#cbdae4 50%)"></i>within sampling error</li>`
 
 /** The controls and canvas. `switches` adds controls, and `legend` replaces the layer legend. */
 function graphSection(parts: { readonly switches?: Html; readonly legend?: Html }): Html {
@@ -53,16 +53,16 @@ function functionSection(profile: ProfileSheet): Html {
     thread === undefined ? [] : [thread],
   )
   const rows = functions.slice(0, FUNCTIONS_MAX).map(
-    (hot) => html`<tr><th scope="row" class="text">${hot.frame.name}</th>
-<td class="text">${placeOf(hot.frame)}</td><td class="text">${LAYERS[hot.frame.layer].label}</td>
-<td>${formatPercent(hot.self / busy)}</td><td>${formatPercent(hot.total / busy)}</td><td>${amount(profile, hot.self)}</td><td>${formatCount(hot.selfSamples)}</td></tr>`,
+    (entry) => html`<tr><th scope="row" class="text">${entry.frame.name}</th>
+<td class="text">${placeOf(entry.frame)}</td><td class="text">${LAYERS[entry.frame.layer].label}</td>
+<td>${formatPercent(entry.self / busy)}</td><td>${formatPercent(entry.total / busy)}</td><td>${amount(profile, entry.self)}</td><td>${formatCount(entry.selfSamples)}</td></tr>`,
   )
-  const sorted = (by: string, label: string, order: string) =>
+  const sortableHeading = (by: string, label: string, order: string) =>
     html`<th scope="col" aria-sort="${order}"><button type="button" data-by="${by}">${label}</button></th>`
   return html`<section aria-labelledby="hottest"><h2 id="hottest">Hottest functions</h2>
 <p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile.kind, busySamples)}</p>
 <div class="scroll" role="region" aria-labelledby="hottest" tabindex="0"><table id="functions">
-<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sorted('self', 'self', 'descending')}${sorted('total', 'total', 'none')}<th scope="col">${profile.unit === 'bytes' ? 'self size' : 'self time'}</th><th scope="col">${WORDS[profile.kind].sample}s</th></tr></thead>
+<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sortableHeading('self', 'self', 'descending')}${sortableHeading('total', 'total', 'none')}<th scope="col">${profile.unit === 'bytes' ? 'self size' : 'self time'}</th><th scope="col">${WORDS[profile.kind].sample}s</th></tr></thead>
 <tbody>${rows}</tbody></table></div></section>`
 }
 
@@ -73,12 +73,12 @@ export function graphData({ sheets }: Graph): Html {
 
 /** Makes names printable, and rounds weights to drop floating-point noise. */
 function printableSheet(sheet: GraphSheet): unknown {
-  const short = (values: readonly number[]) => values.map((value) => Number(value.toPrecision(9)))
+  const rounded = (values: readonly number[]) => values.map((value) => Number(value.toPrecision(9)))
   const threads = sheet.threads.map(({ tree, name, ...thread }) => {
     const weights =
       'self' in tree
-        ? { self: short(tree.self) }
-        : { before: short(tree.before), after: short(tree.after) }
+        ? { self: rounded(tree.self) }
+        : { before: rounded(tree.before), after: rounded(tree.after) }
     return { ...thread, ...printableStrings({ name }), tree: { ...tree, ...weights } }
   })
   return { ...sheet, frames: printableStrings(sheet.frames), threads }

@@ -10,14 +10,16 @@ export function tableHtml(table: Table): Html {
       ? html`<th scope="col" class="${holds}" aria-sort="none"><button type="button">${name}</button></th>`
       : html`<th scope="col" class="${holds}">${name}</th>`,
   )
-  const looks = columns.map(({ holds, mayBeCut = false }) => (mayBeCut ? `${holds} long` : holds))
+  const cellClasses = columns.map(({ holds, mayBeCut = false }) =>
+    mayBeCut ? `${holds} long` : holds,
+  )
   const cell = (value: Cell, column: number) => {
     const key = typeof value === 'string' ? undefined : value.sortBy
     const sort = key === undefined ? undefined : html` data-sort="${key}"`
-    const look = looks[column] ?? 'text'
+    const cellClass = cellClasses[column] ?? 'text'
     return column === 0
-      ? html`<th scope="row" class="${look}"${sort}>${contentHtml(value)}</th>`
-      : html`<td class="${look}"${sort}>${contentHtml(value)}</td>`
+      ? html`<th scope="row" class="${cellClass}"${sort}>${contentHtml(value)}</th>`
+      : html`<td class="${cellClass}"${sort}>${contentHtml(value)}</td>`
   }
   return html`<div class="scroll" role="region" aria-label="${label}" tabindex="0"><table${isSortable ? html` data-sortable` : undefined}>
 <thead><tr>${headings}</tr></thead>

@@ -10,9 +10,10 @@ export function pieceHtml(piece: Piece): Html {
   if (typeof piece === 'string') return html`${unbroken(piece)}`
   const { text, tone, look } = piece
   if (look === 'code') return html`<code>${text}</code>`
-  const mark = tone ?? (look === 'quiet' ? 'muted' : undefined)
-  const shown = html`${unbroken(text)}`
-  const marked = mark === undefined ? shown : html`<span class="${mark}">${shown}</span>`
+  const className = tone ?? (look === 'quiet' ? 'muted' : undefined)
+  const content = html`${unbroken(text)}`
+  const marked =
+    className === undefined ? content : html`<span class="${className}">${content}</span>`
   return look === 'strong' ? html`<strong>${marked}</strong>` : marked
 }
 

@@ -10,8 +10,8 @@ type Scale = { readonly startS: number; readonly totalS: number }
 const LATE_SHARE = 0.6
 
 export function timelinesHtml({ timelines, legend }: Timelines): Html {
-  const open = timelines.find(({ bars }) => bars.length > 0) ?? timelines[0]
-  return html`<ol class="cycles">${timelines.map((one) => timelineHtml(one, one === open))}</ol>
+  const expandedTimeline = timelines.find(({ bars }) => bars.length > 0) ?? timelines[0]
+  return html`<ol class="cycles">${timelines.map((one) => timelineHtml(one, one === expandedTimeline))}</ol>
 <p class="muted">${legend}</p>`
 }
 
@@ -36,18 +36,18 @@ ${bars.map((bar) => barHtml(bar, { startS, totalS }))}
 }
 
 function barHtml(bar: Bar, { startS, totalS }: Scale): Html {
-  const { label, of, durationS, depth, ok, usualS, isOfPeer, detail } = bar
+  const { label, of: member, durationS, depth, ok, usualS, isOfPeer, detail } = bar
   const share = (bar.startS - startS) / totalS
   const left = percent(share)
   const isLate = share > LATE_SHARE
-  const look = `span${ok ? '' : ' failed'}${isOfPeer ? ' peer' : ''}`
-  const usual =
+  const classes = `span${ok ? '' : ' failed'}${isOfPeer ? ' peer' : ''}`
+  const medianLabel =
     usualS === undefined
       ? undefined
       : html` <span class="usual muted">median ${unbroken(formatDuration(usualS))}</span>`
-  return html`<div class="${look}" style="--depth:${depth}">
-<div class="name">${label} <span class="muted">${of}</span></div>
-<div class="track"${detail === '' ? undefined : html` title="${detail}"`}><i style="left:${left};width:${percent(durationS / totalS)}"></i><b style="${isLate ? 'right' : 'left'}:${isLate ? percent(1 - share) : left}">${formatDuration(durationS)}${ok ? '' : ', failed'}${usual}</b></div>
+  return html`<div class="${classes}" style="--depth:${depth}">
+<div class="name">${label} <span class="muted">${member}</span></div>
+<div class="track"${detail === '' ? undefined : html` title="${detail}"`}><i style="left:${left};width:${percent(durationS / totalS)}"></i><b style="${isLate ? 'right' : 'left'}:${isLate ? percent(1 - share) : left}">${formatDuration(durationS)}${ok ? '' : ', failed'}${medianLabel}</b></div>
 </div>`
 }
 

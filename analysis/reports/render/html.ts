@@ -35,10 +35,10 @@ function codeHtml(lines: readonly string[]): Html {
 
 /** Groups blocks into frames. Parts, warnings and graphs each get their own, and other consecutive blocks share one. */
 function framesOf(blocks: readonly Block[]): Block[][] {
-  const hasOwn = ({ kind }: Block) => ['part', 'warnings', 'graph'].includes(kind)
+  const needsOwnFrame = ({ kind }: Block) => ['part', 'warnings', 'graph'].includes(kind)
   return blocks.reduce<Block[][]>((frames, block) => {
     const last = frames.at(-1)
-    if (last === undefined || [...last, block].some(hasOwn)) frames.push([block])
+    if (last === undefined || [...last, block].some(needsOwnFrame)) frames.push([block])
     else last.push(block)
     return frames
   }, [])
@@ -54,11 +54,11 @@ function frame(blocks: readonly Block[]): Html {
 
 function partFrame(part: Part): Html {
   const { id, title, weight, blocks } = part
-  if (weight === 'reference') return html`<section id="${id}">${folded(part)}</section>`
+  if (weight === 'reference') return html`<section id="${id}">${collapsedPart(part)}</section>`
   return html`<section id="${id}" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2>${blocks.map(blockHtml)}</section>`
 }
 
-function folded({ title, blocks }: Part): Html {
+function collapsedPart({ title, blocks }: Part): Html {
   return html`<details class="fold"><summary><h3>${title}</h3></summary>${blocks.map(blockHtml)}</details>`
 }
 
@@ -66,7 +66,7 @@ function blockHtml(block: Block): Html {
   switch (block.kind) {
     case 'part':
       return block.weight === 'reference'
-        ? folded(block)
+        ? collapsedPart(block)
         : html`<h3 class="table-title" id="${block.id}">${block.title}</h3>${block.blocks.map(blockHtml)}\n`
     case 'text':
       return html`<p>${textHtml(block.text)}</p>`

@@ -77,7 +77,7 @@ function partText({ title, weight, blocks }: Part, level: number): string {
 
 function tableText(table: Table): string {
   const { columns, rows, more } = tellingColumns(table)
-  const left = rows.length - ROWS_MAX
+  const omittedRows = rows.length - ROWS_MAX
   const lines = tableLines(
     columns.map(({ name }) => name),
     rows.slice(0, ROWS_MAX),
@@ -85,7 +85,7 @@ function tableText(table: Table): string {
   )
   return joined([
     lines,
-    left > 0 ? `and ${plural(left, 'more row')}` : '',
+    omittedRows > 0 ? `and ${plural(omittedRows, 'more row')}` : '',
     more === undefined ? '' : markdownText(more),
   ])
 }

@@ -60,13 +60,13 @@ const COLUMNS: readonly Column[] = [
   },
   {
     name: 'CPU',
-    value: ({ cpuCores }, sharing) => partOf(cpuCores, sharing),
+    value: ({ cpuCores }, sharing) => perAgent(cpuCores, sharing),
     format: formatPercent,
     rank: 5,
   },
   {
     name: 'memory',
-    value: ({ rssBytes }, sharing) => partOf(rssBytes, sharing),
+    value: ({ rssBytes }, sharing) => perAgent(rssBytes, sharing),
     format: formatBytes,
     rank: 6,
   },
@@ -77,8 +77,8 @@ export function agentTable(agents: readonly AgentRecord[]): Table {
   const columns = COLUMNS.filter(
     ({ rare, value }) => rare !== true || agents.some((agent) => (value(agent, 1) ?? 0) > 0),
   )
-  const sharing = Map.groupBy(agents, processOf)
-  const sharingWith = (agent: AgentRecord) => sharing.get(processOf(agent))?.length ?? 1
+  const agentsByProcess = Map.groupBy(agents, processOf)
+  const agentsInProcess = (agent: AgentRecord) => agentsByProcess.get(processOf(agent))?.length ?? 1
   const isMany = agents.length > AGENTS_IN_ORDER_MAX
   return {
     kind: 'table',
@@ -91,17 +91,17 @@ export function agentTable(agents: readonly AgentRecord[]): Table {
     rows: (isMany ? agents.toSorted(slowestFirst) : agents).map((agent, index): Cell[] => [
       { text: agent.agent, sortBy: index },
       ...columns.map(({ value, format }) => {
-        const own = value(agent, sharingWith(agent))
-        return { text: format(own), sortBy: own ?? undefined }
+        const cellValue = value(agent, agentsInProcess(agent))
+        return { text: format(cellValue), sortBy: cellValue ?? undefined }
       }),
-      endOf(agent),
+      exitCell(agent),
     ]),
     rowsShort: isMany ? SLOWEST_SHOWN : AGENTS_IN_ORDER_MAX,
     isSortable: true,
   }
 }
 
-function partOf(cost: number | null, sharing: number): number | null {
+function perAgent(cost: number | null, sharing: number): number | null {
   return cost === null ? null : cost / sharing
 }
 
@@ -110,12 +110,12 @@ function slowestFirst(one: AgentRecord, other: AgentRecord): number {
 }
 
 /** Empty for a normal stop. The signal or exit code is shown only for an agent that died unexpectedly. */
-function endOf({ outcome, exit }: AgentRecord): Cell {
+function exitCell({ outcome, exit }: AgentRecord): Cell {
   if (outcome === 'stopped') return ''
   const when = exit === null ? '' : ` at ${formatDurationShort(exit.atS)}`
   if (outcome === 'killed') return `killed${when}`
-  const how = exit?.signal ?? (typeof exit?.code === 'number' ? `code ${exit.code}` : undefined)
-  return { text: `died${when}${how === undefined ? '' : ` (${how})`}`, tone: 'bad' }
+  const cause = exit?.signal ?? (typeof exit?.code === 'number' ? `code ${exit.code}` : undefined)
+  return { text: `died${when}${cause === undefined ? '' : ` (${cause})`}`, tone: 'bad' }
 }
 
 function total(traffic: Traffic | undefined): number | null {

@@ -17,7 +17,7 @@ const FALSE_POSITIVES_MAX = 200
 export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
   const never = { text: 'never', tone: 'bad' } as const
   const reported = reportedStates(record)
-  const after = (afterS: number | null, isReported = reported.membership): Cell =>
+  const delayCell = (afterS: number | null, isReported = reported.membership): Cell =>
     afterS !== null ? formatDuration(afterS) : isReported ? never : 'unknown'
   const table: Table = {
     kind: 'table',
@@ -33,9 +33,9 @@ export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
     rows: record.detection.map((crash) => [
       crash.member,
       formatDurationShort(crash.goneAtS),
-      after(crash.firstSuspectS, reported.suspicions),
-      after(crash.firstDeadS),
-      after(crash.allDeadS),
+      delayCell(crash.firstSuspectS, reported.suspicions),
+      delayCell(crash.firstDeadS),
+      delayCell(crash.allDeadS),
       reported.membership ? `${crash.detectedBy} of ${crash.survivors}` : 'unknown',
     ]),
   }
@@ -51,8 +51,8 @@ export function falsePositiveBlocks({
   const suspicions = falsePositives.suspicions ?? deaths
   if (suspicions + deaths + accusations.length === 0)
     return [textOf('no false positives were reported')]
-  const left = suspicions - FALSE_POSITIVES_MAX
-  const listed =
+  const omitted = suspicions - FALSE_POSITIVES_MAX
+  const storedNote =
     accusations.length < suspicions ? `the first ${formatCount(accusations.length)} ` : ''
   const table: Table = {
     kind: 'table',
@@ -74,7 +74,7 @@ export function falsePositiveBlocks({
         endedAtS === null ? 'open at the end' : formatDuration(endedAtS - startedAtS),
       ]),
     rowsShort: 5,
-    ...(left > 0 && { more: `and ${formatCount(left)} more, ${listed}in record.json` }),
+    ...(omitted > 0 && { more: `and ${formatCount(omitted)} more, ${storedNote}in record.json` }),
   }
   const suspected =
     falsePositives.suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `

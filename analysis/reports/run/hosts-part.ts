@@ -13,15 +13,17 @@ type CellOf = (from: string, to: string) => Cell
 export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Block | undefined {
   const { hosts, accusations } = record
   if (hosts === null) return undefined
-  const names = new Map(hosts.flatMap(({ name, members }) => members.map((one) => [one, name])))
-  const hostOf = (member: string) => names.get(member) ?? member
-  const all = hosts.map(({ name }) => name)
+  const hostByMember = new Map(
+    hosts.flatMap(({ name, members }) => members.map((one) => [one, name])),
+  )
+  const hostOf = (member: string) => hostByMember.get(member) ?? member
+  const hostNames = hosts.map(({ name }) => name)
   const rtts = probes && rttBetweenHosts(probes, hostOf)
   const byHostPair = Map.groupBy(accusations, ({ by, member }) => `${hostOf(by)} ${hostOf(member)}`)
   const matrixPart = (id: string, label: string, corner: string, cell: CellOf) =>
     hosts.length > MATRIX_HOSTS_MAX
       ? undefined
-      : part('detail', id, label, [matrixOf(all, label, corner, cell)])
+      : part('detail', id, label, [matrixOf(hostNames, label, corner, cell)])
   const boundS = Math.max(...hosts.map(({ clockBoundS }) => clockBoundS))
   return part('detail', 'hosts', 'Hosts', [
     hostTable(
@@ -92,8 +94,8 @@ function hostTable(
 }
 
 function sumOf(values: readonly (number | null)[]): number | null {
-  const known = values.filter((value) => value !== null)
-  return known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0)
+  const presentValues = values.filter((value) => value !== null)
+  return presentValues.length === 0 ? null : presentValues.reduce((sum, value) => sum + value, 0)
 }
 
 function matrixOf(hosts: readonly string[], label: string, corner: string, cell: CellOf): Table {

@@ -5,17 +5,17 @@ import type { Healings } from '../../metrics/detection/healings.ts'
 import type { InterruptionSummary } from '../../metrics/detection/interruptions.ts'
 import type { HeadlineNumber } from '../document.ts'
 
-const DONE = { pause: 'paused', cut: 'cut off' } as const
+const PAST_PARTICIPLES = { pause: 'paused', cut: 'cut off' } as const
 
 /** `8 members were cut off for 20.0 s`, `all declared dead, after 3.12 s on average`. */
 export function interruptionSentences(summary: InterruptionSummary): string[] {
   const { kind, members, count, dead, firstDeadS } = summary
-  const who = `${plural(members, 'member')} ${members === 1 ? 'was' : 'were'} ${DONE[kind]} ${lengthText(summary)}`
-  const first =
+  const interruption = `${plural(members, 'member')} ${members === 1 ? 'was' : 'were'} ${PAST_PARTICIPLES[kind]} ${lengthText(summary)}`
+  const delayNote =
     firstDeadS === undefined ? '' : `, after ${formatDuration(firstDeadS.mean)} on average`
-  const verdict =
-    dead === 0 ? 'none declared dead' : `${dead === count ? 'all' : dead} declared dead${first}`
-  return summary.isDeadKnown ? [who, verdict] : [who]
+  const outcome =
+    dead === 0 ? 'none declared dead' : `${dead === count ? 'all' : dead} declared dead${delayNote}`
+  return summary.isDeadKnown ? [interruption, outcome] : [interruption]
 }
 
 export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumber[] {

@@ -36,11 +36,11 @@ export function loadFacts(record: RunRecord): Fact[] {
 /** The traffic through the virtual network, and the time that it added to each round trip. */
 function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
   const { packets, bytes, lost, delayed, cpuS, held } = network
-  const disturbed = `${formatCount(lost)} dropped and ${formatCount(delayed)} delayed by fault injection`
-  const added = held && `about ${formatDuration(2 * held.p50S)} at the median`
+  const faultEffects = `${formatCount(lost)} dropped and ${formatCount(delayed)} delayed by fault injection`
+  const addedRtt = held && `about ${formatDuration(2 * held.p50S)} at the median`
   return [
-    ['virtual network', `${plural(packets, 'packet')}, ${formatBytes(bytes)}; ${disturbed}`],
-    ['RTT added by the virtual network', added ?? 'no packets'],
+    ['virtual network', `${plural(packets, 'packet')}, ${formatBytes(bytes)}; ${faultEffects}`],
+    ['RTT added by the virtual network', addedRtt ?? 'no packets'],
     ['virtual network CPU', formatDuration(cpuS)],
   ]
 }

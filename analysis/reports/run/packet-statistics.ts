@@ -8,8 +8,8 @@ export function answerTimeText({ witnessed }: RunRecord): string {
   const answer = witnessed?.answerTime
   if (typeof answer?.p50 !== 'number') return ''
   const interval = answer.intervals.p50
-  const precise = interval === null ? '' : ` (95 % CI ${formatInterval(interval)})`
-  return `Ping response time (from ping arrival to ack sent): ${formatDuration(answer.p50)} at the median${precise}; at most ${formatDuration(answer.max)}`
+  const intervalNote = interval === null ? '' : ` (95 % CI ${formatInterval(interval)})`
+  return `Ping response time (from ping arrival to ack sent): ${formatDuration(answer.p50)} at the median${intervalNote}; at most ${formatDuration(answer.max)}`
 }
 
 const TITLE = 'Dissemination time of membership updates'

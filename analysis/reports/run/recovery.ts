@@ -22,7 +22,8 @@ export function recoveryOf(record: RunRecord): Recovery {
   )
   if (hasNotConverged(record) || (hasJustAgreed && !hasWaited)) return { bad: [], care: [] }
   const isSlow = hasWaited && record.detection.every(({ allDeadS }) => allDeadS !== null)
-  const concern = lossText(record) ?? (isSlow ? 'the cluster did not converge in time' : undefined)
+  const concern =
+    missingMembersText(record) ?? (isSlow ? 'the cluster did not converge in time' : undefined)
   return { bad: [], care: concern === undefined ? [] : [concern] }
 }
 
@@ -32,7 +33,7 @@ function unhealedText({
   measuredUnder,
   durationS,
 }: RunRecord): string | undefined {
-  // A rejoin has no time if all survivors restarted too. The cluster's agreement shows it then.
+  // No rejoin time is recorded if all survivors restarted too. Reconvergence then shows that the member rejoined.
   const hasAgreedAfter = (atS: number): boolean =>
     faults.some(({ agreedAtS }) => agreedAtS !== null && atS <= agreedAtS && agreedAtS <= durationS)
   const notRejoined = detection.filter(
@@ -45,21 +46,21 @@ function unhealedText({
   }
   // Records of format 1 have no time of reconvergence.
   if (measuredUnder.methodVersion === 1) return undefined
-  const others = faults.filter(({ kind }) => kind !== 'crash' && kind !== 'died')
-  const isUnhealed = others.some(
+  const nonCrashFaults = faults.filter(({ kind }) => kind !== 'crash' && kind !== 'died')
+  const isUnhealed = nonCrashFaults.some(
     ({ endedAtS, agreedAtS }) => endedAtS !== null && agreedAtS === null,
   )
   return isUnhealed ? 'the cluster did not reconverge' : undefined
 }
 
 /** Compares the smallest member list at the end with the members that were running. */
-function lossText({ sizes, faults, config, outcome }: RunRecord): string | undefined {
-  const least = sizes?.at(-1)?.least
-  if (least === undefined || outcome !== 'complete') return undefined
+function missingMembersText({ sizes, faults, config, outcome }: RunRecord): string | undefined {
+  const smallestView = sizes?.at(-1)?.least
+  if (smallestView === undefined || outcome !== 'complete') return undefined
   const outages = outagesOf(faults)
   const joined = new Set(faults.flatMap(({ kind, to }) => (kind === 'join' ? (to ?? []) : [])))
   const gone = new Set(outages.flatMap(({ member, toS }) => (Number.isFinite(toS) ? [] : member)))
   const running = config.nodes + joined.size - gone.size
-  if (least >= running) return undefined
-  return `at the end, a member saw only ${least} of the ${running} running members alive`
+  if (smallestView >= running) return undefined
+  return `at the end, a member saw only ${smallestView} of the ${running} running members alive`
 }

@@ -12,7 +12,7 @@ import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 
-const SHOWN = ['p50', 'p95', 'p99'] as const
+const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
 const SOURCES: Readonly<Record<RttSource, string>> = {
   events: 'timed and reported by the members',
   log: "timed by the members; the adapter's patterns.rtt",
@@ -24,15 +24,16 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt } = record
   if (rtt === null)
     return [row('RTT', 'unknown', record.rttWithheld ?? 'not reported by the members')]
-  const isOfRequests = record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null
-  const counted = isOfRequests ? 'requests that got a reply' : 'probes acknowledged directly'
-  const samples = row('Samples (n)', formatCount(rtt.count), counted)
+  const countsRequests =
+    record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null
+  const sampleNote = countsRequests ? 'requests that got a reply' : 'probes acknowledged directly'
+  const samples = row('Samples (n)', formatCount(rtt.count), sampleNote)
   if (rtt.count === 0) return [samples]
   return [
     samples,
     row('RTT min', formatDuration(rtt.min)),
     row('RTT mean', formatDuration(rtt.mean)),
-    ...SHOWN.map((name) => percentile(record, rtt, name)),
+    ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
     row('RTT max', formatDuration(rtt.max)),
     row('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT'),
     ...sourceNumbers(record),
@@ -40,24 +41,26 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   ]
 }
 
-/** Left out for the built-in agent's own events. */
+/** States how RTT was measured. Omitted if the built-in agent reported the RTTs itself. */
 function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
   if (source === 'events' && record.implementation.name === 'swimbench') return []
   return [row('RTT source', source, SOURCES[source])]
 }
 
-/** Each of the two packets waits in the virtual switch. Injected delay is not included. */
+/** The RTT that the virtual switch adds by holding the ping and the ack. Injected delay is not included. */
 function networkNumbers({ network, rtt }: RunRecord): HeadlineNumber[] {
   if (!network?.held) return []
   const addedS = 2 * network.held.p50S
   // The estimate is from all packets. Replies find the switch awake, and can pass much faster than the rest.
   if (rtt?.p50 && addedS >= rtt.p50) {
-    const each = formatDuration(network.held.p50S)
-    return [row('Network adds', 'most', `of the RTT: ${each} per packet in the virtual switch`)]
+    const perPacket = formatDuration(network.held.p50S)
+    return [
+      row('Network adds', 'most', `of the RTT: ${perPacket} per packet in the virtual switch`),
+    ]
   }
-  const ofMedian = rtt?.p50 ? `, of ${formatDuration(rtt.p50)} at p50` : ''
-  return [row('Network adds', formatDuration(addedS), `in the virtual switch${ofMedian}`)]
+  const medianNote = rtt?.p50 ? `, of ${formatDuration(rtt.p50)} at p50` : ''
+  return [row('Network adds', formatDuration(addedS), `in the virtual switch${medianNote}`)]
 }
 
 function percentile(record: RunRecord, rtt: Distribution, name: PercentileName): HeadlineNumber {
@@ -65,7 +68,7 @@ function percentile(record: RunRecord, rtt: Distribution, name: PercentileName):
   if (rtt[name] === null) {
     const [rough, remedy] = [
       roughPercentile(rtt, name, record.slowest),
-      moreSamples(record, rtt.count, name),
+      moreSamplesAdvice(record, rtt.count, name),
     ]
     if (rough === null) return row(label, ABSENT, remedy)
     return row(label, `~${formatDuration(rough)}`, `rough; ${remedy}`)
@@ -75,18 +78,19 @@ function percentile(record: RunRecord, rtt: Distribution, name: PercentileName):
   return row(label, formatDuration(rtt[name]), note)
 }
 
-function moreSamples(record: RunRecord, count: number, name: PercentileName): string {
+function moreSamplesAdvice(record: RunRecord, count: number, name: PercentileName): string {
   const { implementation, detection, durationS } = record
   // A crash scenario ends after its last crash, whatever the duration.
   if (detection.length > 0) return missingPercentile(name, count, undefined)
-  const longer = missingPercentile(name, count, durationS)
+  const longerRunAdvice = missingPercentile(name, count, durationS)
   const { probeIntervalS } = implementation.settings
   // Other implementations may not accept a probe interval.
-  if (implementation.name !== 'swimbench' || typeof probeIntervalS !== 'number') return longer
+  if (implementation.name !== 'swimbench' || typeof probeIntervalS !== 'number')
+    return longerRunAdvice
   const intervalMs = probeIntervalFor(name, count, probeIntervalS)
   return intervalMs === undefined
-    ? longer
-    : `${longer} or, in the same time, --probe-interval ${intervalMs}ms`
+    ? longerRunAdvice
+    : `${longerRunAdvice} or, in the same time, --probe-interval ${intervalMs}ms`
 }
 
 function row(label: string, value: string, note = ''): HeadlineNumber {

@@ -50,44 +50,46 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   const { probes, changes = [], links = [], syscalls } = details
   const charts = runCharts(record, probes, changes)
   const agents = agentTable(record.perAgent)
-  const named = (...ids: readonly string[]) => charts.filter(({ id }) => ids.includes(id))
+  const chartsWithId = (...ids: readonly string[]) => charts.filter(({ id }) => ids.includes(id))
   const detection = part('detail', 'detection-and-accusations', 'Failure detection', [
-    chartsOf(named('detection'), detectionTableBlocks(record)),
+    chartsOf(chartsWithId('detection'), detectionTableBlocks(record)),
     ...runDiagnosis(record, details),
     ...falsePositiveBlocks(record),
     disseminationPart(record),
   ])
-  const answer = headlineNumbers(record)
+  const headline = headlineNumbers(record)
   const hasCrashes = record.detection.length > 0
   const isSteady = record.faults.length === 0
   const latency = part('detail', 'latency', 'Round-trip time', [
-    chartsOf(named('rtt-distribution')),
-    chartsOf(named('rtt-over-time')),
-    chartsOf(named(...SIDE_BY_SIDE_CHARTS)),
+    chartsOf(chartsWithId('rtt-distribution')),
+    chartsOf(chartsWithId('rtt-over-time')),
+    chartsOf(chartsWithId(...SIDE_BY_SIDE_CHARTS)),
     latencyTable(record),
     textOf(bareRttText(record)),
     textOf(answerTimeText(record)),
     probeText(record),
   ])
   const blocks: (Block | undefined)[] = [
-    { kind: 'numbers', numbers: answer },
+    { kind: 'numbers', numbers: headline },
     thresholdTable(record),
     warningsOf(record.warnings),
     isSteady ? latency : undefined,
     hasCrashes ? detection : undefined,
-    part('detail', 'views', 'Membership views', [chartsOf(named('cluster-size', 'member-views'))]),
+    part('detail', 'views', 'Membership views', [
+      chartsOf(chartsWithId('cluster-size', 'member-views')),
+    ]),
     part('detail', 'besides', 'Other metrics', [
       { kind: 'numbers', numbers: otherNumbers(record, headlineGroups(record)) },
     ]),
     isSteady ? undefined : latency,
     part('detail', 'where-it-goes', 'RTT breakdown', [
-      chartsOf(named('segments'), segmentBlocks(record)),
+      chartsOf(chartsWithId('segments'), segmentBlocks(record)),
     ]),
     hasCrashes ? undefined : detection,
     hostsPart(record, probes),
     slowCycles(record),
     part('detail', 'load', 'Message load and resource use', [
-      chartsOf(named('message-load', 'resources')),
+      chartsOf(chartsWithId('message-load', 'resources')),
       { kind: 'facts', facts: loadFacts(record) },
       trafficTable(record),
     ]),

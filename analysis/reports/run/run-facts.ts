@@ -45,7 +45,7 @@ export function configFacts(record: RunRecord): Fact[] {
 
 /** `35 times, 12.4 ms in total, at most 1.20 ms`. A maximum that may date from the agent's startup is marked as such. */
 export function pausesText({ count, totalS, maxS, measuredMaxS }: Pauses): string {
-  const most =
+  const maxNote =
     measuredMaxS !== null
       ? `, at most ${formatDuration(measuredMaxS)}`
       : maxS === null
@@ -53,12 +53,12 @@ export function pausesText({ count, totalS, maxS, measuredMaxS }: Pauses): strin
         : `, none longer than the ${formatDuration(maxS)} seen at startup`
   return count === 0
     ? 'never'
-    : `${plural(count, 'time')}, ${formatDuration(totalS)} in total${most}`
+    : `${plural(count, 'time')}, ${formatDuration(totalS)} in total${maxNote}`
 }
 
 function implementationText({ name, version, transport }: RunRecord['implementation']): string {
-  const over = transport === null ? '' : ` over ${transport}`
-  return `${name}${version === null ? '' : ` ${version}`}${over}`
+  const transportNote = transport === null ? '' : ` over ${transport}`
+  return `${name}${version === null ? '' : ` ${version}`}${transportNote}`
 }
 
 function commitText(commit: RunRecord['commit']): string {

@@ -44,11 +44,11 @@ export function unknownNumber(label: string): HeadlineNumber {
 
 function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
   const theory = lossTheory(record)?.interval.map(formatCount).join(' … ')
-  const number = (kind: 'suspicions' | 'deaths', healthy: number | null, model?: string) => {
+  const number = (kind: 'suspicions' | 'deaths', healthyCount: number | null, model?: string) => {
     const [label, count] = [labelOf(`falsePositives.${kind}`), record.falsePositives[kind]]
-    if (count === null || healthy === null) return unknownNumber(label)
-    const split = `${formatCount(healthy)} of healthy members, ${formatCount(count - healthy)} of members with an injected fault`
-    const notes = [count > healthy && split, model && `SWIM model predicts ${model}`]
+    if (count === null || healthyCount === null) return unknownNumber(label)
+    const split = `${formatCount(healthyCount)} of healthy members, ${formatCount(count - healthyCount)} of members with an injected fault`
+    const notes = [count > healthyCount && split, model && `SWIM model predicts ${model}`]
     return {
       label,
       value: formatCount(count),
@@ -64,14 +64,17 @@ function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
   ]
 }
 
-/** The metrics of every run, except the groups that are already `shown`. */
-export function otherNumbers(record: RunRecord, shown: readonly MetricGroup[]): HeadlineNumber[] {
+/** The metrics of every run, except the groups that the headline already shows. */
+export function otherNumbers(
+  record: RunRecord,
+  headlineGroups: readonly MetricGroup[],
+): HeadlineNumber[] {
   const { messages, memory, convergenceS, world } = record
   const { sent, timedOut, late } = record.probes
   return [
     ...groupNumbers(
       record,
-      METRIC_GROUPS.filter((group) => !shown.includes(group)),
+      METRIC_GROUPS.filter((group) => !headlineGroups.includes(group)),
     ),
     {
       label: 'Probes',

@@ -25,92 +25,97 @@ import { recoveryOf } from './recovery.ts'
 
 export function verdictOf(record: RunRecord): Verdict {
   const exits = exitsOf(record)
-  const bad = exits.length === 0 ? [] : [describeExits(exits, record.config.nodes)]
+  const problems = exits.length === 0 ? [] : [describeExits(exits, record.config.nodes)]
   const quote = exits.length > 0 && { quote: lastLinesOf(exits) }
   if (record.warnings.some(({ code }) => code === NOT_FORMED)) {
-    bad.push('the cluster did not form, so nothing was measured')
-    return { tone: 'bad', text: `${asSentence(bad.join('; '))}.`, ...quote }
+    problems.push('the cluster did not form, so nothing was measured')
+    return { tone: 'bad', text: `${asSentence(problems.join('; '))}.`, ...quote }
   }
   const { outcome, detection } = record
   const reported = reportedStates(record)
   const { sent, skipped, timedOut } = record.probes
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
-  const ofDisturbed = disturbedSuspicions(record)
+  const faultyMemberSuspicions = disturbedSuspicions(record)
   const died = record.perAgent.filter((agent) => agent.outcome === 'died').length
   const missed = detection.filter((crash) => crash.allDeadS === null).length
-  if (outcome === 'failed') bad.push('the run failed')
+  if (outcome === 'failed') problems.push('the run failed')
   if (outcome === 'interrupted') {
     const wasKilled = record.warnings.some(({ code }) => code === 'run-recovered')
-    bad.push(wasKilled ? 'the run was killed: results are incomplete' : 'the run was interrupted')
+    problems.push(
+      wasKilled ? 'the run was killed: results are incomplete' : 'the run was interrupted',
+    )
   }
-  if (died > 0 && exits.length === 0) bad.push(`${plural(died, 'agent')} exited unexpectedly`)
-  bad.push(
+  if (died > 0 && exits.length === 0) problems.push(`${plural(died, 'agent')} exited unexpectedly`)
+  problems.push(
     ...record.warnings.filter(({ code }) => code === MEMBERS_STALLED).map(({ message }) => message),
   )
   if (sent !== null && skipped !== null && skipped > sent) {
-    bad.push('most probes could not be sent in time')
+    problems.push('most probes could not be sent in time')
   }
   if (missed > 0 && reported.membership)
-    bad.push(`${plural(missed, 'crash', 'crashes')} not detected by every survivor`)
+    problems.push(`${plural(missed, 'crash', 'crashes')} not detected by every survivor`)
   if (deaths !== null && deaths > 0) {
-    bad.push(`healthy members declared dead ${plural(deaths, 'time')}`)
+    problems.push(`healthy members declared dead ${plural(deaths, 'time')}`)
   }
 
   const recovery = reported.membership ? recoveryOf(record) : { bad: [], care: [] }
-  bad.push(...recovery.bad)
+  problems.push(...recovery.bad)
 
   const missedThresholds = record.thresholds.filter(({ isMet }) => !isMet).length
   if (missedThresholds > 0) {
-    bad.push(`${missedThresholds} of ${plural(record.thresholds.length, 'threshold')} missed`)
+    problems.push(`${missedThresholds} of ${plural(record.thresholds.length, 'threshold')} missed`)
   }
 
-  const care = [...recovery.care]
-  if (record.traffic?.packetsPerMemberPerSecond === 0 && bad.length === 0)
-    care.push('no member sent a packet during the measurement')
-  if (hasMisconfiguration(record.faults)) care.push('a misconfiguration was injected')
+  const concerns = [...recovery.care]
+  if (record.traffic?.packetsPerMemberPerSecond === 0 && problems.length === 0)
+    concerns.push('no member sent a packet during the measurement')
+  if (hasMisconfiguration(record.faults)) concerns.push('a misconfiguration was injected')
   if (record.warnings.some(({ code }) => code === MEMBERS_UNREACHED)) {
-    care.push('pauses, crashes, CPU and memory metrics may have missed the gossiping process')
+    concerns.push('pauses, crashes, CPU and memory metrics may have missed the gossiping process')
   } else if (!reported.membership) {
-    care.push('failure detection is unknown: the implementation reported no member states')
+    concerns.push('failure detection is unknown: the implementation reported no member states')
   } else if (
     !reported.failures &&
     record.faults.some(({ kind }) => kind !== 'join' && kind !== 'died')
   ) {
-    care.push(
+    concerns.push(
       'no member was ever reported as suspect or dead: check that the implementation reports these states',
     )
   }
   const notProbing = record.warnings.find(({ code }) => code === MEMBERS_NOT_PROBING)
-  if (notProbing !== undefined) care.push(notProbing.message)
-  if (hasNotConverged(record)) care.push('not every member saw every other one alive')
+  if (notProbing !== undefined) concerns.push(notProbing.message)
+  if (hasNotConverged(record)) concerns.push('not every member saw every other one alive')
   if (record.warnings.some(({ code }) => code === 'unreadable-events')) {
-    care.push('some member output could not be parsed')
+    concerns.push('some member output could not be parsed')
   }
   if (suspicions !== null && suspicions > 0) {
-    care.push(`healthy members suspected ${plural(suspicions, 'time')}`)
+    concerns.push(`healthy members suspected ${plural(suspicions, 'time')}`)
   }
-  if (ofDisturbed > 0) {
-    care.push(`members with an injected fault suspected ${plural(ofDisturbed, 'time')}`)
+  if (faultyMemberSuspicions > 0) {
+    concerns.push(
+      `members with an injected fault suspected ${plural(faultyMemberSuspicions, 'time')}`,
+    )
   }
   // Probes to a crashed member are expected to time out, but in a healthy cluster none should.
   if (timedOut !== null && timedOut > 0 && record.faults.length === 0) {
-    care.push(`${plural(timedOut, 'probe')} timed out`)
+    concerns.push(`${plural(timedOut, 'probe')} timed out`)
   }
 
   // Claim a good result only for states that the implementation reports.
-  const fine: string[] = []
+  const goodNews: string[] = []
   if (detection.length > 0 && missed === 0) {
-    fine.push(`${allOf(detection.length)} detected by every survivor`)
+    goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
   }
-  if (suspicions === 0 && reported.suspicions) fine.push('no false positives')
+  if (suspicions === 0 && reported.suspicions) goodNews.push('no false positives')
   else if (deaths === 0 && !reported.suspicions)
-    fine.push(
+    goodNews.push(
       record.implementation.suspectReports === 'expected'
         ? 'no healthy member reported dead (patterns.suspect never matched)'
         : 'no healthy member reported dead (suspicions unknown)',
     )
   const isPartial = record.warnings.some(({ code }) => code === 'cycles-partial')
-  if (timedOut === 0 && sent !== null && sent > 0 && !isPartial) fine.push('every probe answered')
+  if (timedOut === 0 && sent !== null && sent > 0 && !isPartial)
+    goodNews.push('every probe answered')
 
   const interruptions = interruptionsOf(record)
   const healings =
@@ -122,8 +127,8 @@ export function verdictOf(record: RunRecord): Verdict {
       : [healingSentence(healings)]),
   ]
 
-  const tone = bad.length > 0 ? 'bad' : care.length > 0 ? 'attention' : 'good'
-  const clauses = [...faultSummary, ...bad, ...care, ...(tone === 'bad' ? [] : fine)]
+  const tone = problems.length > 0 ? 'bad' : concerns.length > 0 ? 'attention' : 'good'
+  const clauses = [...faultSummary, ...problems, ...concerns, ...(tone === 'bad' ? [] : goodNews)]
   return { tone, text: `${asSentence(clauses.join('; ') || 'nothing was measured')}.`, ...quote }
 }
 
@@ -138,6 +143,6 @@ export function subjectOf({ config, durationS, implementation, world }: RunRecor
   return `${agents}, ${config.scenario}, ${formatDurationShort(durationS)}${preset}`
 }
 
-function allOf(crashes: number): string {
+function allCrashesText(crashes: number): string {
   return crashes === 1 ? 'the crash was' : crashes === 2 ? 'both crashes' : `all ${crashes} crashes`
 }

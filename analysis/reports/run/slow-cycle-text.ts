@@ -39,10 +39,10 @@ export function slowCycleText({ answerS, outcome, blame }: SlowCycle): string {
   if (answerS === null) return 'no breakdown: no ack received'
   if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
   if (blame === null) return 'no breakdown: timestamps are missing'
-  return [...places(blame, answerS), ...late(blame, answerS)].join(', ')
+  return [...excessTexts(blame, answerS), ...lagTexts(blame, answerS)].join(', ')
 }
 
-function places(blame: Blame, answerS: number): string[] {
+function excessTexts(blame: Blame, answerS: number): string[] {
   const { excessS } = blame
   if (excessS < answerS * EXCESS_SHARE_MIN) return ['close to the median']
   return (Object.keys(BLAME_GROUPS) as BlameGroup[])
@@ -50,14 +50,17 @@ function places(blame: Blame, answerS: number): string[] {
     .sort((one, other) => blame[other] - blame[one])
     .map((group) => {
       const names: readonly SegmentName[] = BLAME_GROUPS[group]
-      const most = names.find((name) => blame.segments[name] >= blame[group] * SEGMENT_SHARE_MIN)
-      const place = most === undefined ? GROUP_PLACES[group] : SEGMENT_PLACES[most]
+      const dominantSegment = names.find(
+        (name) => blame.segments[name] >= blame[group] * SEGMENT_SHARE_MIN,
+      )
+      const place =
+        dominantSegment === undefined ? GROUP_PLACES[group] : SEGMENT_PLACES[dominantSegment]
       return `${formatDuration(blame[group])} ${place}`
     })
 }
 
 /** Scheduling lag is not part of the RTT, but a delayed thread often increases both. */
-function late({ lagS, excessS }: Blame, answerS: number): string[] {
+function lagTexts({ lagS, excessS }: Blame, answerS: number): string[] {
   const isLate = lagS >= Math.max(excessS * NAMED_SHARE_MIN, answerS * EXCESS_SHARE_MIN)
   return isLate ? [`and the ping was sent ${formatDuration(lagS)} late`] : []
 }

@@ -12,7 +12,7 @@ import { slowCycleText } from './slow-cycle-text.ts'
 
 type Span = SlowCycle['spans'][number]
 type NestedSpan = { readonly span: Span; readonly depth: number }
-type Short = (address: string) => string
+type ShortName = (address: string) => string
 
 /** Our traces never nest this deep. The limit keeps a malformed trace from running off the page. */
 const DEPTH_MAX = 6
@@ -20,7 +20,7 @@ const DEPTH_MAX = 6
 export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefined {
   if (slowest.length === 0) return undefined
   const segments = rtt?.segments ?? null
-  const short = shortNames(perAgent.map(({ agent }) => agent))
+  const shortName = shortNames(perAgent.map(({ agent }) => agent))
   const isTraced = slowest.some(({ spans, blame }) => spans.length > 0 && blame === null)
   const legend = presentOf([
     `${plural(slowest.length, 'cycle')}, slowest first.`,
@@ -33,26 +33,30 @@ export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefi
   ])
   const timelines = slowest.map((cycle, index) => ({
     id: cycleId(index),
-    ...timeline(cycle, short, segments),
+    ...timeline(cycle, shortName, segments),
   }))
   return part('detail', 'slowest', 'Slowest probe cycles', [
     { kind: 'timelines', timelines, legend: legend.join(' ') },
   ])
 }
 
-function timeline(cycle: SlowCycle, short: Short, segments: Segments | null): Omit<Timeline, 'id'> {
+function timeline(
+  cycle: SlowCycle,
+  shortName: ShortName,
+  segments: Segments | null,
+): Omit<Timeline, 'id'> {
   const { answerS, outcome, agent, target, atS, spans, traceId } = cycle
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
-  const through = outcome === 'acked-indirect' ? ' (indirect ack)' : ''
-  const parts = segmentBars(cycle, short, segments)
+  const indirectNote = outcome === 'acked-indirect' ? ' (indirect ack)' : ''
+  const parts = segmentBars(cycle, shortName, segments)
   return {
     title: [
       { text: took, look: 'strong' },
-      `${through} ${short(agent)} → ${short(target)} `,
+      `${indirectNote} ${shortName(agent)} → ${shortName(target)} `,
       { text: `at ${formatDuration(atS)}`, look: 'quiet' },
       ...(segments !== null && answerS !== null ? [`: ${slowCycleText(cycle)}`] : []),
     ],
-    bars: parts ?? inOrder(spans).map(({ span, depth }) => barOf(span, depth, short)),
+    bars: parts ?? inTreeOrder(spans).map(({ span, depth }) => barOf(span, depth, shortName)),
     note: spans.length === 0 ? 'No span of this cycle reached the receiver.' : `trace ${traceId}`,
   }
 }
@@ -60,7 +64,7 @@ function timeline(cycle: SlowCycle, short: Short, segments: Segments | null): Om
 /** Lays the segments end to end. `blame` holds each segment's excess over its median, so the median is added back. */
 function segmentBars(
   { agent, target, blame }: SlowCycle,
-  short: Short,
+  shortName: ShortName,
   segments: Segments | null,
 ): Bar[] | undefined {
   if (blame === null || segments === null) return undefined
@@ -71,7 +75,7 @@ function segmentBars(
     const isOfPeer = SEGMENT_SIDES[name] === 'peer'
     const bar: Bar = {
       label: SEGMENT_LABELS[name],
-      of: short(isOfPeer ? target : agent),
+      of: shortName(isOfPeer ? target : agent),
       startS,
       durationS,
       depth: 0,
@@ -88,26 +92,27 @@ function segmentBars(
 function barOf(
   { name, agent, startS, durationS, ok, attributes }: Span,
   depth: number,
-  short: Short,
+  shortName: ShortName,
 ): Bar {
   const detail = Object.entries(attributes)
     .map(([key, value]) => `${key}=${value}`)
     .join('  ')
-  return { label: name, of: short(agent), startS, durationS, depth, ok, detail }
+  return { label: name, of: shortName(agent), startS, durationS, depth, ok, detail }
 }
 
 /** Parents before their children, siblings by time. A span whose parent is not here counts as a root. */
-function inOrder(spans: readonly Span[]): NestedSpan[] {
-  const known = new Set(spans.map((span) => span.spanId))
+function inTreeOrder(spans: readonly Span[]): NestedSpan[] {
+  const spanIds = new Set(spans.map((span) => span.spanId))
   const children = Map.groupBy(
     spans.toSorted((a, b) => a.startS - b.startS),
-    (span) => (span.parentSpanId !== null && known.has(span.parentSpanId) ? span.parentSpanId : ''),
+    (span) =>
+      span.parentSpanId !== null && spanIds.has(span.parentSpanId) ? span.parentSpanId : '',
   )
   const ordered: NestedSpan[] = []
-  const placed = new Set<Span>()
+  const visited = new Set<Span>()
   const visit = (span: Span, depth: number) => {
-    if (placed.has(span)) return
-    placed.add(span)
+    if (visited.has(span)) return
+    visited.add(span)
     ordered.push({ span, depth: Math.min(depth, DEPTH_MAX) })
     for (const child of children.get(span.spanId) ?? []) visit(child, depth + 1)
   }

@@ -22,13 +22,18 @@ export function thresholdTable(
       holds: 'text',
       rank: Number(name === 'metric'),
     })),
-    rows: thresholds.map((one): Cell[] => {
-      const title = METRICS.find(({ id }) => id === one.metric)?.title ?? one.metric
-      if (one.value === null && !isOver) return [one.text, ABSENT, 'open', title]
-      const status: Cell = one.isMet
+    rows: thresholds.map((threshold): Cell[] => {
+      const title = METRICS.find(({ id }) => id === threshold.metric)?.title ?? threshold.metric
+      if (threshold.value === null && !isOver) return [threshold.text, ABSENT, 'open', title]
+      const status: Cell = threshold.isMet
         ? { text: '✓ met', tone: 'good' }
         : { text: '✗ missed', tone: 'bad' }
-      return [one.text, one.reason ?? metricText(one.unit, one.value), status, title]
+      return [
+        threshold.text,
+        threshold.reason ?? metricText(threshold.unit, threshold.value),
+        status,
+        title,
+      ]
     }),
   }
 }

@@ -90,8 +90,8 @@ export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
       formatNumber(row.calls.a),
       formatNumber(row.calls.b),
       changeText(row.calls),
-      wordOf(row),
-      bothText(row.workS),
+      verdictCell(row),
+      bothDurationsText(row.workS),
       timeText(row),
     ]),
   }
@@ -100,7 +100,7 @@ export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
 }
 
 /** Highlights increases and decreases in different tones. */
-function wordOf({ presence, calls }: CallDiff): Cell {
+function verdictCell({ presence, calls }: CallDiff): Cell {
   const text = presence === 'both' ? COUNT_WORDS[calls.verdict] : presence
   if (text === 'new' || text === 'more') return { text, tone: 'attention' }
   return text === 'vanished' || text === 'fewer' ? { text, tone: 'good' } : { text, look: 'quiet' }
@@ -135,8 +135,8 @@ export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
 
 /** `8.67 µs → 47.7 µs, +451 %, longer`. A call that appears in only one capture gets no change. */
 function timeText({ presence, p50S }: CallDiff): string {
-  if (presence !== 'both') return bothText(p50S)
-  const parts = [bothText(p50S), changeText(p50S), TIME_WORDS[p50S.verdict]]
+  if (presence !== 'both') return bothDurationsText(p50S)
+  const parts = [bothDurationsText(p50S), changeText(p50S), TIME_WORDS[p50S.verdict]]
   return parts.filter((part) => part !== '').join(', ')
 }
 
@@ -151,7 +151,7 @@ function verdictText({ a, b, verdict }: Sides & { readonly verdict: DiffVerdict 
   return `, ${words[verdict]}`
 }
 
-function bothText({ a, b }: Sides): string {
+function bothDurationsText({ a, b }: Sides): string {
   return a === null && b === null ? ABSENT : `${formatDuration(a)} → ${formatDuration(b)}`
 }
 

@@ -43,7 +43,7 @@ import {
 
 const ROWS_SHORT = 8
 /** This many of the numbers are shown in the summary. The rest go under "Other metrics". */
-const ANSWER_NUMBERS = 4
+const HEADLINE_NUMBERS = 4
 
 export function syscallDocument(findings: SyscallFindings): Document {
   return {
@@ -59,33 +59,36 @@ export function syscallDocument(findings: SyscallFindings): Document {
 export function syscallBlocks(findings: SyscallFindings): Block[] {
   const { report, warnings, facts } = findings
   const numbers = syscallNumbers(findings)
-  const [first, others] = [numbers.slice(0, ANSWER_NUMBERS), numbers.slice(ANSWER_NUMBERS)]
+  const [headline, otherNumbers] = [
+    numbers.slice(0, HEADLINE_NUMBERS),
+    numbers.slice(HEADLINE_NUMBERS),
+  ]
   return presentOf<Block>([
-    { kind: 'numbers', numbers: first },
+    { kind: 'numbers', numbers: headline },
     callPart(report),
     warningsOf(warnings),
     part('detail', 'calls-besides', 'Other metrics', [
       textOf(callsText(report)),
-      others.length === 0 ? undefined : { kind: 'numbers', numbers: others },
+      otherNumbers.length === 0 ? undefined : { kind: 'numbers', numbers: otherNumbers },
     ]),
     protocolPart(report),
     busiestPart(report),
     waitPart(report),
     part('detail', 'threads', 'Threads', [
-      short('Threads', threadTable(report), [0, 7], [0, 0, 6, 1, 2, 3, 4, 5]),
-      restOf(report.rest.threads, 'calls on other threads'),
+      shortTable('Threads', threadTable(report), [0, 7], [0, 0, 6, 1, 2, 3, 4, 5]),
+      omittedCallsNote(report.rest.threads, 'calls on other threads'),
     ]),
     part('detail', 'peers', 'Peers', [
-      short('Peers', peerTable(report), [0], [0, 0, 1, 0, 1]),
-      restOf(report.rest.peers, 'calls with other peers'),
+      shortTable('Peers', peerTable(report), [0], [0, 0, 1, 0, 1]),
+      omittedCallsNote(report.rest.peers, 'calls with other peers'),
     ]),
     part('detail', 'descriptors', 'Descriptors', [
-      short('Descriptors', descriptorTable(report), [0, 1], [0, 1, 0, 4, 2, 3, 2, 3]),
-      restOf(report.rest.descriptors, 'calls on other descriptors'),
+      shortTable('Descriptors', descriptorTable(report), [0, 1], [0, 1, 0, 4, 2, 3, 2, 3]),
+      omittedCallsNote(report.rest.descriptors, 'calls on other descriptors'),
     ]),
     part('detail', 'capture', 'Overhead and coverage', [
       textOf(costText(findings), linesText(report)),
-      unrecognized(report),
+      unrecognizedPart(report),
     ]),
     part('reference', 'made-with', 'Environment', [
       facts.length === 0 ? undefined : { kind: 'facts', facts },
@@ -101,7 +104,7 @@ function callPart(report: SyscallReport): Part | undefined {
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
-      `${hasDurations(report) ? 'Sorted by active time, which excludes waiting. Shares are of total active time.' : 'Sorted by number of calls.'}${restText(report.rest.syscalls)}`,
+      `${hasDurations(report) ? 'Sorted by active time, which excludes waiting. Shares are of total active time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
     ),
   ])
 }
@@ -110,7 +113,7 @@ function callPart(report: SyscallReport): Part | undefined {
 function waitPart(report: SyscallReport): Part | undefined {
   if (!hasDurations(report)) return undefined
   return part('detail', 'waits', 'Waiting', [
-    short('Waits by duration', waitTable(report), [0, 1], [0, 0, 0, 1, 2, 3]),
+    shortTable('Waits by duration', waitTable(report), [0, 1], [0, 0, 0, 1, 2, 3]),
     textOf(wakeUpText(report)),
     asideOf(
       'Polls and other waits that return within 50 µs count as active time. Receives, reads and writes that take 1 ms or more count as waiting, and so do receives of 50 µs or more on a thread that often blocks in them.',
@@ -123,19 +126,19 @@ function protocolPart(report: SyscallReport): Part | undefined {
   if (protocol === null) {
     return part('detail', 'protocol', 'Inferred RTT', [
       textOf(inferredText(report)),
-      short('Inferred RTT per peer', inferredTable(report), [0], [0, 1, 0, 2, 1]),
+      shortTable('Inferred RTT per peer', inferredTable(report), [0], [0, 1, 0, 2, 1]),
     ])
   }
   return part('detail', 'protocol', 'Probe cycles', [
     textOf(cyclesText(report), boundaryText(report), answersText(report)),
     part('detail', 'average-cycle', 'Average probe cycle', [
-      short('Calls in an average probe cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
+      shortTable('Calls in an average probe cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
       asideOf(
         'A call belongs to the probe cycle whose message it carries. Waits and empty receives are split among the cycles in progress on that thread. Replies to other members are excluded.',
       ),
     ]),
     part('detail', 'messages', 'Messages', [
-      short('Messages', messageTable(protocol), [0, 1], [0, 0, 0, 1]),
+      shortTable('Messages', messageTable(protocol), [0, 1], [0, 0, 0, 1]),
     ]),
   ])
 }
@@ -148,7 +151,7 @@ function busiestPart({ busiest }: SyscallReport): Part | undefined {
   return part('detail', 'busiest', 'Timeline', [chartsOf([timeline], [textOf(summary)])])
 }
 
-function unrecognized({ unrecognized: lines }: SyscallReport): Part | undefined {
+function unrecognizedPart({ unrecognized: lines }: SyscallReport): Part | undefined {
   if (lines.length === 0) return undefined
   const title = 'Unrecognized lines'
   const table: Table = {
@@ -163,7 +166,7 @@ function unrecognized({ unrecognized: lines }: SyscallReport): Part | undefined 
   return part('detail', 'unrecognized', title, [table])
 }
 
-function short(
+function shortTable(
   label: string,
   data: Parameters<typeof tableOf>[1],
   texts: readonly number[],
@@ -172,12 +175,12 @@ function short(
   return tableOf(label, data, { texts, ranks, rowsShort: ROWS_SHORT })
 }
 
-function restText(count: number): string {
+function rareCallsText(count: number): string {
   return count === 0
     ? ''
     : ` ${asSentence(plural(count, 'call'))} of rarer kinds are counted together.`
 }
 
-function restOf(count: number, what: string): Block | undefined {
+function omittedCallsNote(count: number, what: string): Block | undefined {
   return asideOf(count === 0 ? '' : `and ${count} ${what}`)
 }

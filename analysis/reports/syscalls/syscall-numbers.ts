@@ -25,7 +25,7 @@ export function syscallNumbers({ report, cost, tool }: SyscallFindings): Headlin
     },
     perCycleNumber(report),
     ...(protocol === null || protocol.cycles.pings === 0 ? [] : cycleNumbers(protocol)),
-    inferred === null ? undefined : median('RTT p50, inferred', inferred.rtt),
+    inferred === null ? undefined : medianNumber('RTT p50, inferred', inferred.rtt),
     wakeUpsPerDatagram === null
       ? undefined
       : {
@@ -42,8 +42,8 @@ export function syscallNumbers({ report, cost, tool }: SyscallFindings): Headlin
           note: `${formatCount(receives.nothing)} of ${formatCount(receives.calls)}`,
           alarming: false,
         },
-    ratio('RTT while traced', cost?.rttP50S, tool, formatDuration),
-    ratio('CPU while traced', cost?.cpuCores, tool, formatPercent),
+    overheadNumber('RTT while traced', cost?.rttP50S, tool, formatDuration),
+    overheadNumber('CPU while traced', cost?.cpuCores, tool, formatPercent),
   ]
   return numbers.filter((number) => number !== undefined)
 }
@@ -63,8 +63,8 @@ function cycleNumbers({
   cycles,
 }: NonNullable<SyscallReport['protocol']>): (HeadlineNumber | undefined)[] {
   return [
-    median('Active time per cycle, p50', cycles.work),
-    median('RTT p50 from system calls', cycles.rtt),
+    medianNumber('Active time per cycle, p50', cycles.work),
+    medianNumber('RTT p50 from system calls', cycles.rtt),
     {
       label: 'Calls from ping to ack',
       value: formatNumber(cycles.callsPerCycle),
@@ -82,7 +82,7 @@ function cycleNumbers({
   ]
 }
 
-function median(label: string, { p50S, intervals, count }: CallTiming): HeadlineNumber {
+function medianNumber(label: string, { p50S, intervals, count }: CallTiming): HeadlineNumber {
   const note =
     p50S === null
       ? `needs ${samplesNeeded(0.5)} samples, has ${formatCount(count)}`
@@ -93,18 +93,18 @@ function median(label: string, { p50S, intervals, count }: CallTiming): Headline
 /** From this slowdown on, the results reflect the tracer as much as the process. */
 const ALARMING_RATIO = 2
 
-function ratio(
+function overheadNumber(
   label: string,
   pair: { readonly control: number | null; readonly watched: number | null } | undefined,
   tool: string | null,
   format: (value: number) => string,
 ): HeadlineNumber | undefined {
   if (pair === undefined || pair.control === null || pair.watched === null) return undefined
-  const times = pair.control > 0 ? pair.watched / pair.control : null
+  const slowdown = pair.control > 0 ? pair.watched / pair.control : null
   return {
     label,
-    value: times === null ? format(pair.watched) : `${formatNumber(times)} ×`,
+    value: slowdown === null ? format(pair.watched) : `${formatNumber(slowdown)} ×`,
     note: `${format(pair.control)} without ${tool ?? 'the tool'}, ${format(pair.watched)} with it`,
-    alarming: times !== null && times >= ALARMING_RATIO,
+    alarming: slowdown !== null && slowdown >= ALARMING_RATIO,
   }
 }

@@ -27,7 +27,7 @@ export function callTable(report: SyscallReport): Table | undefined {
   if (bySyscall.length === 0) return undefined
   const { count } = cyclesOf(report)
   const [rateName, units] = count ? ['per cycle', count] : ['per second', spanS]
-  const spread = spreads(bySyscall)
+  const durationHistogram = histogramColumn(bySyscall)
   const times = ['meanS', 'p50S', 'p90S', 'p99S', 'maxS'] as const
   return {
     kind: 'table',
@@ -44,7 +44,7 @@ export function callTable(report: SyscallReport): Table | undefined {
       { name: 'p90', holds: 'number', rank: 10 },
       { name: 'p99', holds: 'number', rank: 4 },
       { name: 'max', holds: 'number', rank: 7 },
-      { name: spread.heading, holds: 'text', rank: 8 },
+      { name: durationHistogram.heading, holds: 'text', rank: 8 },
       { name: 'errors', holds: 'text', rank: 6 },
     ],
     rows: bySyscall.map((row): Cell[] => [
@@ -58,7 +58,7 @@ export function callTable(report: SyscallReport): Table | undefined {
         text: formatDuration(row.timing[key]),
         sortBy: row.timing[key] ?? -1,
       })),
-      { text: spread.of(row), look: 'code' },
+      { text: durationHistogram.of(row), look: 'code' },
       { text: errorsText(row), sortBy: failures(row) },
     ]),
     rowsShort: 6,
@@ -84,7 +84,7 @@ export function waitTable({ waits, waitS }: SyscallReport): DataTable {
 }
 
 export function threadTable(report: SyscallReport): DataTable {
-  const known = (seconds: number) => formatDuration(hasDurations(report) ? seconds : null)
+  const durationText = (seconds: number) => formatDuration(hasDurations(report) ? seconds : null)
   return {
     columns: [
       'thread',
@@ -99,11 +99,11 @@ export function threadTable(report: SyscallReport): DataTable {
     rows: report.threads.map((thread) => [
       threadName(thread),
       formatCount(thread.calls),
-      zeroAsNothing(thread.errors),
-      known(thread.workS),
-      known(thread.waitS),
+      countOrBlank(thread.errors),
+      durationText(thread.workS),
+      durationText(thread.waitS),
       hasDurations(report) ? formatCount(thread.wakeUps) : '',
-      zeroAsNothing(thread.datagramsReceived),
+      countOrBlank(thread.datagramsReceived),
       thread.mostly.map(({ name, calls }) => `${name} ${formatCount(calls)}`).join(', '),
     ]),
   }
@@ -116,7 +116,7 @@ export function descriptorTable({ descriptors }: SyscallReport): DataTable {
       fd < 0 ? 'unknown' : String(fd),
       what,
       formatCount(calls),
-      zeroAsNothing(errors),
+      countOrBlank(errors),
       ...trafficCells(sent),
       ...trafficCells(received),
     ]),
@@ -154,11 +154,11 @@ export function messageTable({ messages, undecoded, toItself }: ProtocolReport):
     formatCount(count),
     formatBytes(bytes),
   ])
-  const others = [
+  const extraRows = [
     ...(undecoded === 0 ? [] : [['not decoded', '', formatCount(undecoded), '']]),
     ...(toItself === 0 ? [] : [['to itself', 'sent', formatCount(toItself), '']]),
   ]
-  return { columns: ['message', 'direction', 'datagrams', 'bytes'], rows: [...rows, ...others] }
+  return { columns: ['message', 'direction', 'datagrams', 'bytes'], rows: [...rows, ...extraRows] }
 }
 
 export function inferredTable({ inferred }: SyscallReport): DataTable {
@@ -189,7 +189,7 @@ function errorsText({ errors }: SyscallRow): string {
     .join(', ')
 }
 
-function zeroAsNothing(count: number): string {
+function countOrBlank(count: number): string {
   return count === 0 ? '' : formatCount(count)
 }
 
@@ -199,7 +199,10 @@ function trafficCells({ calls, datagrams, bytes }: Traffic): [string, string] {
 }
 
 /** Draws every call's histogram over the same range. */
-function spreads(rows: readonly SyscallRow[]): { heading: string; of(row: SyscallRow): string } {
+function histogramColumn(rows: readonly SyscallRow[]): {
+  heading: string
+  of(row: SyscallRow): string
+} {
   const bins = rows.flatMap(({ histogram }) => histogram)
   const edges = [...new Set(bins.map(({ fromS }) => fromS))].sort((a, b) => a - b)
   const longestS = Math.max(0, ...bins.map(({ toS }) => toS))
@@ -207,10 +210,10 @@ function spreads(rows: readonly SyscallRow[]): { heading: string; of(row: Syscal
   return {
     heading: edges.length === 0 ? 'histogram' : `histogram, ${range}`,
     of({ histogram }) {
-      const most = Math.max(...histogram.map(({ count }) => count))
+      const maxCount = Math.max(...histogram.map(({ count }) => count))
       const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
       return edges
-        .map((edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / most)] ?? '')
+        .map((edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '')
         .join('')
     },
   }

@@ -37,23 +37,23 @@ export function linesText({ lines, unfinished }: SyscallReport): string | undefi
     plural(lines.continuations, 'continuation'),
     `${formatCount(lines.unrecognized)} unrecognized`,
   ]
-  const open = unfinished === 0 ? '' : `; ${plural(unfinished, 'call')} unfinished`
-  return `${plural(lines.lines, 'line')} = ${parts.join(' + ')}${open}`
+  const unfinishedNote = unfinished === 0 ? '' : `; ${plural(unfinished, 'call')} unfinished`
+  return `${plural(lines.lines, 'line')} = ${parts.join(' + ')}${unfinishedNote}`
 }
 
 export function wakeUpText({ wakeUps, wakeUpsPerDatagram, receives }: SyscallReport): string {
-  const each =
+  const perDatagram =
     wakeUpsPerDatagram === null
       ? ''
       : `, ${formatNumber(wakeUpsPerDatagram)} per datagram on receiving threads`
-  const nothing =
+  const emptyReceives =
     receives.calls === 0
       ? ''
       : `; ${formatCount(receives.nothing)} of ${plural(receives.calls, 'receive')} (${formatPercent(receives.nothing / receives.calls)}) returned no data`
-  return `${plural(wakeUps, 'wake-up')}${each}${nothing}`
+  return `${plural(wakeUps, 'wake-up')}${perDatagram}${emptyReceives}`
 }
 
-/** Undefined without cycles. */
+/** Summarizes the probe cycles. Returns undefined if the process sent no pings. */
 export function cyclesText({ protocol, calls }: SyscallReport): string | undefined {
   if (protocol === null || protocol.cycles.pings === 0) return undefined
   const { pings, answered, open, relayed, unanswered, stray, callsPerCycle, work } = protocol.cycles
@@ -63,35 +63,36 @@ export function cyclesText({ protocol, calls }: SyscallReport): string | undefin
     open === 0 ? '' : `${formatCount(open)} in flight at the end`,
     `${formatCount(unanswered)} unanswered`,
   ].filter((part) => part !== '')
-  const rest = stray === 0 ? '' : ` (${plural(stray, 'ack')} for pings sent before the capture)`
-  const each =
+  const strayNote =
+    stray === 0 ? '' : ` (${plural(stray, 'ack')} for pings sent before the capture)`
+  const perCycle =
     callsPerCycle === null
       ? ''
       : `. A cycle takes ${formatNumber(callsPerCycle)} calls between ping and ack and ${formatDuration(work.p50S ?? work.meanS)} of active time (${work.p50S === null ? 'mean' : 'p50'})`
-  return `${plural(pings, 'ping')} sent: ${outcome.join(', ')}${rest}${each}. In total, the process makes ${formatNumber(calls / pings)} calls per ping`
+  return `${plural(pings, 'ping')} sent: ${outcome.join(', ')}${strayNote}${perCycle}. In total, the process makes ${formatNumber(calls / pings)} calls per ping`
 }
 
-/** Undefined without a round trip. */
+/** Describes the RTT as measured at the system call boundary. Returns undefined if no round trip was seen. */
 export function boundaryText({ protocol }: SyscallReport): string | undefined {
   if (protocol === null || protocol.cycles.rtt.count === 0) return undefined
   const { rtt, reported } = protocol.cycles
-  const beside =
+  const agentComparison =
     reported === null
       ? ''
       : `. For the ${plural(reported.joined, 'cycle')} that the agent also timed, it reports a p50 of ${formatDuration(reported.agentP50S)}, against ${formatDuration(reported.boundaryP50S)} from system calls; on average the agent’s RTT is ${formatDuration(Math.abs(reported.meanDifferenceS))} ${reported.meanDifferenceS < 0 ? 'shorter' : 'longer'}`
-  return `RTT from system calls, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${beside}`
+  return `RTT from system calls, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${agentComparison}`
 }
 
 /** Returns undefined if the process received no pings. */
 export function answersText({ protocol }: SyscallReport): string | undefined {
   if (protocol === null || protocol.answers.pings === 0) return undefined
   const { pings, answered, time } = protocol.answers
-  const took =
+  const responseTime =
     time.count === 0 ? '' : `. Time from receiving a ping to sending its ack: ${medianText(time)}`
-  return `The process acked ${formatCount(answered)} of ${plural(pings, 'ping')} received${took}`
+  return `The process acked ${formatCount(answered)} of ${plural(pings, 'ping')} received${responseTime}`
 }
 
-/** Undefined where nothing was inferred. */
+/** Describes the RTT inferred from undecoded datagrams. Returns undefined if none was inferred. */
 export function inferredText({ inferred }: SyscallReport): string | undefined {
   if (inferred === null) return undefined
   return `The datagram format is unknown, so requests and replies are paired by direction, size and time. Inferred RTT: ${medianText(inferred.rtt)}`

@@ -49,8 +49,8 @@ function tableOf<Row>(
     about,
     columns: [
       run as RunColumn,
-      ...Object.entries(columns).map(([column, [holds, what, of]]) => {
-        return { name: column, holds, about: what, values: rows.map(of) }
+      ...Object.entries(columns).map(([column, [holds, description, valueOfRow]]) => {
+        return { name: column, holds, about: description, values: rows.map(valueOfRow) }
       }),
     ],
   }
@@ -112,12 +112,14 @@ function packetsOf({ record, unanswered }: RunData): RunTable {
     return [
       ...packet('ping', agent, target, ping),
       ...packet('answer', target, agent, answer),
-      ...relays.flatMap(({ relay, request, ping: relayed, answer: back, word }) => [
-        ...packet('request', agent, relay, request),
-        ...packet('relayed-ping', relay, target, relayed),
-        ...packet('relayed-answer', target, relay, back),
-        ...packet('word', relay, agent, word),
-      ]),
+      ...relays.flatMap(
+        ({ relay, request, ping: relayed, answer: relayedAnswer, word: relayReply }) => [
+          ...packet('request', agent, relay, request),
+          ...packet('relayed-ping', relay, target, relayed),
+          ...packet('relayed-answer', target, relay, relayedAnswer),
+          ...packet('word', relay, agent, relayReply),
+        ],
+      ),
     ]
   })
   const about = 'packets of probes that were not acknowledged in time'
