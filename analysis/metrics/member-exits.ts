@@ -1,4 +1,4 @@
-/** Finds and describes the members that exited although nothing had told them to. */
+/** Finds and describes the members that exited unexpectedly. */
 import { formatDurationShort, plural } from '../formatting/format.ts'
 import type { MemberExit } from '../records/member-exit.ts'
 import type { Detection, RunRecord } from '../records/run-record.ts'
@@ -10,11 +10,13 @@ type Run = Pick<RunRecord, 'exits' | 'perAgent' | 'hosts' | 'faults'>
  * that a scenario had misconfigured, because exiting is a correct response to that.
  */
 export function exitsOf({ exits, perAgent, hosts, faults }: Run): MemberExit[] {
-  const lost = (hosts ?? []).flatMap(({ lostAtS, members }) => (lostAtS === null ? [] : members))
+  const onLostHosts = (hosts ?? []).flatMap(({ lostAtS, members }) =>
+    lostAtS === null ? [] : members,
+  )
   const misconfigured = faults.flatMap(({ kind, to }) => (kind.startsWith('wrong-') && to) || [])
-  const excused = new Set([...lost, ...misconfigured])
+  const excused = new Set([...onLostHosts, ...misconfigured])
   // Older and recovered records have only each member's outcome.
-  const all: readonly MemberExit[] =
+  const allExits: readonly MemberExit[] =
     exits ??
     perAgent
       .filter(({ outcome }) => outcome === 'died')
@@ -25,7 +27,7 @@ export function exitsOf({ exits, perAgent, hosts, faults }: Run): MemberExit[] {
         afterS: null,
         lastLines: [],
       }))
-  return all.filter(({ members }) => !members.every((member) => excused.has(member)))
+  return allExits.filter(({ members }) => !members.every((member) => excused.has(member)))
 }
 
 /** False if the member had exited by itself. Older records list such exits in `detection`. */

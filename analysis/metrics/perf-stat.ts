@@ -71,8 +71,10 @@ export function perfRows(report: CounterReport): PerfRow[] {
 export function perfRatios({ counters }: Pick<CounterReport, 'counters'>): PerfRatio[] {
   const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
   const ratio = (one: string, other: string) => {
-    const [above, below] = [value(one), value(other)]
-    return above === null || below === null || below === 0 ? undefined : above / below
+    const [numerator, denominator] = [value(one), value(other)]
+    return numerator === null || denominator === null || denominator === 0
+      ? undefined
+      : numerator / denominator
   }
   const instructions = ratio('instructions', 'cycles')
   const branchMisses = ratio('branch-misses', 'branches')

@@ -20,7 +20,7 @@ import { processOf } from './process-of.ts'
 export const NOT_FORMED = 'cluster-not-formed'
 /** The code of the warning that signals and resource sampling may have missed the gossiping process. */
 export const MEMBERS_UNREACHED = 'members-unreached'
-/** The code of the warning that members stopped probing although nothing had been done to them. */
+/** The code of the warning that members stopped probing although no fault had been injected. */
 export const MEMBERS_STALLED = 'members-stalled'
 
 type RecordWithoutWarnings = Omit<RunRecord, 'warnings'>
@@ -130,24 +130,24 @@ function hostsLost({ hosts }: RecordWithoutWarnings): Warning[] {
 
 function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Warning[] {
   const lost = (hosts ?? []).filter(({ lostAtS }) => lostAtS !== null)
-  const others = perAgent.filter(({ agent }) =>
+  const onSurvivingHosts = perAgent.filter(({ agent }) =>
     lost.every(({ members }) => !members.includes(agent)),
   )
-  return [...Map.groupBy(others, processOf).values()].flatMap((agents) => {
+  return [...Map.groupBy(onSurvivingHosts, processOf).values()].flatMap((agents) => {
     const died = agents.filter(({ outcome }) => outcome === 'died')
     const [first] = died
     if (first === undefined) return []
     const names =
       died.length > 3 ? plural(died.length, 'agent') : died.map((a) => a.agent).join(', ')
     const { exit, pid } = first
-    const how =
+    const exitText =
       exit === null
         ? ''
         : ` ${exit.atS < 0 ? 'before the measurement' : `at ${formatNumber(exit.atS)} s`} with ${exit.signal ?? `code ${exit.code}`}`
     return when(
       true,
       'agent-died',
-      `${names}${pid === null ? '' : ` (pid ${pid})`} exited unexpectedly${how}`,
+      `${names}${pid === null ? '' : ` (pid ${pid})`} exited unexpectedly${exitText}`,
       'Its results up to that point are in the record. The run continued without it.',
     )
   })
@@ -247,12 +247,12 @@ function delayedTelemetry({ runtime }: RecordWithoutWarnings): Warning[] {
 }
 
 function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] {
-  const held = network?.held?.p99S
+  const addedDelayS = network?.held?.p99S
   return when(
     // A few milliseconds matter only to RTTs, which parallel runs do not have.
     network?.fellBehind === true && (parallel === undefined || network.overrun > 0),
     'network-behind',
-    `the virtual network could not keep up: p99 added delay ${formatDuration(held)}, ${formatCount(network?.overrun)} packets dropped`,
+    `the virtual network could not keep up: p99 added delay ${formatDuration(addedDelayS)}, ${formatCount(network?.overrun)} packets dropped`,
     'Use fewer members or a longer --probe-interval. Without packet faults, --network loopback avoids this overhead.',
   )
 }
@@ -303,11 +303,11 @@ function fewCores({ environment, hosts, perAgent }: RecordWithoutWarnings): Warn
   const machines = hosts?.map((host) => host.environment) ?? [environment]
   const cores = machines.reduce((sum, machine) => sum + machine.cores, 0)
   const byProcess = new Map(perAgent.map((agent) => [processOf(agent), agent.cpuCores ?? 0]))
-  const busy = [...byProcess.values()].reduce((sum, cores) => sum + cores, 0)
+  const busyCores = [...byProcess.values()].reduce((sum, cores) => sum + cores, 0)
   return when(
-    busy > cores * 0.8,
+    busyCores > cores * 0.8,
     'cores-exhausted',
-    `${plural(byProcess.size, 'agent process', 'agent processes')} kept ${formatNumber(busy)} of ${plural(cores, 'core')} busy`,
+    `${plural(byProcess.size, 'agent process', 'agent processes')} kept ${formatNumber(busyCores)} of ${plural(cores, 'core')} busy`,
     'RTTs include waiting for a core. Use fewer agents, a longer --probe-interval or a larger machine.',
   )
 }

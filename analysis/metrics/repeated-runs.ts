@@ -50,14 +50,14 @@ function estimate(metric: Definition, records: readonly RunRecord[]): RunsFigure
   const expected = sweep?.expected?.(first.record)
   const short = sweep?.heading ?? title
   if (estimator !== 'rate') {
-    const found = MEAN_ESTIMATORS[estimator](runs.map(({ events }) => events))
+    const meanEstimate = MEAN_ESTIMATORS[estimator](runs.map(({ events }) => events))
     return (
-      found && {
+      meanEstimate && {
         name: unit === 'per-second' ? `${title} per second` : title,
         short,
         unit: unit === 'seconds' || unit === 'bytes' ? unit : 'count',
-        mean: found.mean,
-        interval: found.interval,
+        mean: meanEstimate.mean,
+        interval: meanEstimate.interval,
         ...(expected && { expected }),
       }
     )

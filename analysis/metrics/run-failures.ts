@@ -35,13 +35,13 @@ function lostConvergence({
   sizes,
   config,
 }: RunRecord): Pick<Warning, 'message' | 'advice'> | undefined {
-  const least = sizes?.at(-1)?.least ?? config.nodes
-  if (faults.length > 0 || !falsePositives.deaths || least >= config.nodes) return undefined
-  const message = `healthy members were declared dead, and at the end a member saw only ${least} of ${config.nodes} alive`
+  const smallestSize = sizes?.at(-1)?.least ?? config.nodes
+  if (faults.length > 0 || !falsePositives.deaths || smallestSize >= config.nodes) return undefined
+  const message = `healthy members were declared dead, and at the end a member saw only ${smallestSize} of ${config.nodes} alive`
   return { message, advice: null }
 }
 
-/** A run of a subject that gives none of these metrics, although another version of it does. */
+/** The failure of a run that has none of these metrics, although another version of the subject has them. */
 export function unmeasuredFailure(
   { id, config }: RunRecord,
   metrics: readonly string[],
@@ -60,7 +60,7 @@ export function unmeasuredFailure(
   }
 }
 
-/** `outcomes` has one entry per run. Interrupted runs without a failure are no evidence, so callers leave them out. */
+/** `outcomes` has one entry per run. Interrupted runs without a failure prove nothing, so callers leave them out. */
 export function countFailures(outcomes: readonly (RunFailure | null | undefined)[]): FailureCount {
   const failed = outcomes.flatMap((one) => one ?? [])
   const exits = failed.filter(({ name }) => name === 'exit')
@@ -93,16 +93,20 @@ export function describeFailure(
   return name === 'exit' ? describeExits(exits, nodes, owner) : `${owner} ${symptom}: ${detail}`
 }
 
-/** The example with its frequency. Empty if no run failed. `isBrief` leaves out who saw whom. */
+/** Describes the example failure and how often runs failed. Empty if no run failed. `isBrief` omits the detail. */
 export function describeFailures(count: FailureCount, owner: string, isBrief = false): string {
   const { runs, failed, exited, example } = count
   if (example === undefined) return ''
-  const share = (some: number): string =>
-    runs === 1 ? 'its only run' : some === runs ? `all ${runs} runs` : `${some} of ${runs} runs`
+  const share = (runCount: number): string =>
+    runs === 1
+      ? 'its only run'
+      : runCount === runs
+        ? `all ${runs} runs`
+        : `${runCount} of ${runs} runs`
   if (exited === 0)
     return `${owner} ${example.symptom} in ${share(failed)}${isBrief ? '' : ` (${example.detail})`}`
-  const others = failed > exited ? `, and ${failed - exited} more failed otherwise` : ''
-  return `${describeFailure(example, owner)}; ${share(exited)} had an exit${others}`
+  const otherFailures = failed > exited ? `, and ${failed - exited} more failed otherwise` : ''
+  return `${describeFailure(example, owner)}; ${share(exited)} had an exit${otherFailures}`
 }
 
 export function neverStarts({ runs, failed, example }: FailureCount): boolean {

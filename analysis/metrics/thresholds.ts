@@ -56,7 +56,7 @@ const EXAMPLES: Readonly<Record<Threshold['unit'], string>> = {
 export function parseThreshold(text: string): ParsedThreshold {
   const [, name = '', sign = '', amount = ''] = FORM.exec(text) ?? []
   if (name === '') {
-    return refused(`${JSON.stringify(text)} is not a threshold such as rtt.p99<1ms`)
+    return parseFailure(`${JSON.stringify(text)} is not a threshold such as rtt.p99<1ms`)
   }
   const id = currentName(name)
   const metric = METRICS.find((one) => one.id === id)
@@ -65,17 +65,17 @@ export function parseThreshold(text: string): ParsedThreshold {
     return { ok: false, problem: `unknown metric ${name}`, known, meant: name }
   }
   const operator = sign as Operator | '='
-  if (operator === '=') return refused(`${text}: write == for "equal"`)
+  if (operator === '=') return parseFailure(`${text}: write == for "equal"`)
   const [, digits = '', suffix = ''] = NUMBER.exec(amount) ?? []
   const factor = SUFFIXES[metric.unit][suffix]
   if (digits === '' || factor === undefined) {
-    const why =
+    const cause =
       digits !== '' && suffix === '' ? `${amount} has no unit` : `${amount} is not a valid limit`
-    return refused(`${text}: ${why} for ${name}; write ${EXAMPLES[metric.unit]}`)
+    return parseFailure(`${text}: ${cause} for ${name}; write ${EXAMPLES[metric.unit]}`)
   }
   // Without rounding, 1ms could differ from 0.001 in the last digit.
   const limit = Number((Number(digits) * factor).toPrecision(15))
-  if (!Number.isFinite(limit)) return refused(`${text}: ${amount} is too large`)
+  if (!Number.isFinite(limit)) return parseFailure(`${text}: ${amount} is too large`)
   const { unit } = metric
   return { ok: true, threshold: { text: text.trim(), metric: id, unit, operator, limit } }
 }
@@ -96,6 +96,6 @@ export function checkThresholds(
   })
 }
 
-function refused(problem: string): ParsedThreshold {
+function parseFailure(problem: string): ParsedThreshold {
   return { ok: false, problem, known: [], meant: undefined }
 }

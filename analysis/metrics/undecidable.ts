@@ -46,12 +46,13 @@ export function findUndecidable(
   // This is an upper bound, so that a run which could succeed is never refused. It counts every probe as answered, and
   // adds one per member because a probe may fall on both ends of the measurement.
   const samples = Math.floor(plan.members * (plan.durationS / plan.probeIntervalS + 1))
-  const most = mostDemanding(thresholds)
-  if (most === undefined || samples >= most.samples || plan.isRateUnknown) return undefined
-  const needed = most.samples
+  const strictest = mostDemanding(thresholds)
+  if (strictest === undefined || samples >= strictest.samples || plan.isRateUnknown)
+    return undefined
+  const needed = strictest.samples
   return {
-    problem: `${most.text} cannot be evaluated: it needs ${plural(needed, 'sample')}, and this run will have at most ${formatCount(samples)}`,
-    advice: `Use ${enough(needed, plan)}, or a shorter --probe-interval.`,
+    problem: `${strictest.text} cannot be evaluated: it needs ${plural(needed, 'sample')}, and this run will have at most ${formatCount(samples)}`,
+    advice: `Use ${sufficientOption(needed, plan)}, or a shorter --probe-interval.`,
   }
 }
 
@@ -63,7 +64,7 @@ export function mostDemanding(
   return needs.toSorted((a, b) => b.samples - a.samples)[0]
 }
 
-function enough(samples: number, plan: RunPlan): string {
+function sufficientOption(samples: number, plan: RunPlan): string {
   const perSecond = plan.answeredMin / plan.probeIntervalS
   if (plan.crashes === undefined || plan.crashS === undefined) {
     return `--duration ${durationFor(samples, perSecond)}`

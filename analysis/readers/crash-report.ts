@@ -9,7 +9,7 @@ const REPORT_START =
 /** Programs also log errors that they survive, so these start a report only above a stack frame. */
 const ERROR = /^[\w.$]*(?:Error|Exception)\b/
 const STACK_FRAME = /^\s+at /
-/** What else a report holds, besides indented lines. Any other output after it shows that the program went on. */
+/** The lines that a crash report contains after its first. Any other output shows that the program kept running. */
 const REPORT_LINE =
   /^(?:\s|goroutine |created by |runtime stack|Caused by|Node\.js v|note: |stack backtrace|exit status|[[\]{}#=]|\S+\(.*\)$|\w+ +0x|[\w.$]*(?:Error|Exception)\b)/
 const OTHER_LINES_MAX = 20
@@ -17,7 +17,7 @@ const OTHER_LINES_MAX = 20
 const NO_TEXT = /^[\s^~]*$/
 
 const CRASH_SIGNALS: readonly string[] = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
-/** Go and Rust end a panic with an exit code. A traceback is no evidence, because Python prints one for Ctrl-C. */
+/** Go and Rust end a panic with an exit code. A traceback does not prove a crash, because Python prints one for Ctrl-C. */
 const PANIC = /^(?:panic|fatal error): |\bpanicked at /
 
 /** Whether a process that was told to end crashed instead. Programs exit with all kinds of codes when they are stopped. */
@@ -37,8 +37,8 @@ export function lastLinesIn(output: string): string[] {
     (line, index) =>
       REPORT_START.test(line) || (ERROR.test(line) && STACK_FRAME.test(lines[index + 1] ?? '')),
   )
-  const others = lines.slice(start + 1).filter((line) => !REPORT_LINE.test(line))
-  const isReport = start >= 0 && others.length <= OTHER_LINES_MAX
-  const shown = isReport ? lines.slice(start, start + LINES_MAX) : lines.slice(-LINES_MAX)
-  return shown.map((line) => quotable(line.trim()))
+  const unrelatedLines = lines.slice(start + 1).filter((line) => !REPORT_LINE.test(line))
+  const isReport = start >= 0 && unrelatedLines.length <= OTHER_LINES_MAX
+  const selectedLines = isReport ? lines.slice(start, start + LINES_MAX) : lines.slice(-LINES_MAX)
+  return selectedLines.map((line) => quotable(line.trim()))
 }

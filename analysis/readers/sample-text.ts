@@ -27,50 +27,53 @@ export function parseSampleText(text: string): ParsedSamples {
 
 /** Ignores blank lines and comments that start with `#`. */
 function parseLines(text: string): ParsedSamples {
-  const found = new Problems()
+  const problemList = new Problems()
   const values: number[] = []
   text.split(/\r\n|\n|\r/).forEach((line, index) => {
     const entry = line.replace(/#.*/, '').trim()
     if (entry === '') return
     const value = NUMBER.test(entry) ? Number(entry) : Number.NaN
     if (Number.isFinite(value)) values.push(value)
-    else found.add(`line ${index + 1} is not a number: ${shown(entry)}`)
+    else problemList.add(`line ${index + 1} is not a number: ${truncated(entry)}`)
   })
-  return { shape: 'values', lists: [values], ...found.summary() }
+  return { shape: 'values', lists: [values], ...problemList.summary() }
 }
 
 /** `[1, 2]`, or `[[1, 2], [3, 4]]` with a list per run, or either of them as `{"runs": …}`. */
 function parseJson(text: string): ParsedSamples {
-  const found = new Problems()
-  const entries = readEntries(text, found)
+  const problemList = new Problems()
+  const entries = readEntries(text, problemList)
   const numbersOf = (list: readonly unknown[], where: string) =>
     list.filter((entry, index): entry is number => {
       const isNumber = typeof entry === 'number' && Number.isFinite(entry)
-      if (!isNumber) found.add(`entry ${where}[${index}] is not a number: ${shownValue(entry)}`)
+      if (!isNumber)
+        problemList.add(`entry ${where}[${index}] is not a number: ${describeValue(entry)}`)
       return isNumber
     })
   if (!entries.some(Array.isArray)) {
-    return { shape: 'values', lists: [numbersOf(entries, '')], ...found.summary() }
+    return { shape: 'values', lists: [numbersOf(entries, '')], ...problemList.summary() }
   }
   const lists = entries.flatMap((entry, index) => {
     if (Array.isArray(entry)) {
-      if (entry.length === 0) found.add(`entry [${index}] is an empty list`)
+      if (entry.length === 0) problemList.add(`entry [${index}] is an empty list`)
       return [numbersOf(entry, `[${index}]`)]
     }
-    found.add(`entry [${index}] is not a list, but other entries are: ${shownValue(entry)}`)
+    problemList.add(
+      `entry [${index}] is not a list, but other entries are: ${describeValue(entry)}`,
+    )
     return []
   })
-  return { shape: 'runs', lists, ...found.summary() }
+  return { shape: 'runs', lists, ...problemList.summary() }
 }
 
-function readEntries(text: string, found: Problems): readonly unknown[] {
+function readEntries(text: string, problemList: Problems): readonly unknown[] {
   try {
     const value: unknown = JSON.parse(text)
     const entries = (value as { readonly runs?: unknown }).runs ?? value
     if (Array.isArray(entries)) return entries
-    found.add('it is neither a list nor an object with a list called runs')
+    problemList.add('it is neither a list nor an object with a list called runs')
   } catch (error) {
-    found.add(`it is not JSON: ${shown(String(error))}`)
+    problemList.add(`it is not JSON: ${truncated(String(error))}`)
   }
   return []
 }
@@ -91,11 +94,11 @@ class Problems {
 }
 
 /** Lists and objects are described and not printed, because they may be nested too deeply to serialize. */
-function shownValue(entry: unknown): string {
+function describeValue(entry: unknown): string {
   if (Array.isArray(entry)) return 'a list'
-  return Object(entry) === entry ? 'an object' : shown(JSON.stringify(entry))
+  return Object(entry) === entry ? 'an object' : truncated(JSON.stringify(entry))
 }
 
-function shown(entry: string): string {
+function truncated(entry: string): string {
   return entry.length <= SHOWN_CHARS ? entry : `${entry.slice(0, SHOWN_CHARS)}…`
 }

@@ -52,7 +52,7 @@ export function changePoints(
 
 /** Each window starts at the previous window's last change point, or half a window after its start if that is later. */
 function weakPoints(values: readonly number[], pMax: number, windowLength: number): number[] {
-  const found = new Set<number>()
+  const indexes = new Set<number>()
   const step = Math.max(1, Math.floor(windowLength / 2))
   for (let start = 0; start < values.length; ) {
     const points = splitRecursively(
@@ -61,10 +61,10 @@ function weakPoints(values: readonly number[], pMax: number, windowLength: numbe
       Math.min(start + windowLength, values.length),
       pMax,
     )
-    for (const point of points) found.add(point)
+    for (const point of points) indexes.add(point)
     start = Math.max(points.at(-1) ?? 0, start + step)
   }
-  return [...found].sort((a, b) => a - b)
+  return [...indexes].sort((a, b) => a - b)
 }
 
 /** Change points within [start, end), in order. */
@@ -109,15 +109,15 @@ export function mostDivergentSplit(
   const sumsByIndex = Array.from({ length: end - start }, (_, offset) =>
     distanceSums(start + offset),
   )
-  const between = (index: number, from: number, to: number) => {
+  const distanceSum = (index: number, from: number, to: number) => {
     const sums = sumsByIndex[index - start]
     return (sums?.[to - start] ?? 0) - (sums?.[from - start] ?? 0)
   }
   let firstRight = 0
   for (let stop = start + 2; stop <= end; stop += 1) {
-    firstRight += between(stop - 1, start + 1, stop - 1)
+    firstRight += distanceSum(stop - 1, start + 1, stop - 1)
     let within = { left: 0, right: firstRight }
-    let across = between(start, start + 1, stop)
+    let across = distanceSum(start, start + 1, stop)
     for (let split = start + 1; split < stop; split += 1) {
       const [n, m] = [split - start, stop - split]
       const leftMean = n > 1 ? within.left / (n - 1) : 0
@@ -127,8 +127,8 @@ export function mostDivergentSplit(
         greatest = divergence
         best = split
       }
-      const toLeft = between(split, start, split)
-      const toRight = between(split, split + 1, stop)
+      const toLeft = distanceSum(split, start, split)
+      const toRight = distanceSum(split, split + 1, stop)
       within = { left: within.left + toLeft, right: within.right - toRight }
       across += toRight - toLeft
     }
@@ -153,12 +153,12 @@ function pruneWeakPoints(
 
 /** Moves each point, from left to right, to the most likely position of a step between its neighbours. */
 function refinePositions(values: readonly number[], points: readonly number[]): number[] {
-  const places: number[] = []
+  const positions: number[] = []
   for (const order of points.keys()) {
     const next = points[order + 1] ?? values.length
-    places.push(locateStep(values, places.at(-1) ?? 0, next).index)
+    positions.push(locateStep(values, positions.at(-1) ?? 0, next).index)
   }
-  return places
+  return positions
 }
 
 function describePoints(values: readonly number[], points: readonly number[]): ChangePoint[] {

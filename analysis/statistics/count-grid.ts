@@ -25,21 +25,21 @@ export function decodeToGrid(encodings: readonly string[]): Decoded {
   const problems: { index: number; reason: string }[] = []
   const histograms = encodings.map((encoding, index) => {
     try {
-      return decoded(encoding)
+      return decodeHistogram(encoding)
     } catch (error) {
       problems.push({ index, reason: error instanceof Error ? error.message : String(error) })
       return undefined
     }
   })
-  const filled = histograms.filter((each) => each !== undefined && each.totalCount > 0)
-  const firstCell = Math.min(...filled.map((each) => cellOf(each?.minNonZeroValue ?? 1)))
-  const lastCell = Math.max(...filled.map((each) => cellOf(each?.maxValue ?? 1)))
-  const cells = filled.length === 0 ? 0 : lastCell - firstCell + 1
-  const runs = histograms.map((each) => each && cumulated(each, firstCell, cells))
+  const nonEmpty = histograms.filter((each) => each !== undefined && each.totalCount > 0)
+  const firstCell = Math.min(...nonEmpty.map((each) => cellOf(each?.minNonZeroValue ?? 1)))
+  const lastCell = Math.max(...nonEmpty.map((each) => cellOf(each?.maxValue ?? 1)))
+  const cells = nonEmpty.length === 0 ? 0 : lastCell - firstCell + 1
+  const runs = histograms.map((each) => each && cumulativeCountsOf(each, firstCell, cells))
   return { runs, firstCell, problems }
 }
 
-function decoded(encoding: string): JsHistogram {
+function decodeHistogram(encoding: string): JsHistogram {
   const histogram = decodeFromCompressedBase64(encoding, 64)
   if (histogram instanceof JsHistogram) return histogram
   throw new Error('not a histogram of plain counts')
@@ -49,15 +49,19 @@ function cellOf(value: number): number {
   return Math.floor(Math.log(Math.max(1, value)) * CELLS_PER_E)
 }
 
-function cumulated(histogram: JsHistogram, firstCell: number, cells: number): CumulativeCounts {
+function cumulativeCountsOf(
+  histogram: JsHistogram,
+  firstCell: number,
+  cells: number,
+): CumulativeCounts {
   const below = new Float64Array(cells + 1)
   for (let index = 0; index < histogram.countsArrayLength; index += 1) {
     const count = histogram.getCountAtIndex(index)
     if (count === 0) continue
     const middle = histogram.medianEquivalentValue(histogram.valueFromIndex(index))
     // The middle of the last bin may lie beyond the greatest value that is in it.
-    const place = Math.min(cells - 1, Math.max(0, cellOf(middle) - firstCell)) + 1
-    below[place] = (below[place] as number) + count
+    const slot = Math.min(cells - 1, Math.max(0, cellOf(middle) - firstCell)) + 1
+    below[slot] = (below[slot] as number) + count
   }
   for (let cell = 1; cell <= cells; cell += 1) {
     below[cell] = (below[cell] as number) + (below[cell - 1] as number)
@@ -66,7 +70,7 @@ function cumulated(histogram: JsHistogram, firstCell: number, cells: number): Cu
 }
 
 export function totalOf(runs: readonly CumulativeCounts[]): number {
-  return belowAll(runs, (runs[0]?.length ?? 1) - 1)
+  return countBelow(runs, (runs[0]?.length ?? 1) - 1)
 }
 
 /** Quantiles, in seconds, of the pooled values of `runs`. `quantiles` must be in ascending order. */
@@ -76,19 +80,19 @@ export function quantilesOf(
   quantiles: readonly number[],
 ): number[] {
   const last = (runs[0]?.length ?? 1) - 1
-  const total = belowAll(runs, last)
+  const total = countBelow(runs, last)
   let low = 0
   return quantiles.map((quantile) => {
     const rank = quantile * total
-    low = firstWhere(low, last - 1, (cell) => belowAll(runs, cell + 1) >= rank)
-    const below = belowAll(runs, low)
-    const inCell = belowAll(runs, low + 1) - below
+    low = firstWhere(low, last - 1, (cell) => countBelow(runs, cell + 1) >= rank)
+    const below = countBelow(runs, low)
+    const inCell = countBelow(runs, low + 1) - below
     const share = inCell === 0 ? 0.5 : Math.min(1, Math.max(0, (rank - below) / inCell))
     return Math.exp((firstCell + low + share) / CELLS_PER_E) * NANOSECOND
   })
 }
 
-function belowAll(runs: readonly CumulativeCounts[], cell: number): number {
+function countBelow(runs: readonly CumulativeCounts[], cell: number): number {
   let sum = 0
   for (const run of runs) sum += run[cell] as number
   return sum

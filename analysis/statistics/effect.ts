@@ -44,13 +44,18 @@ export function pairedEffect(
   return {
     count,
     estimate,
-    interval: count < 2 ? null : around(estimate, error, degrees, alpha),
+    interval: count < 2 ? null : intervalAround(estimate, error, degrees, alpha),
     p: flips.p,
     test: flips.sampled ? 'sign-flip-sampled' : 'sign-flip',
     reachOf(blocks) {
       // Assumes that further blocks have weights as uneven as these.
-      const later = Math.max(1, Math.floor((blocks * (degrees + 1)) / Math.max(2, count)) - 1)
-      return (deviation * (studentTQuantile(1 - alpha, later) + POWER_Z)) / Math.sqrt(blocks)
+      const futureDegrees = Math.max(
+        1,
+        Math.floor((blocks * (degrees + 1)) / Math.max(2, count)) - 1,
+      )
+      return (
+        (deviation * (studentTQuantile(1 - alpha, futureDegrees) + POWER_Z)) / Math.sqrt(blocks)
+      )
     },
   }
 }
@@ -67,12 +72,12 @@ export function welchEffect(
   const [errorA, errorB] = [a / base.length, b / candidate.length]
   const error = Math.sqrt(errorA + errorB)
   const degrees = welchDegrees(errorA, base.length, errorB, candidate.length)
-  const known = base.length > 1 && candidate.length > 1
+  const hasVariance = base.length > 1 && candidate.length > 1
   return {
     count: Math.min(base.length, candidate.length),
     estimate,
-    interval: known ? around(estimate, error, degrees, alpha) : null,
-    p: known ? welchP(estimate, error, degrees, base.length, candidate.length) : null,
+    interval: hasVariance ? intervalAround(estimate, error, degrees, alpha) : null,
+    p: hasVariance ? welchP(estimate, error, degrees, base.length, candidate.length) : null,
     test: 'welch',
     reachOf: (runs) =>
       Math.sqrt((a + b) / runs) * (studentTQuantile(1 - alpha, 2 * runs - 2) + POWER_Z),
@@ -92,8 +97,8 @@ export function unseenEffect(
 ): Effect {
   if (exposurePerBlock === null || effect.count < 2) return { ...effect, interval: null }
   const reachOf = (blocks: number) => -Math.log(alpha / 2) / (exposurePerBlock * blocks)
-  const half = reachOf(effect.count)
-  return { ...effect, interval: [-half, half], reachOf }
+  const halfWidth = reachOf(effect.count)
+  return { ...effect, interval: [-halfWidth, halfWidth], reachOf }
 }
 
 /** Satterthwaite's degrees of freedom, rounded down to an integer, which can only widen the interval. */
@@ -121,14 +126,14 @@ function welchP(
   return Math.min(1, 2 / assignments)
 }
 
-function around(
+function intervalAround(
   estimate: number,
   error: number,
   degrees: number,
   alpha: number,
 ): readonly [number, number] {
-  const half = error === 0 ? 0 : error * studentTQuantile(1 - alpha, degrees)
-  return [estimate - half, estimate + half]
+  const halfWidth = error === 0 ? 0 : error * studentTQuantile(1 - alpha, degrees)
+  return [estimate - halfWidth, estimate + halfWidth]
 }
 
 function deviationOf(values: readonly number[]): number {

@@ -6,9 +6,11 @@ export type Proportion = { readonly runs: number; readonly failed: number }
 export function fisherP(one: Proportion, other: Proportion): number {
   const [runs, failed] = [one.runs + other.runs, one.failed + other.failed]
   let p = 0
-  for (let own = one.failed; own <= Math.min(failed, one.runs); own++) {
+  for (let failures = one.failed; failures <= Math.min(failed, one.runs); failures++) {
     p += Math.exp(
-      logChoose(one.runs, own) + logChoose(other.runs, failed - own) - logChoose(runs, failed),
+      logChoose(one.runs, failures) +
+        logChoose(other.runs, failed - failures) -
+        logChoose(runs, failed),
     )
   }
   return Math.min(1, p)

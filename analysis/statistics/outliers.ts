@@ -49,7 +49,7 @@ export function strayValues(values: readonly number[]): number[] {
 export function seriesNoise(values: readonly number[]): number {
   const steps = values.slice(1).map((value, before) => Math.abs(value - (values[before] ?? value)))
   if (steps.length === 0) return 0
-  const usual = TO_DEVIATION * median(steps)
+  const medianBased = TO_DEVIATION * median(steps)
   // If most neighbours are equal, the median is zero, and the mean still reflects the remaining variation.
-  return (usual > 0 ? usual : MEAN_TO_DEVIATION * mean(steps)) / Math.SQRT2
+  return (medianBased > 0 ? medianBased : MEAN_TO_DEVIATION * mean(steps)) / Math.SQRT2
 }

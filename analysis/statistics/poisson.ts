@@ -13,10 +13,11 @@ export function poissonInterval(mean: number): [number, number] {
     return [Math.floor(mean - spread), Math.ceil(mean + spread)]
   }
   let sum = 0
-  const within = (poissonDistribution(mean) ?? []).map((probability) => {
+  const cumulative = (poissonDistribution(mean) ?? []).map((probability) => {
     sum += probability
     return sum
   })
-  const countAt = (share: number) => within.findIndex((reached) => reached >= share)
+  const countAt = (share: number) =>
+    cumulative.findIndex((probabilitySum) => probabilitySum >= share)
   return [countAt(TAIL), countAt(1 - TAIL)]
 }

@@ -19,7 +19,7 @@ const HALF_WINDOW = 2
 /** Locates the step within [start, end), which must contain at least two values. */
 export function locateStep(values: readonly number[], start: number, end: number): StepPlace {
   const likelihoods = likelihoodsOf(values.slice(start, end))
-  const place = (offset: number) => start + 1 + offset
+  const indexAt = (offset: number) => start + 1 + offset
   const likeliest = argmax(
     likelihoods.map((_, middle) =>
       sumOf(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
@@ -27,8 +27,8 @@ export function locateStep(values: readonly number[], start: number, end: number
   )
   const from = Math.max(0, likeliest - HALF_WINDOW)
   return {
-    index: place(from + quantileOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1), 0.5)),
-    range: [place(quantileOf(likelihoods, TAIL)), place(quantileOf(likelihoods, 1 - TAIL))],
+    index: indexAt(from + quantileOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1), 0.5)),
+    range: [indexAt(quantileOf(likelihoods, TAIL)), indexAt(quantileOf(likelihoods, 1 - TAIL))],
   }
 }
 
@@ -56,20 +56,20 @@ function sumOf(values: readonly number[]): number {
  */
 function likelihoodsOf(values: readonly number[]): number[] {
   const squares = residualSquares(values)
-  const least = Math.min(...squares)
+  const minSquares = Math.min(...squares)
   return squares.map((each) =>
-    each === least ? 1 : Math.exp((-values.length / 2) * Math.log(each / least)),
+    each === minSquares ? 1 : Math.exp((-values.length / 2) * Math.log(each / minSquares)),
   )
 }
 
 /** The residual sum of squares for each position, with each value measured from the mean of its side of the step. */
 function residualSquares(values: readonly number[]): number[] {
   const middle = mean([...values])
-  const all = values.reduce((sum, value) => sum + (value - middle) ** 2, 0)
+  const totalSquares = values.reduce((sum, value) => sum + (value - middle) ** 2, 0)
   let left = 0
   return values.slice(1).map((_, before) => {
     left += (values[before] ?? middle) - middle
     const [n, m] = [before + 1, values.length - before - 1]
-    return Math.max(0, all - left ** 2 / n - left ** 2 / m)
+    return Math.max(0, totalSquares - left ** 2 / n - left ** 2 / m)
   })
 }

@@ -14,9 +14,9 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { trialChanges } from './trial-changes.ts'
 
 const SECONDARY_ALPHA = 0.005
-/** Fewer values give too poor an estimate of their spread. */
+/** Fewer runs than this give too poor an estimate of the spread between runs. */
 const RUNS_MIN = 4
-/** These do not depend on the machine's speed, which drifts between runs that were not interleaved. */
+/** These metrics do not depend on the machine's speed, which drifts between runs that were not interleaved. */
 const UNTIMED = /^(?:memory|messages|traffic)\./
 const DRIFT_MARGINS = 4
 
@@ -26,15 +26,18 @@ export function withChanges(comparison: Comparison, explanation?: Explanation): 
   const metrics = comparison.metrics.map((metric) =>
     metric.role === 'primary'
       ? metric
-      : rejudged(metric, SECONDARY_ALPHA / tests, comparison.options),
+      : withSecondaryVerdict(metric, SECONDARY_ALPHA / tests, comparison.options),
   )
   const ofRole = (role: MetricComparison['role']): Change[] =>
     metrics.filter((metric) => metric.role === role).flatMap(changeOf)
-  const others = [...(explanation ? trialChanges(explanation) : []), ...ofRole('exploratory')]
+  const secondaryChanges = [
+    ...(explanation ? trialChanges(explanation) : []),
+    ...ofRole('exploratory'),
+  ]
   const changes = [
     ...ofRole('primary'),
-    ...others.filter(({ verdict }) => verdict === 'regression'),
-    ...others.filter(({ verdict }) => verdict === 'improvement'),
+    ...secondaryChanges.filter(({ verdict }) => verdict === 'regression'),
+    ...secondaryChanges.filter(({ verdict }) => verdict === 'improvement'),
   ]
   return { ...comparison, metrics, changes }
 }
@@ -51,7 +54,7 @@ function changeOf(metric: MetricComparison): Change[] {
   return [{ kind: 'metric', name: metric.metric, base, candidate, unit, verdict }]
 }
 
-function rejudged(
+function withSecondaryVerdict(
   metric: MetricComparison,
   alpha: number,
   options: CompareOptions,

@@ -1,6 +1,6 @@
 /**
  * Finds the functions whose CPU time per probe cycle changed. A function's time includes what it calls. Functions are
- * matched by name, so lines and build paths do not matter. Each change is given to the innermost function that shows it.
+ * matched by name, so lines and build paths do not matter. A change is attributed to the innermost function that shows it.
  */
 import { sum } from 'simple-statistics'
 import { ANONYMOUS } from '../../readers/profiles/frame-name.ts'
@@ -37,21 +37,21 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
   const weights = paths.map(() => 0)
   for (const [stack, , timeS] of samples) weights[stack] = (weights[stack] ?? 0) + timeS
   const sampleS = sum(weights) / sum(samples.map(([, count]) => count))
-  const whole = costOf(new Set(paths.keys()))
-  const least = SHARE_OF_ALL * Math.min(whole.base, whole.candidate)
+  const totalCost = costOf(new Set(paths.keys()))
+  const changeMin = SHARE_OF_ALL * Math.min(totalCost.base, totalCost.candidate)
   const stacksOf = stacksByName(paths)
-  const heaviest = (stacks: Iterable<number>): readonly string[] =>
+  const heaviestPath = (stacks: Iterable<number>): readonly string[] =>
     paths[[...stacks].reduce((a, b) => ((weights[b] ?? 0) > (weights[a] ?? 0) ? b : a))] ?? []
-  const weightMin = (sum(weights) * least) / (whole.base + whole.candidate)
+  const weightMin = (sum(weights) * changeMin) / (totalCost.base + totalCost.candidate)
   const tested = [...stacksOf]
     .filter(([, stacks]) => sum([...stacks].map((stack) => weights[stack] ?? 0)) >= weightMin)
     .map(([name, stacks]) => {
-      const path = heaviest(stacks)
+      const path = heaviestPath(stacks)
       return { name, stacks, callers: path.slice(0, path.indexOf(name)).reverse() }
     })
     .sort((a, b) => b.callers.length - a.callers.length)
   const criterion = {
-    threshold: (lower: number) => Math.max(least, SHARE_OF_FUNCTION * lower),
+    threshold: (lower: number) => Math.max(changeMin, SHARE_OF_FUNCTION * lower),
     varianceMin: (level: number) => (level * sampleS) / rates.exposure,
   }
   const explained = new Set<number>()
@@ -59,20 +59,20 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     new Set([...stacks].filter((stack) => !explained.has(stack)))
   const changes: Omit<Change, 'verdict'>[] = []
   for (const { name, stacks, callers } of tested) {
-    const rest = unexplained(stacks)
+    const unexplainedStacks = unexplained(stacks)
     // Chance does not hide a busy function in all members of one side, so such a function needs no correction.
     const isOneSided = Math.min(...Object.values(costOf(stacks))) === 0
     const alpha = FAMILY_ALPHA / (isOneSided ? 1 : tested.length)
-    const levels = rates.shift(timeIn(rest), { ...criterion, alpha })
+    const levels = rates.shift(timeIn(unexplainedStacks), { ...criterion, alpha })
     if (levels === undefined) continue
     // Renaming or inlining moves time between functions, and leaves that of their common caller as it was.
     const costs = callers.map((caller) => costOf(stacksOf.get(caller) ?? new Set()))
-    const common = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
-    const around = stacksOf.get(callers[common] ?? '') ?? paths.keys()
-    if (difference(costOf(unexplained(around))) / difference(levels) < 0.5) continue
-    for (const stack of rest) explained.add(stack)
+    const commonCallerIndex = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
+    const callerStacks = stacksOf.get(callers[commonCallerIndex] ?? '') ?? paths.keys()
+    if (difference(costOf(unexplained(callerStacks))) / difference(levels) < 0.5) continue
+    for (const stack of unexplainedStacks) explained.add(stack)
     // The outermost caller that only one side has is what the commit added or removed.
-    const caller = callers[common - 1]
+    const caller = callers[commonCallerIndex - 1]
     const change = { kind: 'function', name, ...levels, unit: 'seconds', per: rates.per } as const
     changes.push({ ...change, ...(caller !== undefined && { caller }) })
   }
@@ -83,14 +83,18 @@ function difference({ base, candidate }: Levels): number {
   return candidate - base
 }
 
-/** The program's own functions in a stack, outermost first. Without any, those of its libraries. */
+/** The program's own functions in a stack, outermost first. If there are none, its library functions are returned. */
 function pathOf(stack: readonly number[], frames: readonly Frame[]): string[] {
-  const all = stack.flatMap((id) => frames[id] ?? [])
+  const stackFrames = stack.flatMap((id) => frames[id] ?? [])
   const isPackage = ({ file }: Frame): boolean => file.includes('node_modules/')
-  const own = all.filter((frame) => OWN_LAYERS.includes(frame.layer) && !isPackage(frame))
-  const named =
-    own.length > 0 ? own : all.filter((one) => one.layer === 'library' || isPackage(one))
-  return named.map(({ name, file }) =>
+  const ownFrames = stackFrames.filter(
+    (frame) => OWN_LAYERS.includes(frame.layer) && !isPackage(frame),
+  )
+  const selectedFrames =
+    ownFrames.length > 0
+      ? ownFrames
+      : stackFrames.filter((one) => one.layer === 'library' || isPackage(one))
+  return selectedFrames.map(({ name, file }) =>
     name === ANONYMOUS ? `${name} in ${file.split('/').at(-1)}` : name,
   )
 }

@@ -9,7 +9,7 @@ import { studentTWithin } from '../../statistics/student-t.ts'
 /** The chance of a false claim in each of five families: calls, messages, functions, memory and instructions. */
 export const FAMILY_ALPHA = 0.002
 
-/** By cluster and member. */
+/** The values of the base and the candidate, indexed by cluster and then by member. */
 export type Sides<T> = Readonly<Record<'base' | 'candidate', readonly (readonly T[])[]>>
 export type Levels = { readonly base: number; readonly candidate: number }
 
@@ -62,7 +62,7 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
   if (!repeats || sign === 0) return undefined
   // A few very slow members, as when a JIT compiler is late, hide a shift on a linear scale but not on a logarithmic one.
   const scales = [(value: number) => value, (value: number) => Math.log(value + threshold)]
-  const ps = scales.flatMap((scale) => {
+  const allPValues = scales.flatMap((scale) => {
     const lower = Math.min(levels.base, levels.candidate)
     const floors = [levels.base, levels.candidate].map(
       (level) =>
@@ -71,7 +71,7 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
     const margin = scale(lower + threshold / 2) - scale(lower)
     return pValues(mapSides(values, scale), { sign, margin, varianceMin: sum(floors) })
   })
-  return ps.length * Math.min(...ps) <= criterion.alpha ? levels : undefined
+  return allPValues.length * Math.min(...allPValues) <= criterion.alpha ? levels : undefined
 }
 
 /** The p-values of Welch's, the paired and Yuen's trimmed t test, for a difference of at most `margin`. */
@@ -99,14 +99,17 @@ function pValues(
   ]
 }
 
-/** Without the lowest and the highest value. `variance` divided by the number of all values is that of the mean. */
+/**
+ * The mean without the lowest and the highest value. Dividing `variance` by the number of all values gives the variance
+ * of that mean.
+ */
 function trimmed(values: readonly number[]): { readonly mean: number; readonly variance: number } {
-  const inner = values.toSorted((a, b) => a - b).slice(1, -1)
-  if (inner.length < 2) return { mean: mean([...values]), variance: Number.POSITIVE_INFINITY }
-  const winsorized = [...inner, Math.min(...inner), Math.max(...inner)]
+  const innerValues = values.toSorted((a, b) => a - b).slice(1, -1)
+  if (innerValues.length < 2) return { mean: mean([...values]), variance: Number.POSITIVE_INFINITY }
+  const winsorized = [...innerValues, Math.min(...innerValues), Math.max(...innerValues)]
   const pairs = (count: number): number => count * (count - 1)
-  const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(inner.length)
-  return { mean: mean(inner), variance }
+  const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(innerValues.length)
+  return { mean: mean(innerValues), variance }
 }
 
 /** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown. */
@@ -133,19 +136,19 @@ export class Rates<T extends Period> {
     const levels = shiftOf(this.of(total), criterion)
     if (levels === undefined || this.per === 'second') return levels
     const rate = cyclesPerS(allOf(this.#readings))
-    const timed = mapSides(this.#readings, (one) => total(one) / (one.durationS * rate))
-    const other = shiftOf(timed, criterion)
+    const timeBasedRates = mapSides(this.#readings, (one) => total(one) / (one.durationS * rate))
+    const other = shiftOf(timeBasedRates, criterion)
     const agrees = other && other.candidate > other.base === levels.candidate > levels.base
     return agrees ? levels : undefined
   }
 
-  /** A member also answers the probes of others, so the cluster's rate counts and not its own. */
+  /** A member also answers its peers' probes, so its total is divided by the cluster's probe rate and not by its own. */
   #divisor({ durationS }: T, cluster: readonly T[]): number {
     return durationS * (this.per === 'cycle' ? cyclesPerS(cluster) : 1)
   }
 }
 
-/** NaN if unknown. */
+/** The members' mean number of probe cycles per second; NaN if any member's count is unknown. */
 function cyclesPerS(members: readonly Period[]): number {
   return mean(members.map(({ cycles, durationS }) => (cycles ?? Number.NaN) / durationS))
 }

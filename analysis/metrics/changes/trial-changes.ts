@@ -25,27 +25,27 @@ const TIMING_DEPENDENT =
 const GROWTH_BYTES_MIN = 64 * 1024
 
 export function trialChanges(explanation: Explanation): Change[] {
-  const found = [
+  const changes = [
     ...functionChanges(explanation),
     ...instructionChanges(explanation),
     ...syscallChanges(explanation),
     ...messageChanges(explanation),
     ...growthChanges(explanation),
   ]
-  return found.map((one) => ({
+  return changes.map((one) => ({
     ...one,
     verdict: one.candidate > one.base ? 'regression' : 'improvement',
   }))
 }
 
-type Found = Omit<Change, 'verdict'>
+type UnjudgedChange = Omit<Change, 'verdict'>
 
-function largestFirst(changes: readonly Found[]): Found[] {
+function largestFirst(changes: readonly UnjudgedChange[]): UnjudgedChange[] {
   const size = ({ base, candidate }: Levels): number => Math.abs(candidate - base)
   return changes.toSorted((a, b) => size(b) - size(a))
 }
 
-function instructionChanges(explanation: Explanation): Found[] {
+function instructionChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'instructions')
   if (readings === undefined) return []
   const rates = new Rates(readings)
@@ -55,16 +55,16 @@ function instructionChanges(explanation: Explanation): Found[] {
   return [{ kind: 'metric', name: INSTRUCTIONS, ...levels, unit: 'count', per: rates.per }]
 }
 
-function syscallChanges(explanation: Explanation): Found[] {
+function syscallChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'syscalls')
   if (readings === undefined) return []
   const rates = new Rates(readings)
   const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
-  const changes = [...names].flatMap((name): Found[] => {
-    const [least, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
+  const changes = [...names].flatMap((name): UnjudgedChange[] => {
+    const [changeMin, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
     const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
       alpha: FAMILY_ALPHA / names.size,
-      threshold: (lower) => Math.max(least, share * lower),
+      threshold: (lower) => Math.max(changeMin, share * lower),
       varianceMin: () => roundingVariance(rates.exposure),
     })
     return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
@@ -79,16 +79,16 @@ function roundingVariance(exposure: number): number {
 
 type Messages = NonNullable<MemberTrial['messages']>
 
-function messageChanges(explanation: Explanation): Found[] {
-  const given = readingsOf(explanation, 'messages')
-  if (given === undefined) return []
-  const isTyped = allOf(given).every(({ sent }) => sent[UNTYPED] === undefined)
-  const readings = isTyped ? given : mapSides(given, withoutTypes)
+function messageChanges(explanation: Explanation): UnjudgedChange[] {
+  const rawReadings = readingsOf(explanation, 'messages')
+  if (rawReadings === undefined) return []
+  const isTyped = allOf(rawReadings).every(({ sent }) => sent[UNTYPED] === undefined)
+  const readings = isTyped ? rawReadings : mapSides(rawReadings, withoutTypes)
   const rates = new Rates(readings)
   const { per } = rates
   const names = new Set(allOf(readings).flatMap(({ sent }) => Object.keys(sent)))
   const alpha = FAMILY_ALPHA / (2 * names.size)
-  return [...names].flatMap((name): Found[] => {
+  return [...names].flatMap((name): UnjudgedChange[] => {
     const count = ({ sent }: Messages): number => sent[name]?.count ?? 0
     const bytes = ({ sent }: Messages): number => sent[name]?.bytes ?? 0
     const counts = rates.shift(count, {
@@ -100,14 +100,17 @@ function messageChanges(explanation: Explanation): Found[] {
     const bytesEach = allOf(sizes).every(Number.isFinite)
       ? shiftOf(sizes, { alpha, threshold: (lower) => Math.max(2, 0.05 * lower) })
       : undefined
-    const changes: Found[] = []
+    const changes: UnjudgedChange[] = []
     if (bytesEach !== undefined) {
       const levels = levelsOf(rates.of(bytes))
       // Without an established change of the count, its noise must not outweigh the change of size.
-      const each = mean(allOf(rates.of(count)))
-      const steady = { base: each * bytesEach.base, candidate: each * bytesEach.candidate }
-      const shown = counts === undefined ? steady : levels
-      changes.push({ kind: 'message', name, ...shown, unit: 'bytes', per, bytesEach })
+      const messageRate = mean(allOf(rates.of(count)))
+      const atConstantCount = {
+        base: messageRate * bytesEach.base,
+        candidate: messageRate * bytesEach.candidate,
+      }
+      const reportedLevels = counts === undefined ? atConstantCount : levels
+      changes.push({ kind: 'message', name, ...reportedLevels, unit: 'bytes', per, bytesEach })
     }
     if (counts !== undefined) changes.push({ kind: 'message', name, ...counts, unit: 'count', per })
     return changes
@@ -123,7 +126,7 @@ function withoutTypes({ sent: { TCP, ...datagrams }, ...period }: Messages): Mes
   return { ...period, sent: { [UNTYPED]: total, ...(TCP && { TCP }) } }
 }
 
-function growthChanges(explanation: Explanation): Found[] {
+function growthChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'memory')
   if (readings === undefined || allOf(readings).some(({ length }) => length < 8)) return []
   const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))

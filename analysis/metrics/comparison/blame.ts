@@ -11,7 +11,10 @@ import { describeFailures, failureName } from '../run-failures.ts'
 
 export type FailureCounts = Pick<Failures, 'base' | 'candidate'>
 
-/** For a side that alone has failed, for one that alone has had exits, and for one that has merely failed more often. */
+/**
+ * Significance levels for three cases: only this side has failed, only this side has had member exits, and both sides
+ * have failed but this one more often.
+ */
 const ALPHA = { alone: 0.03, exitsAlone: 0.005, more: 0.002 }
 
 export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candidate' | undefined {
@@ -36,8 +39,8 @@ export function withTrialExits(
   if (trials.every(({ exits }) => exits.length === 0)) return counts
   const countOf = (side: Trial['side']): FailureCount => {
     const { runs = 0, failed = 0, exited = 0, example } = counts?.[side] ?? {}
-    const own = trials.filter((trial) => trial.side === side)
-    const failures = own
+    const sideTrials = trials.filter((trial) => trial.side === side)
+    const failures = sideTrials
       .filter(({ exits }) => exits.length > 0)
       .map(({ name: run, nodes, exits }) => ({
         name: 'exit' as const,
@@ -47,12 +50,12 @@ export function withTrialExits(
         isAtStart: false,
         advice: null,
       }))
-    const first = exited > 0 ? example : (failures[0] ?? example)
+    const firstFailure = exited > 0 ? example : (failures[0] ?? example)
     return {
-      runs: runs + own.length,
+      runs: runs + sideTrials.length,
       failed: failed + failures.length,
       exited: exited + failures.length,
-      ...(first && { example: first }),
+      ...(firstFailure && { example: firstFailure }),
     }
   }
   return { base: countOf('base'), candidate: countOf('candidate') }
@@ -64,8 +67,8 @@ export function isSuspected(counts: FailureCounts): boolean {
 }
 
 /**
- * Adds the failures to a comparison of the valid runs. A candidate that is blamed is a regression, whatever its
- * timings. One that is suspected is neither equivalent nor an improvement. `lacksRuns`: too few valid runs were left.
+ * Adds the failures to a comparison of the valid runs. A blamed candidate is a regression, whatever its timings. A
+ * suspected candidate is neither equivalent nor an improvement. `lacksRuns` means that too few valid runs were left.
  */
 export function withFailures(
   comparison: Comparison,
@@ -113,8 +116,8 @@ export function failuresText(failures: Failures): string {
     isOccasional || blamed === 'base',
   )
   if (ofBase === '') {
-    const doubt = blamed === null ? '. That is too few to rule out chance; measure more runs' : ''
-    return `${ofCandidate}. None of the base's ${base.runs} runs failed${doubt}`
+    const caveat = blamed === null ? '. That is too few to rule out chance; measure more runs' : ''
+    return `${ofCandidate}. None of the base's ${base.runs} runs failed${caveat}`
   }
   if (ofCandidate === '')
     return `only the base failed: ${ofBase}. None of the candidate's ${candidate.runs} runs failed`

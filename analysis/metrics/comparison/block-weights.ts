@@ -21,11 +21,13 @@ export function rttErrorOf({ rtt, measuredUnder }: RunRecord): number | undefine
   return measuredUnder.duet && low > 0 ? Math.log(high / low) / INTERVAL_ERRORS : undefined
 }
 
-/** Between 0 and 1, for the runs of each block. Undefined if the error of any run is unknown. */
+/** A weight between 0 and 1 for each block, given its runs. Undefined if the error of any run is unknown. */
 export function blockWeights(blocks: readonly (readonly RunValues[])[]): number[] | undefined {
   const errors = blocks.map((runs) => Math.min(...runs.map((run) => run.rttError ?? Number.NaN)))
   if (errors.some(Number.isNaN)) return undefined
   const variances = errors.map((error) => 2 * error ** 2 + BETWEEN_RUNS ** 2)
-  const full = Math.max(...variances.toSorted((a, b) => a - b).slice(0, FULL_BLOCKS_MIN))
-  return variances.map((variance) => Math.min(1, full / variance))
+  const fullWeightVariance = Math.max(
+    ...variances.toSorted((a, b) => a - b).slice(0, FULL_BLOCKS_MIN),
+  )
+  return variances.map((variance) => Math.min(1, fullWeightVariance / variance))
 }

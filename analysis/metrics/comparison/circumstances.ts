@@ -119,18 +119,20 @@ export function groupComparable<R extends { readonly circumstances: Circumstance
   for (const run of fullestFirst) {
     const known = run.circumstances
     const key = JSON.stringify(Object.entries(known).sort())
-    const agreeing = groups.filter((group) => contradictions(group.known, known).length === 0)
-    const group = groups.find((one) => one.key === key) ?? agreeing[0]
-    if (group === undefined || (group.key !== key && agreeing.length > 1)) {
+    const compatibleGroups = groups.filter(
+      (group) => contradictions(group.known, known).length === 0,
+    )
+    const group = groups.find((one) => one.key === key) ?? compatibleGroups[0]
+    if (group === undefined || (group.key !== key && compatibleGroups.length > 1)) {
       groups.push({ key, known, runs: [run] })
     } else {
       group.runs.push(run)
       group.known = { ...group.known, ...known }
     }
   }
-  const place = new Map(runs.map((run, index) => [run, index]))
-  const placeOf = (run: R) => place.get(run) ?? 0
-  return groups.map((group) => group.runs.sort((a, b) => placeOf(a) - placeOf(b)))
+  const indexByRun = new Map(runs.map((run, index) => [run, index]))
+  const indexOf = (run: R) => indexByRun.get(run) ?? 0
+  return groups.map((group) => group.runs.sort((a, b) => indexOf(a) - indexOf(b)))
 }
 
 /** The conditions that differ between two runs. */

@@ -13,7 +13,7 @@ import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../stat
 import { blockWeights } from './block-weights.ts'
 import { rttSourceConflict } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
-import { levelOf, type Ruler, rulerOf } from './scale.ts'
+import { levelOf, rulerOf, type ScaleTransform } from './scale.ts'
 
 /** The default two-sided significance level. */
 export const ALPHA = 0.05
@@ -21,7 +21,7 @@ export const ALPHA = 0.05
 export type MetricEffect = {
   readonly quantity: Quantity
   readonly unit: MetricComparison['unit']
-  readonly ruler: Ruler
+  readonly transform: ScaleTransform
   readonly base: Spread
   readonly candidate: Spread
   /** The mean of each side. The effect is the difference between these. */
@@ -42,47 +42,50 @@ export function effectOf(
   const read = reader(quantity, options)
   const bases = valuesOf(base.runs, read)
   const candidates = valuesOf(candidate.runs, read)
-  const ruler = rulerOf(quantity, bases, candidates, options.margin)
+  const transform = rulerOf(quantity, bases, candidates, options.margin)
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
-  const blocks = isPaired ? blocksOf(base, candidate, read, ruler) : []
+  const blocks = isPaired ? blocksOf(base, candidate, read, transform) : []
   const isRtt = quantity.id.startsWith('rtt.')
   const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
   // An unpaired run is excluded from both the change and the levels that are reported with it.
   const [before, after] =
     blocks.length > 0
       ? [blocks.map((each) => each.base), blocks.map((each) => each.candidate)]
-      : [bases.map(ruler.toScale), candidates.map(ruler.toScale)]
+      : [bases.map(transform.toScale), candidates.map(transform.toScale)]
   const effect = isPaired
     ? pairedEffect(blocks.map(differenceIn), alpha, options.seed, weights)
     : welchEffect(before, after, alpha)
-  const isUnseen =
+  const hasNoEvents =
     quantity.marginAbsolute !== null && [...bases, ...candidates].every((value) => value === 0)
   const conflict = isRtt ? rttSourceConflict([...base.runs, ...candidate.runs]) : undefined
   return {
     quantity,
     unit: isNormalized(quantity, options) ? 'bare-rtts' : quantity.unit,
-    ruler,
+    transform,
     base: spreadOf(bases),
     candidate: spreadOf(candidates),
-    levels: { base: levelOf(before, ruler, weights), candidate: levelOf(after, ruler, weights) },
+    levels: {
+      base: levelOf(before, transform, weights),
+      candidate: levelOf(after, transform, weights),
+    },
     effect:
-      isUnseen && effect !== undefined
+      hasNoEvents && effect !== undefined
         ? unseenEffect(effect, exposureOf(quantity, base, candidate), alpha)
         : effect,
     blocks: blocks.map((each, index) => ({
       block: each.block,
-      change: ruler.toChange(differenceIn(each)),
+      change: transform.toChange(differenceIn(each)),
       ...(weights && { weight: weights[index] }),
     })),
     ...(conflict !== undefined && { conflict, effect: undefined, blocks: [] }),
   }
 }
 
-type Read = (run: RunValues) => number | null
+type ValueReader = (run: RunValues) => number | null
 
 /** A run's value of a metric; null where it was not measured, or cannot be normalized. */
-function reader(quantity: Quantity, options: CompareOptions): Read {
+function reader(quantity: Quantity, options: CompareOptions): ValueReader {
   return (run) => {
     const value = run.values[quantity.id] ?? null
     if (value === null || !Number.isFinite(value)) return null
@@ -108,13 +111,18 @@ function differenceIn({ base, candidate }: Block): number {
 }
 
 /** The blocks that have a value on both sides. Several runs of a side in one block count as their mean. */
-function blocksOf(base: Side, candidate: Side, read: Read, ruler: Ruler): Block[] {
-  const meanOnScale = (runs: Pair['base']) => {
-    const values = valuesOf(runs, read).map(ruler.toScale)
+function blocksOf(
+  base: Side,
+  candidate: Side,
+  read: ValueReader,
+  transform: ScaleTransform,
+): Block[] {
+  const blockMean = (runs: Pair['base']) => {
+    const values = valuesOf(runs, read).map(transform.toScale)
     return values.length === 0 ? undefined : mean(values)
   }
   return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
-    const [before, after] = [meanOnScale(pair.base), meanOnScale(pair.candidate)]
+    const [before, after] = [blockMean(pair.base), blockMean(pair.candidate)]
     if (before === undefined || after === undefined) return []
     return [
       {
@@ -127,7 +135,7 @@ function blocksOf(base: Side, candidate: Side, read: Read, ruler: Ruler): Block[
   })
 }
 
-function valuesOf(runs: readonly RunValues[], read: Read): number[] {
+function valuesOf(runs: readonly RunValues[], read: ValueReader): number[] {
   return runs.map(read).filter((value) => value !== null)
 }
 
@@ -172,9 +180,9 @@ export function pairUp(base: readonly RunValues[], candidate: readonly RunValues
   const candidates = Map.groupBy(candidate, ({ block }) => block)
   const pairs: Pair[] = []
   for (const [block, runs] of bases) {
-    const others = candidates.get(block)
-    if (block !== undefined && others !== undefined) {
-      pairs.push({ block, base: runs, candidate: others })
+    const candidateRuns = candidates.get(block)
+    if (block !== undefined && candidateRuns !== undefined) {
+      pairs.push({ block, base: runs, candidate: candidateRuns })
     }
   }
   pairs.sort((a, b) => a.block - b.block)

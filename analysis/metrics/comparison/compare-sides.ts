@@ -39,26 +39,26 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
   const effects = quantitiesOf(base, candidate, options.metrics ?? METRICS).map((quantity) =>
     effectOf(quantity, base, candidate, options),
   )
-  const primary = options.primary.flatMap((id) => effects.filter((each) => isOf(each, id)))
+  const primary = options.primary.flatMap((id) => effects.filter((each) => isForMetric(each, id)))
   const exploratory = effects.filter((each) => !primary.includes(each))
   const metrics = [
-    ...judged(primary, 'primary', options),
-    ...judged(exploratory, 'exploratory', options),
+    ...judgeEffects(primary, 'primary', options),
+    ...judgeEffects(exploratory, 'exploratory', options),
   ]
-  const { metrics: _, ...kept } = options
+  const { metrics: _, ...storedOptions } = options
   return {
     base: base.label,
     candidate: candidate.label,
-    options: kept,
-    verdict: worst(metrics.filter((metric) => countsForVerdict(metric, options))),
+    options: storedOptions,
+    verdict: worstVerdict(metrics.filter((metric) => countsForVerdict(metric, options))),
     metrics,
     warnings: comparisonWarnings({ base, candidate, metrics, options }),
   }
 }
 
 /**
- * A bounded metric may stay open, unless its interval shows that it got worse. With few blocks, the adjusted p value
- * cannot confirm even the largest regression, and the verdict must then wait.
+ * A bounded metric may remain inconclusive without affecting the overall verdict, unless its interval shows that it got
+ * worse. With few blocks, the adjusted p-value cannot confirm even the largest regression, so the verdict must then wait.
  */
 export function countsForVerdict(
   { role, metric, verdict, better, change, interval, margin }: MetricComparison,
@@ -70,27 +70,29 @@ export function countsForVerdict(
   return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
 }
 
-function isOf({ quantity }: MetricEffect, id: string): boolean {
+function isForMetric({ quantity }: MetricEffect, id: string): boolean {
   return quantity.id === id
 }
 
 /** Every metric that at least one run has. Metrics without a definition come last. */
-function quantitiesOf(base: Side, candidate: Side, known: readonly Quantity[]): Quantity[] {
+function quantitiesOf(base: Side, candidate: Side, definitions: readonly Quantity[]): Quantity[] {
   const measured = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ values }) =>
       Object.keys(values).filter((id) => (values[id] ?? null) !== null),
     ),
   )
-  const others = [...measured].filter((id) => !known.some((quantity) => quantity.id === id))
-  return [...known.filter(({ id }) => measured.has(id)), ...others.map(undescribed)]
+  const undefinedIds = [...measured].filter(
+    (id) => !definitions.some((quantity) => quantity.id === id),
+  )
+  return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(defaultQuantity)]
 }
 
-function undescribed(id: string): Quantity {
+function defaultQuantity(id: string): Quantity {
   const unit = 'number'
   return { id, title: id, unit, better: 'lower', marginAbsolute: null, scalesWithBareRtt: false }
 }
 
-function judged(
+function judgeEffects(
   effects: readonly MetricEffect[],
   role: MetricComparison['role'],
   options: CompareOptions,
@@ -106,7 +108,7 @@ function judged(
 }
 
 function metricComparison(
-  { quantity, unit, ruler, base, candidate, levels, effect, conflict, blocks }: MetricEffect,
+  { quantity, unit, transform, base, candidate, levels, effect, conflict, blocks }: MetricEffect,
   role: MetricComparison['role'],
   p: number | null,
   tests: number,
@@ -119,24 +121,25 @@ function metricComparison(
     effect === undefined
       ? ({
           verdict: 'inconclusive',
-          reason: conflict ?? missing(base.runs, candidate.runs),
+          reason: conflict ?? missingValuesReason(base.runs, candidate.runs),
           blocksToDecide: null,
         } as const)
-      : judge(effect, p, { better, margin: ruler.marginOnScale, alpha, tests })
+      : judge(effect, p, { better, margin: transform.marginOnScale, alpha, tests })
   return {
     metric: quantity.id,
     title: quantity.title,
     unit,
     better,
     role,
-    scale: ruler.scale,
-    margin: ruler.margin,
+    scale: transform.scale,
+    margin: transform.margin,
     base,
     candidate,
     baseLevel: levels.base,
     candidateLevel: levels.candidate,
-    change: effect === undefined ? null : ruler.toChange(effect.estimate),
-    interval: interval === null ? null : [ruler.toChange(interval[0]), ruler.toChange(interval[1])],
+    change: effect === undefined ? null : transform.toChange(effect.estimate),
+    interval:
+      interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
     p: effect?.p ?? null,
     test: effect?.test ?? (options.design === 'interleaved' ? 'sign-flip' : 'welch'),
     pAdjusted: role === 'primary' ? p : null,
@@ -146,15 +149,15 @@ function metricComparison(
   }
 }
 
-function missing(baseRuns: number, candidateRuns: number): string {
+function missingValuesReason(baseRuns: number, candidateRuns: number): string {
   if (baseRuns === 0) return 'it was not measured in any base run'
   if (candidateRuns === 0) return 'it was not measured in any candidate run'
   return 'no block measured it on both sides'
 }
 
-function worst(metrics: readonly MetricComparison[]): Verdict {
-  const found = VERDICTS_BY_SEVERITY.find((verdict) =>
+function worstVerdict(metrics: readonly MetricComparison[]): Verdict {
+  const worstPresent = VERDICTS_BY_SEVERITY.find((verdict) =>
     metrics.some((metric) => metric.verdict === verdict),
   )
-  return found ?? 'inconclusive'
+  return worstPresent ?? 'inconclusive'
 }

@@ -20,7 +20,7 @@ import { BLOCKS_MIN } from './judge.ts'
 import { methodWarnings } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 
-type Rule = (compared: Compared) => readonly Warning[]
+type Rule = (input: ComparisonInput) => readonly Warning[]
 
 /** In the order in which the warnings are shown. */
 const RULES: readonly Rule[] = [
@@ -39,11 +39,11 @@ const RULES: readonly Rule[] = [
   normalized,
 ]
 
-export function comparisonWarnings(compared: Compared): Warning[] {
-  return RULES.flatMap((rule) => rule(compared))
+export function comparisonWarnings(input: ComparisonInput): Warning[] {
+  return RULES.flatMap((rule) => rule(input))
 }
 
-function nothingMeasured({ metrics, options }: Compared): Warning[] {
+function nothingMeasured({ metrics, options }: ComparisonInput): Warning[] {
   return options.primary
     .filter((id) => !metrics.some(({ metric }) => metric === id))
     .map((id) => ({
@@ -54,7 +54,7 @@ function nothingMeasured({ metrics, options }: Compared): Warning[] {
     }))
 }
 
-function tooFewRuns({ base, candidate, options }: Compared): Warning[] {
+function tooFewRuns({ base, candidate, options }: ComparisonInput): Warning[] {
   const isPaired = options.design === 'interleaved'
   const count = isPaired
     ? pairUp(base.runs, candidate.runs).pairs.length
@@ -68,7 +68,7 @@ function tooFewRuns({ base, candidate, options }: Compared): Warning[] {
 }
 
 /** Stopping as soon as the numbers look good can turn noise into a finding. */
-function notAllBlocks({ base, candidate, options }: Compared): Warning[] {
+function notAllBlocks({ base, candidate, options }: ComparisonInput): Warning[] {
   const { plannedBlocks = 0 } = options
   const { length } = pairUp(base.runs, candidate.runs).pairs
   return when(
@@ -79,19 +79,19 @@ function notAllBlocks({ base, candidate, options }: Compared): Warning[] {
   )
 }
 
-function unpairedRuns({ base, candidate, options }: Compared): Warning[] {
+function unpairedRuns({ base, candidate, options }: ComparisonInput): Warning[] {
   if (options.design !== 'interleaved') return []
   const { unpaired } = pairUp(base.runs, candidate.runs)
   return when(
     unpaired.length > 0,
     'unpaired-runs',
-    `${plural(unpaired.length, 'run')} excluded because the other run of the block is missing (${named(unpaired)})`,
+    `${plural(unpaired.length, 'run')} excluded because the other run of the block is missing (${runIdsText(unpaired)})`,
     'Check why the missing runs failed.',
   )
 }
 
 /** If the base runs first in as many blocks as the candidate, a drift within blocks slows both alike. */
-function unbalancedOrder({ base, candidate, options }: Compared): Warning[] {
+function unbalancedOrder({ base, candidate, options }: ComparisonInput): Warning[] {
   if (options.design !== 'interleaved') return []
   const { pairs } = pairUp(base.runs, candidate.runs)
   const first = pairs.filter((pair) => pair.base.some(({ order }) => order === 'first')).length
@@ -104,9 +104,9 @@ function unbalancedOrder({ base, candidate, options }: Compared): Warning[] {
   )
 }
 
-function missingValues(compared: Compared): Warning[] {
-  const runs = compared.base.runs.length + compared.candidate.runs.length
-  return primaryOf(compared).flatMap(({ title, base, candidate }) =>
+function missingValues(input: ComparisonInput): Warning[] {
+  const runs = input.base.runs.length + input.candidate.runs.length
+  return primaryOf(input).flatMap(({ title, base, candidate }) =>
     when(
       base.runs + candidate.runs < runs,
       'missing-values',
@@ -116,15 +116,15 @@ function missingValues(compared: Compared): Warning[] {
   )
 }
 
-function zeros({ metrics }: Compared): Warning[] {
-  const forced = metrics.filter(
+function zeros({ metrics }: ComparisonInput): Warning[] {
+  const absoluteMetrics = metrics.filter(
     ({ scale, metric }) =>
       scale === 'difference' && METRICS.some((m) => m.id === metric && m.marginAbsolute === null),
   )
   return when(
-    forced.length > 0,
+    absoluteMetrics.length > 0,
     'zeros',
-    `${forced.map(({ title }) => title).join(', ')}: some runs measured zero, so the change is absolute, not a percentage`,
+    `${absoluteMetrics.map(({ title }) => title).join(', ')}: some runs measured zero, so the change is absolute, not a percentage`,
     'The margin is relative to the median of the base.',
   )
 }
@@ -136,8 +136,8 @@ function isNoisy({ weight = 1 }: MetricComparison['blocks'][number]): boolean {
   return weight < NOISY_WEIGHT
 }
 
-function noisyBlocks(compared: Compared): Warning[] {
-  const { blocks = [] } = primaryOf(compared).find((metric) => metric.blocks.some(isNoisy)) ?? {}
+function noisyBlocks(input: ComparisonInput): Warning[] {
+  const { blocks = [] } = primaryOf(input).find((metric) => metric.blocks.some(isNoisy)) ?? {}
   return when(
     blocks.length > 0,
     'noisy-blocks',
@@ -146,28 +146,28 @@ function noisyBlocks(compared: Compared): Warning[] {
   )
 }
 
-function outliers(compared: Compared): Warning[] {
-  return primaryOf(compared).flatMap((metric) => {
+function outliers(input: ComparisonInput): Warning[] {
+  return primaryOf(input).flatMap((metric) => {
     const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
-    const read = valueReader(metric, compared.options)
-    const outlying = [compared.base, compared.candidate].flatMap(({ runs }) => {
-      const known = runs.filter(
+    const read = valueReader(metric, input.options)
+    const outlying = [input.base, input.candidate].flatMap(({ runs }) => {
+      const measuredRuns = runs.filter(
         (run) => read(run) !== null && !noisy.some((one) => one === run.block),
       )
-      const values = known.map((run) => read(run) ?? 0)
+      const values = measuredRuns.map((run) => read(run) ?? 0)
       const scaled = metric.scale === 'ratio' ? values.map(Math.log) : values
-      return outliersOf(scaled).flatMap((index) => known[index] ?? [])
+      return outliersOf(scaled).flatMap((index) => measuredRuns[index] ?? [])
     })
     return when(
       outlying.length > 0,
       'outliers',
-      `${metric.title} of ${plural(outlying.length, 'run')} is an outlier (${named(outlying)}); no run was excluded`,
+      `${metric.title} of ${plural(outlying.length, 'run')} is an outlier (${runIdsText(outlying)}); no run was excluded`,
       'If machine load was the cause, measure again on a quiet machine.',
     )
   })
 }
 
-function normalized({ options, metrics }: Compared): Warning[] {
+function normalized({ options, metrics }: ComparisonInput): Warning[] {
   return when(
     options.normalizeBy === 'bare-rtt',
     'normalized',
@@ -193,32 +193,32 @@ const MACHINE_KEYS: readonly string[] = [
 /** Interleaved runs get the same options, so these fields differ only because the two sides do. */
 const SUBJECT_KEYS: readonly string[] = ['implementation', 'transport']
 
-function circumstanceWarnings({ base, candidate, options }: Compared): Warning[] {
+function circumstanceWarnings({ base, candidate, options }: ComparisonInput): Warning[] {
   const isInterleaved = options.design === 'interleaved'
   return [
-    ...differing(base, candidate, isInterleaved),
+    ...differingConditions(base, candidate, isInterleaved),
     ...dirtyTrees(base),
     ...dirtyTrees(candidate),
   ]
 }
 
 /** Warns about conditions that differ between the sides or within one side, since either can distort the result. */
-function differing(base: Side, candidate: Side, isInterleaved: boolean): Warning[] {
+function differingConditions(base: Side, candidate: Side, isInterleaved: boolean): Warning[] {
   const keys = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ circumstances }) =>
       Object.keys(circumstances ?? {}),
     ),
   )
   return [...keys].flatMap((key) => {
-    const [here, there] = [valuesOf(key, base), valuesOf(key, candidate)]
-    const isOneEach = here.length === 1 && there.length === 1
+    const [baseValues, candidateValues] = [valuesOf(key, base), valuesOf(key, candidate)]
+    const isOneEach = baseValues.length === 1 && candidateValues.length === 1
     if (isInterleaved && SUBJECT_KEYS.includes(key) && isOneEach) return []
-    const listed = (values: readonly Value[]) =>
+    const valuesText = (values: readonly Value[]) =>
       values.map((value) => circumstanceText(key, value)).join(' and ') || 'nothing'
     return when(
-      new Set([...here, ...there]).size > 1,
+      new Set([...baseValues, ...candidateValues]).size > 1,
       MACHINE_KEYS.includes(key) ? 'different-machines' : `different-${kebabCase(key)}`,
-      `${circumstanceName(key)} differs: ${base.label} has ${listed(here)}, ${candidate.label} has ${listed(there)}`,
+      `${circumstanceName(key)} differs: ${base.label} has ${valuesText(baseValues)}, ${candidate.label} has ${valuesText(candidateValues)}`,
       'This may explain the change. Compare runs that differ only in the build.',
     )
   })
@@ -242,7 +242,7 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
   return when(
     dirty.length > 0,
     'dirty-tree',
-    `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${named(dirty)})`,
+    `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${runIdsText(dirty)})`,
     'Commit first, so that the result can be reproduced.',
   )
 }
@@ -251,20 +251,20 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
 const P_MAX = 0.01
 
 /** The machine changed during the comparison, or the difference between the builds did. */
-function timeWarnings(compared: Compared): Warning[] {
+function timeWarnings(input: ComparisonInput): Warning[] {
   return [
-    ...notInterleaved(compared),
-    ...primaryOf(compared).flatMap((metric) => [
-      ...drift(compared, metric),
-      ...effectDrift(compared, metric),
+    ...notInterleaved(input),
+    ...primaryOf(input).flatMap((metric) => [
+      ...drift(input, metric),
+      ...effectDrift(input, metric),
     ]),
-    ...bareRttMoved(compared),
-    ...bareRttDiffers(compared),
-    ...withoutBareRtt(compared),
+    ...bareRttMoved(input),
+    ...bareRttDiffers(input),
+    ...withoutBareRtt(input),
   ]
 }
 
-function notInterleaved({ options }: Compared): Warning[] {
+function notInterleaved({ options }: ComparisonInput): Warning[] {
   return when(
     options.design === 'recorded',
     'drift-not-excluded',
@@ -274,7 +274,7 @@ function notInterleaved({ options }: Compared): Warning[] {
 }
 
 /** Tests for a trend over time: across blocks with both sides together, or within each side if there are no blocks. */
-function drift({ base, candidate, options }: Compared, metric: MetricComparison): Warning[] {
+function drift({ base, candidate, options }: ComparisonInput, metric: MetricComparison): Warning[] {
   const read = valueReader(metric, options)
   const levels =
     options.design === 'interleaved'
@@ -297,7 +297,7 @@ function drift({ base, candidate, options }: Compared, metric: MetricComparison)
   })
 }
 
-function effectDrift(_: Compared, { title, blocks, scale }: MetricComparison): Warning[] {
+function effectDrift(_: ComparisonInput, { title, blocks, scale }: MetricComparison): Warning[] {
   const changes = blocks.map(({ change }) => (scale === 'ratio' ? Math.log1p(change) : change))
   const trend = trendOf(changes)
   return when(
@@ -308,7 +308,7 @@ function effectDrift(_: Compared, { title, blocks, scale }: MetricComparison): W
   )
 }
 
-function bareRttMoved({ base, candidate, options }: Compared): Warning[] {
+function bareRttMoved({ base, candidate, options }: ComparisonInput): Warning[] {
   const bareRtts = [...base.runs, ...candidate.runs].flatMap(({ bareRttP50S }) => bareRttP50S || [])
   const [least, most] = [Math.min(...bareRtts), Math.max(...bareRtts)]
   return when(
@@ -322,7 +322,7 @@ function bareRttMoved({ base, candidate, options }: Compared): Warning[] {
 }
 
 /** A different baseline RTT means that the machine changed, and not (only) the build. */
-function bareRttDiffers({ metrics, options }: Compared): Warning[] {
+function bareRttDiffers({ metrics, options }: ComparisonInput): Warning[] {
   const bareRtt = metrics.find(({ metric }) => metric === 'bareRtt.p50')
   return when(
     bareRtt !== undefined &&
@@ -335,13 +335,13 @@ function bareRttDiffers({ metrics, options }: Compared): Warning[] {
   )
 }
 
-function withoutBareRtt({ base, candidate, options }: Compared): Warning[] {
+function withoutBareRtt({ base, candidate, options }: ComparisonInput): Warning[] {
   const runs = [...base.runs, ...candidate.runs]
-  const without = runs.filter(({ bareRttP50S }) => bareRttP50S === null).length
+  const missingCount = runs.filter(({ bareRttP50S }) => bareRttP50S === null).length
   return when(
-    options.normalizeBy === 'bare-rtt' && without > 0,
+    options.normalizeBy === 'bare-rtt' && missingCount > 0,
     'no-bare-rtt',
-    `${without} of ${runs.length} runs have no baseline RTT and were excluded from the normalized metrics`,
+    `${missingCount} of ${runs.length} runs have no baseline RTT and were excluded from the normalized metrics`,
     'Record them again without --no-bare-rtt, or compare without --normalize.',
   )
 }
@@ -361,19 +361,19 @@ function signedPercent(share: number): string {
   return `${share < 0 ? '−' : '+'}${formatPercent(Math.abs(share))}`
 }
 
-type Compared = {
+type ComparisonInput = {
   readonly base: Side
   readonly candidate: Side
   readonly metrics: readonly MetricComparison[]
   readonly options: CompareOptions
 }
 
-function primaryOf({ metrics }: Compared): readonly MetricComparison[] {
+function primaryOf({ metrics }: ComparisonInput): readonly MetricComparison[] {
   return metrics.filter(({ role }) => role === 'primary')
 }
 
 /** Lists the ids of the first three runs, and the number of others. */
-function named(runs: readonly RunValues[]): string {
+function runIdsText(runs: readonly RunValues[]): string {
   const ids = runs.slice(0, 3).map(({ id }) => id)
   return runs.length > 3 ? `${ids.join(', ')} and ${runs.length - 3} more` : ids.join(', ')
 }

@@ -56,8 +56,8 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
   }
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
-  const matters = Math.abs(estimate) >= margin
-  if (excludesZero && matters && p <= alpha) {
+  const reachesMargin = Math.abs(estimate) >= margin
+  if (excludesZero && reachesMargin && p <= alpha) {
     const worse = criteria.better === 'lower' ? estimate > 0 : estimate < 0
     return decided(worse ? 'regression' : 'improvement')
   }
@@ -68,7 +68,7 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
       criteria,
       'the interval includes both zero and changes beyond the margin',
     )
-  if (!matters)
+  if (!reachesMargin)
     return undecided(effect, criteria, 'there is a change, but it may be smaller than the margin')
   return undecided(
     effect,
@@ -92,11 +92,14 @@ function undecided(effect: Effect, criteria: Criteria, reason: string): Judgemen
  */
 function blocksToDecide(effect: Effect, { margin, alpha, tests }: Criteria): number | null {
   if (effect.count < 2) return null
-  const claims = Math.abs(effect.estimate) >= margin
-  const room = claims ? Math.abs(effect.estimate) : margin - Math.abs(effect.estimate)
+  const reachesMargin = Math.abs(effect.estimate) >= margin
+  const allowedError = reachesMargin
+    ? Math.abs(effect.estimate)
+    : margin - Math.abs(effect.estimate)
   const suffices = (blocks: number) => {
-    if (claims && effect.test !== 'welch' && leastSignFlipP(blocks) * tests > alpha) return false
-    return effect.reachOf(blocks) <= room
+    if (reachesMargin && effect.test !== 'welch' && leastSignFlipP(blocks) * tests > alpha)
+      return false
+    return effect.reachOf(blocks) <= allowedError
   }
   if (!suffices(BLOCKS_MAX)) return null
   let [low, high] = [BLOCKS_MIN, BLOCKS_MAX]
@@ -127,8 +130,8 @@ function noiseFloorOf(metric: MetricComparison): number | undefined {
   const { scale, interval, base, candidate, blocks } = metric
   const count = metric.test === 'welch' ? Math.min(base.runs, candidate.runs) : blocks.length
   if (scale !== 'ratio' || interval === null || count < BLOCKS_MIN) return undefined
-  const reach = Math.max(...interval.map((end) => Math.abs(Math.log1p(end))))
-  return Math.expm1(reach)
+  const largestLogChange = Math.max(...interval.map((end) => Math.abs(Math.log1p(end))))
+  return Math.expm1(largestLogChange)
 }
 
 /** An error message if the options are invalid, otherwise undefined. */

@@ -18,7 +18,7 @@ const GROUPS: readonly (readonly [keyof MeasurementMethods, string])[] = [
   ['resources', 'CPU and memory'],
 ]
 
-/** Stored with comparisons, where they also identify the source. */
+/** These descriptions are stored with comparisons, where they also identify the RTT source. */
 const METHODS: Readonly<Record<Exclude<RttSource, 'events'>, string>> = {
   log: 'logged by the member',
   decoder: 'packet timestamps',
@@ -45,7 +45,7 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
   }
 }
 
-/** Also for records that are older than the field. */
+/** The source of a run's RTT samples. It is derived for records that predate the `rttSource` field. */
 export function rttSourceOf({ implementation, measuredUnder, witnessed }: RunRecord): RttSource {
   const isDecoded = implementation.name !== 'swimbench' && witnessed !== null
   return measuredUnder.rttSource ?? (isDecoded && !measuredUnder.rttMethod ? 'decoder' : 'events')
@@ -89,12 +89,12 @@ export function methodWarnings(sides: readonly LabelledRuns[]): Warning[] {
     )
     const byMethod = Map.groupBy(uses, ({ method }) => method)
     if (byMethod.size < 2) return []
-    const listed = [...byMethod].map(([method, [first, ...rest]]) => {
+    const descriptions = [...byMethod].map(([method, [first, ...rest]]) => {
       return `${first?.label}${rest.length === 0 ? '' : ` and ${rest.length} more`}: ${method}`
     })
     return {
       code: `different-method-${group}`,
-      message: `the measurement method for ${title} differs (${listed.join('; ')})`,
+      message: `the measurement method for ${title} differs (${descriptions.join('; ')})`,
       advice: `A change in ${title} may come from the method alone. Compare runs that use the same method.`,
     }
   })

@@ -267,7 +267,7 @@ function latencies(
   })
 }
 
-/** The mean over the crashes that reached a stage. It gates nothing, because missing a crash can improve it. */
+/** The mean over the crashes that reached a stage. It is never used as a gate, because missing a crash can improve it. */
 function stageMean(name: string, stage: keyof DetectionStages, key: string, heading: string) {
   const of = ({ detection }: MeasuredFigures) => {
     const times = detection.flatMap((crash) => crash[stage] ?? [])
@@ -287,7 +287,7 @@ function crashMedian(stage: keyof DetectionStages): Metric['of'] {
   }
 }
 
-/** Its values come from the run's timeline: see field/run-values.ts. */
+/** A metric of one phase of a field run. Its values come from the run's timeline: see field/run-values.ts. */
 function phaseMetric(title: string, unit: Quantity['unit'], field: Required<Definition>['field']) {
   const estimator = unit === 'count' ? 'rate' : 'positive-mean'
   return metric(`field.${field.key}`, title, unit, () => null, {

@@ -8,7 +8,7 @@ import type { Scale } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
 
-export type Ruler = {
+export type ScaleTransform = {
   readonly scale: Scale
   /** The smallest change that matters, as reports show it. */
   readonly margin: number
@@ -28,11 +28,11 @@ export function rulerOf(
   base: readonly number[],
   candidate: readonly number[],
   margin: number,
-): Ruler {
-  if (quantity.marginAbsolute !== null) return differences(quantity.marginAbsolute)
+): ScaleTransform {
+  if (quantity.marginAbsolute !== null) return differenceScale(quantity.marginAbsolute)
   if (![...base, ...candidate].every((value) => value > 0)) {
     const typical = base.length === 0 ? 0 : Math.abs(median([...base]))
-    return differences(margin * typical)
+    return differenceScale(margin * typical)
   }
   return {
     scale: 'ratio',
@@ -50,20 +50,20 @@ export function rulerOf(
  */
 export function levelOf(
   scaled: readonly number[],
-  { fromScale }: Ruler,
+  { fromScale }: ScaleTransform,
   weights?: readonly number[],
 ): number | null {
   return scaled.length === 0 ? null : fromScale(weightedMean(scaled, weights).mean)
 }
 
-function differences(margin: number): Ruler {
-  const same = (value: number) => value
+function differenceScale(margin: number): ScaleTransform {
+  const identity = (value: number) => value
   return {
     scale: 'difference',
     margin,
     marginOnScale: margin,
-    toScale: same,
-    fromScale: same,
-    toChange: same,
+    toScale: identity,
+    fromScale: identity,
+    toChange: identity,
   }
 }

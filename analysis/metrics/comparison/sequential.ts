@@ -39,8 +39,10 @@ function levelFor(looks: readonly number[]): number {
   for (let step = 0; step < BISECTIONS; step += 1) {
     const level = (low + high) / 2
     const limits = looks.map((blocks) => studentTQuantile(1 - level, blocks - 1))
-    const wrong = paths.filter((path) => path.some((t, look) => t > (limits[look] ?? 0))).length
-    if (wrong <= ALPHA * PATHS) low = level
+    const falseClaims = paths.filter((path) =>
+      path.some((t, look) => t > (limits[look] ?? 0)),
+    ).length
+    if (falseClaims <= ALPHA * PATHS) low = level
     else high = level
   }
   return Math.floor(low * 1e4) / 1e4

@@ -89,17 +89,17 @@ export function shiftFunction(
     CumulativeCounts[],
     CumulativeCounts[],
   ]
-  const fewest = Math.min(totalOf(bases), totalOf(candidates))
-  const quantiles = QUANTILES.filter((quantile) => fewest >= samplesNeeded(quantile))
+  const fewestSamples = Math.min(totalOf(bases), totalOf(candidates))
+  const quantiles = QUANTILES.filter((quantile) => fewestSamples >= samplesNeeded(quantile))
   const measure = (picked: readonly CumulativeCounts[]) => quantilesOf(picked, firstCell, quantiles)
   const fewestRuns = Math.min(bases.length, candidates.length)
   const hasBands = fewestRuns >= BLOCKS_MIN
   const tail = hasBands ? tailFor(fewestRuns) : 0
   const random = seededRandom(seed)
   const resampled = Array.from({ length: hasBands ? resamples : 0 }, () => {
-    const places = draw(bases.length, random)
-    const others = pairs === undefined ? draw(candidates.length, random) : places
-    return [measure(pick(bases, places)), measure(pick(candidates, others))] as const
+    const indexes = draw(bases.length, random)
+    const candidateIndexes = pairs === undefined ? draw(candidates.length, random) : indexes
+    return [measure(pick(bases, indexes)), measure(pick(candidates, candidateIndexes))] as const
   })
   return {
     points: pointsOf(quantiles, [measure(bases), measure(candidates)], resampled, tail),
@@ -107,8 +107,8 @@ export function shiftFunction(
     runs: { base: bases.length, candidate: candidates.length },
     problems: problems.map(({ index, reason }) => {
       const isBase = index < base.length
-      const place = isBase ? index : index - base.length
-      return `histogram ${place + 1} of the ${isBase ? 'base' : 'candidate'}: ${reason}`
+      const runIndex = isBase ? index : index - base.length
+      return `histogram ${runIndex + 1} of the ${isBase ? 'base' : 'candidate'}: ${reason}`
     }),
   }
 }
@@ -116,29 +116,29 @@ export function shiftFunction(
 type Run = { readonly counts: CumulativeCounts; readonly block: number | undefined }
 type Sides = readonly [readonly Run[], readonly Run[]]
 /** Quantiles of the base and of the candidate. */
-type Measured = readonly [readonly number[], readonly number[]]
+type SideQuantiles = readonly [readonly number[], readonly number[]]
 
 function pointsOf(
   quantiles: readonly number[],
-  [before, after]: Measured,
-  resampled: readonly Measured[],
+  [before, after]: SideQuantiles,
+  resampled: readonly SideQuantiles[],
   tail: number,
 ): ShiftPoint[] {
   return quantiles.map((quantile, order) => {
     const [baseS, candidateS] = [before[order] ?? 0, after[order] ?? 0]
-    const drawn = resampled.map(([b, c]) => [b[order] ?? 0, c[order] ?? 0] as const)
+    const resampledPairs = resampled.map(([b, c]) => [b[order] ?? 0, c[order] ?? 0] as const)
     return {
       quantile,
       baseS,
       candidateS,
       differenceS: candidateS - baseS,
       band: bandOf(
-        drawn.map(([b, c]) => c - b),
+        resampledPairs.map(([b, c]) => c - b),
         tail,
       ),
       change: candidateS / baseS - 1,
       changeBand: bandOf(
-        drawn.map(([b, c]) => c / b - 1),
+        resampledPairs.map(([b, c]) => c / b - 1),
         tail,
       ),
     }
@@ -150,22 +150,26 @@ function pointsOf(
  * one.
  */
 function pairedBlocks([base, candidate]: Sides): Sides | undefined {
-  const others = new Map(candidate.map((run) => [run.block, run]))
-  const own = new Map(base.map((run) => [run.block, run]))
-  if (own.has(undefined) || own.size < base.length || others.size < candidate.length) {
+  const candidateByBlock = new Map(candidate.map((run) => [run.block, run]))
+  const baseByBlock = new Map(base.map((run) => [run.block, run]))
+  if (
+    baseByBlock.has(undefined) ||
+    baseByBlock.size < base.length ||
+    candidateByBlock.size < candidate.length
+  ) {
     return undefined
   }
-  const both = base.filter(({ block }) => others.has(block))
-  if (both.length === 0) return undefined
-  return [both, both.flatMap(({ block }) => others.get(block) ?? [])]
+  const pairedRuns = base.filter(({ block }) => candidateByBlock.has(block))
+  if (pairedRuns.length === 0) return undefined
+  return [pairedRuns, pairedRuns.flatMap(({ block }) => candidateByBlock.get(block) ?? [])]
 }
 
 function draw(count: number, random: () => number): number[] {
   return Array.from({ length: count }, () => Math.floor(random() * count))
 }
 
-function pick(runs: readonly CumulativeCounts[], places: readonly number[]): CumulativeCounts[] {
-  return places.flatMap((place) => runs[place] ?? [])
+function pick(runs: readonly CumulativeCounts[], indexes: readonly number[]): CumulativeCounts[] {
+  return indexes.flatMap((runIndex) => runs[runIndex] ?? [])
 }
 
 function bandOf(values: readonly number[], tail: number): readonly [number, number] | null {

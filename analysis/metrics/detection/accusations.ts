@@ -24,7 +24,7 @@ const ENDS_VIEWS: ReadonlySet<Outage['kind']> = new Set(['crash', 'leave'])
 
 type Change = ViewChange & { readonly incarnation: number }
 
-type Tracked = {
+type TrackedAccusation = {
   readonly member: string
   readonly incarnation: number
   readonly by: string
@@ -43,13 +43,13 @@ export class Accusations {
   readonly #fromS: number
   #suspicions = 0
   #deaths = 0
-  readonly #listed: Tracked[] = []
+  readonly #listed: TrackedAccusation[] = []
   /** By member, then by incarnation, then by accuser. */
-  readonly #cases = new Map<string, Map<number, Map<string, Tracked>>>()
-  /** By agent, then by member. */
-  readonly #heldBy = new Map<string, Map<string, Tracked>>()
+  readonly #accusationsByMember = new Map<string, Map<number, Map<string, TrackedAccusation>>>()
+  /** The accusation behind each current suspicion, by agent and then by suspected member. */
+  readonly #activeByAgent = new Map<string, Map<string, TrackedAccusation>>()
   readonly #incarnations: IncarnationHistory
-  readonly #lives = new InferredIncarnations()
+  readonly #inferredIncarnations = new InferredIncarnations()
 
   /** `graceS` is how long stale updates may circulate after an outage: a suspicion timeout plus a few probe intervals. */
   constructor(graceS: number, listedMax = LISTED_MAX, fromS = 0) {
@@ -71,7 +71,7 @@ export class Accusations {
     const outagesOf = Map.groupBy(outages, ({ member }) => member)
     for (const change of changes) {
       this.#incarnations.take(change)
-      const incarnation = this.#lives.of(change)
+      const incarnation = this.#inferredIncarnations.of(change)
       this.#judge({ ...change, incarnation }, outagesOf.get(change.member) ?? [], endS)
     }
   }
@@ -86,14 +86,14 @@ export class Accusations {
 
   #judge(change: Change, outages: readonly Outage[], endS: number): void {
     const { agent, member, status, incarnation, atS } = change
-    const heldBy = mapIn(this.#heldBy, agent)
-    const held = heldBy.get(member)
-    if (held !== undefined && !(status === 'suspect' && incarnation === held.incarnation)) {
-      heldBy.delete(member)
-      this.#settle(held, change, outages)
+    const activeByMember = mapIn(this.#activeByAgent, agent)
+    const active = activeByMember.get(member)
+    if (active !== undefined && !(status === 'suspect' && incarnation === active.incarnation)) {
+      activeByMember.delete(member)
+      this.#settle(active, change, outages)
     }
     if (status !== 'suspect' && status !== 'dead') return
-    if (status === 'dead' && held?.incarnation === incarnation) return
+    if (status === 'dead' && active?.incarnation === incarnation) return
     if (atS < this.#fromS || atS >= endS || !this.#isFalse(change, outages)) return
     const accusation = this.#findOrOpen(change)
     if (status === 'dead') {
@@ -101,23 +101,23 @@ export class Accusations {
       accusation.endedAtS = Math.max(accusation.endedAtS, atS)
     } else {
       accusation.holders.add(agent)
-      heldBy.set(member, accusation)
+      activeByMember.set(member, accusation)
     }
   }
 
-  #settle(held: Tracked, change: Change, outages: readonly Outage[]): void {
-    held.holders.delete(change.agent)
-    held.endedAtS = Math.max(held.endedAtS, change.atS)
-    if (change.status === 'alive') held.refutedAtS ??= change.atS
+  #settle(active: TrackedAccusation, change: Change, outages: readonly Outage[]): void {
+    active.holders.delete(change.agent)
+    active.endedAtS = Math.max(active.endedAtS, change.atS)
+    if (change.status === 'alive') active.refutedAtS ??= change.atS
     // A member that has gone down in the meantime is rightly declared dead.
-    const confirms = change.status === 'dead' && change.incarnation === held.incarnation
+    const confirms = change.status === 'dead' && change.incarnation === active.incarnation
     const isExcused = outages.some(
       (one) => one.fromS <= change.atS && change.atS < one.toS && excuses(one, change.agent),
     )
-    if (confirms && !isExcused) this.#confirm(held, change.atS)
+    if (confirms && !isExcused) this.#confirm(active, change.atS)
   }
 
-  #confirm(entry: Tracked, atS: number): void {
+  #confirm(entry: TrackedAccusation, atS: number): void {
     if (entry.confirmedAtS !== undefined) return
     entry.confirmedAtS = atS
     this.#deaths += 1
@@ -127,14 +127,14 @@ export class Accusations {
    * Returns the accusation that this change repeats, or opens a new one. A `dead` status joins any existing accusation of
    * the same incarnation.
    */
-  #findOrOpen({ agent, by, member, incarnation, status, atS }: Change): Tracked {
+  #findOrOpen({ agent, by, member, incarnation, status, atS }: Change): TrackedAccusation {
     const accuser = by ?? agent
-    const ofMember = mapIn(this.#cases, member)
-    const about = mapIn(ofMember, incarnation)
-    const [first] = status === 'dead' ? about.values() : []
-    const known = about.get(accuser) ?? first
-    if (known !== undefined) return known
-    const opened: Tracked = {
+    const ofMember = mapIn(this.#accusationsByMember, member)
+    const byAccuser = mapIn(ofMember, incarnation)
+    const [first] = status === 'dead' ? byAccuser.values() : []
+    const existing = byAccuser.get(accuser) ?? first
+    if (existing !== undefined) return existing
+    const created: TrackedAccusation = {
       member,
       incarnation,
       by: accuser,
@@ -144,12 +144,12 @@ export class Accusations {
       refutedAtS: undefined,
       endedAtS: atS,
     }
-    about.set(accuser, opened)
+    byAccuser.set(accuser, created)
     this.#suspicions += 1
-    if (this.#listed.length < this.#listedMax) this.#listed.push(opened)
+    if (this.#listed.length < this.#listedMax) this.#listed.push(created)
     const [oldest] = ofMember.keys()
     if (ofMember.size > INCARNATIONS_MAX && oldest !== undefined) ofMember.delete(oldest)
-    return opened
+    return created
   }
 
   /** `outages` are those of the member. */
@@ -177,23 +177,23 @@ function mapIn<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
   return map
 }
 
-function concluded(entry: Tracked, outages: readonly Outage[]): Accusation {
+function concluded(entry: TrackedAccusation, outages: readonly Outage[]): Accusation {
   const { member, by, startedAtS } = entry
   // The suspicion of an agent that goes down ends with it.
-  const isHeld = [...entry.holders].some(
+  const isStillSuspected = [...entry.holders].some(
     (agent) =>
       !outages.some((o) => o.member === agent && ENDS_VIEWS.has(o.kind) && o.fromS >= startedAtS),
   )
-  const down = outages.find(
+  const nextOutage = outages.find(
     (o) => o.member === member && o.kind !== 'apart' && o.fromS >= startedAtS,
   )
   if (entry.confirmedAtS !== undefined) {
     return { member, by, startedAtS, endedAtS: entry.confirmedAtS, outcome: 'confirmed' }
   }
-  if (down !== undefined && (isHeld || down.fromS < entry.endedAtS)) {
-    return { member, by, startedAtS, endedAtS: down.fromS, outcome: 'superseded' }
+  if (nextOutage !== undefined && (isStillSuspected || nextOutage.fromS < entry.endedAtS)) {
+    return { member, by, startedAtS, endedAtS: nextOutage.fromS, outcome: 'superseded' }
   }
-  if (isHeld) return { member, by, startedAtS, endedAtS: null, outcome: 'open' }
+  if (isStillSuspected) return { member, by, startedAtS, endedAtS: null, outcome: 'open' }
   const outcome = entry.refutedAtS === undefined ? 'superseded' : 'refuted'
   return { member, by, startedAtS, endedAtS: entry.endedAtS, outcome }
 }

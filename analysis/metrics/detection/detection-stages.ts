@@ -22,18 +22,19 @@ export type DetectionStages = Readonly<
   Record<'firstSuspectS' | 'firstDeadS' | 'allDeadS', DetectionStage>
 >
 
-type Crashed = Pick<RunRecord, 'config' | 'detection' | 'implementation'>
+type CrashRun = Pick<RunRecord, 'config' | 'detection' | 'implementation'>
 
-export function detectionStages(record: Crashed): DetectionStages {
+export function detectionStages(record: CrashRun): DetectionStages {
   const firstS = theoryOf(record)?.firstSuspectS
   const suspected: Expected = firstS === undefined ? undefined : [firstS, firstS]
-  const dead = later(suspected, record.implementation.suspicion)
-  const rounds = spreadS(record)
-  const all = rounds === undefined ? undefined : later(dead, { leastS: 0, mostS: rounds })
+  const dead = delayedBy(suspected, record.implementation.suspicion)
+  const disseminationS = spreadS(record)
+  const deadEverywhere =
+    disseminationS === undefined ? undefined : delayedBy(dead, { leastS: 0, mostS: disseminationS })
   return {
     firstSuspectS: stageOf(record.detection, 'firstSuspectS', suspected),
     firstDeadS: stageOf(record.detection, 'firstDeadS', dead),
-    allDeadS: stageOf(record.detection, 'allDeadS', all),
+    allDeadS: stageOf(record.detection, 'allDeadS', deadEverywhere),
   }
 }
 
@@ -46,7 +47,7 @@ function stageOf(
   return { measured: estimateMeanDuration(times), missed: crashes.length - times.length, expected }
 }
 
-function later(
+function delayedBy(
   from: Expected,
   by: { readonly leastS: number; readonly mostS: number } | null,
 ): Expected {
@@ -54,7 +55,7 @@ function later(
 }
 
 /** The time for an update to reach all members, if in each round every informed member informs `gossipFanout` others. */
-function spreadS({ config: { nodes }, implementation }: Crashed): number | undefined {
+function spreadS({ config: { nodes }, implementation }: CrashRun): number | undefined {
   const { gossipIntervalS, gossipFanout } = implementation.settings
   if (typeof gossipIntervalS !== 'number' || typeof gossipFanout !== 'number') return undefined
   if (gossipIntervalS === 0) return undefined

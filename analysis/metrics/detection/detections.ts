@@ -17,7 +17,7 @@ const CHANGES_MAX = 10_000
 
 export class Detections {
   /** The changes about each member, in time order. */
-  readonly #about = new Map<string, ViewChange[]>()
+  readonly #changesByMember = new Map<string, ViewChange[]>()
   /** By the member and the moment of the crash. */
   readonly #concluded = new Map<string, Detection>()
 
@@ -28,16 +28,20 @@ export class Detections {
     agents: readonly string[],
   ): void {
     const untilS = changes.at(-1)?.atS ?? 0
-    for (const [member, more] of Map.groupBy(changes, (change) => change.member)) {
-      const about = [...(this.#about.get(member) ?? []), ...more]
-      const open = crashesOf(outages, member).filter((crash) => {
+    for (const [member, newChanges] of Map.groupBy(changes, (change) => change.member)) {
+      const memberChanges = [...(this.#changesByMember.get(member) ?? []), ...newChanges]
+      const openCrashes = crashesOf(outages, member).filter((crash) => {
         if (crash.fromS >= untilS || this.#concluded.has(keyOf(crash))) return false
-        const detection = detectionOf(crash, outages, about, agents, untilS)
+        const detection = detectionOf(crash, outages, memberChanges, agents, untilS)
         const isOver = crash.toS < untilS && detection.rejoinedAtS !== null
-        if (isOver || about.length > CHANGES_MAX) this.#concluded.set(keyOf(crash), detection)
+        if (isOver || memberChanges.length > CHANGES_MAX)
+          this.#concluded.set(keyOf(crash), detection)
         return !this.#concluded.has(keyOf(crash))
       })
-      this.#about.set(member, open.length > 0 ? about : newestOfEach(about))
+      this.#changesByMember.set(
+        member,
+        openCrashes.length > 0 ? memberChanges : newestOfEach(memberChanges),
+      )
     }
   }
 
@@ -50,14 +54,14 @@ export class Detections {
     const detection: Detection[] = []
     const interruptions: Interruption[] = []
     for (const outage of crashesOf(outages)) {
-      const about = this.#about.get(outage.member) ?? []
-      const known = this.#concluded.get(keyOf(outage))
-      const found = known ?? detectionOf(outage, outages, about, agents, endS)
+      const memberChanges = this.#changesByMember.get(outage.member) ?? []
+      const concluded = this.#concluded.get(keyOf(outage))
+      const result = concluded ?? detectionOf(outage, outages, memberChanges, agents, endS)
       // If all members went down at once, none was left to detect it.
-      if (found.survivors === 0) continue
+      if (result.survivors === 0) continue
       if (outage.kind === 'pause' || outage.kind === 'cut') {
-        interruptions.push({ kind: outage.kind, ...found })
-      } else detection.push(found)
+        interruptions.push({ kind: outage.kind, ...result })
+      } else detection.push(result)
     }
     return { detection, interruptions }
   }
@@ -91,14 +95,14 @@ export function detectionOf(
       (crash.unseenBy?.has(agent) ?? true) &&
       isUp(outages, agent, crash.fromS),
   )
-  const learned = observers.flatMap((agent) => {
-    const own = byAgent.get(agent) ?? []
+  const observations = observers.flatMap((agent) => {
+    const agentChanges = byAgent.get(agent) ?? []
     // An agent that still considers the member dead from an earlier failure has nothing to detect.
-    if (statusAt(own, crash.fromS) === 'dead') return []
-    if (hasNeverListed(agent, own, crash, outages)) return []
-    return [{ agent, own, ...detectionTimesOf(crash, own) }]
+    if (statusAt(agentChanges, crash.fromS) === 'dead') return []
+    if (hasNeverListed(agent, agentChanges, crash, outages)) return []
+    return [{ agent, agentChanges, ...detectionTimesOf(crash, agentChanges) }]
   })
-  const survivors = learned.filter(
+  const survivors = observations.filter(
     ({ agent, deadS }) =>
       deadS !== undefined || staysUp(outages, agent, crash.fromS, Math.min(crash.toS, endS)),
   )
@@ -108,8 +112,8 @@ export function detectionOf(
   return {
     member: crash.member,
     goneAtS: crash.fromS,
-    firstSuspectS: least(suspicions),
-    firstDeadS: least(deaths),
+    firstSuspectS: minOrNull(suspicions),
+    firstDeadS: minOrNull(deaths),
     allDeadS: deaths.length === survivors.length && deaths.length > 0 ? Math.max(...deaths) : null,
     survivors: survivors.length,
     detectedBy: deaths.length,
@@ -117,7 +121,7 @@ export function detectionOf(
     rejoinedAtS: restarted
       ? rejoinedAt(
           crash,
-          learned.filter(({ agent }) => staysUp(outages, agent, crash.fromS, crash.toS)),
+          observations.filter(({ agent }) => staysUp(outages, agent, crash.fromS, crash.toS)),
           changes,
         )
       : null,
@@ -127,7 +131,7 @@ export function detectionOf(
 /** Whether an agent that started or restarted during the run has not learned of the crashed member since. */
 function hasNeverListed(
   agent: string,
-  own: readonly ViewChange[],
+  agentChanges: readonly ViewChange[],
   crash: Outage,
   outages: readonly Outage[],
 ): boolean {
@@ -135,7 +139,9 @@ function hasNeverListed(
     ({ member, kind, toS }) =>
       member === agent && (kind === 'crash' || kind === 'leave') && toS <= crash.fromS,
   )
-  return absence !== undefined && !own.some(({ atS }) => absence.toS <= atS && atS <= crash.toS)
+  return (
+    absence !== undefined && !agentChanges.some(({ atS }) => absence.toS <= atS && atS <= crash.toS)
+  )
 }
 
 type DetectionTimes = {
@@ -146,12 +152,14 @@ type DetectionTimes = {
 /**
  * When a survivor first suspected the member and first declared it dead. A time is zero if it already did at the crash.
  */
-function detectionTimesOf(crash: Outage, own: readonly ViewChange[]): DetectionTimes {
-  const before = statusAt(own, crash.fromS)
-  const within = own.filter((change) => crash.fromS < change.atS && change.atS <= crash.toS)
+function detectionTimesOf(crash: Outage, agentChanges: readonly ViewChange[]): DetectionTimes {
+  const before = statusAt(agentChanges, crash.fromS)
+  const duringOutage = agentChanges.filter(
+    (change) => crash.fromS < change.atS && change.atS <= crash.toS,
+  )
   const first = (status: MemberStatus) => {
     if (before === status) return 0
-    const change = within.find((candidate) => candidate.status === status)
+    const change = duringOutage.find((candidate) => candidate.status === status)
     return change === undefined ? undefined : change.atS - crash.fromS
   }
   return { suspectS: first('suspect'), deadS: first('dead') }
@@ -160,17 +168,17 @@ function detectionTimesOf(crash: Outage, own: readonly ViewChange[]): DetectionT
 /** When, for the first time since the restart, all of `observers` saw the member alive at once. */
 function rejoinedAt(
   crash: Outage,
-  observers: readonly { readonly agent: string; readonly own: readonly ViewChange[] }[],
+  observers: readonly { readonly agent: string; readonly agentChanges: readonly ViewChange[] }[],
   changes: readonly ViewChange[],
 ): number | null {
   const waiting = new Set<string>()
-  for (const { agent, own } of observers) {
-    if (statusAt(own, crash.toS) !== 'alive') waiting.add(agent)
+  for (const { agent, agentChanges } of observers) {
+    if (statusAt(agentChanges, crash.toS) !== 'alive') waiting.add(agent)
   }
   if (waiting.size === 0) return observers.length === 0 ? null : crash.toS
-  const watched = new Set(observers.map(({ agent }) => agent))
+  const observerNames = new Set(observers.map(({ agent }) => agent))
   for (const change of changes) {
-    if (change.atS <= crash.toS || !watched.has(change.agent)) continue
+    if (change.atS <= crash.toS || !observerNames.has(change.agent)) continue
     if (change.status === 'alive') waiting.delete(change.agent)
     else waiting.add(change.agent)
     if (waiting.size === 0) return change.atS
@@ -178,9 +186,9 @@ function rejoinedAt(
   return null
 }
 
-/** `own` must be in time order. Returns undefined if the agent did not know the member yet. */
-function statusAt(own: readonly ViewChange[], atS: number): MemberStatus | undefined {
-  return own.findLast((change) => change.atS <= atS)?.status
+/** `agentChanges` must be in time order. Returns undefined if the agent did not know the member yet. */
+function statusAt(agentChanges: readonly ViewChange[], atS: number): MemberStatus | undefined {
+  return agentChanges.findLast((change) => change.atS <= atS)?.status
 }
 
 function staysUp(outages: readonly Outage[], agent: string, fromS: number, toS: number): boolean {
@@ -189,6 +197,6 @@ function staysUp(outages: readonly Outage[], agent: string, fromS: number, toS: 
   )
 }
 
-function least(values: readonly number[]): number | null {
+function minOrNull(values: readonly number[]): number | null {
   return values.length === 0 ? null : Math.min(...values)
 }

@@ -10,17 +10,17 @@ export type Healings = {
 
 /** Undefined where no fault ended. */
 export function healingsOf(faults: readonly Fault[]): Healings | undefined {
-  const over = faults.filter(({ kind, endedAtS }) => kind !== 'join' && endedAtS !== null)
-  if (over.length === 0) return undefined
+  const endedFaults = faults.filter(({ kind, endedAtS }) => kind !== 'join' && endedAtS !== null)
+  if (endedFaults.length === 0) return undefined
   // Faults that ended before the same convergence count as one recovery, timed from the end of the last of them.
-  const healed = Map.groupBy(
-    over.filter(({ agreedAtS }) => agreedAtS !== null),
+  const byConvergence = Map.groupBy(
+    endedFaults.filter(({ agreedAtS }) => agreedAtS !== null),
     ({ agreedAtS }) => agreedAtS as number,
   )
-  const times = [...healed].map(
-    ([agreedAtS, together]) =>
-      agreedAtS - Math.max(...together.map(({ endedAtS }) => endedAtS ?? 0)),
+  const times = [...byConvergence].map(
+    ([agreedAtS, faultGroup]) =>
+      agreedAtS - Math.max(...faultGroup.map(({ endedAtS }) => endedAtS ?? 0)),
   )
-  const never = over.filter(({ agreedAtS }) => agreedAtS === null).length
+  const never = endedFaults.filter(({ agreedAtS }) => agreedAtS === null).length
   return { agreedAfterS: estimateMeanDuration(times), never }
 }

@@ -26,16 +26,16 @@ export function interruptionsOf(record: RunRecord): InterruptionSummary | undefi
   const lengthOf = ({ goneAtS, backAtS }: Interruption) =>
     backAtS === null ? [] : [backAtS - goneAtS]
   const dead = interruptions.filter(({ firstDeadS }) => firstDeadS !== null)
-  const back = interruptions.filter(({ backAtS }) => backAtS !== null)
-  const shortest = dead.flatMap(lengthOf).sort((a, b) => a - b)
+  const ended = interruptions.filter(({ backAtS }) => backAtS !== null)
+  const fatalLengthsS = dead.flatMap(lengthOf).sort((a, b) => a - b)
   return {
     kind: first.kind,
     members: new Set(interruptions.map(({ member }) => member)).size,
     count: interruptions.length,
-    lengthsS: back.flatMap(lengthOf).sort((a, b) => a - b),
+    lengthsS: ended.flatMap(lengthOf).sort((a, b) => a - b),
     dead: dead.length,
     isDeadKnown: reportedStates(record).failures,
-    shortestDeadS: shortest[0],
+    shortestDeadS: fatalLengthsS[0],
     firstDeadS: estimateMeanDuration(dead.flatMap(({ firstDeadS }) => firstDeadS ?? [])),
   }
 }

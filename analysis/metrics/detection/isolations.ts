@@ -9,7 +9,7 @@ import { type Outage, outagesOf } from './outages.ts'
 
 /** Members to which the same cuts apply. */
 type Group = readonly string[]
-type Stretch = { readonly fromS: number; readonly toS: number; readonly cuts: readonly Fault[] }
+type Period = { readonly fromS: number; readonly toS: number; readonly cuts: readonly Fault[] }
 
 /**
  * Returns one outage for each member and each period in which some peers could not reach it. In a partition, the largest
@@ -18,13 +18,13 @@ type Stretch = { readonly fromS: number; readonly toS: number; readonly cuts: re
  */
 export function isolationsOf(faults: readonly Fault[], members: readonly string[]): Outage[] {
   const isolations: Outage[] = []
-  const newest = new Map<string, Outage>()
+  const latestByMember = new Map<string, Outage>()
   const joins = faults.filter(({ kind }) => kind === 'join')
   // Before its first start and after its last exit, a member can neither relay nor be isolated.
   const absences = outagesOf(faults).filter(
     ({ kind, fromS, toS }) => kind !== 'pause' && !Number.isFinite(toS - fromS),
   )
-  for (const { fromS, toS, cuts } of stretchesOf(faults.flatMap(completeCuts), joins)) {
+  for (const { fromS, toS, cuts } of periodsOf(faults.flatMap(completeCuts), joins)) {
     const absent = new Set(
       absences.flatMap((o) => (o.fromS <= fromS && fromS < o.toS ? o.member : [])),
     )
@@ -34,12 +34,12 @@ export function isolationsOf(faults: readonly Fault[], members: readonly string[
       if (unseenBy.size === 0) continue
       const unseenBefore = unseenBy.size - joined.filter((member) => unseenBy.has(member)).length
       for (const member of group) {
-        const last = newest.get(member)
+        const last = latestByMember.get(member)
         const isSame =
           last?.toS === fromS && last.kind === kind && last.unseenBy?.size === unseenBefore
         const since = isSame ? last.fromS : fromS
         const isolation = { kind, member, fromS: since, toS, unseenBy } as const
-        newest.set(member, isolation)
+        latestByMember.set(member, isolation)
         if (isSame) isolations[isolations.indexOf(last)] = isolation
         else isolations.push(isolation)
       }
@@ -56,19 +56,23 @@ function completeCuts(fault: Fault): Fault[] {
 
 function partsOf(groups: readonly Group[], cuts: readonly Fault[]) {
   const parts = groups.map((group) => {
-    const unseen = groups.filter((other) => !reaches(other, group, groups, cuts))
-    const seen = groups.filter((other) => !unseen.includes(other)).flat().length
-    return { group, unseen, seen: Math.max(1, seen) }
+    const unreachableGroups = groups.filter((other) => !reaches(other, group, groups, cuts))
+    const reachableCount = groups
+      .filter((other) => !unreachableGroups.includes(other))
+      .flat().length
+    return { group, unreachableGroups, reachableCount: Math.max(1, reachableCount) }
   })
-  return parts.map(({ group, unseen, seen }) => {
-    const isMinority = parts.some((other) => unseen.includes(other.group) && other.seen >= seen)
+  return parts.map(({ group, unreachableGroups, reachableCount }) => {
+    const isMinority = parts.some(
+      (other) => unreachableGroups.includes(other.group) && other.reachableCount >= reachableCount,
+    )
     const kind = isMinority ? ('cut' as const) : ('apart' as const)
-    return { group, kind, unseenBy: new Set(unseen.flat()) }
+    return { group, kind, unseenBy: new Set(unreachableGroups.flat()) }
   })
 }
 
 /** The periods during which the same cuts were in force and no member joined. */
-function stretchesOf(cuts: readonly Fault[], joins: readonly Fault[]): Stretch[] {
+function periodsOf(cuts: readonly Fault[], joins: readonly Fault[]): Period[] {
   const endOf = ({ endedAtS }: Fault) => endedAtS ?? Number.POSITIVE_INFINITY
   const changes = cuts.flatMap((cut) => [cut.startedAtS, endOf(cut)])
   const moments = [...new Set([...changes, ...joins.map(({ startedAtS }) => startedAtS)])].sort(
@@ -82,9 +86,12 @@ function stretchesOf(cuts: readonly Fault[], joins: readonly Fault[]): Stretch[]
 }
 
 function groupsOf(cuts: readonly Fault[], members: readonly string[]): Group[] {
-  const ends = cuts.flatMap(({ from, to }) => [from, to]).map((ones) => ones && new Set(ones))
-  const placeOf = (member: string) => ends.map((ones) => ones?.has(member) ?? true).join()
-  return [...Map.groupBy(members, placeOf).values()]
+  const cutEndpoints = cuts
+    .flatMap(({ from, to }) => [from, to])
+    .map((names) => names && new Set(names))
+  const cutSignatureOf = (member: string) =>
+    cutEndpoints.map((names) => names?.has(member) ?? true).join()
+  return [...Map.groupBy(members, cutSignatureOf).values()]
 }
 
 /** Whether members of `one` get answers from those of `other`. */

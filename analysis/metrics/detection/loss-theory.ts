@@ -24,22 +24,22 @@ export function lossTheory({
 }: Pick<RunRecord, 'faults' | 'probes' | 'implementation' | 'durationS' | 'config'>):
   | LossTheory
   | undefined {
-  const [loss, ...others] = faults.filter(({ kind }) => !HARMLESS.has(kind))
+  const [loss, ...otherFaults] = faults.filter(({ kind }) => !HARMLESS.has(kind))
   const { relayCount, tcpPing } = implementation.settings
   // The model covers UDP only.
   if (tcpPing === true) return undefined
-  if (loss?.kind !== 'loss' || loss.amount === null || others.length > 0) return undefined
+  if (loss?.kind !== 'loss' || loss.amount === null || otherFaults.length > 0) return undefined
   const isPartial =
     !affectsAllPackets(loss) ||
     loss.from !== null ||
     loss.to !== null ||
     (loss.endedAtS ?? durationS) < durationS
   if (isPartial || typeof relayCount !== 'number' || probes.sent === null) return undefined
-  const arrives = 1 - loss.amount
+  const deliveryRate = 1 - loss.amount
   // Neither the prober nor its target can act as a relay.
   const relays = Math.min(relayCount, config.nodes - 2)
-  const fails = (1 - arrives ** 2) * (1 - arrives ** 4) ** relays
-  const expected = probes.sent * fails
+  const failureProbability = (1 - deliveryRate ** 2) * (1 - deliveryRate ** 4) ** relays
+  const expected = probes.sent * failureProbability
   return { lost: loss.amount, expected, interval: poissonInterval(expected) }
 }
 

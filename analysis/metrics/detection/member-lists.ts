@@ -90,7 +90,7 @@ export class Views {
   #apply(report: StateReport): void {
     const life = lifeAt(this.#timeline, report.agent, report.atS)
     // A report without an identity is about the whole address.
-    const others = this.#entries(report).filter(
+    const otherIdentities = this.#entries(report).filter(
       ({ identity }) =>
         report.identity !== null &&
         identity !== null &&
@@ -98,6 +98,6 @@ export class Views {
         identity !== report.replaces,
     )
     const view = this.#latest.get(life) ?? new Map<string, readonly StateReport[]>()
-    this.#latest.set(life, view.set(report.member, [...others, report]))
+    this.#latest.set(life, view.set(report.member, [...otherIdentities, report]))
   }
 }

@@ -6,13 +6,13 @@ import { median } from 'simple-statistics'
 import type { Fault, FaultKind } from '../../records/fault.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
-/** The code of the warning that names them. */
+/** The code of the warning that lists the passive members. */
 export const MEMBERS_NOT_PROBING = 'members-not-probing'
 
 export type PassiveMember = {
   readonly member: string
   readonly probes: number
-  /** What a typical peer sent in the time in which this member could have probed. */
+  /** The number of probes that a typical peer sent in the time in which this member could have probed. */
   readonly expected: number
 }
 
@@ -43,7 +43,7 @@ export function passiveMembers({
   const shareMax = SHARE_MAX[measuredUnder.rttSource === 'inferred' ? 'inferred' : 'observed']
   return perAgent.flatMap((agent) => {
     const probes = probesOf(agent)
-    // A member that exited may have taken its last probes with it.
+    // The last probes of a member that exited may never have been reported.
     if (probes === null || probes > shareMax * typical || agent.outcome === 'died') return []
     const expected = (typical * unaffectedS(agent.agent, faults, durationS)) / durationS
     const isPassive = expected >= expectedMin(agent, faults) && probes <= shareMax * expected

@@ -1,4 +1,4 @@
-/** When a member last did something that it does regularly, and its longest pauses before that. */
+/** Tracks a member's periodic activity: how often it occurred, when it last occurred, and the longest gap so far. */
 
 export type Rhythm = {
   readonly count: number

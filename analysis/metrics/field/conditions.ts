@@ -23,7 +23,7 @@ export function conditionsOf(design: Design, { key }: Metric): string {
   const { partitionS, healSpreadS = partitionS, slowMembers, phaseS, cpuWindowS } = design
   const percent = (share = 0): string => `${Number((100 * share).toPrecision(3))} %`
   const detection = 'Median time until no survivor lists the member.'
-  const others = `Removals of the others in ${phaseS} s.`
+  const otherRemovals = `Removals of the others in ${phaseS} s.`
   const loss = `${percent(design.loss)} of UDP and TCP packets are dropped for ${phaseS} s.`
   const traffic = `No faults. Mean over ${phaseS} s, UDP and TCP with IP headers.`
   const cost = `No faults, one cluster at a time. Whole process tree, over ${cpuWindowS} s.`
@@ -32,10 +32,10 @@ export function conditionsOf(design: Design, { key }: Metric): string {
     silentDetectionS: `All its packets are dropped, and no others. ${detection}`,
     hungDetectionS: `SIGSTOP, no packet loss. ${detection}`,
     lossDetectionS: `A silent host under ${percent(design.detectionLoss)} packet loss. ${detection}`,
-    slowDeaths: `${plural(slowMembers, 'member')} read packets ${design.lateS} s late, on and off. ${others}`,
+    slowDeaths: `${plural(slowMembers, 'member')} read packets ${design.lateS} s late, on and off. ${otherRemovals}`,
     lossDeaths: `${loss} Removals of any member.`,
     lossDeadShare: `${loss} The share of that time for which a member is missing from a peer's list.`,
-    oneWayDeaths: `All packets to ${plural(slowMembers, 'member')} are dropped, on and off. ${others}`,
+    oneWayDeaths: `All packets to ${plural(slowMembers, 'member')} are dropped, on and off. ${otherRemovals}`,
     pauseDeaths: `One member at a time is stopped for ${design.pauseS} s. Removals of any member.`,
     recoveryS: `A minority is cut off for ${partitionS} to ${partitionS + healSpreadS} s. Median time from healing until all lists are complete.`,
     joinS:
@@ -114,11 +114,11 @@ const CAUSES: readonly Cause[] = [
 /** Lines such as `memberlist: leaves rejoining to the application`. */
 export function causesOf(field: Field, variant: Variant, metric: Metric): string[] {
   const sizes = groupsOf(field, [variant])
-  const measured = field.entries.filter((entry) =>
+  const measuredEntries = field.entries.filter((entry) =>
     sizes.some((size) => estimateOf(field, entry, size, metric)),
   )
-  const known = CAUSES.flatMap(({ names, keys, text, isDefaultsOnly }) => {
-    const entries = measured.filter(
+  const builtInCauses = CAUSES.flatMap(({ names, keys, text, isDefaultsOnly }) => {
+    const entries = measuredEntries.filter(
       (entry) =>
         // Only built-in implementations have no fingerprint.
         entry.fingerprint === null &&
@@ -128,11 +128,11 @@ export function causesOf(field: Field, variant: Variant, metric: Metric): string
     if (!keys.includes(metric.key) || entries.length === 0) return []
     return `${entries.map(({ name }) => name).join(', ')}: ${text}`
   })
-  const declared = measured.flatMap(({ name, fingerprint, notGuaranteed }) => {
+  const declaredCauses = measuredEntries.flatMap(({ name, fingerprint, notGuaranteed }) => {
     const reason = notGuaranteed['long-partition']
     return metric.key === 'recoveryS' && fingerprint !== null && reason ? `${name}: ${reason}` : []
   })
-  return [...known, ...declared]
+  return [...builtInCauses, ...declaredCauses]
 }
 
 /** The size at which memberlist's retransmit limit doubles. */

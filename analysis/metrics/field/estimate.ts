@@ -28,8 +28,8 @@ const TESTED_RUNS_MAX = 25
 export function medianOfRuns(samples: Samples): Estimate {
   const runs = samples.map((run) => median(run.map((one) => one ?? Number.POSITIVE_INFINITY)))
   const sorted = runs.toSorted(ascending)
-  const outside = outsideInterval(runs.length)
-  const [low = 0, high = 0] = [sorted[outside], sorted.at(-1 - outside)]
+  const outsideCount = outsideInterval(runs.length)
+  const [low = 0, high = 0] = [sorted[outsideCount], sorted.at(-1 - outsideCount)]
   const all = samples.flat()
   const count = all.filter((one) => one === null).length
   return {
@@ -78,20 +78,23 @@ export function rateOfRuns(counts: readonly Count[], burstMin: number): Estimate
 
 /** The exact one-sided p-value of Wilcoxon's rank-sum test, with ties, for `lower` having the lower values. */
 export function rankSumP(lower: readonly number[], higher: readonly number[]): number {
-  const own = lower.slice(0, TESTED_RUNS_MAX)
-  const all = [...own, ...higher.slice(0, TESTED_RUNS_MAX)].sort(ascending)
+  const lowerValues = lower.slice(0, TESTED_RUNS_MAX)
+  const all = [...lowerValues, ...higher.slice(0, TESTED_RUNS_MAX)].sort(ascending)
   // Twice the mid-rank, which is a whole number.
   const rankOf = (value: number): number => all.indexOf(value) + all.lastIndexOf(value)
   // ways[k][s] counts the choices of k values whose ranks add up to s.
-  const ways = Array.from({ length: own.length + 1 }, (_, k) => new Map(k === 0 ? [[0, 1]] : []))
+  const ways = Array.from(
+    { length: lowerValues.length + 1 },
+    (_, k) => new Map(k === 0 ? [[0, 1]] : []),
+  )
   for (const rank of all.map(rankOf)) {
-    for (let k = own.length; k > 0; k--) {
+    for (let k = lowerValues.length; k > 0; k--) {
       for (const [total, count] of ways[k - 1] ?? []) {
         ways[k]?.set(total + rank, (ways[k]?.get(total + rank) ?? 0) + count)
       }
     }
   }
-  const observed = sum(own.map(rankOf))
+  const observed = sum(lowerValues.map(rankOf))
   const choices = [...(ways.at(-1) ?? [])]
   return (
     sum(choices.map(([total, count]) => (total <= observed ? count : 0))) /
@@ -103,10 +106,10 @@ export function rankSumP(lower: readonly number[], higher: readonly number[]): n
 function outsideInterval(count: number): number {
   let term = 0.5 ** count
   let tail = term
-  for (let outside = 0; ; outside++) {
-    term *= (count - outside) / (outside + 1)
+  for (let outsideCount = 0; ; outsideCount++) {
+    term *= (count - outsideCount) / (outsideCount + 1)
     tail += term
-    if (!(tail <= TAIL) || tail === 0) return outside
+    if (!(tail <= TAIL) || tail === 0) return outsideCount
   }
 }
 

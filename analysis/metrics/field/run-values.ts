@@ -20,7 +20,7 @@ export type Phase =
   | ('slow' | 'loss' | 'one-way' | 'pause')
   | ('recovery' | 'join' | 'traffic')
 
-/** The phases that time a detection from their mark. That of `crash` is timed from the exit. */
+/** The phases whose detection time counts from their mark. In the `crash` phase, it counts from the process's exit. */
 const DETECTIONS = new Map<string, SampleKey>([
   ['silent', 'silentDetectionS'],
   ['hung', 'hungDetectionS'],
@@ -56,7 +56,7 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
       ({ startedAtS, exit }) => startedAtS <= from.atS && (exit === null || exit.atS >= from.atS),
     )
     const members = lives.map(({ member }) => member)
-    const others = members.filter((member) => !from.members.includes(member))
+    const unaffectedMembers = members.filter((member) => !from.members.includes(member))
     const subject = lives.find(({ member }) => from.members.includes(member))
     const lengthS = to.atS - from.atS
     const changes = (pairs: readonly Pair[]) =>
@@ -74,29 +74,34 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
     }
     const detection = DETECTIONS.get(from.name)
     if (from.name === 'crash' && subject?.exit) {
-      const pairs = pairsOf(others, [subject.member])
+      const pairs = pairsOf(unaffectedMembers, [subject.member])
       add('detectionS', timeUntilAll(changes(pairs), false, subject.exit.atS))
     } else if (detection !== undefined) {
-      add(detection, timeUntilAll(changes(pairsOf(others, from.members)), false, from.atS))
+      add(
+        detection,
+        timeUntilAll(changes(pairsOf(unaffectedMembers, from.members)), false, from.atS),
+      )
     } else if (from.name === 'join' && subject !== undefined) {
       const pairs = [...pairsOf(members, [subject.member]), ...pairsOf([subject.member], members)]
       add('joinS', timeUntilAll(changes(pairs), true, subject.readyAtS ?? from.atS))
     } else if (from.name === 'recovery') {
       add('recoveryS', timeUntilAll(changes(pairsOf(members, members)), true, from.atS))
     } else if (from.name === 'slow') {
-      count('slowDeaths', others)
+      count('slowDeaths', unaffectedMembers)
     } else if (from.name === 'one-way') {
-      count('oneWayDeaths', others)
+      count('oneWayDeaths', unaffectedMembers)
     } else if (from.name === 'pause') {
       count('pauseDeaths', members)
       add('pauseRemovals', removals(from.members))
     } else if (from.name === 'loss') {
       count('lossDeaths', members)
-      const deadS = changes(pairsOf(members, members)).map((own) => unlistedS(own, window))
+      const deadS = changes(pairsOf(members, members)).map((pairChanges) =>
+        unlistedS(pairChanges, window),
+      )
       add('lossDeadShare', sum(deadS) / deadS.length / lengthS)
     } else if (from.name === 'traffic' && timeline.traffic !== null) {
-      add('bytesPerS', sent(timeline, 'bytes', window) / members.length / lengthS)
-      add('packetsPerS', sent(timeline, 'packets', window) / members.length / lengthS)
+      add('bytesPerS', sentDuring(timeline, 'bytes', window) / members.length / lengthS)
+      add('packetsPerS', sentDuring(timeline, 'packets', window) / members.length / lengthS)
     }
   }
   return values
@@ -106,7 +111,7 @@ function keyOf({ agent, member }: Pair): string {
   return `${agent} ${member}`
 }
 
-/** From the pair's transitions. Covers the observer's current life until the window ends. */
+/** The changes to one pair's listing, derived from its transitions, from the observer's last start until the window ends. */
 function changesOf(
   timeline: Timeline,
   transitions: readonly Transition[],
@@ -128,7 +133,7 @@ function changesOf(
 /** The time from `fromS` until all pairs are first in the wanted state at once; null if they never are. */
 function timeUntilAll(
   pairs: readonly (readonly Change[])[],
-  wanted: boolean,
+  shouldBeListed: boolean,
   fromS: number,
 ): number | null {
   const moments = pairs
@@ -136,7 +141,9 @@ function timeUntilAll(
     .map(({ atS }) => Math.max(atS, fromS))
     .sort((a, b) => a - b)
   const reachedS = moments.find((nowS) =>
-    pairs.every((changes) => changes.findLast(({ atS }) => atS <= nowS)?.isListed === wanted),
+    pairs.every(
+      (changes) => changes.findLast(({ atS }) => atS <= nowS)?.isListed === shouldBeListed,
+    ),
   )
   return reachedS === undefined ? null : reachedS - fromS
 }
@@ -150,7 +157,7 @@ function unlistedS(changes: readonly Change[], window: Window): number {
 }
 
 /** A sample that straddles an end of the window counts in proportion. */
-function sent({ traffic }: Timeline, unit: 'bytes' | 'packets', window: Window): number {
+function sentDuring({ traffic }: Timeline, unit: 'bytes' | 'packets', window: Window): number {
   const samples = (traffic ?? []).filter(({ fromS, toS }) => toS > fromS)
   return sum(
     samples.map(

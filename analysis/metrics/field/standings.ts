@@ -36,7 +36,7 @@ export function hasValues({ values }: Pick<FieldRun, 'values'>): boolean {
   return Object.keys(values).length > 0
 }
 
-/** The runs of whole rounds, or all of them until there is one. Serial runs do not overtake each other. */
+/** The runs of complete rounds, or all runs until one round is complete. Cost runs are serial, so they always count. */
 export function countedRuns({ runs, wholeRounds }: Field): FieldRun[] {
   return runs.filter(({ kind, round }) => !wholeRounds || kind === 'cost' || round <= wholeRounds)
 }
@@ -83,14 +83,17 @@ export function estimateOf(
   { variant, nodes }: Group,
   { key, estimator, miss, scale = 1 }: Metric,
 ): Estimate | undefined {
-  const stored = runsOf(field, { variant: keepsDefaults(entry) ? 'defaults' : variant, nodes })
+  const storedValues = runsOf(field, {
+    variant: keepsDefaults(entry) ? 'defaults' : variant,
+    nodes,
+  })
     .filter(({ name }) => name === entry.name)
     .map(({ values }) => values[key] ?? [])
   if (estimator === 'rate') {
-    const counts = stored.flatMap((one) => (Array.isArray(one) || one.hours === 0 ? [] : one))
+    const counts = storedValues.flatMap((one) => (Array.isArray(one) || one.hours === 0 ? [] : one))
     return counts.length === 0 ? undefined : rateOfRuns(counts, nodes - 1)
   }
-  const samples = stored.flatMap((one) => (Array.isArray(one) && one.length > 0 ? [one] : []))
+  const samples = storedValues.flatMap((one) => (Array.isArray(one) && one.length > 0 ? [one] : []))
   if (samples.length === 0) return undefined
   return miss === undefined ? meanOfRuns(samples, scale) : medianOfRuns(samples)
 }
@@ -119,15 +122,20 @@ export type Loss = {
 export function lossesOf(field: Field, ours: Entry): Loss[] {
   return groupsOf(field).flatMap((group) =>
     metricsOf(field, group).flatMap((metric) => {
-      const own = estimateOf(field, ours, group, metric)
-      if (own === undefined) return []
+      const ourEstimate = estimateOf(field, ours, group, metric)
+      if (ourEstimate === undefined) return []
       const ahead = standings(field, group, metric).flatMap(({ entry, estimate }) => {
         const isRepeat = group.variant === 'tuned' && keepsDefaults(ours) && keepsDefaults(entry)
-        if (entry.isOurs || isRepeat || !estimate || estimate.value >= AHEAD_BELOW * own.value)
+        if (
+          entry.isOurs ||
+          isRepeat ||
+          !estimate ||
+          estimate.value >= AHEAD_BELOW * ourEstimate.value
+        )
           return []
-        return { name: entry.name, estimate, isClear: isClearlyLower(estimate, own) }
+        return { name: entry.name, estimate, isClear: isClearlyLower(estimate, ourEstimate) }
       })
-      return ahead.length === 0 ? [] : { group, metric, estimate: own, ahead }
+      return ahead.length === 0 ? [] : { group, metric, estimate: ourEstimate, ahead }
     }),
   )
 }

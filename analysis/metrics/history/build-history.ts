@@ -45,31 +45,34 @@ export function buildHistory({
   since,
   like,
 }: HistoryRequest): History | undefined {
-  const known = commits === undefined ? undefined : new Line(commits)
-  const line = known !== undefined && runs.some((run) => known.contains(run)) ? known : undefined
+  const repositoryLine = commits === undefined ? undefined : new Line(commits)
+  const line =
+    repositoryLine !== undefined && runs.some((run) => repositoryLine.contains(run))
+      ? repositoryLine
+      : undefined
   const offLine = line === undefined ? [] : runs.filter((run) => !line.contains(run))
-  const within = runs.filter(
+  const runsInRange = runs.filter(
     (run) => (line === undefined || line.contains(run)) && isWithin(run, since, line),
   )
-  const groups = groupComparable(within).sort(mostCommitsFirst)
-  const chosen =
+  const groups = groupComparable(runsInRange).sort(mostCommitsFirst)
+  const chosenGroup =
     like === undefined ? groups[0] : groups.find((group) => group.some(({ id }) => id === like))
-  if (chosen === undefined) return undefined
-  const all = pointsOf(chosen, line)
-  const points = since?.kind === 'last' ? lastCommits(all, since.commits) : all
-  const usual = usualMetrics(chosen.some(({ hasCrashes }) => hasCrashes))
-  const shown = metrics ?? METRICS.filter(({ id }) => usual.includes(id))
-  const series = shown.map((metric) => seriesOf(points, metric))
+  if (chosenGroup === undefined) return undefined
+  const allPoints = pointsOf(chosenGroup, line)
+  const points = since?.kind === 'last' ? lastCommits(allPoints, since.commits) : allPoints
+  const defaultIds = usualMetrics(chosenGroup.some(({ hasCrashes }) => hasCrashes))
+  const quantities = metrics ?? METRICS.filter(({ id }) => defaultIds.includes(id))
+  const series = quantities.map((metric) => seriesOf(points, metric))
   const order = line === undefined ? 'time' : 'commits'
   return {
     order,
-    circumstances: chosen[0]?.circumstances ?? {},
+    circumstances: chosenGroup[0]?.circumstances ?? {},
     samples: null,
     points: points.map(({ point }) => point),
     series,
     others: groups
-      .filter((group) => group !== chosen)
-      .map((group) => otherGroup(chosen, group))
+      .filter((group) => group !== chosenGroup)
+      .map((group) => otherGroup(chosenGroup, group))
       // The sort is stable, so equally similar groups keep their order, with the most commits first.
       .sort((one, other) => one.differences.length - other.differences.length),
     warnings: historyWarnings({ order, points, series, offLine }),
@@ -138,8 +141,8 @@ function commitsIn(runs: readonly HistoryRun[]): number {
   return new Set(runs.map(({ id, commit }) => commit?.sha ?? id)).size
 }
 
-function otherGroup(shown: readonly HistoryRun[], group: readonly HistoryRun[]): OtherGroup {
-  const [here, there] = [shown[0]?.circumstances, group[0]?.circumstances]
+function otherGroup(shownRuns: readonly HistoryRun[], group: readonly HistoryRun[]): OtherGroup {
+  const [here, there] = [shownRuns[0]?.circumstances, group[0]?.circumstances]
   return {
     runs: group.length,
     commits: commitsIn(group),

@@ -8,7 +8,7 @@ import type { History, HistoryRun, HistorySeries } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 import { POINTS_MIN } from './steps.ts'
 
-type Shown = {
+type HistoryInput = {
   readonly order: History['order']
   readonly points: readonly PointWithRuns[]
   readonly series: readonly HistorySeries[]
@@ -18,50 +18,50 @@ type Shown = {
 
 const NAMED_MAX = 3
 
-export function historyWarnings(shown: Shown): Warning[] {
-  if (shown.points.length === 0) return offLine(shown)
+export function historyWarnings(input: HistoryInput): Warning[] {
+  if (input.points.length === 0) return offLine(input)
   return [
-    ...methodWarnings(shown.points.map(({ point, runs }) => ({ label: point.label, runs }))),
-    ...fewPoints(shown),
-    ...offLine(shown),
-    ...byTime(shown),
-    ...dirty(shown),
-    ...strays(shown),
-    ...single(shown),
+    ...methodWarnings(input.points.map(({ point, runs }) => ({ label: point.label, runs }))),
+    ...fewPoints(input),
+    ...offLine(input),
+    ...byTime(input),
+    ...dirty(input),
+    ...strays(input),
+    ...singleRuns(input),
   ]
 }
 
-function fewPoints({ order, series }: Shown): Warning[] {
-  const short = series.filter(({ considered }) => considered < POINTS_MIN)
-  if (short.length === 0) return []
-  const counts = [...new Set(short.map(({ considered }) => considered))]
-  const have =
+function fewPoints({ order, series }: HistoryInput): Warning[] {
+  const shortSeries = series.filter(({ considered }) => considered < POINTS_MIN)
+  if (shortSeries.length === 0) return []
+  const counts = [...new Set(shortSeries.map(({ considered }) => considered))]
+  const countsText =
     counts.length === 1
       ? `there ${counts[0] === 1 ? 'is' : 'are'} ${counts[0]}`
-      : short.map(({ id, considered }) => `${id} has ${considered}`).join(', ')
+      : shortSeries.map(({ id, considered }) => `${id} has ${considered}`).join(', ')
   return [
     {
       code: 'too-few-for-change-points',
-      message: `change points need ${POINTS_MIN} ${order === 'given' ? 'runs' : 'clean commits'}; ${have}`,
+      message: `change points need ${POINTS_MIN} ${order === 'given' ? 'runs' : 'clean commits'}; ${countsText}`,
       advice: order === 'given' ? null : 'To compare two commits, use `swimbench compare`.',
     },
   ]
 }
 
-function offLine({ offLine: runs }: Shown): Warning[] {
+function offLine({ offLine: runs }: HistoryInput): Warning[] {
   if (runs.length === 0) return []
   const shas = [...new Set(runs.map(({ commit }) => commit?.sha.slice(0, 8) ?? 'no commit'))]
-  const named = shas.slice(0, NAMED_MAX).join(', ') + (shas.length > NAMED_MAX ? ', …' : '')
+  const shasText = shas.slice(0, NAMED_MAX).join(', ') + (shas.length > NAMED_MAX ? ', …' : '')
   return [
     {
       code: 'off-line',
-      message: `${plural(runs.length, 'run')} left out: not in the first-parent history of HEAD (${named})`,
+      message: `${plural(runs.length, 'run')} left out: not in the first-parent history of HEAD (${shasText})`,
       advice: null,
     },
   ]
 }
 
-function byTime({ order, points }: Shown): Warning[] {
+function byTime({ order, points }: HistoryInput): Warning[] {
   if (order !== 'time' || points.length < 2) return []
   return [
     {
@@ -73,21 +73,21 @@ function byTime({ order, points }: Shown): Warning[] {
   ]
 }
 
-function dirty({ points }: Shown): Warning[] {
+function dirty({ points }: HistoryInput): Warning[] {
   const count = points.filter(({ point }) => point.dirty).length
   if (count === 0) return []
-  const [are, have] = count === 1 ? ['is', 'has'] : ['are', 'have']
+  const [are, has] = count === 1 ? ['is', 'has'] : ['are', 'have']
   return [
     {
       code: 'dirty-runs',
-      message: `${plural(count, 'point')} marked + ${have} uncommitted changes and ${are} ignored for change points`,
+      message: `${plural(count, 'point')} marked + ${has} uncommitted changes and ${are} ignored for change points`,
       advice: null,
     },
   ]
 }
 
 /** Reports outliers. The advice is about the newest, because it may be the first commit of a new level. */
-function strays({ order, points, series }: Shown): Warning[] {
+function strays({ order, points, series }: HistoryInput): Warning[] {
   const indices = [...new Set(series.flatMap((one) => one.strays))].sort((a, b) => a - b)
   const newest = indices.at(-1)
   if (newest === undefined) return []
@@ -101,12 +101,12 @@ function strays({ order, points, series }: Shown): Warning[] {
   const before = points.findLastIndex(
     ({ point }, index) => index < newest && !point.dirty && !indices.includes(index),
   )
-  const how = indices.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
+  const predicate = indices.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
   const command = `swimbench compare ${labelAt(before)} ${labelAt(newest)} --measure`
   return [
     {
       code: 'strays',
-      message: `${plural(indices.length, order === 'given' ? 'run' : 'commit')} ${how} for change points: ${indices.length > NAMED_MAX ? '…, ' : ''}${descriptions.join(', ')}`,
+      message: `${plural(indices.length, order === 'given' ? 'run' : 'commit')} ${predicate} for change points: ${indices.length > NAMED_MAX ? '…, ' : ''}${descriptions.join(', ')}`,
       advice:
         order === 'commits' && before >= 0
           ? `To rule out machine noise, run \`${command}\`.`
@@ -115,16 +115,18 @@ function strays({ order, points, series }: Shown): Warning[] {
   ]
 }
 
-function single({ order, points }: Shown): Warning[] {
+function singleRuns({ order, points }: HistoryInput): Warning[] {
   const clean = points.filter(({ point }) => !point.dirty)
-  const alone = clean.filter(({ runs }) => runs.length === 1).length
-  if (order === 'given' || alone === 0 || alone * 2 < clean.length) return []
-  const which =
-    alone === clean.length ? 'every commit has' : `${alone} of ${clean.length} commits have`
+  const singleRunCount = clean.filter(({ runs }) => runs.length === 1).length
+  if (order === 'given' || singleRunCount === 0 || singleRunCount * 2 < clean.length) return []
+  const subjectText =
+    singleRunCount === clean.length
+      ? 'every commit has'
+      : `${singleRunCount} of ${clean.length} commits have`
   return [
     {
       code: 'single-runs',
-      message: `${which} a single run, which says nothing about the spread between runs`,
+      message: `${subjectText} a single run, which says nothing about the spread between runs`,
       advice: 'Measure each commit several times, over different hours if you can.',
     },
   ]

@@ -13,16 +13,21 @@ const SHA_SHOWN = 8
 
 /** A repository's first-parent history, oldest first, indexed by commit hash. */
 export class Line {
-  readonly #places: ReadonlyMap<string, { readonly position: number; readonly commit: LineCommit }>
+  readonly #entriesBySha: ReadonlyMap<
+    string,
+    { readonly position: number; readonly commit: LineCommit }
+  >
 
   constructor(commits: readonly LineCommit[]) {
-    this.#places = new Map(commits.map((commit, position) => [commit.sha, { position, commit }]))
+    this.#entriesBySha = new Map(
+      commits.map((commit, position) => [commit.sha, { position, commit }]),
+    )
   }
 
   placeOf(
     sha: string | undefined,
   ): { readonly position: number; readonly commit: LineCommit } | undefined {
-    return sha === undefined ? undefined : this.#places.get(sha)
+    return sha === undefined ? undefined : this.#entriesBySha.get(sha)
   }
 
   contains(run: HistoryRun): boolean {
@@ -37,12 +42,12 @@ export function isWithin(
   line: Line | undefined,
 ): boolean {
   if (since === undefined || since.kind === 'last') return true
-  const place = line?.placeOf(run.commit?.sha)
+  const entry = line?.placeOf(run.commit?.sha)
   if (since.kind === 'date') {
-    return Date.parse(place?.commit.committedAt ?? run.startedAt ?? '') >= Date.parse(since.at)
+    return Date.parse(entry?.commit.committedAt ?? run.startedAt ?? '') >= Date.parse(since.at)
   }
   const from = line?.placeOf(since.sha)
-  return place !== undefined && from !== undefined && place.position >= from.position
+  return entry !== undefined && from !== undefined && entry.position >= from.position
 }
 
 /**
@@ -60,15 +65,15 @@ export function pointsOf(runs: readonly HistoryRun[], line: Line | undefined): P
 function pointOf(group: readonly HistoryRun[], line: Line | undefined): PointWithRuns {
   const runs = [...group].sort((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? -1 : 1))
   const [first] = runs as [HistoryRun]
-  const place = line?.placeOf(first.commit?.sha)
+  const entry = line?.placeOf(first.commit?.sha)
   const { commit } = first
   const point = {
     label: commit === null ? first.id : commit.sha.slice(0, SHA_SHOWN) + (commit.dirty ? '+' : ''),
     sha: commit?.sha ?? null,
     dirty: commit?.dirty ?? false,
-    subject: place?.commit.subject ?? null,
-    at: place?.commit.committedAt ?? first.startedAt,
-    position: place?.position ?? null,
+    subject: entry?.commit.subject ?? null,
+    at: entry?.commit.committedAt ?? first.startedAt,
+    position: entry?.position ?? null,
     runs: runs.map(({ id }) => id),
   }
   return { point, runs }

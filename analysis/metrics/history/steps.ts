@@ -11,7 +11,7 @@ import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
 import { seriesNoise, strayValues } from '../../statistics/outliers.ts'
 import { methodWarnings } from '../comparison/measurement-methods.ts'
-import { levelOf, type Ruler, rulerOf } from '../comparison/scale.ts'
+import { levelOf, rulerOf, type ScaleTransform } from '../comparison/scale.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 
@@ -24,7 +24,7 @@ const MARGIN = 0.05
 const BARE_RTT_MOVED = 0.05
 
 /** A point that has a value and no uncommitted changes. */
-type Considered = { readonly index: number; readonly value: number }
+type UsablePoint = { readonly index: number; readonly value: number }
 
 export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps'>
 
@@ -34,44 +34,45 @@ export function findSteps(
   spreads: readonly Spread[],
   quantity: Quantity,
 ): Steps {
-  const considered = points.flatMap(({ point }, index): Considered[] => {
+  const considered = points.flatMap(({ point }, index): UsablePoint[] => {
     const value = spreads[index]?.median ?? null
     return point.dirty || value === null ? [] : [{ index, value }]
   })
   const count = considered.length
   if (count < POINTS_MIN) return { considered: count, strays: [], steps: [] }
   const values = considered.map(({ value }) => value)
-  const ruler = rulerOf(quantity, values, [], MARGIN)
-  const scaled = values.map(ruler.toScale)
+  const transform = rulerOf(quantity, values, [], MARGIN)
+  const scaled = values.map(transform.toScale)
   const strays = new Set(strayValues(scaled))
-  const kept = considered.filter((_, place) => !strays.has(place))
-  const found = changePoints(scaled.filter((_, place) => !strays.has(place)))
-  const edges = [0, ...found.map(({ index }) => index), kept.length]
-  const sizeMin = Math.max(ruler.marginOnScale, seriesNoise(scaled))
-  const steps = found.map(({ index, p }, order) => {
+  const inliers = considered.filter((_, position) => !strays.has(position))
+  const detectedSteps = changePoints(scaled.filter((_, position) => !strays.has(position)))
+  const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
+  const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
+  const steps = detectedSteps.map(({ index, p }, order) => {
     const sides = {
-      before: kept.slice(edges[order], index),
-      after: kept.slice(index, edges[order + 2]),
+      before: inliers.slice(edges[order], index),
+      after: inliers.slice(index, edges[order + 2]),
     }
-    return stepOf(points, sides, quantity, ruler, { p, sizeMin })
+    return stepOf(points, sides, quantity, transform, { p, sizeMin })
   })
   return {
     considered: count,
-    strays: considered.filter((_, place) => strays.has(place)).map(({ index }) => index),
+    strays: considered.filter((_, position) => strays.has(position)).map(({ index }) => index),
     steps,
   }
 }
 
-type Sides = { readonly before: readonly Considered[]; readonly after: readonly Considered[] }
+type Sides = { readonly before: readonly UsablePoint[]; readonly after: readonly UsablePoint[] }
 
 function stepOf(
   points: readonly PointWithRuns[],
   { before, after }: Sides,
   quantity: Quantity,
-  ruler: Ruler,
+  transform: ScaleTransform,
   { p, sizeMin }: { readonly p: number; readonly sizeMin: number },
 ): HistoryStep {
-  const onScale = (side: readonly Considered[]) => side.map(({ value }) => ruler.toScale(value))
+  const onScale = (side: readonly UsablePoint[]) =>
+    side.map(({ value }) => transform.toScale(value))
   const effect = welchEffect(onScale(before), onScale(after), ALPHA)
   const difference = effect?.estimate ?? 0
   const interval = effect?.interval ?? null
@@ -79,11 +80,12 @@ function stepOf(
   return {
     from,
     to,
-    before: levelOf(onScale(before), ruler) ?? 0,
-    after: levelOf(onScale(after), ruler) ?? 0,
-    scale: ruler.scale,
-    change: ruler.toChange(difference),
-    interval: interval === null ? null : [ruler.toChange(interval[0]), ruler.toChange(interval[1])],
+    before: levelOf(onScale(before), transform) ?? 0,
+    after: levelOf(onScale(after), transform) ?? 0,
+    scale: transform.scale,
+    change: transform.toChange(difference),
+    interval:
+      interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
     p,
     isSlight: Math.abs(difference) < sizeMin,
     direction: difference < 0 === (quantity.better === 'lower') ? 'better' : 'worse',
@@ -118,15 +120,17 @@ function methodChanged(...ends: readonly (PointWithRuns | undefined)[]): string[
 }
 
 function bareRttMoved(points: readonly PointWithRuns[], { before, after }: Sides): string[] {
-  const bareRttOf = (side: readonly Considered[]) => {
-    const known = side.flatMap(({ index }) =>
+  const bareRttOf = (side: readonly UsablePoint[]) => {
+    const bareRttsS = side.flatMap(({ index }) =>
       (points[index]?.runs ?? []).flatMap(({ bareRttP50S }) => bareRttP50S ?? []),
     )
-    return known.length === 0 ? undefined : median(known)
+    return bareRttsS.length === 0 ? undefined : median(bareRttsS)
   }
   const [older, newer] = [bareRttOf(before), bareRttOf(after)]
   if (older === undefined || newer === undefined || older <= 0) return []
-  const moved = newer / older - 1
-  if (Math.abs(moved) <= BARE_RTT_MOVED) return []
-  return [`baseline RTT ${moved < 0 ? '−' : '+'}${formatPercent(Math.abs(moved))}`]
+  const relativeChange = newer / older - 1
+  if (Math.abs(relativeChange) <= BARE_RTT_MOVED) return []
+  return [
+    `baseline RTT ${relativeChange < 0 ? '−' : '+'}${formatPercent(Math.abs(relativeChange))}`,
+  ]
 }

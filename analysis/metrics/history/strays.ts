@@ -5,10 +5,10 @@ export function clampOutliers(
   values: readonly (number | null)[],
   strays: readonly number[],
 ): readonly (number | null)[] {
-  const others = values.flatMap((value, index) =>
+  const inliers = values.flatMap((value, index) =>
     value === null || strays.includes(index) ? [] : value,
   )
-  const [low, high] = [Math.min(...others), Math.max(...others)]
+  const [low, high] = [Math.min(...inliers), Math.max(...inliers)]
   return values.map((value, index) =>
     value === null || !strays.includes(index) ? value : Math.max(low, Math.min(high, value)),
   )

@@ -9,12 +9,12 @@ export const BARE_RTT_MOVED_RATIO = 1.25
  * and with non-overlapping intervals for the two medians. Otherwise undefined.
  */
 export function bareRttMove({ before, after }: BareRtt): number | undefined {
-  if (!before?.p50 || !after?.p50 || !areApart(before, after)) return undefined
+  if (!before?.p50 || !after?.p50 || !haveDisjointIntervals(before, after)) return undefined
   const ratio = after.p50 / before.p50
   return Math.max(ratio, 1 / ratio) > BARE_RTT_MOVED_RATIO ? ratio : undefined
 }
 
-function areApart(one: Distribution, other: Distribution): boolean {
+function haveDisjointIntervals(one: Distribution, other: Distribution): boolean {
   const [a, b] = [one.intervals.p50, other.intervals.p50]
   return a !== null && b !== null && (a[1] < b[0] || b[1] < a[0])
 }

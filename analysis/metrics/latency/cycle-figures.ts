@@ -29,7 +29,7 @@ export class CycleFigures {
   /** Cycles so far. */
   count = 0
   readonly #byAgent = new Map<string, AgentSamples>()
-  #others: AgentSamples | undefined
+  #overflowSamples: AgentSamples | undefined
   readonly #slowest = new SlowestCycles()
 
   /** Adds a cycle with weight `times`. Returns its number for `takeSplit`. */
@@ -68,7 +68,7 @@ export class CycleFigures {
 
   /** Null where no cycle could be split. */
   get segments(): Segments | null {
-    const all = this.#all
+    const all = this.#allSamples
     const countOf = (samples: (of: AgentSamples) => Samples | undefined) =>
       all.reduce((sum, of) => sum + (samples(of)?.count ?? 0), 0)
     const cycles = countOf(({ segments }) => segments[0])
@@ -88,40 +88,40 @@ export class CycleFigures {
   }
 
   ofAgent(agent: string): { readonly rtt: Distribution; readonly lag: Distribution } {
-    const of = this.#byAgent.get(agent)
+    const agentSamples = this.#byAgent.get(agent)
     const summary = (samples: Samples | undefined) => summarizeSamples(samples ? [samples] : [])
-    return { rtt: summary(of?.rtt), lag: summary(of?.lag) }
+    return { rtt: summary(agentSamples?.rtt), lag: summary(agentSamples?.lag) }
   }
 
   #summary(samples: (of: AgentSamples) => Samples): Distribution {
-    return summarizeSamples(this.#all.map(samples))
+    return summarizeSamples(this.#allSamples.map(samples))
   }
 
   #samplesOf(agent: string): AgentSamples {
-    const known = this.#byAgent.get(agent)
-    if (known !== undefined) return known
+    const existing = this.#byAgent.get(agent)
+    if (existing !== undefined) return existing
     if (this.#byAgent.size < AGENTS_MAX) {
-      const own = this.#newSamples()
-      this.#byAgent.set(agent, own)
-      return own
+      const created = this.#newSamples()
+      this.#byAgent.set(agent, created)
+      return created
     }
-    this.#others ??= this.#newSamples()
-    return this.#others
+    this.#overflowSamples ??= this.#newSamples()
+    return this.#overflowSamples
   }
 
   #newSamples(): AgentSamples {
     const segments = SEGMENT_NAMES.map(() => new Samples())
-    const of = { rtt: new Samples(), relayed: new Samples(), lag: new Samples(), segments }
-    if (this.count > WHOLE_CYCLES_MAX) coarsen(of)
-    return of
+    const samples = { rtt: new Samples(), relayed: new Samples(), lag: new Samples(), segments }
+    if (this.count > WHOLE_CYCLES_MAX) coarsen(samples)
+    return samples
   }
 
-  get #all(): readonly AgentSamples[] {
-    return [...this.#byAgent.values(), ...(this.#others ? [this.#others] : [])]
+  get #allSamples(): readonly AgentSamples[] {
+    return [...this.#byAgent.values(), ...(this.#overflowSamples ? [this.#overflowSamples] : [])]
   }
 
   #coarsen(): void {
-    for (const of of this.#all) coarsen(of)
+    for (const samples of this.#allSamples) coarsen(samples)
   }
 }
 

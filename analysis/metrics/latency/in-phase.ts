@@ -1,6 +1,6 @@
 /**
- * Heartbeats from timers that fire at almost the same moment look like requests and replies. These tests recognize
- * them by what a reply is not: a message that its sender would have sent anyway.
+ * Heartbeats from timers that fire at almost the same moment look like requests and replies. These tests tell them apart:
+ * unlike a true reply, a heartbeat would have been sent even without the preceding message.
  */
 import { median } from 'simple-statistics'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -23,7 +23,7 @@ export function areTimersInPhase(
   context: Context,
 ): boolean {
   const oneSided = oneSidedRequests(answered, context)
-  if (isFew(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
+  if (isSmallShare(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
   // Either some members answer probes and send none, or their timers fire last. In the second case, leaving them out
   // only exposes the members whose timers fire second to last. In the first, the others still probe each other.
   const mutual = [...Map.groupBy(answered, ({ to }) => to).values()]
@@ -33,15 +33,15 @@ export function areTimersInPhase(
     .flat()
     .sort((a, b) => a.sentNs - b.sentNs)
   return (
-    mutual.length < (haveOwnSizes(mutual) ? 1 : 2) * EVIDENCE_MIN ||
-    !isFew(oneSidedRequests(mutual, context), mutual) ||
+    mutual.length < (haveDistinctReplySizes(mutual) ? 1 : 2) * EVIDENCE_MIN ||
+    !isSmallShare(oneSidedRequests(mutual, context), mutual) ||
     lookLikeHeartbeats(traffic, mutual, context) ||
     lookLikeHeartbeats(traffic, answered, context)
   )
 }
 
-function isFew(some: ReadonlySet<Message>, answered: readonly Message[]): boolean {
-  return some.size <= 0.1 * answered.filter(({ reply }) => reply?.arrivesNs !== null).length
+function isSmallShare(subset: ReadonlySet<Message>, answered: readonly Message[]): boolean {
+  return subset.size <= 0.1 * answered.filter(({ reply }) => reply?.arrivesNs !== null).length
 }
 
 function lookLikeHeartbeats(
@@ -49,7 +49,7 @@ function lookLikeHeartbeats(
   answered: readonly Message[],
   context: Context,
 ): boolean {
-  if (haveOwnSizes(answered)) return false
+  if (haveDistinctReplySizes(answered)) return false
   return (
     repliesReplaceOwnMessages(traffic, answered, context) ||
     areRepliesEvenlySpaced(traffic, answered, context)
@@ -57,11 +57,11 @@ function lookLikeHeartbeats(
 }
 
 /** A heartbeat has the same size whether it comes first or second. Sizes that only replies have prove their role. */
-function haveOwnSizes(answered: readonly Message[]): boolean {
+function haveDistinctReplySizes(answered: readonly Message[]): boolean {
   const requests = Map.groupBy(answered, ({ bytes }) => bytes)
   const bySize = Map.groupBy(answered, ({ reply }) => reply?.bytes ?? 0)
-  const proven = [...bySize].flatMap(([bytes, same]) =>
-    same.length >= EVIDENCE_MIN * Math.max(1, requests.get(bytes)?.length ?? 0) ? same : [],
+  const proven = [...bySize].flatMap(([bytes, sameSize]) =>
+    sameSize.length >= EVIDENCE_MIN * Math.max(1, requests.get(bytes)?.length ?? 0) ? sameSize : [],
   )
   return proven.length >= 0.7 * answered.length
 }
@@ -74,16 +74,16 @@ function oneSidedRequests(
   answered: readonly Message[],
   { periodNs, observer }: Context,
 ): Set<Message> {
-  const asked = Map.groupBy(answered, ({ from }) => from)
+  const requestsBySender = Map.groupBy(answered, ({ from }) => from)
   const delivered = answered.filter(({ reply }) => reply?.arrivesNs !== null)
   const oneSided = [...Map.groupBy(delivered, ({ to }) => to)].flatMap(([replier, requests]) => {
-    const own = asked.get(replier) ?? []
+    const replierRequests = requestsBySender.get(replier) ?? []
     // Only a part of another member's requests reaches an observer.
     if (replier !== (observer ?? replier))
-      return own.length === 0 && requests.length >= EVIDENCE_MIN ? requests : []
+      return replierRequests.length === 0 && requests.length >= EVIDENCE_MIN ? requests : []
     return requests.filter(
       ({ sentNs }) =>
-        sentBetween(own, sentNs - 3 * periodNs, sentNs + 3 * periodNs, 1).length === 0,
+        sentBetween(replierRequests, sentNs - 3 * periodNs, sentNs + 3 * periodNs, 1).length === 0,
     )
   })
   return new Set(oneSided)
@@ -98,14 +98,14 @@ function repliesReplaceOwnMessages(
   answered: readonly Message[],
   { periodNs }: Context,
 ): boolean {
-  const replied = new Set(answered.map(({ reply }) => reply))
+  const replyMessages = new Set(answered.map(({ reply }) => reply))
   let [covariance, variance] = [0, 0]
   for (const { to, reply } of answered) {
     const sent = traffic.bySender.get(to) ?? []
     const [now, later] = [0, periodNs].map((shiftNs) => {
       const atNs = (reply?.sentNs ?? 0) + shiftNs
       const near = sentBetween(sent, atNs - periodNs / 8, atNs + periodNs / 8)
-      const replies = near.filter((one) => replied.has(one)).length
+      const replies = near.filter((one) => replyMessages.has(one)).length
       return { replies, own: near.length - replies }
     })
     if (now === undefined || later === undefined) continue
@@ -122,7 +122,7 @@ function areRepliesEvenlySpaced(
   { isOnTimer }: Context,
 ): boolean {
   const replies = new Set(answered.map(({ reply }) => reply))
-  let [even, all] = [0, 0]
+  let [evenCount, replyCount] = [0, 0]
   for (const link of new Set(answered.map(({ from, to }) => traffic.link(to, from)))) {
     const gapsNs = link.slice(1).map(({ sentNs }, at) => sentNs - (link[at]?.sentNs ?? 0))
     const usualNs = gapsNs.length === 0 ? 0 : median(gapsNs)
@@ -133,9 +133,9 @@ function areRepliesEvenlySpaced(
     const isRing = isOnTimer && link.every(({ isReply }) => isReply)
     for (let at = 1; at < link.length - 1; at++) {
       if (!replies.has(link[at])) continue
-      all += 1
-      if (!isInTurn && !isRing && isUsual(gapsNs[at - 1]) && isUsual(gapsNs[at])) even += 1
+      replyCount += 1
+      if (!isInTurn && !isRing && isUsual(gapsNs[at - 1]) && isUsual(gapsNs[at])) evenCount += 1
     }
   }
-  return even > 0.6 * all
+  return evenCount > 0.6 * replyCount
 }

@@ -79,29 +79,32 @@ export function inferCycles(transfers: readonly Transfer[], observer?: string): 
   if (timer === undefined) return { withheld: TOO_FEW_MESSAGES }
 
   const ticks = probesOf(traffic, timer, (one) => {
-    if (one.isReply) return ownReply(traffic, one, windowNs) === undefined ? 0 : MISTAKEN_WEIGHT
+    if (one.isReply)
+      return unpairedResponse(traffic, one, windowNs) === undefined ? 0 : MISTAKEN_WEIGHT
     return weightOf(one, likeness(one) * (indirect.has(one) ? 0.1 : 1))
   })
-  const isSeen = ({ from }: Message): boolean => from === (observer ?? from)
-  const onTicks = ticks.filter((one) => one.reply && isDirect(one) && isSeen(one))
-  const periodicShare = onTicks.length / answered.filter(isSeen).length
+  const isFromObserver = ({ from }: Message): boolean => from === (observer ?? from)
+  const onTicks = ticks.filter((one) => one.reply && isDirect(one) && isFromObserver(one))
+  const periodicShare = onTicks.length / answered.filter(isFromObserver).length
   // Without a timer to go by, there must be little one-way traffic that could be mistaken for requests.
   const receipts = receiptsOf(traffic, windowNs)
   const arrived = traffic.messages.filter(({ arrivesNs }) => arrivesNs !== null)
-  const oneWay =
+  const oneWayShare =
     arrived.filter((one) => !one.reply && !one.isReply && !receipts.has(one)).length /
     arrived.length
-  const isOnePerTick = ticks.filter(isSeen).length >= 0.8 * answered.filter(isSeen).length
-  const isOnTimer = (isOnePerTick && periodicShare >= 0.6) || clearScore < 0.8 || oneWay > 0.2
+  const isOnePerTick =
+    ticks.filter(isFromObserver).length >= 0.8 * answered.filter(isFromObserver).length
+  const isOnTimer = (isOnePerTick && periodicShare >= 0.6) || clearScore < 0.8 || oneWayShare > 0.2
   if (isOnTimer && periodicShare < 0.6) return { withheld: AMBIGUOUS }
-  const all = isOnTimer
+  const allRequests = isOnTimer
     ? withCrossingsUndone(traffic, ticks, windowNs)
     : withoutSlowReplies(traffic.messages.filter((one) => isDirect(one) && !receipts.has(one)))
-  const requests = all.filter(isSeen)
+  const requests = allRequests.filter(isFromObserver)
   const delivered = requests.filter(({ arrivesNs }) => arrivesNs !== null)
-  const prompt = delivered.filter(({ reply }) => reply !== undefined)
-  if (prompt.length < Math.max(PAIRS_MIN, delivered.length / 2)) return { withheld: AMBIGUOUS }
-  const pairs = observer === undefined ? prompt : answered
+  const promptlyAnswered = delivered.filter(({ reply }) => reply !== undefined)
+  if (promptlyAnswered.length < Math.max(PAIRS_MIN, delivered.length / 2))
+    return { withheld: AMBIGUOUS }
+  const pairs = observer === undefined ? promptlyAnswered : answered
   if (areTimersInPhase(traffic, pairs, { ...timer, isOnTimer, observer })) {
     return { withheld: IN_PHASE }
   }
@@ -114,12 +117,12 @@ export function inferCycles(transfers: readonly Transfer[], observer?: string): 
   }
 }
 
-/** By member. Requests that are sent together count once. */
-function sendTimes(requests: readonly Message[], windowNs: number, only?: string): number[][] {
+/** The times at which each member sent requests. Requests that are sent together count once. */
+function sendTimes(requests: readonly Message[], windowNs: number, observer?: string): number[][] {
   const togetherNs = Math.min(windowNs, 5e6)
   return [...Map.groupBy(requests, ({ from }) => from)]
-    .filter(([member]) => member === (only ?? member))
-    .map(([, own]) => own.map(({ sentNs }) => sentNs))
+    .filter(([member]) => member === (observer ?? member))
+    .map(([, memberRequests]) => memberRequests.map(({ sentNs }) => sentNs))
     .map((times) =>
       times.filter((atNs, at) => at === 0 || atNs - (times[at - 1] ?? 0) > togetherNs),
     )
@@ -132,7 +135,7 @@ function receiptsOf(traffic: Traffic, windowNs: number): Set<Message> {
   return new Set(next.filter(({ reply }) => reply === undefined))
 }
 
-/** A reply that missed the window pairs up with the third message. Its size gives it away. */
+/** A reply that missed the window is mistaken for a request and paired with the third message. Its size identifies it. */
 function withoutSlowReplies(requests: readonly Message[]): Message[] {
   const scores = requests.map(({ replyScore }) => replyScore).sort((a, b) => a - b)
   const usualScore = scores[scores.length >> 1] ?? 0
@@ -157,7 +160,11 @@ function probesOf(traffic: Traffic, timer: ProbeTimer, weigh: (one: Message) => 
     .sort((a, b) => a.sentNs - b.sentNs)
 }
 
-function ownReply(traffic: Traffic, message: Message, windowNs: number): Message | undefined {
+function unpairedResponse(
+  traffic: Traffic,
+  message: Message,
+  windowNs: number,
+): Message | undefined {
   return traffic.responses(message, windowNs).find(({ isReply }) => !isReply)
 }
 
@@ -172,7 +179,7 @@ function withCrossingsUndone(
 ): Message[] {
   const requests = new Set(ticks)
   for (const probe of ticks.filter(({ isReply }) => isReply)) {
-    const ack = ownReply(traffic, probe, windowNs)
+    const ack = unpairedResponse(traffic, probe, windowNs)
     const first = traffic.link(probe.to, probe.from).find(({ reply }) => reply === probe)
     if (ack === undefined || first === undefined) {
       requests.delete(probe)
@@ -193,22 +200,33 @@ function findRelays(
   windowNs: number,
 ): Map<Message, InferredRelay<Message>[]> {
   const relays = new Map<Message, InferredRelay<Message>[]>()
-  const taken = new Set<Message>()
-  for (const failed of traffic.messages) {
-    if (!isRequest(failed) || taken.has(failed) || (failed.reply?.arrivesNs ?? null) !== null)
+  const assigned = new Set<Message>()
+  for (const failedPing of traffic.messages) {
+    if (
+      !isRequest(failedPing) ||
+      assigned.has(failedPing) ||
+      (failedPing.reply?.arrivesNs ?? null) !== null
+    )
       continue
-    const found: InferredRelay<Message>[] = []
-    const sent = traffic.bySender.get(failed.from) ?? []
-    for (const request of sentBetween(sent, failed.sentNs + 1e6, failed.sentNs + FALLBACK_NS, 64)) {
-      if (request.to === failed.to && isRequest(request) && !taken.has(request)) break
-      const relay = taken.has(request) ? undefined : relayOf(traffic, request, failed.to, windowNs)
-      if (relay === undefined || taken.has(relay.ping)) continue
+    const relaysOfPing: InferredRelay<Message>[] = []
+    const sent = traffic.bySender.get(failedPing.from) ?? []
+    for (const request of sentBetween(
+      sent,
+      failedPing.sentNs + 1e6,
+      failedPing.sentNs + FALLBACK_NS,
+      64,
+    )) {
+      if (request.to === failedPing.to && isRequest(request) && !assigned.has(request)) break
+      const relay = assigned.has(request)
+        ? undefined
+        : relayOf(traffic, request, failedPing.to, windowNs)
+      if (relay === undefined || assigned.has(relay.ping)) continue
       // A prober asks all its relays at once.
-      if (request.sentNs - (found[0]?.request.sentNs ?? request.sentNs) > windowNs) break
-      taken.add(request).add(relay.ping)
-      found.push(relay)
+      if (request.sentNs - (relaysOfPing[0]?.request.sentNs ?? request.sentNs) > windowNs) break
+      assigned.add(request).add(relay.ping)
+      relaysOfPing.push(relay)
     }
-    if (found.length > 0) relays.set(failed, found)
+    if (relaysOfPing.length > 0) relays.set(failedPing, relaysOfPing)
   }
   return relays
 }
@@ -234,14 +252,14 @@ function relayOf(
 
 /** The slow replies are the tail of the distribution: a spare message of a reply's size answers an open request. */
 function pairLateReplies(traffic: Traffic, requests: readonly Message[], withinNs: number): void {
-  const chosen = new Set(requests)
+  const knownRequests = new Set(requests)
   const scores = requests.flatMap(({ reply }) => reply?.replyScore ?? []).sort((a, b) => a - b)
   const scoreMin = (scores[scores.length >> 1] ?? 1) / 3
   for (const request of requests) {
     if (request.reply !== undefined) continue
     request.reply = traffic
       .responses(request, withinNs)
-      .find((one) => !one.isReply && !chosen.has(one) && one.replyScore >= scoreMin)
+      .find((one) => !one.isReply && !knownRequests.has(one) && one.replyScore >= scoreMin)
     if (request.reply !== undefined) request.reply.isReply = true
   }
 }

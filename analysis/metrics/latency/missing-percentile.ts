@@ -31,9 +31,11 @@ export function roughPercentile(
   percentile: PercentileName,
   slowest: RunRecord['slowest'] = [],
 ): number | null {
-  const slower = count - Math.ceil(PERCENTILES[percentile] * count - 1e-9)
-  const direct = slowest.filter(({ outcome }) => outcome === 'acked')
-  return rough?.[percentile] ?? (slower === 0 ? max : (direct[slower]?.answerS ?? null))
+  const slowerCount = count - Math.ceil(PERCENTILES[percentile] * count - 1e-9)
+  const directlyAcked = slowest.filter(({ outcome }) => outcome === 'acked')
+  return (
+    rough?.[percentile] ?? (slowerCount === 0 ? max : (directlyAcked[slowerCount]?.answerS ?? null))
+  )
 }
 
 /** The longest probe interval, in milliseconds, at which the same run would have enough samples. */
@@ -54,6 +56,6 @@ export function secondsFor(samples: number, samplesPerSecond: number): number {
 /** Like `secondsFor`, formatted for `--duration`: `1m42s`. */
 export function durationFor(samples: number, samplesPerSecond: number): string {
   const seconds = secondsFor(samples, samplesPerSecond)
-  const whole = seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60
-  return formatDurationShort(whole).replace(' ', '')
+  const roundedS = seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60
+  return formatDurationShort(roundedS).replace(' ', '')
 }

@@ -90,7 +90,8 @@ export function replyWindow(traffic: Traffic): ReplyWindow | undefined {
   const { messages } = traffic
   const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
   const delaysNs: number[] = []
-  // How soon each message followed one from its recipient. If that is sooner than it is followed, it is the reply.
+  // How soon each message followed one from its recipient. A message that follows much sooner than it is answered is
+  // itself a reply.
   const leadsNs = new Map<Message, number>()
   let chancePerNs = 0
   for (const message of messages) {
@@ -111,10 +112,10 @@ export function replyWindow(traffic: Traffic): ReplyWindow | undefined {
     return { windowNs, typicalNs: delaysNs[count >> 1] ?? 0, excess: count - 1.5 * chance }
   })
   // A narrow window makes few false pairs. The replies that it misses are found later, from their requests.
-  const most = Math.max(...windows.map(({ excess }) => excess))
+  const excessMax = Math.max(...windows.map(({ excess }) => excess))
   return windows.find(
     ({ windowNs, typicalNs, excess }) =>
-      excess === most || (excess >= 0.7 * most && windowNs >= 4 * typicalNs),
+      excess === excessMax || (excess >= 0.7 * excessMax && windowNs >= 4 * typicalNs),
   )
 }
 
@@ -165,42 +166,52 @@ function score(
   isAnswered: (message: Message) => boolean,
   reactions: ReadonlySet<Message>,
 ): void {
-  const places = placesInBursts(traffic, reactions)
-  const [bySize, byPlace, byBoth, replies] = [new Rates(), new Rates(), new Rates(), new Rates()]
+  const burstPositions = positionsInBursts(traffic, reactions)
+  const [bySize, byPosition, byBoth, replies] = [
+    new SmoothedRates(),
+    new SmoothedRates(),
+    new SmoothedRates(),
+    new SmoothedRates(),
+  ]
   for (const message of traffic.messages) {
-    const [size, place] = [message.bytes, places.get(message) ?? 'reaction']
+    const [size, burstPosition] = [message.bytes, burstPositions.get(message) ?? 'reaction']
     replies.add(size, reactions.has(message))
     if (message.arrivesNs === null) continue
     bySize.add(size, isAnswered(message))
-    byPlace.add(place, isAnswered(message))
-    byBoth.add(`${size} ${place}`, isAnswered(message))
+    byPosition.add(burstPosition, isAnswered(message))
+    byBoth.add(`${size} ${burstPosition}`, isAnswered(message))
   }
   for (const message of traffic.messages) {
-    const [size, place] = [message.bytes, places.get(message) ?? 'reaction']
-    const prior = bySize.of(size, byPlace.of(place, 0.5))
-    message.requestScore = byBoth.of(`${size} ${place}`, prior)
+    const [size, burstPosition] = [message.bytes, burstPositions.get(message) ?? 'reaction']
+    const prior = bySize.of(size, byPosition.of(burstPosition, 0.5))
+    message.requestScore = byBoth.of(`${size} ${burstPosition}`, prior)
     message.replyScore = replies.of(size, 0.5)
   }
 }
 
-/** `2/3` is the second of three. Possible replies are left out. */
-function placesInBursts(traffic: Traffic, reactions: ReadonlySet<Message>): Map<Message, string> {
-  const places = new Map<Message, string>()
+/** Each message's position in its burst of sends: `2/3` is the second of three. Possible replies are left out. */
+function positionsInBursts(
+  traffic: Traffic,
+  reactions: ReadonlySet<Message>,
+): Map<Message, string> {
+  const burstPositions = new Map<Message, string>()
   for (const sent of traffic.bySender.values()) {
-    const own = sent.filter((message) => !reactions.has(message))
+    const unprompted = sent.filter((message) => !reactions.has(message))
     let first = 0
-    for (const [index, { sentNs }] of own.entries()) {
-      if ((own[index + 1]?.sentNs ?? Number.POSITIVE_INFINITY) - sentNs <= BURST_GAP_NS) continue
-      const burst = own.slice(first, index + 1)
-      for (const [at, message] of burst.entries()) places.set(message, `${at + 1}/${burst.length}`)
+    for (const [index, { sentNs }] of unprompted.entries()) {
+      if ((unprompted[index + 1]?.sentNs ?? Number.POSITIVE_INFINITY) - sentNs <= BURST_GAP_NS)
+        continue
+      const burst = unprompted.slice(first, index + 1)
+      for (const [at, message] of burst.entries())
+        burstPositions.set(message, `${at + 1}/${burst.length}`)
       first = index + 1
     }
   }
-  return places
+  return burstPositions
 }
 
-/** Shares by class. That of a rare class stays near the prior. */
-class Rates {
+/** The share of hits in each class of messages. The share of a rare class stays near the prior. */
+class SmoothedRates {
   readonly #classes = new Map<string | number, { hits: number; count: number }>()
 
   add(key: string | number, isHit: boolean): void {

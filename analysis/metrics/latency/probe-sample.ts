@@ -38,23 +38,29 @@ export class ProbeSample {
   }
 }
 
-/** Thins the table to at most `each` of the slowest rows, and about as many others. */
-export function thinned(table: ProbeTable, each: number, random: () => number): ProbeTableBuilder {
-  const isSlow = slowestOf(table, each)
-  let others = 0
+/** Thins the table to at most `rowsPerKind` of the slowest rows, and about as many others. */
+export function thinned(
+  table: ProbeTable,
+  rowsPerKind: number,
+  random: () => number,
+): ProbeTableBuilder {
+  const isSlow = slowestOf(table, rowsPerKind)
+  let otherCycles = 0
   for (let row = 0; row < table.length; row += 1) {
-    if (!isSlow(row)) others += table.cycles[row] as number
+    if (!isSlow(row)) otherCycles += table.cycles[row] as number
   }
-  const cyclesMax = others / each
+  const cyclesMax = otherCycles / rowsPerKind
   const rows = new ProbeTableBuilder()
-  const open: ({ row: number; cycles: number } | undefined)[] = PROBE_OUTCOMES.map(() => undefined)
-  const close = (group: (typeof open)[number]) => {
+  const openGroups: ({ row: number; cycles: number } | undefined)[] = PROBE_OUTCOMES.map(
+    () => undefined,
+  )
+  const close = (group: (typeof openGroups)[number]) => {
     if (group !== undefined) rows.append(cycleAt(table, group.row), group.cycles)
   }
   for (let row = 0; row < table.length; row += 1) {
     const cycles = table.cycles[row] as number
     const outcome = table.outcome[row] as number
-    const group = open[outcome]
+    const group = openGroups[outcome]
     if (isSlow(row)) {
       rows.append(cycleAt(table, row), cycles)
     } else if (group !== undefined && group.cycles + cycles <= cyclesMax) {
@@ -62,16 +68,16 @@ export function thinned(table: ProbeTable, each: number, random: () => number): 
       if (random() * group.cycles < cycles) group.row = row
     } else {
       close(group)
-      open[outcome] = { row, cycles }
+      openGroups[outcome] = { row, cycles }
     }
   }
-  open.forEach(close)
+  openGroups.forEach(close)
   return rows
 }
 
-/** Returns a predicate for the slowest rows, of which there are at most `most`. A timeout counts as infinitely slow. */
-function slowestOf({ answerS, length }: ProbeTable, most: number): (row: number) => boolean {
+/** Returns a predicate for the slowest rows, of which there are at most `rowsMax`. A timeout counts as infinitely slow. */
+function slowestOf({ answerS, length }: ProbeTable, rowsMax: number): (row: number) => boolean {
   // NaN comes last.
-  const limitS = answerS.toSorted()[length - most - 1] ?? 0
+  const limitS = answerS.toSorted()[length - rowsMax - 1] ?? 0
   return (row) => !Number.isNaN(limitS) && !((answerS[row] as number) <= limitS)
 }

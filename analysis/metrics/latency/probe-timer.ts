@@ -22,11 +22,11 @@ export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer |
   const gapsNs = gapsAt(1).sort((a, b) => a - b)
   if (gapsNs.length === 0) return undefined
   const exactNs = commonGap([gapsNs, gapsAt(2), gapsAt(3), gapsAt(4)].flat(), gapsNs.length / 2)
-  const near = (centreNs: number): number[] =>
+  const gapsNear = (centreNs: number): number[] =>
     gapsNs.filter((gapNs) => Math.abs(gapNs - centreNs) <= TOLERANCE_MAX * centreNs)
   if (exactNs !== undefined) return { periodNs: exactNs, tolerance: TOLERANCE_MIN }
-  const periodNs = median(near(gapsNs[Math.floor(0.35 * gapsNs.length)] as number))
-  const errors = near(periodNs).map((gapNs) => Math.abs(gapNs / periodNs - 1))
+  const periodNs = median(gapsNear(gapsNs[Math.floor(0.35 * gapsNs.length)] as number))
+  const errors = gapsNear(periodNs).map((gapNs) => Math.abs(gapNs / periodNs - 1))
   const tolerance = Math.min(TOLERANCE_MAX, Math.max(TOLERANCE_MIN, 3 * quantile(errors, 0.6)))
   return { periodNs, tolerance }
 }
@@ -38,42 +38,42 @@ function commonGap(gapsNs: number[], countMin: number): number | undefined {
     const limitNs = gapNs * (1 + TOLERANCE_MIN)
     return firstWhere(first, gapsNs.length, (index) => (gapsNs[index] as number) > limitNs) - first
   })
-  const most = counts.reduce((a, b) => Math.max(a, b), 0)
-  if (most < countMin) return undefined
-  const first = counts.findIndex((count) => count >= 0.75 * most)
+  const highestCount = counts.reduce((a, b) => Math.max(a, b), 0)
+  if (highestCount < countMin) return undefined
+  const first = counts.findIndex((count) => count >= 0.75 * highestCount)
   return gapsNs[first + ((counts[first] ?? 0) >> 1)]
 }
 
 /** The heaviest sequence of one member's candidates that keeps to the timer. They are in the order of sending. */
-export function onTimer<One extends Candidate>(
-  candidates: readonly One[],
+export function onTimer<Item extends Candidate>(
+  candidates: readonly Item[],
   timer: ProbeTimer,
-): One[] {
-  type Step = { readonly one: One; readonly total: number; readonly before: Step | undefined }
+): Item[] {
+  type Step = { readonly item: Item; readonly total: number; readonly before: Step | undefined }
   const steps: Step[] = []
   // The best of the steps that are too long ago for the timer to matter.
-  let distant: Step | undefined
-  let recent = 0
-  for (const one of candidates) {
-    for (; recent < steps.length; recent++) {
-      const step = steps[recent] as Step
-      if (one.sentNs - step.one.sentNs <= 3.5 * timer.periodNs) break
-      if (step.total > (distant?.total ?? 0)) distant = step
+  let bestDistantStep: Step | undefined
+  let firstRecentIndex = 0
+  for (const item of candidates) {
+    for (; firstRecentIndex < steps.length; firstRecentIndex++) {
+      const step = steps[firstRecentIndex] as Step
+      if (item.sentNs - step.item.sentNs <= 3.5 * timer.periodNs) break
+      if (step.total > (bestDistantStep?.total ?? 0)) bestDistantStep = step
     }
-    let [before, total] = [distant, (distant?.total ?? 0) - SLIPPED]
-    for (let index = recent; index < steps.length; index++) {
+    let [before, total] = [bestDistantStep, (bestDistantStep?.total ?? 0) - SLIPPED]
+    for (let index = firstRecentIndex; index < steps.length; index++) {
       const step = steps[index] as Step
-      const through = step.total - costOf(one.sentNs - step.one.sentNs, timer)
-      if (through > total) [before, total] = [step, through]
+      const totalViaStep = step.total - costOf(item.sentNs - step.item.sentNs, timer)
+      if (totalViaStep > total) [before, total] = [step, totalViaStep]
     }
-    steps.push({ one, total: total + one.weight, before })
+    steps.push({ item, total: total + item.weight, before })
   }
-  const chosen: One[] = []
+  const chosen: Item[] = []
   let last = steps.reduce<Step | undefined>(
     (best, step) => (step.total > (best?.total ?? 0) ? step : best),
     undefined,
   )
-  for (; last !== undefined; last = last.before) chosen.push(last.one)
+  for (; last !== undefined; last = last.before) chosen.push(last.item)
   return chosen.reverse()
 }
 

@@ -8,19 +8,19 @@ export class Ranked {
   /** Ascending. */
   readonly #valuesS: Float64Array
   /** The cumulative sample count at each value. Undefined if every value is a single sample. */
-  readonly #upTo: Float64Array | undefined
+  readonly #cumulativeCounts: Float64Array | undefined
 
-  constructor(valuesS: Float64Array, upTo?: Float64Array) {
+  constructor(valuesS: Float64Array, cumulative?: Float64Array) {
     this.#valuesS = valuesS
-    this.#upTo = upTo
-    this.count = upTo === undefined ? valuesS.length : (upTo.at(-1) ?? 0)
+    this.#cumulativeCounts = cumulative
+    this.count = cumulative === undefined ? valuesS.length : (cumulative.at(-1) ?? 0)
   }
 
   /** The sample of this rank; the shortest has rank 1. */
   at(rank: number): number {
-    const upTo = this.#upTo
-    if (upTo === undefined) return this.#valuesS[rank - 1] as number
-    const index = firstWhere(0, upTo.length - 1, (one) => (upTo[one] as number) >= rank)
+    const cumulative = this.#cumulativeCounts
+    if (cumulative === undefined) return this.#valuesS[rank - 1] as number
+    const index = firstWhere(0, cumulative.length - 1, (one) => (cumulative[one] as number) >= rank)
     return this.#valuesS[index] as number
   }
 
@@ -37,46 +37,46 @@ export class Ranked {
   *[Symbol.iterator](): Generator<readonly [valueS: number, times: number]> {
     let before = 0
     for (const [index, valueS] of this.#valuesS.entries()) {
-      const upTo = this.#upTo?.[index] ?? index + 1
-      yield [valueS, upTo - before]
-      before = upTo
+      const cumulative = this.#cumulativeCounts?.[index] ?? index + 1
+      yield [valueS, cumulative - before]
+      before = cumulative
     }
   }
 }
 
 /** Pools several sets of samples and ranks them. */
-export function rank(all: readonly Samples[]): Ranked {
-  const kept = all.flatMap((samples) => samples.kept ?? [])
-  return kept.length === all.length ? new Ranked(joined(kept).sort()) : rankBins(all)
+export function rank(sampleSets: readonly Samples[]): Ranked {
+  const kept = sampleSets.flatMap((samples) => samples.kept ?? [])
+  return kept.length === sampleSets.length ? new Ranked(joined(kept).sort()) : rankBins(sampleSets)
 }
 
 function joined(sequences: readonly Float64Array[]): Float64Array {
-  const whole = new Float64Array(sequences.reduce((total, { length }) => total + length, 0))
+  const result = new Float64Array(sequences.reduce((total, { length }) => total + length, 0))
   let offset = 0
   for (const sequence of sequences) {
-    whole.set(sequence, offset)
+    result.set(sequence, offset)
     offset += sequence.length
   }
-  return whole
+  return result
 }
 
-function rankBins(all: readonly Samples[]): Ranked {
-  const together = new Bins()
-  for (const samples of all) together.addAll(samples.inBins())
-  const bins = [...together]
+function rankBins(sampleSets: readonly Samples[]): Ranked {
+  const pooledBins = new Bins()
+  for (const samples of sampleSets) pooledBins.addAll(samples.inBins())
+  const bins = [...pooledBins]
   const valuesS = Float64Array.from(bins, ([valueS]) => valueS)
   let count = 0
-  const upTo = Float64Array.from(bins, ([, times]) => {
+  const cumulative = Float64Array.from(bins, ([, times]) => {
     count += times
     return count
   })
   // The minimum and maximum are known exactly, even if both fall into one bin.
-  const minS = Math.min(...all.map((samples) => samples.minS))
-  const maxS = Math.max(...all.map((samples) => samples.maxS))
+  const minS = Math.min(...sampleSets.map((samples) => samples.minS))
+  const maxS = Math.max(...sampleSets.map((samples) => samples.maxS))
   if (bins.length === 1 && count > 1) {
     return new Ranked(Float64Array.of(minS, maxS), Float64Array.of(count - 1, count))
   }
   valuesS[0] = minS
   valuesS[valuesS.length - 1] = maxS
-  return new Ranked(valuesS, upTo)
+  return new Ranked(valuesS, cumulative)
 }

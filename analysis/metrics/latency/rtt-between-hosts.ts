@@ -14,15 +14,15 @@ export function rttBetweenHosts(
     const rttS = rttOf(table, row)
     if (Number.isNaN(rttS)) continue
     const { agent, target } = cycleAt(table, row)
-    const ofHost = samples.get(hostOf(agent)) ?? new Map<string, Samples>()
-    const between = ofHost.get(hostOf(target)) ?? new Samples()
-    samples.set(hostOf(agent), ofHost.set(hostOf(target), between))
-    between.take(rttS, table.cycles[row])
+    const samplesByTarget = samples.get(hostOf(agent)) ?? new Map<string, Samples>()
+    const pairSamples = samplesByTarget.get(hostOf(target)) ?? new Samples()
+    samples.set(hostOf(agent), samplesByTarget.set(hostOf(target), pairSamples))
+    pairSamples.take(rttS, table.cycles[row])
   }
   return new Map(
-    [...samples].map(([from, others]) => [
+    [...samples].map(([from, byTargetHost]) => [
       from,
-      new Map([...others].map(([to, one]) => [to, summarizeSamples([one])])),
+      new Map([...byTargetHost].map(([to, one]) => [to, summarizeSamples([one])])),
     ]),
   )
 }

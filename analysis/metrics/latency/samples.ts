@@ -31,9 +31,9 @@ export class Samples {
     if (this.#bins === undefined) this.#keep(sampleS)
     else this.#bins.add(sampleS, times)
     this.count += times
-    const offS = sampleS - this.meanS
-    this.meanS += (offS * times) / this.count
-    this.squares += times * offS * (sampleS - this.meanS)
+    const deviationS = sampleS - this.meanS
+    this.meanS += (deviationS * times) / this.count
+    this.squares += times * deviationS * (sampleS - this.meanS)
     if (sampleS < this.minS) this.minS = sampleS
     if (sampleS > this.maxS) this.maxS = sampleS
   }
@@ -59,9 +59,9 @@ export class Samples {
 
   #keep(sampleS: number): void {
     if (this.count === this.#kept.length) {
-      const more = new Float64Array(2 * this.count)
-      more.set(this.#kept)
-      this.#kept = more
+      const grown = new Float64Array(2 * this.count)
+      grown.set(this.#kept)
+      this.#kept = grown
     }
     this.#kept[this.count] = sampleS
   }

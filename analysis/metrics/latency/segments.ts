@@ -59,8 +59,8 @@ export function splitRoundTrip(trip: RoundTrip): number[] | undefined {
   const isInOrder =
     sentNs <= peerAwakeNs && peerAwakeNs <= peerSentNs && peerSentNs <= awakeNs && awakeNs <= ackNs
   if (!isInOrder) return undefined
-  const peerKernelNs = between(sentNs, trip.peerKernelNs, peerAwakeNs)
-  const kernelNs = between(peerSentNs, trip.kernelNs, awakeNs)
+  const peerKernelNs = clampTimestamp(sentNs, trip.peerKernelNs, peerAwakeNs)
+  const kernelNs = clampTimestamp(peerSentNs, trip.kernelNs, awakeNs)
   if (peerKernelNs === undefined || kernelNs === undefined) return undefined
   return [
     peerKernelNs - sentNs,
@@ -73,9 +73,9 @@ export function splitRoundTrip(trip: RoundTrip): number[] | undefined {
 }
 
 /** Clamps a kernel timestamp to the range in which it must lie. Returns undefined if it is too far outside. */
-function between(fromNs: number, stampNs: number, toNs: number): number | undefined {
-  const movedNs = Math.min(Math.max(stampNs, fromNs), toNs)
-  return Math.abs(movedNs - stampNs) <= KERNEL_STAMP_ERROR_NS_MAX ? movedNs : undefined
+function clampTimestamp(fromNs: number, stampNs: number, toNs: number): number | undefined {
+  const clampedNs = Math.min(Math.max(stampNs, fromNs), toNs)
+  return Math.abs(clampedNs - stampNs) <= KERNEL_STAMP_ERROR_NS_MAX ? clampedNs : undefined
 }
 
 /** The sum of the segments' medians, which is close to the median RTT but not equal to it. Null if a median is missing. */

@@ -25,11 +25,12 @@ export function summarizeLatency(sequences: readonly Float64Array[]): Distributi
 }
 
 /** Summarizes all agents together. Successive differences are computed within each agent. */
-export function summarizeSamples(all: readonly Samples[]): Distribution {
-  const some = all.filter(({ count }) => count > 0)
-  const ranked = rank(some)
+export function summarizeSamples(perAgent: readonly Samples[]): Distribution {
+  const nonEmpty = perAgent.filter(({ count }) => count > 0)
+  const ranked = rank(nonEmpty)
   const { count } = ranked
-  const sum = (of: (samples: Samples) => number) => some.reduce((total, one) => total + of(one), 0)
+  const sum = (of: (samples: Samples) => number) =>
+    nonEmpty.reduce((total, one) => total + of(one), 0)
   const [minS, maxS] = [ranked.at(1), ranked.at(count)]
   const meanS = sum((samples) => samples.meanS * (samples.count / count))
   const squares = sum((one) => one.squares + one.count * (one.meanS - meanS) ** 2)

@@ -48,16 +48,16 @@ export function rttBuckets(table: ProbeTable, range: TimeRange, bucketCount: num
     else relayed[bucket] = (relayed[bucket] as number) + cycles
   }
   return rtts.flatMap((samples, bucket) => {
-    const [through, lost] = [relayed[bucket] as number, timedOut[bucket] as number]
+    const [relayedCount, timedOutCount] = [relayed[bucket] as number, timedOut[bucket] as number]
     const { count, maxS } = samples
-    if (count + through + lost === 0) return []
+    if (count + relayedCount + timedOutCount === 0) return []
     const ranked = rank([samples])
     return {
       fromS: range.fromS + bucket * widthS,
       toS: range.fromS + (bucket + 1) * widthS,
       count,
-      relayed: through,
-      timedOut: lost,
+      relayed: relayedCount,
+      timedOut: timedOutCount,
       p50S: count === 0 ? Number.NaN : ranked.quantile(0.5),
       p99S: count < P99_SAMPLES_MIN ? undefined : ranked.quantile(0.99),
       maxS: count === 0 ? Number.NaN : maxS,
@@ -95,13 +95,13 @@ export function rttsOf(table: ProbeTable): Samples {
 
 /** The cycles with this outcome, thinned evenly to at most `cap`. */
 export function sampleWithOutcome(table: ProbeTable, outcome: ProbeOutcome, cap: number): Points {
-  const all = rowsWith(table, outcome)
-  const shown = Math.min(cap, all.length)
+  const matchingRows = rowsWith(table, outcome)
+  const sampleCount = Math.min(cap, matchingRows.length)
   const rows = Array.from(
-    { length: shown },
-    (_, index) => all[Math.floor((index * all.length) / shown)] as number,
+    { length: sampleCount },
+    (_, index) => matchingRows[Math.floor((index * matchingRows.length) / sampleCount)] as number,
   )
-  return { rows, left: cyclesWith(table, outcome) - shown }
+  return { rows, left: cyclesWith(table, outcome) - sampleCount }
 }
 
 /** The time range of the measurement, from 0 to `durationS`, extended to include any rows outside it. */

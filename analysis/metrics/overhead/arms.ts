@@ -55,9 +55,9 @@ export function armCosts(arms: readonly MeasuredArm[]): ArmCost[] {
     runs,
     typical: byMetric((metric) => geometricMean(runs.flatMap((run) => positiveValue(run, metric)))),
     comparisons: baselines.flatMap((baseline) => {
-      const others = runsOf.get(baseline)
-      if (others === undefined) return []
-      return [{ baseline, ...byMetric((metric) => ratioOf(runs, others, metric)) }]
+      const baselineRuns = runsOf.get(baseline)
+      if (baselineRuns === undefined) return []
+      return [{ baseline, ...byMetric((metric) => ratioOf(runs, baselineRuns, metric)) }]
     }),
   }))
 }
@@ -69,9 +69,9 @@ export function ratioOf(
   metric: OverheadMetric,
 ): Ratio {
   const logs = runs.flatMap((run) => {
-    const other = baseline.find(({ round }) => round === run.round)
+    const baselineRun = baseline.find(({ round }) => round === run.round)
     const [value] = positiveValue(run, metric)
-    const [base] = other === undefined ? [] : positiveValue(other, metric)
+    const [base] = baselineRun === undefined ? [] : positiveValue(baselineRun, metric)
     return value === undefined || base === undefined ? [] : [Math.log(value / base)]
   })
   const estimate = estimateMean(logs)

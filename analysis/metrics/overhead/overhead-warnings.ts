@@ -9,7 +9,7 @@ import { type ArmCost, ROUNDS_MIN } from './arms.ts'
 const ROUNDS_ADVISED = 6
 
 export function overheadWarnings(costs: readonly ArmCost[]): Warning[] {
-  return [...fewRounds(costs), ...noTail(costs), ...timedOut(costs)]
+  return [...fewRounds(costs), ...missingP99(costs), ...timedOut(costs)]
 }
 
 function fewRounds(costs: readonly ArmCost[]): Warning[] {
@@ -18,24 +18,24 @@ function fewRounds(costs: readonly ArmCost[]): Warning[] {
   )
   const fewest = Math.min(...rounds)
   if (rounds.length === 0 || fewest >= ROUNDS_ADVISED) return []
-  const had = `${plural(fewest, 'round')} with both configurations`
+  const roundsText = `${plural(fewest, 'round')} with both configurations`
   const message =
     fewest < ROUNDS_MIN
-      ? `some ratios are based on ${had}: a conclusion needs at least ${ROUNDS_MIN}`
-      : `some ratios are based on ${had}: their intervals are wide`
+      ? `some ratios are based on ${roundsText}: a conclusion needs at least ${ROUNDS_MIN}`
+      : `some ratios are based on ${roundsText}: their intervals are wide`
   return [{ code: 'few-rounds', message, advice: `Measure more: --rounds ${ROUNDS_ADVISED}.` }]
 }
 
-function noTail(costs: readonly ArmCost[]): Warning[] {
+function missingP99(costs: readonly ArmCost[]): Warning[] {
   const runs = costs.flatMap((cost) => cost.runs)
-  const without = runs.filter(({ rttP99S }) => rttP99S === null)
-  if (without.length === 0) return []
-  const fewest = Math.min(...without.map(({ probes }) => probes))
+  const runsWithoutP99 = runs.filter(({ rttP99S }) => rttP99S === null)
+  if (runsWithoutP99.length === 0) return []
+  const fewest = Math.min(...runsWithoutP99.map(({ probes }) => probes))
   const needed = formatCount(samplesNeeded(0.99))
   return [
     {
       code: 'no-p99',
-      message: `${without.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, and the smallest run had ${formatCount(fewest)}`,
+      message: `${runsWithoutP99.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, and the smallest run had ${formatCount(fewest)}`,
       advice: 'Use a longer --duration or a shorter --probe-interval.',
     },
   ]

@@ -79,16 +79,16 @@ export function diffProfiles(a: Profile, b: Profile, options: DiffOptions): Diff
   if (measure === 'second' && !(a.durationS && b.durationS)) {
     return { ok: false, problem: 'rates per second need the duration of both profiles' }
   }
-  const isTimed = a.unit === b.unit
+  const haveSameUnit = a.unit === b.unit
   const files = commonFiles(a, b)
-  const before = sideOf(isTimed ? a : countSamples(a), measure, files)
-  const after = sideOf(isTimed ? b : countSamples(b), measure, files)
+  const before = sideOf(haveSameUnit ? a : countSamples(a), measure, files)
+  const after = sideOf(haveSameUnit ? b : countSamples(b), measure, files)
   const exposure = { per: measure, before: before.exposure, after: after.exposure }
   // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
   const isSampled = a.kind === 'on-cpu' || a.kind === 'wall'
   const judge = (counts: readonly Counts[]) =>
     isSampled ? beyondChance(counts, exposure) : counts.map(() => undefined)
-  const { frames, threads } = uniteThreads(before, after, judge)
+  const { frames, threads } = mergeThreadTrees(before, after, judge)
   return {
     ok: true,
     diff: {
@@ -135,27 +135,27 @@ function commonFiles(before: Profile, after: Profile): ReadonlyMap<string, strin
 }
 
 function sideOf(
-  given: Profile,
+  original: Profile,
   measure: Exposure['per'],
   files: ReadonlyMap<string, string>,
 ): Side {
-  const { title, kind, durationS, unit } = given
+  const { title, kind, durationS, unit } = original
   const frame = ({ name, file, layer }: Frame) => ({
     name,
     file: files.get(name) ?? sourceOf(file),
     line: 0,
     layer,
   })
-  const profile = regroup(title, kind, [given], { frame, hasTids: false })
+  const profile = regroup(title, kind, [original], { frame, hasTids: false })
   const summary = summarizeProfile(profile)
   const { busy, busySamples } = summary
-  const whole = measure === 'share' ? busy : (durationS ?? 0)
+  const divisor = measure === 'share' ? busy : (durationS ?? 0)
   return {
     about: { title, durationS, unit, samples: busySamples, busy },
     profile,
     summary,
-    scale: whole > 0 ? 1 / whole : 0,
-    exposure: measure === 'share' ? busySamples : whole,
+    scale: divisor > 0 ? 1 / divisor : 0,
+    exposure: measure === 'share' ? busySamples : divisor,
   }
 }
 
@@ -191,16 +191,16 @@ function changedFunctions(
     pairs.set(keyOf(frame), { frame, before: hot, after: NOT_SAMPLED })
   }
   for (const { frame, ...hot } of after.summary.functions) {
-    const known = pairs.get(keyOf(frame))
-    pairs.set(keyOf(frame), { frame, before: known?.before ?? NOT_SAMPLED, after: hot })
+    const existing = pairs.get(keyOf(frame))
+    pairs.set(keyOf(frame), { frame, before: existing?.before ?? NOT_SAMPLED, after: hot })
   }
-  const all = [...pairs.values()]
+  const functionPairs = [...pairs.values()]
   const changes = (of: 'self' | 'total'): Change[] => {
     const samples = `${of}Samples` as const
     const significant = judge(
-      all.map((pair) => ({ before: pair.before[samples], after: pair.after[samples] })),
+      functionPairs.map((pair) => ({ before: pair.before[samples], after: pair.after[samples] })),
     )
-    return all.map((pair, index) => ({
+    return functionPairs.map((pair, index) => ({
       before: pair.before[of] * before.scale,
       after: pair.after[of] * after.scale,
       isBeyondChance: significant[index],
@@ -208,19 +208,21 @@ function changedFunctions(
   }
   const [self, total] = [changes('self'), changes('total')]
   const frames = withLines(
-    all.map(({ frame }) => frame),
+    functionPairs.map(({ frame }) => frame),
     profiles,
   )
   const growth = ({ before, after }: Change) => Math.abs(after - before)
   return frames
     .flatMap((frame, index) => {
-      const [own, whole] = [self[index], total[index]]
-      return own === undefined || whole === undefined ? [] : { frame, self: own, total: whole }
+      const [selfChange, totalChange] = [self[index], total[index]]
+      return selfChange === undefined || totalChange === undefined
+        ? []
+        : { frame, self: selfChange, total: totalChange }
     })
     .sort((x, y) => growth(y.self) - growth(x.self) || growth(y.total) - growth(x.total))
 }
 
-function uniteThreads(
+function mergeThreadTrees(
   before: Side,
   after: Side,
   judge: Judge,
@@ -241,37 +243,37 @@ function uniteThreads(
   })
   const { frames, threads } = builder.build({ title: '', unit: 'samples', durationS: undefined })
   const [ofBefore = [], ofAfter = []] = parts
-  const first = mainThread(after.profile)?.name
-  const united = threads
+  const mainThreadName = mainThread(after.profile)?.name
+  const mergedThreads = threads
     .map(({ name, tree }) => {
-      const spread = (part: typeof ofBefore, values: 'weights' | 'samples') => {
-        const all = tree.frames.map(() => 0)
-        const own = part.find((thread) => thread.name === name)
-        own?.nodes.forEach((node, given) => {
-          all[node] = own[values][given] ?? 0
+      const valuesByNode = (part: typeof ofBefore, values: 'weights' | 'samples') => {
+        const result = tree.frames.map(() => 0)
+        const sideThread = part.find((thread) => thread.name === name)
+        sideThread?.nodes.forEach((node, sideNode) => {
+          result[node] = sideThread[values][sideNode] ?? 0
         })
-        return all
+        return result
       }
       return {
         name,
         frames: tree.frames,
         parents: tree.parents,
-        before: spread(ofBefore, 'weights'),
-        after: spread(ofAfter, 'weights'),
-        samplesBefore: spread(ofBefore, 'samples'),
-        samplesAfter: spread(ofAfter, 'samples'),
+        before: valuesByNode(ofBefore, 'weights'),
+        after: valuesByNode(ofAfter, 'weights'),
+        samplesBefore: valuesByNode(ofBefore, 'samples'),
+        samplesAfter: valuesByNode(ofAfter, 'samples'),
       }
     })
-    .sort((x, y) => Number(y.name === first) - Number(x.name === first))
+    .sort((x, y) => Number(y.name === mainThreadName) - Number(x.name === mainThreadName))
   const significant = judge(
-    united.flatMap(({ samplesBefore, samplesAfter }) =>
+    mergedThreads.flatMap(({ samplesBefore, samplesAfter }) =>
       samplesBefore.map((count, node) => ({ before: count, after: samplesAfter[node] ?? 0 })),
     ),
   )
   let at = 0
   return {
     frames,
-    threads: united.map(({ name, samplesBefore, samplesAfter: _, ...tree }) => {
+    threads: mergedThreads.map(({ name, samplesBefore, samplesAfter: _, ...tree }) => {
       const start = at
       at += samplesBefore.length
       return { name, tree: { ...tree, isBeyondChance: significant.slice(start, at) } }

@@ -42,7 +42,7 @@ export function summarizeProfile(
     frames,
     threads,
   }: { readonly frames: readonly Frame[]; readonly threads: readonly ThreadStacks[] },
-  some: readonly ThreadStacks[] = threads,
+  selectedThreads: readonly ThreadStacks[] = threads,
 ): ProfileSummary {
   const byFrame = new Tally(frames.length)
   const byLayer = new Tally(LAYER_NAMES.length)
@@ -51,7 +51,7 @@ export function summarizeProfile(
   let busySamples = 0
   let waiting = 0
   let samples = 0
-  for (const { tree } of some) {
+  for (const { tree } of selectedThreads) {
     const isWaiting = waitingNodes(tree, frames)
     const self = tree.self.map((weight, node) => (isWaiting[node] ? 0 : weight))
     const hits = tree.samples.map((count, node) => (isWaiting[node] ? 0 : count))
@@ -193,12 +193,12 @@ function outermostNodes(tree: StackTree, groups: readonly number[]): boolean[] {
     if (parent >= 0) children[parent]?.push(node)
   })
   const outermost = groups.map(() => false)
-  const open = new Map<number, number>()
+  const depthByGroup = new Map<number, number>()
   const enter = (node: number, change: number) => {
     const group = groups[node] ?? -1
-    const depth = open.get(group) ?? 0
+    const depth = depthByGroup.get(group) ?? 0
     if (change > 0) outermost[node] = depth === 0
-    open.set(group, depth + change)
+    depthByGroup.set(group, depth + change)
   }
   // Depth first; ~node on the list means that the walk leaves that node.
   const next = [0]

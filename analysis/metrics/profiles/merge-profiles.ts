@@ -16,8 +16,8 @@ const KINDS: readonly ProfileKind[] = ['wall', 'on-cpu', 'off-cpu', 'heap', 'all
  */
 export function mergeProfiles(title: string, profiles: readonly Profile[]): Profile[] {
   return KINDS.flatMap((kind) => {
-    const some = profiles.filter((profile) => profile.kind === kind)
-    return some.length === 0 ? [] : [regroup(title, kind, some)]
+    const profilesOfKind = profiles.filter((profile) => profile.kind === kind)
+    return profilesOfKind.length === 0 ? [] : [regroup(title, kind, profilesOfKind)]
   })
 }
 
@@ -57,14 +57,14 @@ export function regroup(
   title: string,
   kind: ProfileKind,
   profiles: readonly Profile[],
-  { frame: named = (frame) => frame, hasTids = true }: Regrouping = {},
+  { frame: renameFrame = (frame) => frame, hasTids = true }: Regrouping = {},
 ): Profile {
   const builder = new ProfileBuilder(kind)
-  const first = profiles[0]?.unit ?? 'seconds'
-  const unit = profiles.every((profile) => profile.unit === first) ? first : 'samples'
+  const firstUnit = profiles[0]?.unit ?? 'seconds'
+  const unit = profiles.every((profile) => profile.unit === firstUnit) ? firstUnit : 'samples'
   for (const profile of unit === 'samples' ? profiles.map(countSamples) : profiles) {
     const frames = profile.frames.map((frame) => {
-      const id = builder.frame(named(frame))
+      const id = builder.frame(renameFrame(frame))
       for (const [tier, count] of Object.entries(frame.tiers)) builder.ran(id, tier as Tier, count)
       return id
     })

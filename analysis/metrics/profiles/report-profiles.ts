@@ -24,14 +24,17 @@ export function reportProfiles(profiles: readonly Profile[], frequencyHz: number
 
 export function viewOf(profile: Profile): ProfileView {
   const { kind, unit, durationS = null, problems } = profile
-  const whole = summarizeProfile(profile)
+  const overall = summarizeProfile(profile)
   const ranked = profile.threads
-    .map((one) => ({ one, summary: summarizeProfile(profile, [one]) }))
+    .map((thread) => ({ thread, summary: summarizeProfile(profile, [thread]) }))
     .sort((a, b) => b.summary.busy - a.summary.busy)
-  const main = showsAllThreads(profile) ? undefined : mainThread(profile)
-  const shown = ranked.findIndex(({ one }) => one === main)
-  const summary = ranked[shown]?.summary ?? whole
-  const ownFunctions = chargeOwnFunctions(profile, main === undefined ? profile.threads : [main])
+  const focusThread = showsAllThreads(profile) ? undefined : mainThread(profile)
+  const shown = ranked.findIndex(({ thread }) => thread === focusThread)
+  const summary = ranked[shown]?.summary ?? overall
+  const ownFunctions = chargeOwnFunctions(
+    profile,
+    focusThread === undefined ? profile.threads : [focusThread],
+  )
     .slice(0, OWN_FUNCTIONS_MAX)
     .map(({ frame: { name, file, line }, weight }) => ({
       name,
@@ -43,8 +46,8 @@ export function viewOf(profile: Profile): ProfileView {
     kind,
     unit,
     durationS,
-    ...amountsOf(whole),
-    threads: ranked.map(({ one, summary }) => ({ ...nameOf(one), ...amountsOf(summary) })),
+    ...amountsOf(overall),
+    threads: ranked.map(({ thread, summary }) => ({ ...nameOf(thread), ...amountsOf(summary) })),
     shown: shown < 0 ? null : shown,
     ...hottest(summary),
     ...(ownFunctions.length > 0 && { ownFunctions }),

@@ -32,10 +32,10 @@ export class BusiestWindow {
   readonly #ring = Array.from({ length: RING }, emptyCall)
   #from = 0
   #next = 0
-  #work = 0
+  #activeCalls = 0
   #newestNs = Number.NEGATIVE_INFINITY
   #best: Window = { from: 0, to: 0, work: 0 }
-  #copied: readonly MomentCall[] | undefined
+  #bestCallsCopy: readonly MomentCall[] | undefined
 
   /** Takes calls roughly in the order in which they ended; their times must be known. */
   add(call: Readonly<MomentCall>): void {
@@ -45,16 +45,16 @@ export class BusiestWindow {
     this.#newestNs = endNs
     while (this.#from < this.#next && this.#firstEndsBefore(endNs - LENGTH_NS)) this.#dropFirst()
     if (this.#next - this.#from === RING) this.#dropFirst()
-    if (this.#copied === undefined && this.#next - this.#best.from === RING) {
-      this.#copied = this.#copyOf(this.#best)
+    if (this.#bestCallsCopy === undefined && this.#next - this.#best.from === RING) {
+      this.#bestCallsCopy = this.#copyOf(this.#best)
     }
     copy(call, this.#at(this.#next))
     this.#next += 1
     if (call.isWait) return
-    this.#work += 1
-    if (this.#work > this.#best.work) {
-      this.#best = { from: this.#from, to: this.#next, work: this.#work }
-      this.#copied = undefined
+    this.#activeCalls += 1
+    if (this.#activeCalls > this.#best.work) {
+      this.#best = { from: this.#from, to: this.#next, work: this.#activeCalls }
+      this.#bestCallsCopy = undefined
     }
   }
 
@@ -64,26 +64,26 @@ export class BusiestWindow {
     nameOf: (tid: number) => string | null,
     firstTid = 0,
   ): BusiestMoment | null {
-    const calls = (this.#copied ?? this.#copyOf(this.#best)).map((call) => ({
+    const calls = (this.#bestCallsCopy ?? this.#copyOf(this.#best)).map((call) => ({
       ...call,
       tid: call.tid || firstTid,
     }))
     if (calls.length === 0) return null
     const endNs = Math.max(...calls.map(({ startNs, durationNs }) => startNs + durationNs))
     // The chart begins with the first call that is not a wait.
-    const working = calls.filter(({ isWait }) => !isWait)
-    const workNs = Math.min(...working.map((call) => call.startNs))
+    const activeCalls = calls.filter(({ isWait }) => !isWait)
+    const workNs = Math.min(...activeCalls.map((call) => call.startNs))
     const startNs = Math.max(firstNs, endNs - LENGTH_NS, workNs - MARGIN * (endNs - workNs))
     calls.sort((a, b) => a.startNs - b.startNs)
-    const shown = calls.slice(0, BARS_MAX)
-    const tids = [...new Set(shown.map(({ tid }) => tid))].sort((a, b) => a - b)
+    const chartedCalls = calls.slice(0, BARS_MAX)
+    const tids = [...new Set(chartedCalls.map(({ tid }) => tid))].sort((a, b) => a - b)
     return {
       atS: (startNs - firstNs) / 1e9,
       lengthS: Math.max(1, endNs - startNs) / 1e9,
       calls: this.#best.work,
-      left: calls.length - shown.length,
+      left: calls.length - chartedCalls.length,
       threads: tids.map((tid) => ({ tid, name: nameOf(tid) })),
-      bars: shown.map((call) => ({
+      bars: chartedCalls.map((call) => ({
         thread: tids.indexOf(call.tid),
         name: call.name,
         kind: call.kind,
@@ -105,13 +105,13 @@ export class BusiestWindow {
   }
 
   #dropFirst(): void {
-    if (!this.#at(this.#from).isWait) this.#work -= 1
+    if (!this.#at(this.#from).isWait) this.#activeCalls -= 1
     this.#from += 1
   }
 
   #restart(): void {
     this.#from = this.#next
-    this.#work = 0
+    this.#activeCalls = 0
   }
 
   #copyOf({ from, to }: Window): MomentCall[] {

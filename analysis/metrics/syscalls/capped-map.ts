@@ -12,12 +12,12 @@ export class CappedMap<Key, Value> {
   }
 
   at(key: Key): Value {
-    const known = this.#values.get(key)
-    if (known !== undefined) return known
+    const existing = this.#values.get(key)
+    if (existing !== undefined) return existing
     if (this.#values.size >= this.#sizeMax) return this.rest
-    const made = this.#make(key)
-    this.#values.set(key, made)
-    return made
+    const created = this.#make(key)
+    this.#values.set(key, created)
+    return created
   }
 
   /** Does not include `rest`. */

@@ -29,7 +29,7 @@ type DataReport = Pick<
   readonly probeCycles: ProbeCycles
 }
 
-type Carried = Pick<DatagramCall, 'socket' | 'direction' | 'messages'>
+type CallDatagrams = Pick<DatagramCall, 'socket' | 'direction' | 'messages'>
 
 export class DataCalls {
   readonly #descriptors = new Descriptors()
@@ -40,7 +40,7 @@ export class DataCalls {
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
   /** Sockets that are known to exchange data with IP addresses. */
-  readonly #addressed = new Set<DescriptorTally>()
+  readonly #ipSockets = new Set<DescriptorTally>()
 
   constructor(decode: DecodeDatagram, reportedRtt: ReportedRtt) {
     this.#protocol = new ProtocolView(decode, reportedRtt)
@@ -55,12 +55,18 @@ export class DataCalls {
     waitNs: number,
   ): string {
     const { name } = tally
-    const carried = this.#carried(call, thread, tally)
-    if (carried !== undefined) {
+    const callDatagrams = this.#countAndGetDatagrams(call, thread, tally)
+    if (callDatagrams !== undefined) {
       const { startNs, durationNs } = call
       const cost = { name, workNs, waitNs }
       const endNs = startNs + durationNs
-      return this.#protocol.datagrams({ ...carried, thread: thread.cycles, cost, startNs, endNs })
+      return this.#protocol.datagrams({
+        ...callDatagrams,
+        thread: thread.cycles,
+        cost,
+        startNs,
+        endNs,
+      })
     }
     if (thread.cycles.size > 0) thread.cycles.share({ name, workNs, waitNs }, call.startNs)
     return ''
@@ -92,7 +98,11 @@ export class DataCalls {
   }
 
   /** Counts the call for its descriptor, and returns the call's datagrams if the capture shows any. */
-  #carried(call: Syscall, thread: ThreadTally, { nature }: CallTally): Carried | undefined {
+  #countAndGetDatagrams(
+    call: Syscall,
+    thread: ThreadTally,
+    { nature }: CallTally,
+  ): CallDatagrams | undefined {
     const fd = call.fd()
     if (fd < 0 && !nature.carries) return undefined
     const { errno, result } = call
@@ -136,9 +146,9 @@ export class DataCalls {
       if (peer !== '')
         add(this.#peers.at(peer)[direction], 1 / messages.length, datagrams, sizeBytes)
       // recv() does not report a datagram's sender, so other evidence must show that this is an IP socket.
-      const isIpTraffic = peer !== '' || socket.ownAddress !== '' || this.#addressed.has(socket)
+      const isIpTraffic = peer !== '' || socket.ownAddress !== '' || this.#ipSockets.has(socket)
       if (socket.isStream || !isIpTraffic || this.#protocol.hasDecoded) continue
-      this.#addressed.add(socket)
+      this.#ipSockets.add(socket)
       const atNs = direction === 'sent' ? startNs : startNs + durationNs
       this.#inference.add(socket.ownAddress, peer, direction, atNs, sizeBytes)
     }

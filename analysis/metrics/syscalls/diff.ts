@@ -52,9 +52,14 @@ export function diffSummaries(a: SyscallReport, b: SyscallReport): SyscallDiff |
   const [inA, inB] = [rowsOf(a), rowsOf(b)]
   const names = [...new Set([...inA.keys(), ...inB.keys()])]
   const rows = names.map((name) => callDiff(name, inA.get(name), inB.get(name), units))
-  const moved = ({ workS }: CallDiff) => Math.abs((workS.b ?? 0) - (workS.a ?? 0))
-  const changed = ({ calls }: CallDiff) => Math.abs((calls.b ?? 0) - (calls.a ?? 0))
-  rows.sort((x, y) => moved(y) - moved(x) || changed(y) - changed(x) || (x.name < y.name ? -1 : 1))
+  const workChange = ({ workS }: CallDiff) => Math.abs((workS.b ?? 0) - (workS.a ?? 0))
+  const countChange = ({ calls }: CallDiff) => Math.abs((calls.b ?? 0) - (calls.a ?? 0))
+  rows.sort(
+    (x, y) =>
+      workChange(y) - workChange(x) ||
+      countChange(y) - countChange(x) ||
+      (x.name < y.name ? -1 : 1),
+  )
   return {
     per,
     units,

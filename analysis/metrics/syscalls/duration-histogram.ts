@@ -54,7 +54,7 @@ export class DurationHistogram {
     const seconds = (ns: number) => (count === 0 ? null : ns / NANOSECONDS)
     const quantile = (q: number) =>
       count < samplesNeeded(q) ? null : this.#atRank(Math.ceil(q * count - 1e-9))
-    const between = (q: number): [number, number] | null => {
+    const intervalOf = (q: number): [number, number] | null => {
       const ranks = quantileInterval(count, q)
       return ranks === undefined ? null : [this.#atRank(ranks.lower), this.#atRank(ranks.upper)]
     }
@@ -68,9 +68,9 @@ export class DurationHistogram {
       p99S: quantile(QUANTILES.p99),
       maxS: seconds(this.#maxNs),
       intervals: {
-        p50: between(QUANTILES.p50),
-        p90: between(QUANTILES.p90),
-        p99: between(QUANTILES.p99),
+        p50: intervalOf(QUANTILES.p50),
+        p90: intervalOf(QUANTILES.p90),
+        p99: intervalOf(QUANTILES.p99),
       },
     }
   }
@@ -97,10 +97,10 @@ export class DurationHistogram {
    * sample.
    */
   #atRank(rank: number): number {
-    let seen = 0
+    let cumulativeCount = 0
     const bin = this.#counts.findIndex((count) => {
-      seen += count
-      return seen >= rank
+      cumulativeCount += count
+      return cumulativeCount >= rank
     })
     const middleNs = (lowestOf(bin) + lowestOf(bin + 1) - 1) / 2
     return Math.min(this.#maxNs, Math.max(this.#minNs, middleNs)) / NANOSECONDS
@@ -114,10 +114,10 @@ function binOf(ns: number): number {
 
 /** The bits after the leading one select the bin within the octave. */
 function nearBinOf(value: number): number {
-  const whole = value | 0
-  if (whole < 2 * BINS_PER_OCTAVE) return whole
-  const shift = 31 - Math.clz32(whole) - OCTAVE_BITS
-  return shift * BINS_PER_OCTAVE + (whole >>> shift)
+  const integer = value | 0
+  if (integer < 2 * BINS_PER_OCTAVE) return integer
+  const shift = 31 - Math.clz32(integer) - OCTAVE_BITS
+  return shift * BINS_PER_OCTAVE + (integer >>> shift)
 }
 
 function lowestOf(bin: number): number {

@@ -11,7 +11,7 @@ const PEERS_MAX = 256
 const BATCH = 10_000
 const SELF = 'self'
 
-type Datagram = Transfer & { readonly own: string; readonly peer: string }
+type Datagram = Transfer & { readonly localAddress: string; readonly peer: string }
 
 export class CycleInference {
   readonly #peers = new Map<string, DurationHistogram>()
@@ -21,11 +21,11 @@ export class CycleInference {
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
-  add(own: string, peer: string, direction: Direction, atNs: number, bytes: number): void {
+  add(localAddress: string, peer: string, direction: Direction, atNs: number, bytes: number): void {
     if (Number.isNaN(atNs)) this.#withheld = 'the trace has no timestamps or call durations'
     if (this.#withheld !== undefined) return
     const [from, to] = direction === 'sent' ? [SELF, peer] : [peer, SELF]
-    this.#transfers.push({ own, peer, from, to, sentNs: atNs, arrivesNs: atNs, bytes })
+    this.#transfers.push({ localAddress, peer, from, to, sentNs: atNs, arrivesNs: atNs, bytes })
     if (this.#transfers.length >= 2 * BATCH) this.#pair(BATCH)
   }
 
@@ -47,7 +47,7 @@ export class CycleInference {
   #pair(count: number): void {
     const batch = this.#transfers.splice(0, count).sort((a, b) => a.sentNs - b.sentNs)
     // One member may use several sockets. Sockets that send to each other belong to different members.
-    const bySocket = Map.groupBy(batch, ({ own }) => own)
+    const bySocket = Map.groupBy(batch, ({ localAddress }) => localAddress)
     const hasSeveralMembers = batch.some(({ peer }) => peer !== '' && bySocket.has(peer))
     for (const member of hasSeveralMembers ? bySocket.values() : [batch]) this.#infer(member)
   }
@@ -55,9 +55,13 @@ export class CycleInference {
   /** If any part of the trace is ambiguous, the total is unknown. */
   #infer(datagrams: readonly Datagram[]): void {
     // Without the senders' addresses, all peers count as one.
-    const anonymous = (end: string): string => (end === SELF ? end : '')
+    const withoutPeerAddress = (end: string): string => (end === SELF ? end : '')
     const transfers = datagrams.some(({ peer }) => peer === '')
-      ? datagrams.map((one) => ({ ...one, from: anonymous(one.from), to: anonymous(one.to) }))
+      ? datagrams.map((one) => ({
+          ...one,
+          from: withoutPeerAddress(one.from),
+          to: withoutPeerAddress(one.to),
+        }))
       : datagrams
     const inference = inferCycles(transfers, SELF)
     if ('withheld' in inference) {

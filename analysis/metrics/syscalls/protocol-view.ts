@@ -56,11 +56,11 @@ export class ProtocolView {
   #toItself = 0
   #answered = 0
   #relayed = 0
-  #stray = 0
+  #unmatchedAcks = 0
   #acksSent = 0
   readonly #rtts = new DurationHistogram()
-  readonly #works = new DurationHistogram()
-  readonly #answers = new DurationHistogram()
+  readonly #activeTimes = new DurationHistogram()
+  readonly #responseTimes = new DurationHistogram()
   readonly #byCall = new Map<string, CallShare>()
   readonly #agentRtts = new DurationHistogram()
   readonly #boundaryRtts = new DurationHistogram()
@@ -96,9 +96,9 @@ export class ProtocolView {
   report(lastNs: number): ProtocolReport | null {
     if (!this.hasDecoded) return null
     const states = [...this.#sockets.values()]
-    const waiting = states.flatMap(({ pings }) => [...pings.values()])
+    const unackedPings = states.flatMap(({ pings }) => [...pings.values()])
     const pings = states.reduce((sum, state) => sum + state.pingsSent, 0)
-    const open = waiting.filter(({ startNs }) => lastNs - startNs <= OPEN_NS_MAX).length
+    const open = unackedPings.filter(({ startNs }) => lastNs - startNs <= OPEN_NS_MAX).length
     const answered = this.#answered
     const messages = [...this.#messages.sent.values(), ...this.#messages.received.values()]
     const shares = [...this.#byCall.values()]
@@ -113,7 +113,7 @@ export class ProtocolView {
         open,
         relayed: this.#relayed,
         unanswered: Math.max(0, pings - answered - this.#relayed - open),
-        stray: this.#stray,
+        stray: this.#unmatchedAcks,
         callsPerCycle:
           answered === 0 ? null : shares.reduce((sum, { calls }) => sum + calls, 0) / answered,
         byCall: shares.map(({ name, calls, workNs, waitNs }) => ({
@@ -122,14 +122,14 @@ export class ProtocolView {
           workS: workNs / 1e9 / answered,
           waitS: waitNs / 1e9 / answered,
         })),
-        work: this.#works.timing(),
+        work: this.#activeTimes.timing(),
         rtt: this.#rtts.timing(),
         reported: this.#reported(),
       },
       answers: {
         pings: states.reduce((sum, state) => sum + state.pingsReceived, 0),
         answered: this.#acksSent,
-        time: this.#answers.timing(),
+        time: this.#responseTimes.timing(),
       },
     }
   }
@@ -156,9 +156,10 @@ export class ProtocolView {
     const { direction, socket } = call
     const state = this.#pingsOf(socket)
     const isSent = direction === 'sent'
-    const own = sequence === undefined ? undefined : state.pings.get(sequence)
-    const echo = kind === 'ping' && !isSent && socket.ownAddress === '' && own?.peer === peer
-    if (echo) this.#toItself += state.markSelfAddressed()
+    const openCycle = sequence === undefined ? undefined : state.pings.get(sequence)
+    const isOwnPingEcho =
+      kind === 'ping' && !isSent && socket.ownAddress === '' && openCycle?.peer === peer
+    if (isOwnPingEcho) this.#toItself += state.markSelfAddressed()
     if (state.isSelfAddressed || (peer !== '' && peer === socket.ownAddress)) {
       this.#toItself += 1
       return undefined
@@ -175,18 +176,19 @@ export class ProtocolView {
       return undefined
     }
     if (kind === 'ack' && isSent) {
-      this.#answer(state, peer, sequence, call.endNs)
+      this.#onAckSent(state, peer, sequence, call.endNs)
       return undefined
     }
     if (kind === 'ack') {
-      if (own === undefined) this.#stray += 1
-      else this.#acked(state, own, { peer, sequence, endNs: call.endNs, socket }, ended)
+      if (openCycle === undefined) this.#unmatchedAcks += 1
+      else
+        this.#onAckReceived(state, openCycle, { peer, sequence, endNs: call.endNs, socket }, ended)
     }
     // A request to a relay, and the relay's answer, have the same sequence as the ping.
-    return own
+    return openCycle
   }
 
-  #acked(
+  #onAckReceived(
     state: SocketPings,
     cycle: Cycle,
     ack: {
@@ -228,16 +230,16 @@ export class ProtocolView {
         sum.waitNs += share.waitNs
       }
     }
-    this.#works.record(workNs)
+    this.#activeTimes.record(workNs)
   }
 
-  #answer({ received }: SocketPings, peer: string, sequence: number, endNs: number): void {
+  #onAckSent({ received }: SocketPings, peer: string, sequence: number, endNs: number): void {
     const ping = received.get(sequence)
     if (ping === undefined || ping.peer !== peer) return
     received.delete(sequence)
     this.#acksSent += 1
     const ns = endNs - ping.endNs
-    if (!Number.isNaN(ns)) this.#answers.record(ns)
+    if (!Number.isNaN(ns)) this.#responseTimes.record(ns)
   }
 
   #count(kind: string, direction: Direction, sizeBytes: number): void {
@@ -251,8 +253,8 @@ export class ProtocolView {
   }
 
   #pingsOf(socket: DescriptorTally): SocketPings {
-    const known = this.#sockets.get(socket)
-    if (known !== undefined) return known
+    const existing = this.#sockets.get(socket)
+    if (existing !== undefined) return existing
     const state = new SocketPings()
     this.#sockets.set(socket, state)
     return state

@@ -107,6 +107,6 @@ export class Peers {
 
 /** A call that carried several datagrams counts for each of its peers in part, so the sums are rounded here. */
 function rowOf({ address, sent, received }: PeerRow): PeerRow {
-  const whole = (sum: Traffic) => ({ ...sum, calls: Math.round(sum.calls) })
-  return { address, sent: whole(sent), received: whole(received) }
+  const withRoundedCalls = (sum: Traffic) => ({ ...sum, calls: Math.round(sum.calls) })
+  return { address, sent: withRoundedCalls(sent), received: withRoundedCalls(received) }
 }

@@ -63,26 +63,28 @@ export function clusterSizes(
     if (status === 'alive' && agent !== member)
       change(agent, fromS, toS >= endS ? 2 * endS : toS, 1)
   }
-  const down = new Map(members.map((member) => [member, new Uint8Array(steps + 1)]))
+  const isDownByMember = new Map(members.map((member) => [member, new Uint8Array(steps + 1)]))
   for (const { member, fromS, toS } of outages) {
-    down.get(member)?.fill(1, stepAt(fromS), Math.min(steps + 1, stepAt(Math.min(toS, 2 * endS))))
+    isDownByMember
+      .get(member)
+      ?.fill(1, stepAt(fromS), Math.min(steps + 1, stepAt(Math.min(toS, 2 * endS))))
   }
-  const others = new Int32Array(members.length)
-  const isNew = new Uint8Array(members.length)
+  const alivePeerCounts = new Int32Array(members.length)
+  const isExcluded = new Uint8Array(members.length)
   return Array.from({ length: steps + 1 }, (_, step) => step).flatMap((step) => {
-    const seen = members
+    const sortedSizes = members
       .flatMap((member, index) => {
-        const seen = (others[index] as number) + (sizes.get(member)?.[step] ?? 0)
-        others[index] = seen
-        if (down.get(member)?.[step] === 1) isNew[index] = 1
-        else if (seen > 0) isNew[index] = 0
-        return isNew[index] === 1 ? [] : [1 + seen]
+        const alivePeers = (alivePeerCounts[index] as number) + (sizes.get(member)?.[step] ?? 0)
+        alivePeerCounts[index] = alivePeers
+        if (isDownByMember.get(member)?.[step] === 1) isExcluded[index] = 1
+        else if (alivePeers > 0) isExcluded[index] = 0
+        return isExcluded[index] === 1 ? [] : [1 + alivePeers]
       })
       .sort((a, b) => a - b)
-    const [least] = seen
+    const [least] = sortedSizes
     // No member was running.
     if (least === undefined) return []
-    const median = seen[Math.floor(seen.length / 2)] ?? least
-    return { atS: (step / steps) * endS, least, median, most: seen.at(-1) ?? least }
+    const median = sortedSizes[Math.floor(sortedSizes.length / 2)] ?? least
+    return { atS: (step / steps) * endS, least, median, most: sortedSizes.at(-1) ?? least }
   })
 }

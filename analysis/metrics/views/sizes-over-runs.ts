@@ -19,20 +19,25 @@ export function sizesOverRuns(
   const longestS = Math.max(0, ...runs.map(({ durationS }) => durationS))
   return Array.from({ length: STEPS + 1 }, (_, step) => (step / STEPS) * longestS).flatMap(
     (atS) => {
-      const now = runs
+      const currentSizes = runs
         .filter(({ durationS }) => atS <= durationS)
         .flatMap((run) => {
-          const before = run.at
+          const previousIndex = run.at
           while ((run.sizes[run.at + 1]?.atS ?? Number.POSITIVE_INFINITY) <= atS) run.at++
           const size = run.sizes[run.at]
           // A brief dip between two sample times also counts for the minimum.
-          const since = run.sizes.slice(Math.min(before + 1, run.at), run.at + 1)
-          return size ? { ...size, lowest: Math.min(...since.map(({ least }) => least)) } : []
+          const sincePreviousSample = run.sizes.slice(
+            Math.min(previousIndex + 1, run.at),
+            run.at + 1,
+          )
+          return size
+            ? { ...size, lowest: Math.min(...sincePreviousSample.map(({ least }) => least)) }
+            : []
         })
-      if (now.length === 0) return []
+      if (currentSizes.length === 0) return []
       const mean = (of: 'least' | 'median' | 'most') =>
-        now.reduce((sum, size) => sum + size[of], 0) / now.length
-      const lowest = Math.min(...now.map((size) => size.lowest))
+        currentSizes.reduce((sum, size) => sum + size[of], 0) / currentSizes.length
+      const lowest = Math.min(...currentSizes.map((size) => size.lowest))
       return { atS, least: mean('least'), median: mean('median'), most: mean('most'), lowest }
     },
   )

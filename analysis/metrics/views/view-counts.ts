@@ -70,33 +70,34 @@ function stepsOf(
 ): ViewCounts[] {
   const counts: Counts = [0, 0, 0, 0]
   const steps: ViewCounts[] = []
-  const emit = (start: number, end: number, held: Readonly<Counts>) => {
+  const emit = (start: number, end: number, stepCounts: Readonly<Counts>) => {
     if (end <= start) return
     const last = steps.at(-1)
-    const same = last?.counts.every((count, index) => count === held[index])
-    if (last !== undefined && same) steps[steps.length - 1] = { ...last, toS: end }
-    else steps.push({ fromS: start, toS: end, counts: [...held] })
+    const isUnchanged = last?.counts.every((count, index) => count === stepCounts[index])
+    if (last !== undefined && isUnchanged) steps[steps.length - 1] = { ...last, toS: end }
+    else steps.push({ fromS: start, toS: end, counts: [...stepCounts] })
   }
   const columns = Map.groupBy(
     changes.toSorted((a, b) => a.atS - b.atS),
     (change) => Math.floor((change.atS - fromS) / resolutionS),
   )
-  let reached = fromS
-  for (const [column, within] of columns) {
-    const columnFromS = Math.max(reached, fromS + column * resolutionS)
+  let emittedUntilS = fromS
+  for (const [column, columnChanges] of columns) {
+    const columnFromS = Math.max(emittedUntilS, fromS + column * resolutionS)
     const columnToS = Math.min(toS, fromS + (column + 1) * resolutionS)
-    emit(reached, columnFromS, counts)
+    emit(emittedUntilS, columnFromS, counts)
     let worst: Counts | undefined
-    for (const [index, change] of within.entries()) {
+    for (const [index, change] of columnChanges.entries()) {
       counts[change.status] = (counts[change.status] as number) + change.by
       // Leaving one status and entering the next are two simultaneous changes. The counts between them are not a real view.
-      const whole = within[index + 1]?.atS !== change.atS
-      if (whole && (worst === undefined || severity(counts) > severity(worst))) worst = [...counts]
+      const isConsistentView = columnChanges[index + 1]?.atS !== change.atS
+      if (isConsistentView && (worst === undefined || severity(counts) > severity(worst)))
+        worst = [...counts]
     }
     emit(columnFromS, columnToS, worst ?? counts)
-    reached = columnToS
+    emittedUntilS = columnToS
   }
-  emit(reached, toS, counts)
+  emit(emittedUntilS, toS, counts)
   return steps
 }
 

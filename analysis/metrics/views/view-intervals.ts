@@ -24,33 +24,39 @@ export function viewIntervals(
   outages: readonly Outage[],
 ): ViewInterval[] {
   const intervals: ViewInterval[] = []
-  const open = new Map<string, Map<string, ViewChange>>()
+  const currentViews = new Map<string, Map<string, ViewChange>>()
   const close = (change: ViewChange, toS: number) => {
     const { agent, member, status, incarnation, atS } = change
     if (atS < toS) intervals.push({ agent, member, status, incarnation, fromS: atS, toS })
   }
   const forget = (agent: string, atS: number) => {
-    for (const change of open.get(agent)?.values() ?? []) close(change, Math.min(atS, endS))
-    open.delete(agent)
+    for (const change of currentViews.get(agent)?.values() ?? []) close(change, Math.min(atS, endS))
+    currentViews.delete(agent)
   }
-  const ends = outages.filter(({ kind }) => kind !== 'pause').sort((a, b) => a.fromS - b.fromS)
+  const viewEndingOutages = outages
+    .filter(({ kind }) => kind !== 'pause')
+    .sort((a, b) => a.fromS - b.fromS)
   let next = 0
   for (const change of changes.toSorted((a, b) => a.atS - b.atS)) {
-    for (let end = ends[next]; end !== undefined && end.fromS <= change.atS; end = ends[next]) {
+    for (
+      let end = viewEndingOutages[next];
+      end !== undefined && end.fromS <= change.atS;
+      end = viewEndingOutages[next]
+    ) {
       forget(end.member, end.fromS)
       next += 1
     }
-    let views = open.get(change.agent)
+    let views = currentViews.get(change.agent)
     if (views === undefined) {
       views = new Map()
-      open.set(change.agent, views)
+      currentViews.set(change.agent, views)
     }
-    const held = views.get(change.member)
-    if (held !== undefined && held.status === change.status) continue
-    if (held !== undefined) close(held, Math.min(change.atS, endS))
+    const previous = views.get(change.member)
+    if (previous !== undefined && previous.status === change.status) continue
+    if (previous !== undefined) close(previous, Math.min(change.atS, endS))
     views.set(change.member, change)
   }
-  for (const end of ends.slice(next)) forget(end.member, end.fromS)
-  for (const agent of [...open.keys()]) forget(agent, endS)
+  for (const end of viewEndingOutages.slice(next)) forget(end.member, end.fromS)
+  for (const agent of [...currentViews.keys()]) forget(agent, endS)
   return intervals.sort((a, b) => a.fromS - b.fromS)
 }

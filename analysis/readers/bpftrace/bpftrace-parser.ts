@@ -14,7 +14,7 @@ import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import { RecordedCall } from './recorded-call.ts'
 
 const MAP_ENTRY = /^@(even|odd)(_data)?\[(-?\d+(?:, -?\d+)*)\]: 1$/
-const SEEN = /^@seen: (\d+)$/
+const TOTAL_LINE = /^@seen: (\d+)$/
 /** Messages from bpftrace itself. */
 const NOTICE =
   /^(?:Attaching \d+ probes?\.\.\.|(?:stdin:\S+ )?(?:WARNING|ERROR): .*|Lost \d+ events)$/
@@ -32,10 +32,10 @@ export class BpftraceParser implements CaptureParser {
   /** The two previous batches. When it is stopped, bpftrace may print one of them again after the last batch. */
   #previousBatches: readonly ReadonlyMap<string, RecordedCall>[] = []
   /** One batch is held back, because on exit bpftrace prints its maps by name, so the later batch may come first. */
-  #held: readonly RecordedCall[] = []
+  #heldBatch: readonly RecordedCall[] = []
   #parity = ''
-  #calls = 0
-  #seen = 0
+  #emittedCalls = 0
+  #totalCalls = 0
 
   constructor(sink: SyscallSink) {
     this.#sink = sink
@@ -48,10 +48,10 @@ export class BpftraceParser implements CaptureParser {
   end(): ParseOutcome {
     for (const line of this.#lines.end()) this.#line(line)
     this.#endBatch()
-    this.#emit(this.#held)
-    this.#held = []
+    this.#emit(this.#heldBatch)
+    this.#heldBatch = []
     // Calls that did not fit into the maps. This is zero if the capture was cut off before its last line.
-    const lost = Math.max(0, this.#seen - this.#calls)
+    const lost = Math.max(0, this.#totalCalls - this.#emittedCalls)
     return { ...this.#counter.outcome(), unfinished: 0, originS: 0, lost }
   }
 
@@ -62,18 +62,18 @@ export class BpftraceParser implements CaptureParser {
       this.#addEntry(text, entry)
       return
     }
-    const seen = SEEN.exec(text)
-    if (seen !== null) this.#seen = Number(seen[1])
-    const isNotice = seen !== null || NOTICE.test(text) || this.#header.take(text)
+    const total = TOTAL_LINE.exec(text)
+    if (total !== null) this.#totalCalls = Number(total[1])
+    const isNotice = total !== null || NOTICE.test(text) || this.#header.take(text)
     this.#counter.count(text === '' ? 'continuations' : isNotice ? 'notices' : 'unrecognized', text)
   }
 
   #addEntry(text: string, [, parity = '', data, key = '']: RegExpExecArray): void {
     const fields = key.split(', ')
-    const isWhole =
+    const hasAllFields =
       data === undefined ? fields.length === CALL_FIELDS : fields.length >= MESSAGE_FIELDS
     const [index = 0, sizeBytes = 0] = fields.slice(CALL_FIELDS, CALL_FIELDS + 2).map(Number)
-    if (!isWhole || !hasValidTimes(fields) || index < 0 || sizeBytes < 0) {
+    if (!hasAllFields || !hasValidTimes(fields) || index < 0 || sizeBytes < 0) {
       this.#counter.count('unrecognized', text)
       return
     }
@@ -84,13 +84,13 @@ export class BpftraceParser implements CaptureParser {
       this.#counter.count('continuations', text)
       return
     }
-    const known = this.#batch.get(identity)
-    const call = known ?? new RecordedCall(fields, this.#header.nameOf(fields[2] ?? ''))
-    if (known === undefined) this.#batch.set(identity, call)
+    const existing = this.#batch.get(identity)
+    const call = existing ?? new RecordedCall(fields, this.#header.nameOf(fields[2] ?? ''))
+    if (existing === undefined) this.#batch.set(identity, call)
     if (data !== undefined) {
       call.add({ index, sizeBytes, words: fields.slice(CALL_FIELDS + 2) })
     }
-    this.#counter.count(known === undefined ? 'calls' : 'continuations', text)
+    this.#counter.count(existing === undefined ? 'calls' : 'continuations', text)
   }
 
   #endBatch(): void {
@@ -98,13 +98,15 @@ export class BpftraceParser implements CaptureParser {
     this.#previousBatches = [batch, ...this.#previousBatches.slice(0, 1)]
     this.#batch = new Map()
     if (batch.size === 0) return
-    const calls = [...this.#held, ...batch.values()].sort((one, other) => one.endNs - other.endNs)
-    this.#held = calls.splice(-batch.size)
+    const calls = [...this.#heldBatch, ...batch.values()].sort(
+      (one, other) => one.endNs - other.endNs,
+    )
+    this.#heldBatch = calls.splice(-batch.size)
     this.#emit(calls)
   }
 
   #emit(calls: readonly RecordedCall[]): void {
-    this.#calls += calls.length
+    this.#emittedCalls += calls.length
     for (const call of calls) {
       const fd = call.fd()
       if (fd >= 0) call.descriptorText = this.#header.descriptorOf(call.pid, fd)

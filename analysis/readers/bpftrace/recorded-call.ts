@@ -23,7 +23,7 @@ export class RecordedCall implements Syscall {
 
   /** `fields`: pid, tid, call, enterNs, exitNs, result, first argument. */
   constructor(fields: readonly string[], name: string) {
-    const [pid = '', tid, , enterNs, exitNs, result, first] = fields
+    const [pid = '', tid, , enterNs, exitNs, result, firstArgument] = fields
     const returned = Number(result)
     const failed = returned < 0 && returned >= -ERRNO_MAX
     this.pid = pid
@@ -34,7 +34,9 @@ export class RecordedCall implements Syscall {
     this.result = failed ? -1 : returned
     this.errno = failed ? errnoName(-returned) : ''
     // The argument is a 64-bit register, of which only the low 32 bits are the descriptor.
-    const fd = callName(name).takesDescriptor ? Number(BigInt.asIntN(32, BigInt(first ?? -1))) : -1
+    const fd = callName(name).takesDescriptor
+      ? Number(BigInt.asIntN(32, BigInt(firstArgument ?? -1)))
+      : -1
     this.#fd = fd < 0 ? -1 : fd
   }
 
@@ -55,14 +57,14 @@ export class RecordedCall implements Syscall {
   }
 
   messages(): readonly SyscallMessage[] {
-    const connected = internetPeer(this.descriptorText)
+    const connectedPeer = internetPeer(this.descriptorText)
     if (this.#messages.size > 0) {
       return [...this.#messages.values()]
         .sort((one, other) => one.index - other.index)
-        .map((message) => readMessage(message, connected ?? ''))
+        .map((message) => readMessage(message, connectedPeer ?? ''))
     }
     const carries = callName(this.name).carries !== 'nothing' && this.result > 0
-    if (!carries || connected === undefined) return []
-    return [{ peer: connected, bytes: undefined, sizeBytes: this.result }]
+    if (!carries || connectedPeer === undefined) return []
+    return [{ peer: connectedPeer, bytes: undefined, sizeBytes: this.result }]
   }
 }

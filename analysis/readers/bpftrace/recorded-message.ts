@@ -57,13 +57,13 @@ function ipv6Text(bytes: Uint8Array): string {
   if (groups.slice(0, 6).join(':') === '0:0:0:0:0:ffff') {
     return `::ffff:${bytes.subarray(12).join('.')}`
   }
-  let cut = { at: 0, length: 1 }
+  let zeroRun = { at: 0, length: 1 }
   for (let at = 0; at < groups.length; at++) {
     const next = groups.findIndex((group, index) => index >= at && group !== '0')
     const length = (next < 0 ? groups.length : next) - at
-    if (length > cut.length) cut = { at, length }
+    if (length > zeroRun.length) zeroRun = { at, length }
   }
-  if (cut.length === 1) return groups.join(':')
-  const [head, tail] = [groups.slice(0, cut.at), groups.slice(cut.at + cut.length)]
+  if (zeroRun.length === 1) return groups.join(':')
+  const [head, tail] = [groups.slice(0, zeroRun.at), groups.slice(zeroRun.at + zeroRun.length)]
   return `${head.join(':')}::${tail.join(':')}`
 }

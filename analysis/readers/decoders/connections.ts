@@ -9,7 +9,7 @@ export type Side = {
   readonly address: string
   readonly stream: TcpStream
   decoded: Decoded | undefined
-  /** When it first sent data, and when it sent FIN or RST. */
+  /** When this side first sent data, and when it sent FIN or RST. */
   dataNs: number | undefined
   closedNs: number | undefined
   /** The length at the last attempt to decode. */
@@ -70,8 +70,9 @@ export class Connections {
       this.#decode(connection, receiver, sighting)
     }
     const { contiguous, isComplete } = sender.stream
-    const isDue = contiguous < SHORT_BYTES || contiguous >= 2 * sender.attempted
-    if (isComplete || (length > 0 && isDue)) this.#decode(connection, sender, sighting)
+    const shouldRetryDecoding = contiguous < SHORT_BYTES || contiguous >= 2 * sender.attempted
+    if (isComplete || (length > 0 && shouldRetryDecoding))
+      this.#decode(connection, sender, sighting)
   }
 
   /** Ends the connections that have been followed long enough, or all of them. */
@@ -88,11 +89,11 @@ export class Connections {
 
   #connectionOf({ from, to, flags, sequence, icmp }: Packet, opened: Sighting): Connection {
     const key = flowKey(from, to)
-    const known = this.#byFlow.get(key)
+    const existing = this.#byFlow.get(key)
     const hasSyn = (flags & (TCP_FLAGS.syn | TCP_FLAGS.ack)) === TCP_FLAGS.syn && icmp === undefined
-    if (known !== undefined) {
-      const { stream } = known.client
-      if (!hasSyn || (stream.startsAt(sequence) && !stream.hasFin)) return known
+    if (existing !== undefined) {
+      const { stream } = existing.client
+      if (!hasSyn || (stream.startsAt(sequence) && !stream.hasFin)) return existing
     }
     const isFromClient = hasSyn || portOf(from) > portOf(to)
     const connection: Connection = {

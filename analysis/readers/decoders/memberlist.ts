@@ -100,12 +100,12 @@ export class MemberlistDecoder implements Decoder {
     return message && { messages: this.#translate([message], ''), label, encryption: 'decrypted' }
   }
 
-  #translate(wire: readonly (MemberlistMessage | StreamMessage)[], to: string): Message[] {
-    for (const message of wire) this.#learnNames(message, to)
-    const only = wire.length === 1 ? wire[0] : undefined
-    if (only?.kind === 'ping' || only?.kind === 'ack') return [only]
+  #translate(wireMessages: readonly (MemberlistMessage | StreamMessage)[], to: string): Message[] {
+    for (const message of wireMessages) this.#learnNames(message, to)
+    const soleMessage = wireMessages.length === 1 ? wireMessages[0] : undefined
+    if (soleMessage?.kind === 'ping' || soleMessage?.kind === 'ack') return [soleMessage]
     const messages: Message[] = []
-    for (const message of wire) {
+    for (const message of wireMessages) {
       switch (message.kind) {
         case 'user':
           break
@@ -116,7 +116,7 @@ export class MemberlistDecoder implements Decoder {
         }
         case 'suspect':
         case 'dead':
-          messages.push(this.#failure(message))
+          messages.push(this.#failureUpdate(message))
           break
         default:
           messages.push(message)
@@ -125,7 +125,7 @@ export class MemberlistDecoder implements Decoder {
     return messages
   }
 
-  #failure(message: Extract<MemberlistMessage, { by: string }>): Message {
+  #failureUpdate(message: Extract<MemberlistMessage, { by: string }>): Message {
     const { kind: status, name, incarnation, by: byName } = message
     const member = this.#addresses.get(name) ?? name
     if (status === 'dead' && name === byName) {
@@ -136,14 +136,15 @@ export class MemberlistDecoder implements Decoder {
   }
 
   #learnNames(message: MemberlistMessage | StreamMessage, to: string): void {
-    if (message.kind === 'alive') this.#learn(message)
-    if (message.kind === 'state-sync') for (const member of message.members) this.#learn(member)
+    if (message.kind === 'alive') this.#rememberAddress(message)
+    if (message.kind === 'state-sync')
+      for (const member of message.members) this.#rememberAddress(member)
     if (message.kind !== 'ping') return
-    if (message.name !== '' && to !== '') this.#learn({ name: message.name, address: to })
-    if (message.source !== undefined) this.#learn(message.source)
+    if (message.name !== '' && to !== '') this.#rememberAddress({ name: message.name, address: to })
+    if (message.source !== undefined) this.#rememberAddress(message.source)
   }
 
-  #learn({ name, address }: { readonly name: string; readonly address: string }): void {
+  #rememberAddress({ name, address }: { readonly name: string; readonly address: string }): void {
     if (this.#addresses.get(name) !== address) this.#addresses.set(name, address)
   }
 }

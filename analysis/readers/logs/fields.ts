@@ -155,13 +155,13 @@ const MESSAGE_NAMES = new Set(MESSAGE.map(bare))
 
 /** `Pod Name`, `podName` and `pod.name` are spellings of `pod_name`. */
 function bare(name: string): string {
-  let known = bareNames.get(name)
-  if (known === undefined) {
+  let normalized = bareNames.get(name)
+  if (normalized === undefined) {
     if (bareNames.size >= BARE_NAMES_MAX) bareNames.clear()
-    known = name.toLowerCase().replace(/[^\p{L}\d]/gu, '')
-    if (name.length <= 64) bareNames.set(name, known)
+    normalized = name.toLowerCase().replace(/[^\p{L}\d]/gu, '')
+    if (name.length <= 64) bareNames.set(name, normalized)
   }
-  return known
+  return normalized
 }
 
 function byBareName(fields: Fields): Fields {
@@ -171,25 +171,25 @@ function byBareName(fields: Fields): Fields {
 }
 
 /** Undefined if there is no message. */
-export function layerOf(fields: Fields, stated?: string): Layer | undefined {
-  const spellings = byBareName(fields)
+export function layerOf(fields: Fields, explicitMessage?: string): Layer | undefined {
+  const fieldsByBareName = byBareName(fields)
   const find = (names: readonly string[]): string | undefined =>
-    first(fields, names) ?? first(spellings, names, bare)
-  const message = stated ?? find(MESSAGE) ?? gossipText(fields)
+    firstValue(fields, names) ?? firstValue(fieldsByBareName, names, bare)
+  const message = explicitMessage ?? find(MESSAGE) ?? gossipText(fields)
   if (message === undefined) return undefined
   return {
     message,
     fields,
-    time: timeOf(fields, spellings),
-    level: parseLevel(first(fields, LEVEL)),
+    time: timeOf(fields, fieldsByBareName),
+    level: parseLevel(firstValue(fields, LEVEL)),
     logger: LOGGER.filter((name) => fields.has(name))
       .map((name) => fields.get(name))
       .join(' '),
     pod: find(POD),
     // In a program's own entry, `node` and `node name` are a peer. dskit's resolver logs the name it looks up.
     host:
-      (fields.has('caller') ? first(fields, isLookup(fields) ? [] : HOST) : find(HOST)) ??
-      (first(fields, PROGRAM_MESSAGE) ? undefined : fields.get('node')),
+      (fields.has('caller') ? firstValue(fields, isLookup(fields) ? [] : HOST) : find(HOST)) ??
+      (firstValue(fields, PROGRAM_MESSAGE) ? undefined : fields.get('node')),
     tag: find(TAG),
     file: find(FILE),
   }
@@ -200,7 +200,7 @@ function gossipText(fields: Fields): string | undefined {
   return [...fields.values()].find((value) => /(?:^|[\]:] +)(?:memberlist|serf): /.test(value))
 }
 
-function first(
+function firstValue(
   fields: Fields,
   names: readonly string[],
   spell = (name: string): string => name,
@@ -212,11 +212,11 @@ function first(
   return undefined
 }
 
-function timeOf(fields: Fields, spellings: Fields): Timestamp | undefined {
+function timeOf(fields: Fields, fieldsByBareName: Fields): Timestamp | undefined {
   for (const name of TIME) {
-    const value = fields.get(name) ?? spellings.get(bare(name))
-    const found = value && leadingTimestamp(value)
-    if (found) return found.time
+    const value = fields.get(name) ?? fieldsByBareName.get(bare(name))
+    const timestamp = value && leadingTimestamp(value)
+    if (timestamp) return timestamp.time
   }
   return undefined
 }

@@ -33,18 +33,18 @@ export function labelFiles(paths: Iterable<string>): Map<string, string> {
   const labels = new Map<string, string>()
   const byStem = Map.groupBy(Array.from(paths, parsePath), ({ stem }) => stem)
   for (const [stem, files] of byStem) {
-    const places = distinctParts(files.map(({ folders }) => folders))
+    const folderLabels = distinctParts(files.map(({ folders }) => folders))
     for (const [at, { path, pod }] of files.entries()) {
-      labels.set(path, pod ?? labelOf(stem, places[at] ?? '', byStem.size === 1))
+      labels.set(path, pod ?? labelOf(stem, folderLabels[at] ?? '', byStem.size === 1))
     }
   }
   return labels
 }
 
-function labelOf(stem: string, place: string, isOnlyStem: boolean): string {
+function labelOf(stem: string, folderLabel: string, isOnlyStem: boolean): string {
   const isNumberedHost = /[a-z]-?\d+$/i.test(stem)
-  if (place === '' || (isNumberedHost && !isOnlyStem)) return stem
-  return isOnlyStem || isGenericName(stem) ? place : `${place}/${stem}`
+  if (folderLabel === '' || (isNumberedHost && !isOnlyStem)) return stem
+  return isOnlyStem || isGenericName(stem) ? folderLabel : `${folderLabel}/${stem}`
 }
 
 function parsePath(path: string): LogPath {

@@ -79,10 +79,10 @@ function fromParts(parts: Readonly<Record<string, string | undefined>>): Timesta
   // Go prints an unset time as the year 1.
   if (Number(year) < 1970) return undefined
   const dayS = Date.UTC(Number(year ?? PLACEHOLDER_YEAR), number - 1, Number(day)) / 1000
-  const stated = zone === undefined ? COMPLETENESS.noZone : COMPLETENESS.full
+  const completenessWithYear = zone === undefined ? COMPLETENESS.noZone : COMPLETENESS.full
   return {
     atS: dayS + wholeS - offsetS(zone ?? '') + fractionS,
-    completeness: year === undefined ? COMPLETENESS.noYear : stated,
+    completeness: year === undefined ? COMPLETENESS.noYear : completenessWithYear,
   }
 }
 

@@ -29,12 +29,12 @@ export function readPlaintext(bytes: Uint8Array): MemberlistDatagram {
 
 function readParts(datagram: Uint8Array): MemberlistDatagram {
   if (datagram[0] !== TYPES.compound && datagram[0] !== TYPES.compressed) {
-    const read = readMessage(datagram)
-    return typeof read === 'string' ? { messages: [], problem: read } : { messages: [read] }
+    const result = readMessage(datagram)
+    return typeof result === 'string' ? { messages: [], problem: result } : { messages: [result] }
   }
   const messages: MemberlistMessage[] = []
   const problems: string[] = []
-  let room = UNPACKED_BYTES_MAX
+  let remainingBytes = UNPACKED_BYTES_MAX
   // A stack instead of recursion, because the nesting depth is up to the sender.
   const parts = [datagram]
   for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
@@ -43,14 +43,14 @@ function readParts(datagram: Uint8Array): MemberlistDatagram {
       if (!isWhole) problems.push('cut off')
       for (const each of inner.reverse()) parts.push(each)
     } else if (part[0] === TYPES.compressed) {
-      const unpacked = decompress(part, room)
-      room -= unpacked?.length ?? 0
+      const unpacked = decompress(part, remainingBytes)
+      remainingBytes -= unpacked?.length ?? 0
       if (unpacked === undefined) problems.push('wrongly compressed')
       else parts.push(unpacked)
     } else {
-      const read = readMessage(part)
-      if (typeof read === 'string') problems.push(read)
-      else messages.push(read)
+      const result = readMessage(part)
+      if (typeof result === 'string') problems.push(result)
+      else messages.push(result)
     }
   }
   const problem = problems[0] ?? (messages.length === 0 ? 'empty' : undefined)

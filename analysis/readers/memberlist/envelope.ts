@@ -47,5 +47,5 @@ export function decrypt(
 export function decompress(message: Uint8Array, sizeMax: number): Uint8Array | undefined {
   fields.read(message, 1)
   const packed = fields.bytes(FIELD.Buf)
-  return packed && fields.count(FIELD.Algo) === LZW ? unpackLzw(packed, sizeMax) : undefined
+  return packed && fields.uint(FIELD.Algo) === LZW ? unpackLzw(packed, sizeMax) : undefined
 }

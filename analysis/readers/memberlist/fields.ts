@@ -50,8 +50,8 @@ export class Fields {
   /** The value or length of the last token. */
   #value = 0
   /** Bit sets of the slots that hold a non-negative integer, and bytes. */
-  #counts = 0
-  #ranges = 0
+  #uintSlots = 0
+  #byteSlots = 0
   readonly #values = new Float64Array(NAMES.length)
   readonly #ends = new Int32Array(NAMES.length)
 
@@ -59,19 +59,19 @@ export class Fields {
   read(bytes: Uint8Array, start: number): boolean {
     this.#bytes = bytes
     this.#at = start
-    this.#counts = 0
-    this.#ranges = 0
+    this.#uintSlots = 0
+    this.#byteSlots = 0
     this.end = undefined
     if (this.#next() !== 'map') return false
-    for (let left = this.#value; left > 0; left--) {
+    for (let remaining = this.#value; remaining > 0; remaining--) {
       if (this.#next() !== 'bytes') return true
       const slot = SLOT_BY_HASH.get(hashBytes(bytes, this.#at - this.#value, this.#at))
       const token = this.#next()
       if (!this.#skipContents(token)) return true
       if (slot === undefined) continue
       const bit = 1 << slot
-      this.#counts = token === 'count' ? this.#counts | bit : this.#counts & ~bit
-      this.#ranges = token === 'bytes' ? this.#ranges | bit : this.#ranges & ~bit
+      this.#uintSlots = token === 'count' ? this.#uintSlots | bit : this.#uintSlots & ~bit
+      this.#byteSlots = token === 'bytes' ? this.#byteSlots | bit : this.#byteSlots & ~bit
       this.#values[slot] = this.#value
       this.#ends[slot] = this.#at
     }
@@ -80,8 +80,8 @@ export class Fields {
   }
 
   /** A non-negative integer. A boolean reads as 0 or 1. */
-  count(slot: number): number | undefined {
-    return this.#counts & (1 << slot) ? this.#values[slot] : undefined
+  uint(slot: number): number | undefined {
+    return this.#uintSlots & (1 << slot) ? this.#values[slot] : undefined
   }
 
   bytes(slot: number): Uint8Array | undefined {
@@ -97,23 +97,23 @@ export class Fields {
   address(hostSlot: number, portSlot: number): string | undefined {
     const start = this.#start(hostSlot)
     const length = this.#values[hostSlot]
-    const port = this.count(portSlot)
+    const port = this.uint(portSlot)
     if (start < 0 || port === undefined || (length !== 4 && length !== 16)) return undefined
     return addressAt(this.#bytes, start, length, port)
   }
 
   #start(slot: number): number {
-    if ((this.#ranges & (1 << slot)) === 0) return -1
+    if ((this.#byteSlots & (1 << slot)) === 0) return -1
     return ((this.#ends[slot] as number) - (this.#values[slot] as number)) | 0
   }
 
   /** Iterative, because the nesting depth is up to the sender. */
   #skipContents(first: Token): boolean {
-    let left = 0
+    let remaining = 0
     for (let token = first; token !== 'invalid'; token = this.#next()) {
-      if (token === 'map') left += 2 * this.#value
-      if (token === 'list') left += this.#value
-      if (left-- === 0) return true
+      if (token === 'map') remaining += 2 * this.#value
+      if (token === 'list') remaining += this.#value
+      if (remaining-- === 0) return true
     }
     return false
   }
@@ -156,7 +156,7 @@ export class Fields {
 
   #sized(token: Token, sizeBytes: number): Token {
     let value = 0
-    for (let left = sizeBytes; left > 0; left--)
+    for (let remaining = sizeBytes; remaining > 0; remaining--)
       value = value * 256 + uint8(this.#bytes, this.#at++)
     return this.#fixed(value > Number.MAX_SAFE_INTEGER ? 'other' : token, value)
   }

@@ -16,10 +16,10 @@ let slab = new Uint8Array(0)
 /** Undefined if the input is damaged or expands to more than `sizeMax` bytes. */
 export function unpackLzw(packed: Uint8Array, sizeMax: number): Uint8Array | undefined {
   for (;;) {
-    const room = Math.min(slab.length, sizeMax)
-    const size = unpackInto(packed, slab, room)
+    const capacity = Math.min(slab.length, sizeMax)
+    const size = unpackInto(packed, slab, capacity)
     if (size === undefined || size > sizeMax) return undefined
-    if (size <= room) {
+    if (size <= capacity) {
       const unpacked = slab.subarray(0, size)
       slab = slab.subarray(size)
       return unpacked
@@ -28,9 +28,9 @@ export function unpackLzw(packed: Uint8Array, sizeMax: number): Uint8Array | und
   }
 }
 
-/** Returns the output's size, or a number above `room` as soon as it does not fit. */
-function unpackInto(packed: Uint8Array, output: Uint8Array, room: number): number | undefined {
-  let [size, width, newest, lastLength, bits, bitCount] = [0, WIDTH_MIN, END, 0, 0, 0]
+/** Returns the output's size, or a number above `capacity` as soon as it does not fit. */
+function unpackInto(packed: Uint8Array, output: Uint8Array, capacity: number): number | undefined {
+  let [size, width, newestCode, lastLength, bits, bitCount] = [0, WIDTH_MIN, END, 0, 0, 0]
   for (let index = 0; index < packed.length; index++) {
     bits |= (packed[index] as number) << bitCount
     bitCount += 8
@@ -41,28 +41,28 @@ function unpackInto(packed: Uint8Array, output: Uint8Array, room: number): numbe
     if (code === END) return size
     if (code === CLEAR) {
       width = WIDTH_MIN
-      newest = END
+      newestCode = END
       lastLength = 0
       continue
     }
-    if (code > newest) return undefined
+    if (code > newestCode) return undefined
     // The newest code is the previous code's bytes plus the first byte of this one.
     if (lastLength > 0) {
-      starts[newest] = size - lastLength
-      lengths[newest] = lastLength + 1
+      starts[newestCode] = size - lastLength
+      lengths[newestCode] = lastLength + 1
     }
     lastLength = code < CLEAR ? 1 : (lengths[code] as number)
-    if (size + lastLength > room) return size + lastLength
+    if (size + lastLength > capacity) return size + lastLength
     if (code < CLEAR) output[size++] = code
     else {
       const from = starts[code] as number
       for (let at = from; at < from + lastLength; at++) output[size++] = output[at] as number
     }
-    if (++newest < 1 << width) continue
+    if (++newestCode < 1 << width) continue
     if (width < WIDTH_MAX) width++
     else {
       // The table is full.
-      newest--
+      newestCode--
       lastLength = 0
     }
   }

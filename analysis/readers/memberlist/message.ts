@@ -62,44 +62,44 @@ export function readMessage(bytes: Uint8Array): MemberlistMessage | string {
   return type <= TYPES.pingReq ? 'unreadable, or encrypted' : 'unreadable'
 }
 
-const READERS: Readonly<Record<number, (from: Fields) => MemberlistMessage | undefined>> = {
-  [TYPES.ping]: (from) => {
-    const sequence = from.count(FIELD.SeqNo)
+const READERS: Readonly<Record<number, (body: Fields) => MemberlistMessage | undefined>> = {
+  [TYPES.ping]: (body) => {
+    const sequence = body.uint(FIELD.SeqNo)
     if (sequence === undefined) return undefined
-    const name = from.text(FIELD.SourceNode)
-    const address = from.address(FIELD.SourceAddr, FIELD.SourcePort)
-    const target = from.text(FIELD.Node) ?? ''
+    const name = body.text(FIELD.SourceNode)
+    const address = body.address(FIELD.SourceAddr, FIELD.SourcePort)
+    const target = body.text(FIELD.Node) ?? ''
     return name === undefined || address === undefined
       ? { kind: 'ping', sequence, name: target }
       : { kind: 'ping', sequence, name: target, source: { name, address } }
   },
-  [TYPES.pingReq]: (from) => {
-    const sequence = from.count(FIELD.SeqNo)
-    const target = from.address(FIELD.Target, FIELD.Port)
+  [TYPES.pingReq]: (body) => {
+    const sequence = body.uint(FIELD.SeqNo)
+    const target = body.address(FIELD.Target, FIELD.Port)
     if (sequence === undefined || target === undefined) return undefined
     return { kind: 'ping-req', sequence, target }
   },
-  [TYPES.ack]: (from) => answer('ack', from),
-  [TYPES.nack]: (from) => answer('nack', from),
-  [TYPES.suspect]: (from) => failure('suspect', from),
-  [TYPES.dead]: (from) => failure('dead', from),
-  [TYPES.alive]: (from) => {
-    const name = from.text(FIELD.Node)
-    const incarnation = from.count(FIELD.Incarnation)
-    const address = from.address(FIELD.Addr, FIELD.Port)
+  [TYPES.ack]: (body) => readAckOrNack('ack', body),
+  [TYPES.nack]: (body) => readAckOrNack('nack', body),
+  [TYPES.suspect]: (body) => readSuspectOrDead('suspect', body),
+  [TYPES.dead]: (body) => readSuspectOrDead('dead', body),
+  [TYPES.alive]: (body) => {
+    const name = body.text(FIELD.Node)
+    const incarnation = body.uint(FIELD.Incarnation)
+    const address = body.address(FIELD.Addr, FIELD.Port)
     if (name === undefined || incarnation === undefined || address === undefined) return undefined
     return { kind: 'alive', name, incarnation, address }
   },
 }
 
-function answer(kind: 'ack' | 'nack', from: Fields): MemberlistMessage | undefined {
-  const sequence = from.count(FIELD.SeqNo)
+function readAckOrNack(kind: 'ack' | 'nack', body: Fields): MemberlistMessage | undefined {
+  const sequence = body.uint(FIELD.SeqNo)
   return sequence === undefined ? undefined : { kind, sequence }
 }
 
-function failure(kind: 'suspect' | 'dead', from: Fields): MemberlistMessage | undefined {
-  const name = from.text(FIELD.Node)
-  const incarnation = from.count(FIELD.Incarnation)
+function readSuspectOrDead(kind: 'suspect' | 'dead', body: Fields): MemberlistMessage | undefined {
+  const name = body.text(FIELD.Node)
+  const incarnation = body.uint(FIELD.Incarnation)
   if (name === undefined || incarnation === undefined) return undefined
-  return { kind, name, incarnation, by: from.text(FIELD.From) ?? '' }
+  return { kind, name, incarnation, by: body.text(FIELD.From) ?? '' }
 }

@@ -40,7 +40,7 @@ export function readStreamMessage(
     case TYPES.pushPull:
       return readStateSync(bytes)
     case TYPES.user:
-      return fields.count(FIELD.UserMsgLen) === undefined ? undefined : { kind: 'user' }
+      return fields.uint(FIELD.UserMsgLen) === undefined ? undefined : { kind: 'user' }
     case TYPES.error: {
       const text = fields.text(FIELD.Error)
       return text === undefined ? undefined : { kind: 'error', text }
@@ -61,21 +61,21 @@ function consulDatacenter(meta: Uint8Array | undefined): string | undefined {
 
 /** `fields` holds the header. The application's state follows the members and is not read. */
 function readStateSync(bytes: Uint8Array): StreamMessage | undefined {
-  const count = fields.count(FIELD.Nodes)
+  const count = fields.uint(FIELD.Nodes)
   if (count === undefined) return undefined
-  const isJoin = fields.count(FIELD.Join) === 1
+  const isJoin = fields.uint(FIELD.Join) === 1
   const members: MemberState[] = []
   for (let index = 0; index < count; index++) {
     if (!fields.read(bytes, fields.end ?? 0) || fields.end === undefined) return undefined
     const name = fields.text(FIELD.Name)
     const address = fields.address(FIELD.Addr, FIELD.Port)
-    const status = STATUSES[fields.count(FIELD.State) ?? 0]
+    const status = STATUSES[fields.uint(FIELD.State) ?? 0]
     if (name === undefined || address === undefined || status === undefined) continue
     members.push({
       name,
       address,
       status,
-      incarnation: fields.count(FIELD.Incarnation) ?? 0,
+      incarnation: fields.uint(FIELD.Incarnation) ?? 0,
       datacenter: consulDatacenter(fields.bytes(FIELD.Meta)),
       versions: [...(fields.bytes(FIELD.Vsn)?.subarray(0, 6) ?? [])],
     })

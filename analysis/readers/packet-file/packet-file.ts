@@ -37,14 +37,14 @@ export class PacketFileParser {
   /** The length of the last frame that the snap length cut short. */
   snapLength: number | undefined
   readonly #onPacket: (packet: CapturedPacket) => void
-  #rest = new Uint8Array(0)
+  #pendingBytes = new Uint8Array(0)
   #kind: 'pcap' | 'pcapng' | undefined
   #isLittle = true
   #interfaces: Interface[] = []
   /** Why nothing more can be read. */
   #damage: string | undefined
   #packets = 0
-  #others = 0
+  #otherFrames = 0
 
   constructor(onPacket: (packet: CapturedPacket) => void) {
     this.#onPacket = onPacket
@@ -52,7 +52,7 @@ export class PacketFileParser {
 
   /** Frames so far. During `onPacket` this is the packet's number, as in Wireshark. */
   get frames(): number {
-    return this.#packets + this.#others
+    return this.#packets + this.#otherFrames
   }
 
   /** Damage made the rest of the file unreadable. */
@@ -62,17 +62,19 @@ export class PacketFileParser {
 
   push(piece: Uint8Array): void {
     // Completing the pending packet first avoids copying the whole piece.
-    const hasHeader = this.#kind === 'pcap' && this.#rest.length >= PACKET_HEADER_BYTES
-    const missing = hasHeader
-      ? PACKET_HEADER_BYTES + viewOf(this.#rest).getUint32(8, this.#isLittle) - this.#rest.length
+    const hasHeader = this.#kind === 'pcap' && this.#pendingBytes.length >= PACKET_HEADER_BYTES
+    const missingBytes = hasHeader
+      ? PACKET_HEADER_BYTES +
+        viewOf(this.#pendingBytes).getUint32(8, this.#isLittle) -
+        this.#pendingBytes.length
       : 0
-    if (missing > 0) this.#parse(piece.subarray(0, missing))
-    this.#parse(missing > 0 ? piece.subarray(missing) : piece)
+    if (missingBytes > 0) this.#parse(piece.subarray(0, missingBytes))
+    this.#parse(missingBytes > 0 ? piece.subarray(missingBytes) : piece)
   }
 
   #parse(piece: Uint8Array): void {
     if (this.#damage !== undefined || piece.length === 0) return
-    const bytes = this.#rest.length === 0 ? piece : concatenate([this.#rest, piece])
+    const bytes = this.#pendingBytes.length === 0 ? piece : concatenate([this.#pendingBytes, piece])
     const view = viewOf(bytes)
     let at = 0
     for (let size = 1; size > 0 && this.#damage === undefined; at += size) {
@@ -80,7 +82,7 @@ export class PacketFileParser {
         this.#kind === 'pcap' ? this.#pcapPacket(bytes, view, at) : this.#take(bytes.subarray(at))
     }
     // The rest is copied because the caller may reuse its buffer.
-    this.#rest = new Uint8Array(bytes.subarray(at))
+    this.#pendingBytes = new Uint8Array(bytes.subarray(at))
   }
 
   /** `others`: packets that are not IP. */
@@ -90,8 +92,9 @@ export class PacketFileParser {
     readonly damage: string | undefined
   } {
     const damage =
-      this.#damage ?? (this.#rest.length > 0 ? 'it ends in the middle of a packet' : undefined)
-    return { packets: this.#packets, others: this.#others, damage }
+      this.#damage ??
+      (this.#pendingBytes.length > 0 ? 'it ends in the middle of a packet' : undefined)
+    return { packets: this.#packets, others: this.#otherFrames, damage }
   }
 
   /** Returns the number of bytes consumed, or 0 if more input is needed. */
@@ -147,24 +150,28 @@ export class PacketFileParser {
     if (type === INTERFACE && body.byteLength >= 8) this.#interfaces.push(this.#interface(body))
     if (type === PACKET && body.byteLength >= 20) this.#packet(body)
     // A simple packet block is meant for devices without a clock and has no timestamp, so it is skipped.
-    if (type === SIMPLE_PACKET) this.#others += 1
+    if (type === SIMPLE_PACKET) this.#otherFrames += 1
     return size
   }
 
   #packet(body: DataView): void {
     const word = (at: number) => body.getUint32(at, this.#isLittle)
-    const from = this.#interfaces[word(0)]
-    if (from === undefined) {
-      this.#others += 1
+    const captureInterface = this.#interfaces[word(0)]
+    if (captureInterface === undefined) {
+      this.#otherFrames += 1
       return
     }
     // Whole seconds are split off first, because nanoseconds since 1970 exceed the precision of a double.
     const ticks = (BigInt(word(4)) << 32n) | BigInt(word(8))
-    const perSecond = BigInt(from.perSecond)
-    const atS = Number(ticks / perSecond) + Number(ticks % perSecond) / from.perSecond
+    const perSecond = BigInt(captureInterface.perSecond)
+    const atS = Number(ticks / perSecond) + Number(ticks % perSecond) / captureInterface.perSecond
     const size = Math.min(word(12), body.byteLength - 20)
     if (size < word(16)) this.snapLength = size
-    this.#emit(from, atS + from.offsetS, new Uint8Array(body.buffer, body.byteOffset + 20, size))
+    this.#emit(
+      captureInterface,
+      atS + captureInterface.offsetS,
+      new Uint8Array(body.buffer, body.byteOffset + 20, size),
+    )
   }
 
   #interface(body: DataView): Interface {
@@ -194,7 +201,7 @@ export class PacketFileParser {
       if (!isKnownLinkType(linkType)) {
         this.unknownLinkTypes.set(linkType, (this.unknownLinkTypes.get(linkType) ?? 0) + 1)
       }
-      this.#others += 1
+      this.#otherFrames += 1
       return
     }
     this.#packets += 1

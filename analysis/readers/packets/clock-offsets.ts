@@ -19,20 +19,21 @@ export class ClockSample {
   add({ packet, atS }: Frame): void {
     const key = fingerprint(packet) * 2 ** 16 + ((packet.ipId ^ packet.length) & 0xffff)
     if (key >= this.#limit) return
-    const known = this.samples.get(key)
-    if (known === undefined) {
+    const existing = this.samples.get(key)
+    if (existing === undefined) {
       this.samples.set(key, {
         atS,
         isForward: packet.from < packet.to,
         hasIdentifier: hasIdentifier(packet),
       })
-    } else if (Math.abs(atS - known.atS) > COPY_S) {
+    } else if (Math.abs(atS - existing.atS) > COPY_S) {
       // The same bytes were sent twice, so a match would be ambiguous.
-      known.atS = Number.NaN
+      existing.atS = Number.NaN
     }
     if (this.samples.size <= SAMPLES_MAX) return
     this.#limit /= 2
-    for (const kept of this.samples.keys()) if (kept >= this.#limit) this.samples.delete(kept)
+    for (const sampleKey of this.samples.keys())
+      if (sampleKey >= this.#limit) this.samples.delete(sampleKey)
   }
 }
 
@@ -74,12 +75,15 @@ function offsetBetween(one: ClockSample, other: ClockSample): number | undefined
 }
 
 function agreedOffset(matches: readonly Match[]): number | undefined {
-  const middleOf = (some: readonly Match[]) => median(some.map(({ differenceS }) => differenceS))
-  const middleS = middleOf(matches)
+  const medianDifferenceOf = (subset: readonly Match[]) =>
+    median(subset.map(({ differenceS }) => differenceS))
+  const medianS = medianDifferenceOf(matches)
   const agreeing = matches.filter(
-    ({ differenceS }) => Math.abs(differenceS - middleS) < AGREEMENT_S,
+    ({ differenceS }) => Math.abs(differenceS - medianS) < AGREEMENT_S,
   )
   if (agreeing.length <= matches.length / 2) return undefined
   // Transit time adds to the difference in one direction and subtracts from it in the other.
-  return median([...Map.groupBy(agreeing, ({ isForward }) => isForward).values()].map(middleOf))
+  return median(
+    [...Map.groupBy(agreeing, ({ isForward }) => isForward).values()].map(medianDifferenceOf),
+  )
 }

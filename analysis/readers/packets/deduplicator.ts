@@ -6,7 +6,7 @@ import { hasAt, hashBytes, mix } from './bytes.ts'
 import type { Packet, Sighting } from './packet.ts'
 import { Queue } from './queue.ts'
 
-type Held = {
+type PendingPacket = {
   packet: Packet
   inside: Sighting['inside']
   readonly sentNs: number
@@ -15,7 +15,7 @@ type Held = {
   readonly frame: number
   readonly key: number
   /** The previous packet in the same slot. */
-  older: Held | undefined
+  older: PendingPacket | undefined
 }
 
 /** Longer than a one-way trip between two capture points. */
@@ -45,8 +45,8 @@ export function hasIdentifier({ ipId, sequence, acknowledged }: Packet): boolean
 
 export class Deduplicator {
   readonly #emit: (packet: Packet, sighting: Sighting) => void
-  readonly #queue = new Queue<Held>()
-  readonly #newest = new Array<Held | undefined>(SLOTS)
+  readonly #queue = new Queue<PendingPacket>()
+  readonly #newestBySlot = new Array<PendingPacket | undefined>(SLOTS)
 
   constructor(emit: (packet: Packet, sighting: Sighting) => void) {
     this.#emit = emit
@@ -56,7 +56,7 @@ export class Deduplicator {
   add(packet: Packet, atNs: number, capture: number, frame: number): boolean {
     this.advance(atNs)
     const key = fingerprint(packet, EDGE_BYTES)
-    const older = this.#newest[key % SLOTS]
+    const older = this.#newestBySlot[key % SLOTS]
     let candidate = older
     for (let tried = 0; candidate !== undefined && tried < CANDIDATES_MAX; tried++) {
       if (candidate.key === key && isCopy(candidate, packet, atNs, capture)) {
@@ -65,7 +65,7 @@ export class Deduplicator {
       }
       candidate = candidate.older
     }
-    const held: Held = {
+    const pending: PendingPacket = {
       packet,
       inside: undefined,
       sentNs: atNs,
@@ -75,37 +75,38 @@ export class Deduplicator {
       key,
       older,
     }
-    this.#newest[key % SLOTS] = held
-    this.#queue.insert(held, isEarlier)
+    this.#newestBySlot[key % SLOTS] = pending
+    this.#queue.insert(pending, isEarlier)
     return true
   }
 
   /** Emits the packets that have waited long enough. Returns the time up to which all have been emitted. */
   advance(nowNs: number): number {
-    for (let held = this.#queue.first; held !== undefined; held = this.#queue.first) {
-      if (nowNs - held.sentNs <= HOLD_NS && this.#queue.length < HELD_MAX) break
+    for (let pending = this.#queue.first; pending !== undefined; pending = this.#queue.first) {
+      if (nowNs - pending.sentNs <= HOLD_NS && this.#queue.length < HELD_MAX) break
       this.#queue.dropFirst()
-      if (this.#newest[held.key % SLOTS] === held) this.#newest[held.key % SLOTS] = undefined
-      held.older = undefined
-      const { packet, sentNs, arrivesNs, capture, frame, inside } = held
+      if (this.#newestBySlot[pending.key % SLOTS] === pending)
+        this.#newestBySlot[pending.key % SLOTS] = undefined
+      pending.older = undefined
+      const { packet, sentNs, arrivesNs, capture, frame, inside } = pending
       this.#emit(packet, { sentNs, arrivesNs, capture, frame, inside })
     }
     return nowNs - HOLD_NS
   }
 }
 
-function isEarlier(one: Held, other: Held): boolean {
+function isEarlier(one: PendingPacket, other: PendingPacket): boolean {
   return one.sentNs < other.sentNs
 }
 
-function isCopy(held: Held, packet: Packet, atNs: number, capture: number): boolean {
-  const first = held.packet
+function isCopy(pending: PendingPacket, packet: Packet, atNs: number, capture: number): boolean {
+  const first = pending.packet
   // Gossip sends one payload to several peers, so only an identifier shows that an address was translated.
   const isSameFlow = first.from === packet.from && first.to === packet.to
   if (!isSameFlow && !hasIdentifier(packet)) return false
-  const windowNs = capture !== held.capture || packet.ipId !== 0 ? HOLD_NS : SAME_CAPTURE_NS
+  const windowNs = capture !== pending.capture || packet.ipId !== 0 ? HOLD_NS : SAME_CAPTURE_NS
   return (
-    Math.abs(atNs - held.sentNs) <= windowNs &&
+    Math.abs(atNs - pending.sentNs) <= windowNs &&
     first.ipId === packet.ipId &&
     first.sequence === packet.sequence &&
     first.icmp === packet.icmp &&
@@ -115,12 +116,12 @@ function isCopy(held: Held, packet: Packet, atNs: number, capture: number): bool
 }
 
 /** The public addresses are the source after translation and the destination before it. */
-function merge(held: Held, copy: Packet, atNs: number): void {
-  const { packet } = held
-  held.arrivesNs = Math.max(held.arrivesNs, atNs)
+function merge(pending: PendingPacket, copy: Packet, atNs: number): void {
+  const { packet } = pending
+  pending.arrivesNs = Math.max(pending.arrivesNs, atNs)
   if (packet.from === copy.from && packet.to === copy.to) return
   // An ICMP error travels against the direction of the packet that it quotes.
   const [before, after] = copy.icmp === undefined ? [packet, copy] : [copy, packet]
-  held.inside = { from: held.inside?.from ?? before.from, to: after.to }
-  held.packet = { ...packet, from: after.from, to: before.to }
+  pending.inside = { from: pending.inside?.from ?? before.from, to: after.to }
+  pending.packet = { ...packet, from: after.from, to: before.to }
 }

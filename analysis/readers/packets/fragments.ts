@@ -28,9 +28,9 @@ export class Reassembler {
     if (offset + bytes.length > BYTES_MAX || datagram.parts.size >= PARTS_MAX) return undefined
     datagram.parts.set(offset, new Uint8Array(bytes))
     if (isLast) datagram.length = offset + bytes.length
-    const whole = assemble(datagram)
-    if (whole !== undefined) this.#datagrams.delete(key)
-    return whole
+    const payload = assemble(datagram)
+    if (payload !== undefined) this.#datagrams.delete(key)
+    return payload
   }
 }
 
@@ -41,7 +41,7 @@ function assemble({ parts, length }: Datagram): Uint8Array | undefined {
     if (offset > end) return undefined
     end = Math.max(end, offset + part.length)
   }
-  const whole = new Uint8Array(end)
-  for (const [offset, part] of parts) whole.set(part, offset)
-  return whole.subarray(0, length)
+  const payload = new Uint8Array(end)
+  for (const [offset, part] of parts) payload.set(part, offset)
+  return payload.subarray(0, length)
 }

@@ -38,9 +38,9 @@ export class IpReader {
       const { protocol, start, end, fragment } = header
       if (fragment !== undefined) {
         if (bytes.length < end) return 'truncated'
-        const whole = this.#fragments.add(fragment, bytes.subarray(start, end), atS)
-        if (whole === undefined) return 'fragment'
-        bytes = concatenate([bytes.subarray(0, start), whole])
+        const reassembled = this.#fragments.add(fragment, bytes.subarray(start, end), atS)
+        if (reassembled === undefined) return 'fragment'
+        bytes = concatenate([bytes.subarray(0, start), reassembled])
         header = { ...header, end: bytes.length }
       }
       if (protocol === ICMP || protocol === ICMPV6) return readIcmp(bytes, header)

@@ -35,58 +35,58 @@ export async function mergeCaptures(
   captures: readonly Capture[],
   sink: FrameSink,
 ): Promise<{ readonly summaries: CaptureSummary[]; readonly sections: Section[] }> {
-  const [only] = captures
-  if (only && captures.length === 1 && (await isInOrder(only))) {
+  const [firstCapture] = captures
+  if (firstCapture && captures.length === 1 && (await isInOrder(firstCapture))) {
     const reader = new CaptureReader()
-    for await (const chunk of only.open())
+    for await (const chunk of firstCapture.open())
       for (const frame of reader.push(chunk)) sink.add(frame, frame.atS, 0)
     return { summaries: [reader.summary()], sections: [] }
   }
   const { summaries, sections } = await scanCaptures(captures)
-  const waiting = sections
+  const cursors = sections
     .map((section) => new Cursor(captures[section.capture] as Capture, section))
     .sort((one, other) => other.atS - one.atS)
   let lastS = Number.NaN
   try {
     // The cursor with the earliest frame is the last.
-    for (let cursor = waiting.pop(); cursor !== undefined; cursor = waiting.pop()) {
-      if (cursor.atS - lastS > GAP_S && !cursor.isOpen && !waiting.some(({ isOpen }) => isOpen)) {
+    for (let cursor = cursors.pop(); cursor !== undefined; cursor = cursors.pop()) {
+      if (cursor.atS - lastS > GAP_S && !cursor.isOpen && !cursors.some(({ isOpen }) => isOpen)) {
         sink.gap(lastS, cursor.atS)
       }
       lastS = cursor.atS
       if (!cursor.emitOne(sink) && !(await cursor.refill())) continue
       const { atS } = cursor
-      waiting.splice(waiting.findLastIndex((other) => other.atS >= atS) + 1, 0, cursor)
+      cursors.splice(cursors.findLastIndex((other) => other.atS >= atS) + 1, 0, cursor)
     }
   } finally {
-    for (const cursor of waiting) await cursor.close()
+    for (const cursor of cursors) await cursor.close()
   }
   return { summaries, sections }
 }
 
 /** Much cheaper than `scanCaptures`, because it reads only timestamps. */
 async function isInOrder(capture: Capture): Promise<boolean> {
-  const order = { latestS: 0, isKept: true }
+  const order = { latestS: 0, isAscending: true }
   const parser = new PacketFileParser(({ atS }) => {
-    order.isKept &&= atS >= order.latestS - BACKWARD_JUMP_S
+    order.isAscending &&= atS >= order.latestS - BACKWARD_JUMP_S
     order.latestS = Math.max(order.latestS, atS)
   })
   for await (const { buffer, byteOffset, length } of capture.open()) {
     parser.push(new Uint8Array(buffer, byteOffset, length))
-    if (!order.isKept) break
+    if (!order.isAscending) break
   }
-  return order.isKept
+  return order.isAscending
 }
 
-type Sampled = Section & { readonly sample: ClockSample }
+type SampledSection = Section & { readonly sample: ClockSample }
 
 async function sectionsOf(
   source: Capture,
   capture: number,
   reader: CaptureReader,
-): Promise<Sampled[]> {
-  const sections: Sampled[] = []
-  const open = (firstFrame: number, fromS: number): Sampled => ({
+): Promise<SampledSection[]> {
+  const sections: SampledSection[] = []
+  const open = (firstFrame: number, fromS: number): SampledSection => ({
     capture,
     firstFrame,
     lastFrame: firstFrame,
@@ -95,7 +95,7 @@ async function sectionsOf(
     offsetS: 0,
     sample: new ClockSample(),
   })
-  const whole = { ...open(1, Infinity), isSorted: false }
+  const wholeFile = { ...open(1, Infinity), isSorted: false }
   let [latestS, frames, reordered] = [Infinity, 0, 0]
   for await (const chunk of source.open()) {
     for (const frame of reader.push(chunk)) {
@@ -107,21 +107,21 @@ async function sectionsOf(
       frames += 1
       if (atS < latestS) reordered += 1
       latestS = Math.max(latestS, atS)
-      whole.fromS = Math.min(whole.fromS, atS)
-      whole.lastFrame = number
-      const section = sections.at(-1) as Sampled
+      wholeFile.fromS = Math.min(wholeFile.fromS, atS)
+      wholeFile.lastFrame = number
+      const section = sections.at(-1) as SampledSection
       section.lastFrame = number
       section.sample.add(frame)
     }
   }
   const isUnordered =
     sections.length > SECTIONS_PER_CAPTURE_MAX || (sections.length > 1 && reordered > frames / 2)
-  return isUnordered ? [whole] : sections
+  return isUnordered ? [wholeFile] : sections
 }
 
 async function scanCaptures(captures: readonly Capture[]): ReturnType<typeof mergeCaptures> {
   const summaries: CaptureSummary[] = []
-  const sections: Sampled[] = []
+  const sections: SampledSection[] = []
   for (const [index, capture] of captures.entries()) {
     const reader = new CaptureReader()
     sections.push(...(await sectionsOf(capture, index, reader)))

@@ -49,9 +49,9 @@ export class TcpStream {
     this.sent = Math.max(this.sent, offset + length)
     if (offset <= this.contiguous) this.#append(offset, packet)
     else if (this.#outOfOrder.length < OUT_OF_ORDER_MAX) {
-      const kept = this.isDiscarded ? NO_BYTES : new Uint8Array(payload)
+      const payloadCopy = this.isDiscarded ? NO_BYTES : new Uint8Array(payload)
       const after = this.#outOfOrder.findLastIndex((other) => other.offset <= offset)
-      this.#outOfOrder.splice(after + 1, 0, { offset, packet: { ...packet, payload: kept } })
+      this.#outOfOrder.splice(after + 1, 0, { offset, packet: { ...packet, payload: payloadCopy } })
     }
     for (
       let next = this.#outOfOrder[0];

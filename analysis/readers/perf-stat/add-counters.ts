@@ -18,8 +18,8 @@ function add(one: PerfCounter, other: PerfCounter): PerfCounter {
   if (one.value === null || other.value === null) {
     const counted = one.value === null ? other : one
     // Of the reasons for a missing value, `not-counted` is the least informative, so any other is preferred.
-    const known = counted.value === null && counted.status === 'not-counted' ? one : counted
-    return { ...known, isUserOnly }
+    const preferred = counted.value === null && counted.status === 'not-counted' ? one : counted
+    return { ...preferred, isUserOnly }
   }
   const value = one.value + other.value
   const weighted = one.value * one.countedShare + other.value * other.countedShare

@@ -54,12 +54,12 @@ export function parseSavedPerfStat(
     .slice(0, UNRECOGNIZED_KEPT_MAX)
     .map((line) => line.slice(0, LINE_CHARS_KEPT))
   const wallS = runs.reduce((sum, run) => sum + (run.wallS ?? Number.NaN), 0)
-  const all = byThread(rows)
-  const threads = all.filter(hasRun).sort((a, b) => clockMs(b) - clockMs(a))
+  const allThreads = byThread(rows)
+  const threads = allThreads.filter(hasRun).sort((a, b) => clockMs(b) - clockMs(a))
   return {
     counters: addCounters(rows.map(({ counter }) => counter)),
     threads,
-    threadsIdle: all.length - threads.length,
+    threadsIdle: allThreads.length - threads.length,
     unrecognized: { count: skipped.length, first },
     wallS: wallS > 0 ? wallS : null,
     runs: runs.map(({ command, wallS }, index) => ({
@@ -150,9 +150,9 @@ function byThread(rows: readonly Row[]): PerfThread[] {
   for (const { thread, counter } of rows) {
     if (thread === undefined) continue
     const key = `${thread.tid} ${thread.name}`
-    const known = threads.get(key) ?? { ...thread, counters: [] }
-    known.counters.push(counter)
-    threads.set(key, known)
+    const entry = threads.get(key) ?? { ...thread, counters: [] }
+    entry.counters.push(counter)
+    threads.set(key, entry)
   }
   return [...threads.values()].map((one) => ({ ...one, counters: addCounters(one.counters) }))
 }

@@ -19,7 +19,7 @@ const LINE =
   /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<body>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
 const CONTINUED = /^ ?\.\.\. \[continued\]: (?<name>\w+)\(\)\) +=(?: (?<result>.*))?$/
 /** The result is optional: perf prints none for a pid that it has not seen, which `getppid` may return. */
-const WHOLE = /^(?<name>\w+)\((?<args>.*)\) +=(?: (?<result>\S.*))?$/
+const COMPLETE_CALL = /^(?<name>\w+)\((?<args>.*)\) +=(?: (?<result>\S.*))?$/
 const INTERRUPTED = /^(?<name>\w+)\((?<args>.*)\) +\.\.\.$/
 const FAILED = /^-1 (?<errno>E[A-Z0-9_]+) /
 /** perf has no names for the kernel-internal restart codes, and prints this instead. */
@@ -28,14 +28,14 @@ const LOST = /^LOST (?<count>\d+) events!$/
 const UNFINISHED_MAX = 65_536
 const NEVER_RETURNING: ReadonlySet<string> = new Set(['exit', 'exit_group'])
 
-type Begun = { readonly name: string; readonly args: string }
+type CallStart = { readonly name: string; readonly args: string }
 
 export class PerfTraceParser implements CaptureParser {
   readonly #sink: SyscallSink
   readonly #lines = new PlainLines()
   readonly #counter = new LineCounter()
   readonly #header = new CaptureHeader()
-  readonly #begun = new Map<number, Begun>()
+  readonly #unfinishedByTid = new Map<number, CallStart>()
   #lost = 0
 
   constructor(sink: SyscallSink) {
@@ -48,7 +48,7 @@ export class PerfTraceParser implements CaptureParser {
 
   end(): ParseOutcome {
     for (const line of this.#lines.end()) this.#line(line)
-    const unfinished = this.#begun.size
+    const unfinished = this.#unfinishedByTid.size
     return { ...this.#counter.outcome(), unfinished, originS: 0, lost: this.#lost }
   }
 
@@ -80,25 +80,30 @@ export class PerfTraceParser implements CaptureParser {
     const continued = CONTINUED.exec(body)?.groups
     if (continued !== undefined) {
       const { name = '', result = '' } = continued
-      const begun = this.#begun.get(times.tid)
-      this.#begun.delete(times.tid)
-      return this.#ended(times, { name, args: begun?.name === name ? begun.args : '' }, result)
+      const callStart = this.#unfinishedByTid.get(times.tid)
+      this.#unfinishedByTid.delete(times.tid)
+      return this.#finishCall(
+        times,
+        { name, args: callStart?.name === name ? callStart.args : '' },
+        result,
+      )
     }
-    const whole = WHOLE.exec(body)?.groups
-    if (whole !== undefined) {
-      const { name = '', args = '', result = '' } = whole
-      return this.#ended(times, { name, args }, result)
+    const completeCall = COMPLETE_CALL.exec(body)?.groups
+    if (completeCall !== undefined) {
+      const { name = '', args = '', result = '' } = completeCall
+      return this.#finishCall(times, { name, args }, result)
     }
     const { name, args = '' } = INTERRUPTED.exec(body)?.groups ?? {}
     if (name === undefined) return 'unrecognized'
-    if (this.#begun.size < UNFINISHED_MAX) this.#begun.set(times.tid, { name, args })
+    if (this.#unfinishedByTid.size < UNFINISHED_MAX)
+      this.#unfinishedByTid.set(times.tid, { name, args })
     return 'continuations'
   }
 
-  #ended(times: Times, { name, args }: Begun, result: string): LineKind {
+  #finishCall(times: Times, { name, args }: CallStart, result: string): LineKind {
     // A call that ends the thread never returns.
     if (result === '?' && NEVER_RETURNING.has(name)) return 'exits'
-    const nameless = NAMELESS.exec(result)?.groups?.['number']
+    const unnamedErrno = NAMELESS.exec(result)?.groups?.['number']
     const errno = FAILED.exec(result)?.groups?.['errno']
     const fd = descriptorIn(name, args)
     const pid = fd < 0 ? '' : (this.#header.onlyPid ?? '')
@@ -107,7 +112,7 @@ export class PerfTraceParser implements CaptureParser {
       name,
       args,
       result: resultOf(result),
-      errno: errno ?? (nameless === undefined ? '' : errnoName(Number(nameless))),
+      errno: errno ?? (unnamedErrno === undefined ? '' : errnoName(Number(unnamedErrno))),
       descriptorText: this.#header.descriptorOf(pid, fd),
     })
     this.#sink.call(call)

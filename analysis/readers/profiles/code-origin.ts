@@ -76,9 +76,9 @@ function goOrigin(path: string, file: string): Origin {
  */
 export function namespacesOf(name: string): string[] | undefined {
   if (!name.includes('::')) return undefined
-  const own = /^[<&*[(]*(?:(?:mut|const|dyn|void|bool|int|auto) )?(\w+)::/.exec(name)?.[1]
+  const leading = /^[<&*[(]*(?:(?:mut|const|dyn|void|bool|int|auto) )?(\w+)::/.exec(name)?.[1]
   const trait = name.startsWith('<') ? / as (\w+)::/.exec(name)?.[1] : undefined
-  return [own, trait].filter((one) => one !== undefined)
+  return [leading, trait].filter((one) => one !== undefined)
 }
 
 export function isStandardNamespace(namespace: string): boolean {
@@ -87,9 +87,9 @@ export function isStandardNamespace(namespace: string): boolean {
 
 /** Rust crates are in lower case, so any other namespace is a C++ class of the program. */
 function namespaceOrigin(namespaces: readonly string[], file: string): Origin {
-  const others = namespaces.filter((one) => !isStandardNamespace(one))
-  if (others.length === 0) return 'stdlib'
-  return others.some((one) => /[A-Z]/.test(one) || isNamedAfter(file, one)) ? 'own' : 'library'
+  const nonStandard = namespaces.filter((one) => !isStandardNamespace(one))
+  if (nonStandard.length === 0) return 'stdlib'
+  return nonStandard.some((one) => /[A-Z]/.test(one) || isNamedAfter(file, one)) ? 'own' : 'library'
 }
 
 /** For programs known not to be Rust, where a namespace is the program's own unless it is well known. */

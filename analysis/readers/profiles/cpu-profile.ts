@@ -21,31 +21,31 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   const builder = new ProfileBuilder('wall')
   const { title = options.thread } = options
   const thread = builder.thread(options.thread, options.tid)
-  const given = parsed(text)
-  if (given === undefined || !Array.isArray(given['nodes'])) {
+  const input = parseProfileJson(text)
+  if (input === undefined || !Array.isArray(input['nodes'])) {
     builder.problem('not a V8 CPU profile')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
-  const stacks = new Stacks(readNodes(given['nodes'], builder, options.locate), thread, builder)
-  const startUs = finite(given['startTime'])
-  const endUs = Math.max(startUs, finite(given['endTime']))
+  const stacks = new Stacks(readNodes(input['nodes'], builder, options.locate), thread, builder)
+  const startUs = finite(input['startTime'])
+  const endUs = Math.max(startUs, finite(input['endTime']))
   const durationS = (endUs - startUs) / 1e6
-  const samples = numbers(given['samples'])
-  const deltas = numbers(given['timeDeltas'])
+  const samples = numbers(input['samples'])
+  const deltas = numbers(input['timeDeltas'])
   if (samples.length === 0 || samples.length !== deltas.length) {
     const unit = addHits(stacks, durationS)
     return builder.build({ title, unit, durationS: durationS || undefined })
   }
   let timeUs = startUs
-  let late = 0
+  let outOfOrderCount = 0
   samples.forEach((id, index) => {
     timeUs += deltas[index] ?? 0
     const nextUs = deltas[index + 1] ?? Math.max(0, endUs - timeUs)
     // V8 does not always emit samples in time order.
-    if (nextUs < 0) late += 1
+    if (nextUs < 0) outOfOrderCount += 1
     stacks.hit(id, Math.max(0, nextUs) / 1e6, 1)
   })
-  builder.problem('samples out of time order', late)
+  builder.problem('samples out of time order', outOfOrderCount)
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
 }
 
@@ -63,7 +63,7 @@ class Stacks {
   readonly nodes: Nodes
   readonly #thread: ThreadBuilder
   readonly #builder: ProfileBuilder
-  readonly #known = new Map<number, number>()
+  readonly #treeNodeById = new Map<number, number>()
 
   constructor(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilder) {
     this.nodes = nodes
@@ -74,36 +74,36 @@ class Stacks {
   hit(id: number, weight: number, samples: number): void {
     if (samples === 0) return
     if (!this.nodes.has(id)) this.#builder.problem('samples that refer to a missing stack')
-    else this.#thread.hit(this.#place(id), weight, samples)
+    else this.#thread.hit(this.#treeNodeOf(id), weight, samples)
   }
 
-  #place(id: number): number {
+  #treeNodeOf(id: number): number {
     const path: number[] = []
-    const seen = new Set<number>()
+    const visited = new Set<number>()
     let at: number | undefined = id
-    while (at !== undefined && !this.#known.has(at) && !seen.has(at)) {
-      seen.add(at)
+    while (at !== undefined && !this.#treeNodeById.has(at) && !visited.has(at)) {
+      visited.add(at)
       path.push(at)
       at = this.nodes.get(at)?.parent
     }
-    let place = this.#known.get(at ?? Number.NaN) ?? 0
+    let treeNode = this.#treeNodeById.get(at ?? Number.NaN) ?? 0
     for (const each of path.reverse()) {
       const frame = this.nodes.get(each)?.frame ?? -1
-      if (frame >= 0) place = this.#thread.child(place, frame)
-      this.#known.set(each, place)
+      if (frame >= 0) treeNode = this.#thread.child(treeNode, frame)
+      this.#treeNodeById.set(each, treeNode)
     }
-    return place
+    return treeNode
   }
 }
 
 function readNodes(
-  given: readonly unknown[],
+  input: readonly unknown[],
   builder: ProfileBuilder,
   locate: SourceLocator = (position) => position,
 ): Nodes {
   const callers = new Set<number>()
   const nodes: Nodes = new Map()
-  for (const each of given) {
+  for (const each of input) {
     const { id, callFrame, hitCount, parent } = record(each)
     if (typeof id !== 'number') {
       builder.problem('nodes without an id')
@@ -128,14 +128,14 @@ function readNodes(
     const frame = builder.frame({ name: name || ANONYMOUS, file, line: file === '' ? 0 : line })
     nodes.set(id, { frame, hits, parent: parentId })
   }
-  for (const each of given) {
+  for (const each of input) {
     const { id, children } = record(each)
     for (const child of numbers(children)) {
       const node = nodes.get(child)
       if (node !== undefined && typeof id === 'number') node.parent = id
     }
   }
-  nameForeignCalls(given, nodes, callers, builder)
+  nameForeignCalls(input, nodes, callers, builder)
   return nodes
 }
 
@@ -147,12 +147,12 @@ const FOREIGN_CALLER = /\/agent\/transport\/linux\/[\w-]+\.[jt]s$/
 const FOREIGN_CALL = { name: '(system call through koffi)', file: '', line: 0 }
 
 function nameForeignCalls(
-  given: readonly unknown[],
+  input: readonly unknown[],
   nodes: Nodes,
   callers: ReadonlySet<number>,
   builder: ProfileBuilder,
 ): void {
-  for (const each of given) {
+  for (const each of input) {
     const { id, callFrame } = record(each)
     const { url, functionName } = record(callFrame)
     const node = nodes.get(typeof id === 'number' ? id : Number.NaN)
@@ -164,7 +164,7 @@ function nameForeignCalls(
   }
 }
 
-function parsed(text: string): Record<string, unknown> | undefined {
+function parseProfileJson(text: string): Record<string, unknown> | undefined {
   try {
     const value = record(JSON.parse(text))
     // The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`.

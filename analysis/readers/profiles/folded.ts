@@ -47,8 +47,9 @@ export function foldedLength({ frames, threads }: Profile): number {
     const lengths: number[] = []
     tree.frames.forEach((id, node) => {
       const frame = frames[id]
-      const own = frame === undefined ? name.length : frame.name.length + frame.file.length + 1
-      const length = (lengths[tree.parents[node] ?? -1] ?? 0) + own
+      const frameLength =
+        frame === undefined ? name.length : frame.name.length + frame.file.length + 1
+      const length = (lengths[tree.parents[node] ?? -1] ?? 0) + frameLength
       lengths.push(length)
       if ((tree.samples[node] ?? 0) > 0) total += length
     })
@@ -78,7 +79,7 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
     for (const frameText of texts) {
       const id = ids.get(frameText) ?? builder.frame(parseFrame(frameText))
       ids.set(frameText, id)
-      const tier = scriptSymbol(tagged(frameText))?.tier
+      const tier = scriptSymbol(withJsPrefix(frameText))?.tier
       if (tier !== undefined) builder.ran(id, tier, isTime ? 1 : count)
       node = thread.child(node, id)
     }
@@ -103,20 +104,20 @@ function threadOf(text: string): [string, number?] {
 function frameText({ name, file, line }: PlainFrame): string {
   const text = escaped(name)
   if (file === '' && line === 0) {
-    const back = parseFrame(text)
-    return back.name === name && back.file === '' ? text : `${text} ()`
+    const reparsed = parseFrame(text)
+    return reparsed.name === name && reparsed.file === '' ? text : `${text} ()`
   }
-  const place = escaped(file).replace(/[()]/g, percent)
-  return `${text} (${line > 0 || /:\d+$/.test(file) ? `${place}:${line}` : place})`
+  const fileText = escaped(file).replace(/[()]/g, percent)
+  return `${text} (${line > 0 || /:\d+$/.test(file) ? `${fileText}:${line}` : fileText})`
 }
 
 function parseFrame(text: string): PlainFrame {
-  const own = /^(.*) \(([^()]*?)(?::(\d+))?\)$/s.exec(text)
-  if (own !== null) {
-    const [, name = '', file = '', line = '0'] = own
+  const withFile = /^(.*) \(([^()]*?)(?::(\d+))?\)$/s.exec(text)
+  if (withFile !== null) {
+    const [, name = '', file = '', line = '0'] = withFile
     return { name: unescaped(name), file: unescaped(file), line: Number(line) }
   }
-  const script = scriptSymbol(tagged(text))
+  const script = scriptSymbol(withJsPrefix(text))
   if (script !== undefined) return { name: script.name, file: script.file, line: script.line }
   // Brendan Gregg's marks: kernel, JIT, inlined, waker.
   const [, bare = text, mark] = /^(.*)_\[([kjiw])\]$/s.exec(text) ?? []
@@ -127,7 +128,7 @@ function parseFrame(text: string): PlainFrame {
 }
 
 /** Restores the `JS:` prefix. JavaScript-only tools drop it but keep the tier mark that follows it. */
-function tagged(text: string): string {
+function withJsPrefix(text: string): string {
   return /^[~^+*]'?(?=[\w#$ (])/.test(text) ? `JS:${text}` : text
 }
 

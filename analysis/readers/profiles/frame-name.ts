@@ -12,9 +12,9 @@ export function shortFile(file: string): string {
   // The agent of an installed swimbench has the same frames as that of a checkout.
   if (modules >= 0)
     return path.slice(modules).replace(/^node_modules\/swimbench\/(?:dist\/)?(?=agent\/)/, '')
-  const ours =
+  const agentPath =
     /(?:^|\/)(agent\/(?:(?:protocol|wire|transport|telemetry|runtime|process|bare-rtt)\/|[\w-]+\.[cm]?[jt]s$).*)$/s
-  return ours.exec(path)?.[1] ?? path
+  return agentPath.exec(path)?.[1] ?? path
 }
 
 /** The last part of a shared object's path: `libc.so.6`, `node`, `koffi.node`. */
@@ -62,11 +62,11 @@ const FILE_START =
 
 /** Parses `name file:line:column`, in which all parts but one may be missing. */
 export function located(text: string): { name: string; file: string; line: number } {
-  const [, place = '', line = '0'] = /^(.*?)(?::(\d+))?(?::\d+)?$/s.exec(text) ?? []
-  const start = FILE_START.exec(place)
+  const [, nameAndFile = '', line = '0'] = /^(.*?)(?::(\d+))?(?::\d+)?$/s.exec(text) ?? []
+  const start = FILE_START.exec(nameAndFile)
   if (start === null) return { name: text.trim() || ANONYMOUS, file: '', line: 0 }
-  const name = place.slice(0, start.index).trim() || ANONYMOUS
-  return { name, file: shortFile(place.slice(start.index).trim()), line: Number(line) }
+  const name = nameAndFile.slice(0, start.index).trim() || ANONYMOUS
+  return { name, file: shortFile(nameAndFile.slice(start.index).trim()), line: Number(line) }
 }
 
 /**
@@ -120,15 +120,15 @@ function withoutClones(symbol: string): string {
 
 /** Drops parentheses outside type arguments. `operator<`, `operator()` and `->` are not brackets. */
 function withoutParameters(text: string): string {
-  let kept = ''
+  let result = ''
   let [angles, parentheses] = [0, 0]
   for (const [token] of text.matchAll(/\boperator(?:\(\)|[<>=+\-*/!&|^%~[\],]*)|->|\w+|./gs)) {
     if (angles === 0 && token === '(') parentheses += 1
     else if (parentheses > 0) parentheses -= Number(token === ')')
     else {
       angles = Math.max(0, angles + Number(token === '<') - Number(token === '>'))
-      kept += token
+      result += token
     }
   }
-  return kept.trim().replace(/ const(?=$|::)/g, '')
+  return result.trim().replace(/ const(?=$|::)/g, '')
 }

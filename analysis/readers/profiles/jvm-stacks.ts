@@ -16,7 +16,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
 
 export function parseJvmStacks(text: string, frequencyHz: number, durationS: number): Profile {
   const builder = new ProfileBuilder('on-cpu')
-  const known = new Map<string, { id: number; tier: Tier | undefined } | undefined>()
+  const frameCache = new Map<string, { id: number; tier: Tier | undefined } | undefined>()
   for (const line of linesOf(text)) {
     const [, name = '', tid, stack = '', digits] =
       /^\[(?:(.*?) )?tid=(\d{1,10})\];(.*) (\d{1,15})$/.exec(line) ?? []
@@ -27,12 +27,12 @@ export function parseJvmStacks(text: string, frequencyHz: number, durationS: num
     // These threads start and stop the profiler.
     if (name === 'Attach Listener' || name === 'Async-profiler Timer') continue
     const count = Number(digits)
-    const ids = stack.split(';').flatMap((one) => {
-      if (!known.has(one)) {
-        const frame = frameOf(one)
-        known.set(one, frame && { id: builder.frame(frame), tier: frame.tier })
+    const ids = stack.split(';').flatMap((frameText) => {
+      if (!frameCache.has(frameText)) {
+        const frame = frameOf(frameText)
+        frameCache.set(frameText, frame && { id: builder.frame(frame), tier: frame.tier })
       }
-      const { id, tier } = known.get(one) ?? {}
+      const { id, tier } = frameCache.get(frameText) ?? {}
       if (id !== undefined && tier !== undefined) builder.ran(id, tier, count)
       return id ?? []
     })

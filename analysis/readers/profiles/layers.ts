@@ -8,7 +8,7 @@ import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
 import { type Origin, originOf } from './code-origin.ts'
 
 /** A frame's identity. `file` is a script path as `shortFile` returns it, an object's name, or KERNEL_FILE. */
-export type Place = { readonly name: string; readonly file: string }
+export type FrameIdentity = { readonly name: string; readonly file: string }
 
 /** The placeholder file name for kernel frames. */
 export const KERNEL_FILE = '[kernel]'
@@ -22,18 +22,19 @@ type LayerRow = {
   readonly label: string
   readonly light: string
   readonly dark: string
-  readonly holds: (place: Place) => boolean
+  readonly holds: (frame: FrameIdentity) => boolean
 }
 
-const file = (pattern: RegExp) => (place: Place) => pattern.test(place.file)
-const name = (pattern: RegExp) => (place: Place) => pattern.test(place.name)
-const native = (named: RegExp) => (place: Place) =>
-  !SCRIPT.test(place.file) && place.file !== KERNEL_FILE && named.test(place.name)
-const origin = (wanted: Origin) => (place: Place) => originOf(place.name, place.file) === wanted
+const file = (pattern: RegExp) => (frame: FrameIdentity) => pattern.test(frame.file)
+const name = (pattern: RegExp) => (frame: FrameIdentity) => pattern.test(frame.name)
+const native = (namePattern: RegExp) => (frame: FrameIdentity) =>
+  !SCRIPT.test(frame.file) && frame.file !== KERNEL_FILE && namePattern.test(frame.name)
+const origin = (expected: Origin) => (frame: FrameIdentity) =>
+  originOf(frame.name, frame.file) === expected
 const any =
-  (...rules: readonly ((place: Place) => boolean)[]) =>
-  (place: Place) =>
-    rules.some((rule) => rule(place))
+  (...rules: readonly ((frame: FrameIdentity) => boolean)[]) =>
+  (frame: FrameIdentity) =>
+    rules.some((rule) => rule(frame))
 
 /** A frame belongs to the first matching layer, in the order of `LAYER_NAMES`. */
 export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
@@ -78,14 +79,14 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     holds: any(
       name(/^\((?:garbage collector|interpreter)\)$|^RegExp: /),
       native(/^(?:v8|cppgc|heap::base)::|^Builtins?_/),
-      (place) => NODE_BINARY.test(place.file) && /^absl::|^Absl/.test(place.name),
+      (frame) => NODE_BINARY.test(frame.file) && /^absl::|^Absl/.test(frame.name),
     ),
   },
   kernel: {
     label: 'Kernel',
     light: '#b8a5dc',
     dark: '#9381bd',
-    holds: (place) => place.file === KERNEL_FILE,
+    holds: (frame) => frame.file === KERNEL_FILE,
   },
   node: {
     label: 'Node.js, libuv',
@@ -94,7 +95,7 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     holds: any(
       file(/^node:|^internal\//),
       native(/^(?:v8impl|node_napi_env\w*)::|^napi_|^uv_/),
-      (place) => place.file === '' && place.name.startsWith('node::'),
+      (frame) => frame.file === '' && frame.name.startsWith('node::'),
       file(NODE_BINARY),
     ),
   },
@@ -115,6 +116,6 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
   native: { label: 'Other native', light: '#c3b7a6', dark: '#958a7b', holds: () => true },
 }
 
-export function layerOf(place: Place): Layer {
-  return LAYER_NAMES.find((layer) => LAYERS[layer].holds(place)) ?? 'native'
+export function layerOf(frame: FrameIdentity): Layer {
+  return LAYER_NAMES.find((layer) => LAYERS[layer].holds(frame)) ?? 'native'
 }

@@ -9,23 +9,23 @@ export type Wait<Stack> = {
 }
 
 export class OffCpuClock<Stack> {
-  readonly #out = new Map<number, { readonly stack: Stack; readonly sinceS: number }>()
+  readonly #openWaits = new Map<number, { readonly stack: Stack; readonly sinceS: number }>()
 
   switchedOut(tid: number, sinceS: number, stack: Stack): void {
-    this.#out.set(tid, { stack, sinceS })
+    this.#openWaits.set(tid, { stack, sinceS })
   }
 
   /** Ends the thread's wait and returns it. Returns undefined if its start was not recorded. */
   running(tid: number, untilS: number): Wait<Stack> | undefined {
-    const wait = this.#out.get(tid)
+    const wait = this.#openWaits.get(tid)
     if (wait === undefined) return undefined
-    this.#out.delete(tid)
+    this.#openWaits.delete(tid)
     return { ...wait, untilS: Math.max(wait.sinceS, untilS) }
   }
 
   /** Returns the waits that are still open at the end of the capture, truncated to that time. */
   cut(untilS: number): [number, Wait<Stack>][] {
-    return [...this.#out].map(([tid, wait]) => [
+    return [...this.#openWaits].map(([tid, wait]) => [
       tid,
       { ...wait, untilS: Math.max(wait.sinceS, untilS) },
     ])

@@ -34,16 +34,16 @@ const PERF_MAP = /(?:^|\/)perf-\d+\.map$/
 export function nameStack(frames: readonly PerfFrame[]): NamedFrame[] {
   const stack: NamedFrame[] = []
   // Kernel frames are always innermost. A kernel-range address further out is not real code.
-  const user = frames.findIndex((frame) => !isKernel(frame))
-  let outer: PerfFrame | undefined
+  const firstUserIndex = frames.findIndex((frame) => !isKernel(frame))
+  let enclosingFrame: PerfFrame | undefined
   for (let index = frames.length - 1; index >= 0; index -= 1) {
-    const given = frames[index]
-    if (given === undefined) continue
+    const rawFrame = frames[index]
+    if (rawFrame === undefined) continue
     // perf prints no object for an inlined function.
-    if (given.object !== 'inlined') outer = given
-    const isInlined = outer !== given && outer?.address === given.address
-    const frame = isInlined ? { ...given, object: outer?.object ?? '' } : given
-    const isInKernel = user < 0 || index < user
+    if (rawFrame.object !== 'inlined') enclosingFrame = rawFrame
+    const isInlined = enclosingFrame !== rawFrame && enclosingFrame?.address === rawFrame.address
+    const frame = isInlined ? { ...rawFrame, object: enclosingFrame?.object ?? '' } : rawFrame
+    const isInKernel = firstUserIndex < 0 || index < firstUserIndex
     const named = isInKernel ? kernelFrame(frame) : userFrame(frame, stack.at(-1))
     if (named !== undefined) stack.push(named)
   }
@@ -67,8 +67,8 @@ function userFrame(frame: PerfFrame, caller: NamedFrame | undefined): NamedFrame
   const { symbol, object } = frame
   const script = scriptSymbol(symbol)
   if (script !== undefined) return script
-  const hosted = PERF_MAP.test(object) ? hostedFrame(symbol) : undefined
-  if (hosted !== undefined) return hosted
+  const managedFrame = PERF_MAP.test(object) ? javaOrPythonFrame(symbol) : undefined
+  if (managedFrame !== undefined) return managedFrame
   if (TRAMPOLINE.test(symbol)) return undefined
   if (BYTECODE_HANDLER.test(symbol)) {
     // Without --interpreted-frames-native-stack, the stack does not show which function was being interpreted.
@@ -76,17 +76,17 @@ function userFrame(frame: PerfFrame, caller: NamedFrame | undefined): NamedFrame
     return isNamed ? undefined : native(INTERPRETER, '')
   }
   if (symbol !== UNKNOWN && symbol !== '') {
-    return native(nativeName(symbol.replace(/^Builtins?[_:]/, 'Builtins_')), ownObject(object))
+    return native(nativeName(symbol.replace(/^Builtins?[_:]/, 'Builtins_')), codeObjectName(object))
   }
   // A broken chain of frame pointers ends in an address that belongs to no file.
   const hasNoObject = object === UNKNOWN || object === ''
   if (hasNoObject && (caller === undefined || caller.name === UNKNOWN)) return undefined
-  const file = hasNoObject ? '' : ownObject(object)
+  const file = hasNoObject ? '' : codeObjectName(object)
   return caller?.name === UNKNOWN && caller.file === file ? undefined : native(UNKNOWN, file)
 }
 
 /** A Java or Python function from a perf map. */
-function hostedFrame(symbol: string): NamedFrame | undefined {
+function javaOrPythonFrame(symbol: string): NamedFrame | undefined {
   const [, python, file = ''] = PYTHON_FUNCTION.exec(symbol) ?? []
   if (python !== undefined) return native(python, file)
   if (JVM_STUB.test(symbol)) return native(symbol, JVM_FILE)
@@ -102,7 +102,7 @@ function native(name: string, file: string): NamedFrame {
 }
 
 /** The object's name, or empty for perf's placeholders and its JIT map, which are not where the code comes from. */
-function ownObject(object: string): string {
+function codeObjectName(object: string): string {
   const name = objectName(object)
   return /^perf-\d+\.map$|^\[?(?:unknown|inlined|JIT)/.test(name) || name === '//anon' ? '' : name
 }

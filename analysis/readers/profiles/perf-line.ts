@@ -20,15 +20,15 @@ const HEAD =
 
 /** `node  4711/4712 [001] 22758.190611:    1003009 cpu-clock:ppp: `; the first number may be absent. */
 export function perfHead(line: string): PerfHead | undefined {
-  const found = HEAD.exec(` ${line.trimStart().slice(0, HEAD_CHARACTERS_MAX)}`)
-  if (found === null) return undefined
-  const [, comm = '', first, second, time, period, recorded, event, detail = ''] = found
+  const match = HEAD.exec(` ${line.trimStart().slice(0, HEAD_CHARACTERS_MAX)}`)
+  if (match === null) return undefined
+  const [, comm = '', first, second, time, period, recordType, event, detail = ''] = match
   return {
     comm: comm.trim(),
     tid: Number(second ?? first),
     timeS: Number(time),
     period: period === undefined ? undefined : Number(period),
-    event: recorded ?? event ?? '',
+    event: recordType ?? event ?? '',
     detail: detail.trim(),
   }
 }
@@ -43,9 +43,9 @@ export type PerfFrame = {
 
 /** Parses `⇥ 108d6d epoll_pwait2+0x4d (/usr/lib/libc.so.6)`. Both names may contain spaces and parentheses. */
 export function perfFrame(line: string): PerfFrame | undefined {
-  const found = /^\s*([0-9a-f]+) (.*)$/.exec(line)
-  if (found === null) return undefined
-  const [, address = '', rest = ''] = found
+  const match = /^\s*([0-9a-f]+) (.*)$/.exec(line)
+  if (match === null) return undefined
+  const [, address = '', rest = ''] = match
   // The upper half of the address space is the kernel's, even where its symbols are hidden.
   const isHigh = address.length === 16 && /^[89a-f]/.test(address)
   const body = rest.trim()

@@ -71,9 +71,9 @@ export class PerfScriptParser {
   stacks(): Frames[] {
     for (const line of this.#lines.end()) this.#line(line)
     this.#finishSample()
-    for (const [tid] of this.#clock.cut(this.#lastS)) this.#running(tid, this.#lastS)
+    for (const [tid] of this.#clock.cut(this.#lastS)) this.#onRunning(tid, this.#lastS)
     const tallies = [this.#waits, ...[...this.#events.values()].map((event) => event.tallies)]
-    return tallies.flatMap((some) => [...some.values()].map(({ stack }) => stack.frames))
+    return tallies.flatMap((byStack) => [...byStack.values()].map(({ stack }) => stack.frames))
   }
 
   /**
@@ -130,18 +130,18 @@ export class PerfScriptParser {
       this.#isTooDeep = true
       return true
     }
-    let known = this.#knownFrames.get(text)
-    if (known === undefined) {
+    let cached = this.#knownFrames.get(text)
+    if (cached === undefined) {
       // The copy keeps the map from holding on to the whole chunk that the text was cut from.
       const copy = structuredClone(text)
       const frame = perfFrame(copy)
       if (frame === undefined) return false
       const symbol = locateSymbol(frame.symbol, this.#options.locate)
-      known = { id: this.#knownFrames.size, frame: { ...frame, symbol } }
-      this.#knownFrames.set(copy, known)
+      cached = { id: this.#knownFrames.size, frame: { ...frame, symbol } }
+      this.#knownFrames.set(copy, cached)
     }
-    this.#frames.push(known.frame)
-    this.#frameIds.push(known.id)
+    this.#frames.push(cached.frame)
+    this.#frameIds.push(cached.id)
     return true
   }
 
@@ -163,7 +163,7 @@ export class PerfScriptParser {
     this.#lastS = Math.max(this.#lastS, head.timeS)
     if (head.comm !== '') this.#comms.set(head.tid, head.comm)
     if (!head.event.startsWith('PERF_RECORD_')) this.#head = head
-    else if (head.event.endsWith(' IN')) this.#running(head.tid, head.timeS)
+    else if (head.event.endsWith(' IN')) this.#onRunning(head.tid, head.timeS)
     else if (head.event === 'PERF_RECORD_LOST') this.#gaps += 1
   }
 
@@ -176,12 +176,12 @@ export class PerfScriptParser {
     this.#head = undefined
     this.#frames = []
     this.#frameIds = []
-    if (head.event === SWITCH) this.#switched(head, stack)
-    else this.#sampled(head, stack)
+    if (head.event === SWITCH) this.#onSwitch(head, stack)
+    else this.#onSample(head, stack)
   }
 
-  #sampled(head: PerfHead, stack: Stack): void {
-    this.#running(head.tid, head.timeS)
+  #onSample(head: PerfHead, stack: Stack): void {
+    this.#onRunning(head.tid, head.timeS)
     const { frequencyHz } = this.#options
     const isClock = CLOCK.test(head.event) && head.period !== undefined
     const samples = this.#samplesOf(head.event)
@@ -192,25 +192,25 @@ export class PerfScriptParser {
   }
 
   /** The event is recorded for the thread that leaves the CPU, and names the thread that runs next. */
-  #switched({ tid, timeS, detail }: PerfHead, stack: Stack): void {
+  #onSwitch({ tid, timeS, detail }: PerfHead, stack: Stack): void {
     const next = /\bnext_pid=(\d+)/.exec(detail)?.[1]
-    if (next !== undefined) this.#running(Number(next), timeS)
+    if (next !== undefined) this.#onRunning(Number(next), timeS)
     if (tid === 0) return
-    const early = this.#clock.running(tid, timeS)
-    if (early !== undefined) {
-      this.#waited(tid, early)
+    const unendedWait = this.#clock.running(tid, timeS)
+    if (unendedWait !== undefined) {
+      this.#addWait(tid, unendedWait)
       this.#offCpu.problem('waits with no recorded end, which include the CPU time that followed')
     }
     const isPreempted = /\bprev_state=R/.test(detail)
     this.#clock.switchedOut(tid, timeS, { ...stack, isPreempted })
   }
 
-  #running(tid: number, timeS: number): void {
+  #onRunning(tid: number, timeS: number): void {
     const wait = this.#clock.running(tid, timeS)
-    if (wait !== undefined) this.#waited(tid, wait)
+    if (wait !== undefined) this.#addWait(tid, wait)
   }
 
-  #waited(tid: number, { stack, sinceS, untilS }: Wait<Stack>): void {
+  #addWait(tid: number, { stack, sinceS, untilS }: Wait<Stack>): void {
     count(this.#waits, tid, stack, untilS - sinceS)
   }
 

@@ -134,8 +134,8 @@ function measuresOf({ sampleType, periodType, ...pprof }: PprofProfile, text: Te
   const measures = [...SAMPLE_TYPES].flatMap(([type, [kind, counter]]): Measure[] => {
     const weightAt = types.indexOf(type)
     const isMemory = kind === 'heap' || kind === 'allocations'
-    const given = text(sampleType[weightAt]?.unit ?? 0)
-    const scale = isMemory ? (given === 'bytes' ? 1 : undefined) : SECONDS.get(given)
+    const unitName = text(sampleType[weightAt]?.unit ?? 0)
+    const scale = isMemory ? (unitName === 'bytes' ? 1 : undefined) : SECONDS.get(unitName)
     if (scale === undefined) return []
     const unit = isMemory ? 'bytes' : 'seconds'
     return [{ kind, unit, weightAt, scale, countAt: types.indexOf(counter), period: periodS }]
@@ -216,10 +216,10 @@ function profileOf(
     const weight = Number(value[weightAt] ?? 0) * scale
     if (weight === 0) continue
     const count = countAt >= 0 ? Number(value[countAt]) : period > 0 ? weight / period : 1
-    const labelled = (wanted: string) => label.find(({ key }) => text(key) === wanted)
-    const tid = labelled('tid')?.num
+    const findLabel = (labelName: string) => label.find(({ key }) => text(key) === labelName)
+    const tid = findLabel('tid')?.num
     const thread = builder.thread(
-      text(labelled('thread')?.str ?? 0),
+      text(findLabel('thread')?.str ?? 0),
       tid === undefined || tid >= 2 ** 32 ? undefined : Number(tid),
     )
     const stack: number[] = []

@@ -48,7 +48,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
   const { title, fromS = 0, toS = Number.POSITIVE_INFINITY } = options
   const builder = new ProfileBuilder('wall')
   const thread = builder.thread(options.thread)
-  const log = parsed(text)
+  const log = parseLogJson(text)
   if (log === undefined) {
     builder.problem('not a preprocessed --prof log')
     return builder.build({ title, unit: 'samples', durationS: undefined })
@@ -63,7 +63,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     .filter(({ atS }) => atS >= fromS && !(atS > toS))
     .sort((a, b) => a.atS - b.atS)
   timed.forEach(({ s: stack, vm, atS }, index) => {
-    const lastsS = (timed[index + 1]?.atS ?? atS + SAMPLING_S) - atS
+    const tickS = (timed[index + 1]?.atS ?? atS + SAMPLING_S) - atS
     const frames = stack
       .filter((_, at) => at % 2 === 0)
       .flatMap((code): PerfFrame[] => {
@@ -80,7 +80,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     if (state !== undefined) {
       node = thread.child(node, builder.frame({ name: state, file: '', line: 0 }))
     }
-    thread.hit(node, Math.min(lastsS, TICK_S_MAX), 1)
+    thread.hit(node, Math.min(tickS, TICK_S_MAX), 1)
   })
   const durationS = (timed.at(-1)?.atS ?? 0) - (timed[0]?.atS ?? 0)
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
@@ -118,7 +118,7 @@ function isTick(value: unknown): value is Tick {
   return Number.isFinite(tm) && Array.isArray(stack)
 }
 
-function parsed(
+function parseLogJson(
   text: string,
 ): { readonly code: readonly unknown[]; readonly ticks: readonly unknown[] } | undefined {
   try {

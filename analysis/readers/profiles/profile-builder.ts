@@ -41,8 +41,8 @@ export class ProfileBuilder {
   /** Returns the frame's index in the frame table, adding the frame if it is new. */
   frame({ name, file, line, layer }: FrameInput): number {
     const key = `${line} ${file}\n${name}`
-    const known = this.#frameIds.get(key)
-    if (known !== undefined) return known
+    const existing = this.#frameIds.get(key)
+    if (existing !== undefined) return existing
     const id = this.#frames.length
     this.#frameIds.set(key, id)
     const place = { name, file }
@@ -82,14 +82,14 @@ export class ProfileBuilder {
     if (count > 0) this.#problems.set(what, (this.#problems.get(what) ?? 0) + count)
   }
 
-  build(about: {
+  build(metadata: {
     readonly title: string
     readonly unit: Profile['unit']
     readonly durationS: number | undefined
   }): Profile {
     const problems: ProfileProblem[] = [...this.#problems].map(([what, count]) => ({ what, count }))
     return {
-      ...about,
+      ...metadata,
       kind: this.#kind,
       frames: this.#frames,
       threads: [...this.#threads.values()].map((thread) => thread.build()),
@@ -146,16 +146,16 @@ export class ThreadBuilder {
 
   /** Merges in another tree with its weights. Its frame n corresponds to frame `ids[n]` here. */
   add(tree: StackTree, ids: readonly number[]): void {
-    this.place(tree, ids).forEach((node, given) => {
-      this.hit(node, tree.self[given] ?? 0, tree.samples[given] ?? 0)
+    this.place(tree, ids).forEach((node, sourceNode) => {
+      this.hit(node, tree.self[sourceNode] ?? 0, tree.samples[sourceNode] ?? 0)
     })
   }
 
   /** Like `add`, without the weights. Returns the node here that corresponds to each node of the other tree. */
   place(tree: StackTree, ids: readonly number[]): number[] {
     const nodes: number[] = []
-    tree.frames.forEach((frame, given) => {
-      const parent = nodes[tree.parents[given] ?? -1]
+    tree.frames.forEach((frame, sourceNode) => {
+      const parent = nodes[tree.parents[sourceNode] ?? -1]
       nodes.push(parent === undefined ? 0 : this.child(parent, ids[frame] ?? 0))
     })
     return nodes

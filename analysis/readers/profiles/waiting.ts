@@ -4,7 +4,7 @@
  * by their names in the kernel, libc and Node, which may change.
  * To check: `swimbench flamegraph --backend perf --off-cpu` must not list threads that are idle.
  */
-import { KERNEL_FILE, type Place } from './layers.ts'
+import { type FrameIdentity, KERNEL_FILE } from './layers.ts'
 import type { ProfileKind } from './profile.ts'
 
 const IDLE = '(idle)'
@@ -16,7 +16,7 @@ const KERNEL_WAIT =
 const NATIVE_WAIT =
   /^uv_cond_(?:timed)?wait$|^__futex_abstimed_wait_common$|^pthread_cond_\w*wait$|^sem_\w*wait$|^uv__io_poll$|BlockingPop$|SamplingEventsProcessor::Run$|WorkerThreadsTaskRunner::GetNext$/
 
-export function isWaitingIn(kind: ProfileKind, { name, file }: Place): boolean {
+export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): boolean {
   switch (kind) {
     case 'wall':
       return name === IDLE || (name === 'wait' && OWN_WAIT.test(file))

@@ -42,7 +42,7 @@ export function hexDigit(byte: number): number {
 }
 
 /** Whether the bytes starting at `at` match the text. */
-export function spells(bytes: Uint8Array, at: number, text: string): boolean {
+export function matchesText(bytes: Uint8Array, at: number, text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     if (bytes[at + index] !== text.charCodeAt(index)) return false
   }

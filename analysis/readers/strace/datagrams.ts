@@ -3,7 +3,16 @@
  * as the capture shows.
  */
 import type { SyscallMessage } from '../syscall.ts'
-import { CLOSE_BRACE, EQUALS, isDigit, LESS, OPEN_BRACE, QUOTE, spells, ZERO } from './ascii.ts'
+import {
+  CLOSE_BRACE,
+  EQUALS,
+  isDigit,
+  LESS,
+  matchesText,
+  OPEN_BRACE,
+  QUOTE,
+  ZERO,
+} from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
 import type { Carries } from './call-name.ts'
 import { closingQuote, decorationEnd, unescapedText, unescapeInto } from './quoted.ts'
@@ -18,13 +27,13 @@ const IS_DELIMITER = new Uint8Array(256)
 for (const byte of [QUOTE, EQUALS, OPEN_BRACE, LESS]) IS_DELIMITER[byte] = 1
 
 /** A message that is being parsed. */
-class Draft {
+class MessageDraft {
   peer = ''
   sizeBytes = Number.NaN
   /** The total capacity of the I/O vector. */
   capacityBytes = 0
   length = 0
-  isShown = false
+  hasPayload = false
 }
 
 /** The keys whose values are needed, as in `iov_base="ping"`. */
@@ -44,7 +53,7 @@ export class Datagrams {
   readonly #peers = new ByteTable<string>(4096, peerOf)
   /** Keyed by the text from the end of the `IPV4` prefix to the end of the host. */
   readonly #ipv4Peers = new ByteTable<string>(4096, (text) => peerOf(`${IPV4}${text}"`))
-  #plain = new Uint8Array(2048)
+  #payloadBuffer = new Uint8Array(2048)
   /** Cleared after an unclosed `<`, because searching again from every later one would take quadratic time. */
   #hasDecorations = true
 
@@ -60,10 +69,10 @@ export class Datagrams {
     if (!(result >= 0)) return NO_MESSAGES
     this.#hasDecorations = true
     if (carries === 'vectors') return this.#readBatch(bytes, from, to, result, connectedPeer)
-    const draft = new Draft()
+    const draft = new MessageDraft()
     draft.sizeBytes = result
-    this.#draft(draft, carries, bytes, from, to)
-    return [this.#message(draft, connectedPeer)]
+    this.#readMessage(draft, carries, bytes, from, to)
+    return [this.#toMessage(draft, connectedPeer)]
   }
 
   #readBatch(
@@ -76,17 +85,23 @@ export class Datagrams {
     const messages: SyscallMessage[] = []
     let at = from
     while (at < to && messages.length < result) {
-      const draft = new Draft()
-      at = this.#draft(draft, 'vectors', bytes, at, to)
+      const draft = new MessageDraft()
+      at = this.#readMessage(draft, 'vectors', bytes, at, to)
       // Only the end of the list was left.
-      if (!draft.isShown && draft.peer === '' && Number.isNaN(draft.sizeBytes)) continue
-      messages.push(this.#message(draft, connectedPeer))
+      if (!draft.hasPayload && draft.peer === '' && Number.isNaN(draft.sizeBytes)) continue
+      messages.push(this.#toMessage(draft, connectedPeer))
     }
     return messages
   }
 
   /** Reads one message, up to the end of the arguments or the start of the next message. Returns where it stopped. */
-  #draft(draft: Draft, carries: Carries, bytes: Uint8Array, from: number, to: number): number {
+  #readMessage(
+    draft: MessageDraft,
+    carries: Carries,
+    bytes: Uint8Array,
+    from: number,
+    to: number,
+  ): number {
     let key: Key | undefined
     let hasHeader = false
     for (let at = from; at < to; at++) {
@@ -94,7 +109,7 @@ export class Datagrams {
       if (IS_DELIMITER[byte] === 0) continue
       if (byte === QUOTE) {
         const end = closingQuote(bytes, at + 1, to)
-        const isFirstBuffer = carries === 'buffer' && !draft.isShown
+        const isFirstBuffer = carries === 'buffer' && !draft.hasPayload
         if (key === 'iov_base' || isFirstBuffer) {
           this.#append(draft, bytes, at + 1, end)
           // The message is complete, so the remaining buffers are not needed.
@@ -112,8 +127,8 @@ export class Datagrams {
       } else if (byte === OPEN_BRACE) {
         const isPeer = key === 'msg_name' || (carries === 'buffer' && isAddress(bytes, at, to))
         if (isPeer) {
-          at = this.#peer(draft, bytes, at, to)
-          if (carries === 'buffer' && draft.isShown) return to
+          at = this.#readPeer(draft, bytes, at, to)
+          if (carries === 'buffer' && draft.hasPayload) return to
         }
         key = undefined
       } else if (byte === LESS && this.#hasDecorations) {
@@ -126,9 +141,9 @@ export class Datagrams {
   }
 
   /** Reads the address that begins at `from`. Returns where it ends. */
-  #peer(draft: Draft, bytes: Uint8Array, from: number, to: number): number {
+  #readPeer(draft: MessageDraft, bytes: Uint8Array, from: number, to: number): number {
     const portFrom = from + IPV4.length
-    if (portFrom >= to || !spells(bytes, from, IPV4)) {
+    if (portFrom >= to || !matchesText(bytes, from, IPV4)) {
       const end = closingBrace(bytes, from, to)
       draft.peer = this.#peers.get(bytes, from, end)
       return end
@@ -140,22 +155,24 @@ export class Datagrams {
     return Math.min(hostTo + 2, to)
   }
 
-  #append(draft: Draft, bytes: Uint8Array, from: number, to: number): void {
+  #append(draft: MessageDraft, bytes: Uint8Array, from: number, to: number): void {
     const neededBytes = draft.length + (to - from)
-    if (this.#plain.length < neededBytes) {
+    if (this.#payloadBuffer.length < neededBytes) {
       const larger = new Uint8Array(2 * neededBytes)
-      larger.set(this.#plain.subarray(0, draft.length))
-      this.#plain = larger
+      larger.set(this.#payloadBuffer.subarray(0, draft.length))
+      this.#payloadBuffer = larger
     }
-    draft.length = unescapeInto(this.#plain, draft.length, bytes, from, to)
-    draft.isShown = true
+    draft.length = unescapeInto(this.#payloadBuffer, draft.length, bytes, from, to)
+    draft.hasPayload = true
   }
 
-  #message(draft: Draft, connectedPeer: string): SyscallMessage {
+  #toMessage(draft: MessageDraft, connectedPeer: string): SyscallMessage {
     const sizeBytes = Number.isNaN(draft.sizeBytes) ? draft.capacityBytes : draft.sizeBytes
     return {
       peer: draft.peer === '' ? connectedPeer : draft.peer,
-      bytes: draft.isShown ? this.#plain.slice(0, Math.min(draft.length, sizeBytes)) : undefined,
+      bytes: draft.hasPayload
+        ? this.#payloadBuffer.slice(0, Math.min(draft.length, sizeBytes))
+        : undefined,
       sizeBytes,
     }
   }
@@ -167,7 +184,7 @@ function keyBefore(bytes: Uint8Array, from: number, equals: number): Key | undef
   if (keys === undefined) return undefined
   for (const key of keys) {
     const at = equals - key.length
-    if (at >= from && spells(bytes, at, key)) return key
+    if (at >= from && matchesText(bytes, at, key)) return key
   }
   return undefined
 }
@@ -176,7 +193,7 @@ const FAMILY = 'sa_family='
 
 /** `{sa_family=AF_INET, …}` */
 function isAddress(bytes: Uint8Array, at: number, to: number): boolean {
-  return at + FAMILY.length < to && spells(bytes, at + 1, FAMILY)
+  return at + FAMILY.length < to && matchesText(bytes, at + 1, FAMILY)
 }
 
 function numberAt(bytes: Uint8Array, from: number, to: number): number {

@@ -12,12 +12,12 @@ import {
   isDecimalMark,
   LESS,
   LETTER_P,
+  matchesText,
   NINE,
   OPEN_BRACKET,
   OPEN_PAREN,
   PLUS,
   SPACE,
-  spells,
   ZERO,
 } from './ascii.ts'
 import { UNIT_NS } from './decimal.ts'
@@ -45,13 +45,13 @@ export class Leader {
   hasPid = false
   /** The Unix time in seconds that times are relative to. NaN until the first Unix time has been read. */
   originS: number
-  readonly #ownTid: number
+  readonly #defaultTid: number
   /** False for a per-thread file, whose relative times cannot be summed because other threads' lines are missing. */
-  readonly #knowsGaps: boolean
+  readonly #canSumGaps: boolean
   /** The thread that lines without a pid belong to. On stderr, strace omits the pid when only one thread is left. */
   #soleTid = 0
 
-  #whole = 0
+  #integerPart = 0
   #digits = 0
   #fractionNs = 0
   #hasFraction = false
@@ -66,9 +66,9 @@ export class Leader {
     readonly tid?: number | undefined
     readonly originS?: number | undefined
   }) {
-    this.#ownTid = options.tid ?? 0
-    this.#knowsGaps = options.tid === undefined
-    this.tid = this.#ownTid
+    this.#defaultTid = options.tid ?? 0
+    this.#canSumGaps = options.tid === undefined
+    this.tid = this.#defaultTid
     this.originS = options.originS ?? Number.NaN
   }
 
@@ -129,36 +129,36 @@ export class Leader {
       while (bytes[at] === SPACE) at++
       const byte = bytes[at] ?? 0
       if (byte >= ZERO && byte <= NINE) {
-        const after = this.#number(bytes, at)
+        const after = this.#readNumber(bytes, at)
         const next = bytes[after]
         if (next === COLON) {
-          at = this.#timeOfDay(bytes, at)
+          at = this.#readTimeOfDay(bytes, at)
           isCoarse = !this.#hasFraction
           if (at < 0) return start
         } else if (next !== SPACE && next !== LESS) return start
         else if (this.#digits >= EPOCH_DIGITS) {
           if (this.#digits > DIGITS_MAX) return start
-          this.timeNs = this.#secondNs(this.#whole) + this.#fractionNs
+          this.timeNs = this.#secondNs(this.#integerPart) + this.#fractionNs
           isCoarse = !this.#hasFraction
           at = after
         } else if (this.hasPid || this.#hasFraction || start < at) {
-          gapNs = this.#whole * 1e9 + this.#fractionNs
+          gapNs = this.#integerPart * 1e9 + this.#fractionNs
           at = after
-        } else if (this.#whole <= PID_MAX) {
-          this.tid = this.#whole
+        } else if (this.#integerPart <= PID_MAX) {
+          this.tid = this.#integerPart
           this.hasPid = true
           at = next === LESS ? commandEnd(bytes, after) : after
         } else return start
       } else if (byte === OPEN_BRACKET && (start === at || this.hasPid)) {
-        const after = this.#bracket(bytes, at)
+        const after = this.#readBracket(bytes, at)
         if (after < 0) break
         at = after
       } else if (byte === OPEN_PAREN && bytes[at + 1] === PLUS) {
         let digits = at + 2
         while (bytes[digits] === SPACE) digits++
-        const after = this.#number(bytes, digits)
+        const after = this.#readNumber(bytes, digits)
         if (this.#digits > DIGITS_MAX) return start
-        gapNs = this.#whole * 1e9 + this.#fractionNs
+        gapNs = this.#integerPart * 1e9 + this.#fractionNs
         at = after + 1
       } else {
         // Without a leader, leading spaces are part of the body, as in a hex dump or a table.
@@ -168,14 +168,14 @@ export class Leader {
       if (bytes[at] !== SPACE) return start
       at++
     }
-    if (!this.hasPid) this.tid = this.#soleTid > 0 ? this.#soleTid : this.#ownTid
-    else if (this.#soleTid > 0 && this.#ownTid === 0) this.#soleTid = 0
-    if (!Number.isNaN(gapNs) && this.#knowsGaps) this.#addGap(gapNs, isCoarse)
+    if (!this.hasPid) this.tid = this.#soleTid > 0 ? this.#soleTid : this.#defaultTid
+    else if (this.#soleTid > 0 && this.#defaultTid === 0) this.#soleTid = 0
+    if (!Number.isNaN(gapNs) && this.#canSumGaps) this.#addGap(gapNs, isCoarse)
     return at
   }
 
   /** Reads a number with an optional fraction, and returns where it ends. */
-  #number(bytes: Uint8Array, from: number): number {
+  #readNumber(bytes: Uint8Array, from: number): number {
     let at = from
     let whole = 0
     let byte = bytes[at] ?? 0
@@ -183,14 +183,14 @@ export class Leader {
       whole = whole * 10 + (byte - ZERO)
       byte = bytes[++at] ?? 0
     }
-    this.#whole = whole
+    this.#integerPart = whole
     this.#digits = at - from
     this.#hasFraction = isDecimalMark(byte)
     this.#fractionNs = 0
-    return this.#hasFraction ? this.#fraction(bytes, at + 1) : at
+    return this.#hasFraction ? this.#readFraction(bytes, at + 1) : at
   }
 
-  #fraction(bytes: Uint8Array, from: number): number {
+  #readFraction(bytes: Uint8Array, from: number): number {
     let at = from
     let value = 0
     let byte = bytes[at] ?? 0
@@ -213,16 +213,16 @@ export class Leader {
   }
 
   /** Reads `01:40:46.222025` as the time since the midnight before the capture began. Returns −1 for anything else. */
-  #timeOfDay(bytes: Uint8Array, from: number): number {
+  #readTimeOfDay(bytes: Uint8Array, from: number): number {
     if (this.#digits !== 2) return -1
-    const hours = this.#whole
+    const hours = this.#integerPart
     const minutesAt = from + this.#digits + 1
-    const secondsAt = this.#number(bytes, minutesAt) + 1
-    const minutes = this.#whole
+    const secondsAt = this.#readNumber(bytes, minutesAt) + 1
+    const minutes = this.#integerPart
     if (bytes[secondsAt - 1] !== COLON || this.#digits !== 2) return -1
-    const after = this.#number(bytes, secondsAt)
+    const after = this.#readNumber(bytes, secondsAt)
     if (bytes[after] !== SPACE || this.#digits !== 2) return -1
-    const ofDayS = hours * 3600 + minutes * 60 + this.#whole
+    const ofDayS = hours * 3600 + minutes * 60 + this.#integerPart
     // Lines may be slightly out of order, so only a jump back of more than half a day means that midnight has passed.
     if (ofDayS + DAY_S / 2 < this.#lastOfDayS) this.#dayS += DAY_S
     this.#lastOfDayS = ofDayS
@@ -236,22 +236,22 @@ export class Leader {
     if (Number.isNaN(this.timeNs)) this.timeNs = this.#gapsNs
     else if (isCoarse) {
       // Relative times are truncated, so their sum falls behind and must be kept within the stated second.
-      const finer = Math.min(Math.max(this.#gapsNs, this.timeNs), this.timeNs + 999_999_999)
-      this.#gapsNs = finer
-      this.timeNs = finer
+      const refinedNs = Math.min(Math.max(this.#gapsNs, this.timeNs), this.timeNs + 999_999_999)
+      this.#gapsNs = refinedNs
+      this.timeNs = refinedNs
     }
   }
 
   /**
    * Reads `[pid  4021]`, `[ 257]` or `[00007f54c11a6b1d]`. Returns −1 for anything else, such as a message from strace.
    */
-  #bracket(bytes: Uint8Array, from: number): number {
-    if (spells(bytes, from, '[pid ')) {
+  #readBracket(bytes: Uint8Array, from: number): number {
+    if (matchesText(bytes, from, '[pid ')) {
       let at = from + 5
       while (bytes[at] === SPACE) at++
-      const after = this.#number(bytes, at)
-      if (this.#digits === 0 || this.#whole > PID_MAX) return -1
-      this.tid = this.#whole
+      const after = this.#readNumber(bytes, at)
+      if (this.#digits === 0 || this.#integerPart > PID_MAX) return -1
+      this.tid = this.#integerPart
       this.hasPid = true
       at = bytes[after] === LESS ? commandEnd(bytes, after) : after
       return bytes[at] === CLOSE_BRACKET ? at + 1 : -1

@@ -21,7 +21,7 @@ export class LineSplitter {
   readonly #onLine: OnLine
   readonly #colours = new Uncoloured()
   /** The incomplete line, with space for one more byte after it. */
-  #rest = new Uint8Array(REST_BYTES)
+  #pendingLine = new Uint8Array(REST_BYTES)
   #length = 0
 
   constructor(onLine: OnLine) {
@@ -37,10 +37,10 @@ export class LineSplitter {
     if (this.#length > 0) {
       const end = chunk.indexOf(NEWLINE)
       if (end < 0) {
-        this.#keep(bytes, 0, bytes.length)
+        this.#appendPending(bytes, 0, bytes.length)
         return
       }
-      this.#keep(bytes, 0, end)
+      this.#appendPending(bytes, 0, end)
       this.end(this.#onLine)
       from = end + 1
     }
@@ -48,44 +48,44 @@ export class LineSplitter {
       this.#onLine(bytes, from, to)
       from = to + 1
     }
-    if (from < bytes.length) this.#keep(bytes, from, bytes.length)
+    if (from < bytes.length) this.#appendPending(bytes, from, bytes.length)
   }
 
   /** Passes on the pending line, which has no final line break. */
   end(onLine: OnLine): void {
     if (this.#length === 0) return
-    const line = this.#rest
+    const line = this.#pendingLine
     const length = this.#length
     // The buffer is replaced and not reused, because the line must stay valid until the end of the push.
-    this.#rest = new Uint8Array(REST_BYTES)
+    this.#pendingLine = new Uint8Array(REST_BYTES)
     this.#length = 0
     line[length] = NEWLINE
     onLine(line, 0, length)
   }
 
-  #keep(chunk: Uint8Array, from: number, to: number): void {
+  #appendPending(chunk: Uint8Array, from: number, to: number): void {
     let first = from
     if (this.#length + (to - from) > LINE_BYTES_MAX) first = this.#dropMiddle(chunk, from, to)
     const length = this.#length + (to - first)
-    if (length >= this.#rest.length) {
+    if (length >= this.#pendingLine.length) {
       const larger = new Uint8Array(Math.min(2 * length, LINE_BYTES_MAX + 1))
-      larger.set(this.#rest.subarray(0, this.#length))
-      this.#rest = larger
+      larger.set(this.#pendingLine.subarray(0, this.#length))
+      this.#pendingLine = larger
     }
-    this.#rest.set(chunk.subarray(first, to), this.#length)
+    this.#pendingLine.set(chunk.subarray(first, to), this.#length)
     this.#length = length
   }
 
   /** Keeps only the head and tail of the line. Returns the index in the chunk from which bytes belong to the tail. */
   #dropMiddle(chunk: Uint8Array, from: number, to: number): number {
-    const missing = HEAD_BYTES - this.#length
-    if (missing > 0) {
-      this.#keep(chunk, from, from + missing)
-      return Math.max(from + missing, to - TAIL_BYTES)
+    const missingHeadBytes = HEAD_BYTES - this.#length
+    if (missingHeadBytes > 0) {
+      this.#appendPending(chunk, from, from + missingHeadBytes)
+      return Math.max(from + missingHeadBytes, to - TAIL_BYTES)
     }
-    const kept = Math.max(0, TAIL_BYTES - (to - from))
-    const keptFrom = Math.max(HEAD_BYTES, this.#length - kept)
-    this.#rest.copyWithin(HEAD_BYTES, keptFrom, this.#length)
+    const keptTailBytes = Math.max(0, TAIL_BYTES - (to - from))
+    const keptFrom = Math.max(HEAD_BYTES, this.#length - keptTailBytes)
+    this.#pendingLine.copyWithin(HEAD_BYTES, keptFrom, this.#length)
     this.#length = HEAD_BYTES + (this.#length - keptFrom)
     return Math.max(from, to - TAIL_BYTES)
   }

@@ -45,9 +45,9 @@ export class StraceCall implements Syscall {
 
   fd(): number {
     if (!this.called.takesDescriptor) return -1
-    const bytes = this.#first()
-    const from = this.#firstAt()
-    const to = this.#firstTo()
+    const bytes = this.#firstArgumentBytes()
+    const from = this.#firstArgumentStart()
+    const to = this.#firstArgumentLimit()
     let value = 0
     let at = from
     for (; at < to && isDigit(bytes[at] ?? 0); at++) value = value * 10 + (bytes[at] ?? 0) - ZERO
@@ -69,9 +69,9 @@ export class StraceCall implements Syscall {
   }
 
   #descriptor(): Descriptor {
-    const bytes = this.#first()
-    const to = this.#firstTo()
-    let at = this.#firstAt()
+    const bytes = this.#firstArgumentBytes()
+    const to = this.#firstArgumentLimit()
+    let at = this.#firstArgumentStart()
     while (at < to && isDigit(bytes[at] ?? 0)) at++
     if (at >= to || bytes[at] !== LESS) return NO_DESCRIPTOR
     const after = decorationEnd(bytes, at, to)
@@ -79,24 +79,24 @@ export class StraceCall implements Syscall {
   }
 
   /** The buffer that holds the first argument, which is never split across lines. */
-  #first(): Uint8Array {
-    return this.#head()?.bytes ?? this.bytes
+  #firstArgumentBytes(): Uint8Array {
+    return this.#nonEmptyBeginning()?.bytes ?? this.bytes
   }
 
-  #firstTo(): number {
-    return this.#head()?.to ?? this.argsTo
+  #firstArgumentLimit(): number {
+    return this.#nonEmptyBeginning()?.to ?? this.argsTo
   }
 
-  #head(): Beginning | undefined {
+  #nonEmptyBeginning(): Beginning | undefined {
     const { beginning } = this
     return beginning !== undefined && beginning.from < beginning.to ? beginning : undefined
   }
 
   /** The index of the first argument's value: the `9` in `9, ` or in `fd=9, `. */
-  #firstAt(): number {
-    const bytes = this.#first()
-    const from = this.#head()?.from ?? this.argsFrom
-    const to = Math.min(this.#firstTo(), from + ARGUMENT_NAME_BYTES_MAX)
+  #firstArgumentStart(): number {
+    const bytes = this.#firstArgumentBytes()
+    const from = this.#nonEmptyBeginning()?.from ?? this.argsFrom
+    const to = Math.min(this.#firstArgumentLimit(), from + ARGUMENT_NAME_BYTES_MAX)
     if (isDigit(bytes[from] ?? 0)) return from
     for (let at = from; at < to; at++) {
       const byte = bytes[at]
@@ -107,7 +107,7 @@ export class StraceCall implements Syscall {
   }
 
   #args(): { readonly bytes: Uint8Array; readonly from: number; readonly to: number } {
-    const head = this.#head()
+    const head = this.#nonEmptyBeginning()
     if (head === undefined) return { bytes: this.bytes, from: this.argsFrom, to: this.argsTo }
     const headLength = head.to - head.from
     const length = headLength + this.argsTo - this.argsFrom
@@ -130,8 +130,8 @@ const ONLY_SOCKETS: ReadonlySet<string> = new Set([
 ])
 
 function descriptorOf(escaped: string): Descriptor {
-  const kept = escaped.slice(0, PATH_CHARS_MAX * ESCAPED_CHARS_MAX)
-  const bytes = Uint8Array.from(kept, (character) => character.charCodeAt(0))
+  const truncated = escaped.slice(0, PATH_CHARS_MAX * ESCAPED_CHARS_MAX)
+  const bytes = Uint8Array.from(truncated, (character) => character.charCodeAt(0))
   const text = unescapedText(bytes, 0, bytes.length).slice(0, PATH_CHARS_MAX)
   return { text, peer: internetPeer(text) }
 }

@@ -8,12 +8,12 @@ import {
   asciiText,
   LESS,
   MINUS,
+  matchesText,
   NUL,
   OPEN_PAREN,
   PERCENT,
   PLUS,
   SPACE,
-  spells,
   trimmedEnd,
 } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
@@ -70,8 +70,8 @@ export class StraceParser implements CaptureParser {
     unrecognized: 0,
   }
   /** The call that began most recently. A later line may continue it without a `resumed` marker. */
-  #last: Beginning | undefined
-  /** Used instead of `#last` if that call's line broke off, and is therefore counted as unrecognized for now. */
+  #lastBeginning: Beginning | undefined
+  /** Used instead of `#lastBeginning` if that call's line broke off, and is therefore counted as unrecognized for now. */
   #torn: TornLine | undefined
   /**
    * The line after which such a continuation may follow. It advances past strace's messages and other programs' output.
@@ -127,32 +127,38 @@ export class StraceParser implements CaptureParser {
     if (this.#unprefixed.isSearching && this.#leader.hasPid) {
       this.#unprefixed.prefixed(this.#leader.tid)
     }
-    if (body < to && this.#body(bytes, from, body, to, isCut)) return
-    this.#other(bytes, from, Math.min(body, to), to, isCut)
+    if (body < to && this.#parseBody(bytes, from, body, to, isCut)) return
+    this.#parseOtherLine(bytes, from, Math.min(body, to), to, isCut)
   }
 
   /** Parses the line after its leader. Returns whether it was a call, a signal or an exit. */
-  #body(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): boolean {
+  #parseBody(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): boolean {
     let at = body
     while (at < to && IS_NAME[bytes[at] ?? 0] === 1) at++
     if (at > body) {
       if (bytes[at] !== OPEN_PAREN || at >= to || at - body > NAME_BYTES_MAX) return false
       const called = this.#names.get(bytes, body, at)
-      if (this.#begun(called, bytes, at + 1, to, isCut)) return true
-      this.#tear(called, bytes, from, at + 1, to)
+      if (this.#parseCall(called, bytes, at + 1, to, isCut)) return true
+      this.#keepTornLine(called, bytes, from, at + 1, to)
       return true
     }
     const byte = bytes[body]
-    if (byte === LESS) return this.#resumed(bytes, body, to, isCut)
+    if (byte === LESS) return this.#parseResumed(bytes, body, to, isCut)
     if (byte === MINUS && SIGNAL.test(asciiText(bytes, body, to))) {
       this.#counts.signals++
       return true
     }
-    return byte === PLUS && this.#exit(bytes, body, to)
+    return byte === PLUS && this.#parseExit(bytes, body, to)
   }
 
   /** Parses the rest of a line after `name(`. Returns false if it breaks off without a result or a marker. */
-  #begun(called: CallName, bytes: Uint8Array, from: number, to: number, isCut: boolean): boolean {
+  #parseCall(
+    called: CallName,
+    bytes: Uint8Array,
+    from: number,
+    to: number,
+    isCut: boolean,
+  ): boolean {
     const { tid, timeNs } = this.#leader
     if (tid === 0) this.#unprefixed.unprefixed()
     const kind = this.#tail.read(bytes, from, to)
@@ -177,7 +183,13 @@ export class StraceParser implements CaptureParser {
   /**
    * Keeps a call's line that broke off because another program wrote to the same file. It may continue on a later line.
    */
-  #tear(called: CallName, bytes: Uint8Array, lineFrom: number, from: number, to: number): void {
+  #keepTornLine(
+    called: CallName,
+    bytes: Uint8Array,
+    lineFrom: number,
+    from: number,
+    to: number,
+  ): void {
     const { tid, timeNs } = this.#leader
     this.#countUnrecognized(bytes, lineFrom, to)
     this.#torn = {
@@ -191,24 +203,24 @@ export class StraceParser implements CaptureParser {
   }
 
   #remember(beginning: Beginning): void {
-    this.#last = beginning
+    this.#lastBeginning = beginning
     this.#torn = undefined
     this.#lastLine = this.#counts.lines
   }
 
   /** Parses a line that starts with `<... name resumed>`. */
-  #resumed(bytes: Uint8Array, body: number, to: number, isCut: boolean): boolean {
-    if (!spells(bytes, body, '<... ')) return false
+  #parseResumed(bytes: Uint8Array, body: number, to: number, isCut: boolean): boolean {
+    if (!matchesText(bytes, body, '<... ')) return false
     const nameFrom = body + 5
     const nameTo = this.#resumedNameTo(bytes, nameFrom, to)
     const from = nameTo + RESUMED.length
-    if (nameTo === nameFrom || from > to || !spells(bytes, nameTo, RESUMED)) return false
+    if (nameTo === nameFrom || from > to || !matchesText(bytes, nameTo, RESUMED)) return false
     const kind = this.#tail.read(bytes, from, to)
-    const isWhole = kind === 'complete' && !this.#isCutShort(isCut)
-    if (!isWhole && kind !== 'open' && kind !== 'abandoned' && !isCut) return false
+    const isComplete = kind === 'complete' && !this.#isCutShort(isCut)
+    if (!isComplete && kind !== 'open' && kind !== 'abandoned' && !isCut) return false
     const beginning = this.#beginningOf(bytes, nameFrom, nameTo)
     const called = beginning?.called ?? this.#names.get(bytes, nameFrom, nameTo)
-    if (isWhole) {
+    if (isComplete) {
       this.#finishResumed(called, beginning, bytes, from)
       return true
     }
@@ -227,7 +239,7 @@ export class StraceParser implements CaptureParser {
   #resumedNameTo(bytes: Uint8Array, from: number, to: number): number {
     const expected = this.#unfinished.of(this.#leader.tid)?.called.text ?? ''
     let at = from + expected.length
-    if (at > to || !spells(bytes, from, expected)) at = from
+    if (at > to || !matchesText(bytes, from, expected)) at = from
     while (at < to && at - from < NAME_BYTES_MAX && IS_NAME[bytes[at] ?? 0] === 1) at++
     return at
   }
@@ -235,10 +247,10 @@ export class StraceParser implements CaptureParser {
   /** The first part of the call that is being resumed. Undefined if the call began before the capture. */
   #beginningOf(bytes: Uint8Array, nameFrom: number, nameTo: number): Beginning | undefined {
     const { tid, hasPid } = this.#leader
-    const own = this.#unfinished.of(tid)
-    if (own !== undefined) {
-      const { text } = own.called
-      if (text.length === nameTo - nameFrom && spells(bytes, nameFrom, text)) return own
+    const openCall = this.#unfinished.of(tid)
+    if (openCall !== undefined) {
+      const { text } = openCall.called
+      if (text.length === nameTo - nameFrom && matchesText(bytes, nameFrom, text)) return openCall
       this.#unfinished.abandon(tid)
     }
     const called = this.#names.get(bytes, nameFrom, nameTo)
@@ -274,12 +286,12 @@ export class StraceParser implements CaptureParser {
   }
 
   /** Tries to parse the line as an unmarked continuation of the most recent call. */
-  #rest(bytes: Uint8Array, from: number, to: number): boolean {
+  #parseContinuation(bytes: Uint8Array, from: number, to: number): boolean {
     if (this.#lastLine !== this.#counts.lines - 1) return false
-    if (this.#torn === undefined && this.#last?.isOpen !== true) return false
+    if (this.#torn === undefined && this.#lastBeginning?.isOpen !== true) return false
     const kind = this.#tail.read(bytes, from, to)
     if (kind === 'none') return false
-    const beginning = this.#torn === undefined ? this.#last : this.#recoverTorn(this.#torn)
+    const beginning = this.#torn === undefined ? this.#lastBeginning : this.#recoverTorn(this.#torn)
     if (beginning === undefined) return false
     if (kind === 'complete') {
       const { called, tid, startNs } = beginning
@@ -336,7 +348,7 @@ export class StraceParser implements CaptureParser {
     return isCut && this.#hasDurations && Number.isNaN(this.#tail.durationNs)
   }
 
-  #exit(bytes: Uint8Array, body: number, to: number): boolean {
+  #parseExit(bytes: Uint8Array, body: number, to: number): boolean {
     const exit = EXIT.exec(asciiText(bytes, body, to))
     if (exit === null) return false
     this.#counts.exits++
@@ -352,32 +364,32 @@ export class StraceParser implements CaptureParser {
   }
 
   /** Handles the remaining lines: strace's messages, tables, dumps, unmarked continuations and unrecognized text. */
-  #other(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): void {
+  #parseOtherLine(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): void {
     const message = asciiText(bytes, body, Math.min(to, body + MESSAGE_BYTES_MAX))
     if (NOTICE.test(message) || this.#isTable(bytes, from, to)) {
       this.#counts.notices++
       this.#unprefixed.notice(message)
-      this.#skip()
+      this.#extendContinuationWindow()
     } else if (from === body && ATTACHED.test(message)) this.#counts.continuations++
-    else if (this.#rest(bytes, from, to)) return
+    else if (this.#parseContinuation(bytes, from, to)) return
     else if (isCut && (body === to || CUT.test(message))) this.#counts.continuations++
     else this.#countUnrecognized(bytes, from, to)
   }
 
   #isTable(bytes: Uint8Array, from: number, to: number): boolean {
     const first = bytes[from] ?? 0
-    const mayBe = first === PERCENT || first === SPACE || IS_NAME[first] === 1
-    return mayBe && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))
+    const mayBeTable = first === PERCENT || first === SPACE || IS_NAME[first] === 1
+    return mayBeTable && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))
   }
 
   /** Allows the most recent call to continue after this line too. */
-  #skip(): void {
+  #extendContinuationWindow(): void {
     if (this.#lastLine === this.#counts.lines - 1) this.#lastLine++
   }
 
   #countUnrecognized(bytes: Uint8Array, from: number, to: number): void {
     this.#counts.unrecognized++
-    this.#skip()
+    this.#extendContinuationWindow()
     if (this.#unrecognized.length >= UNRECOGNIZED_SHOWN) return
     const text = new TextDecoder().decode(bytes.subarray(from, Math.min(to, from + SHOWN_BYTES)))
     this.#unrecognized.push({ line: this.#counts.lines, text })

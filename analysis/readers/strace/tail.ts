@@ -16,12 +16,12 @@ import {
   LETTER_E,
   LETTER_X,
   MINUS,
+  matchesText,
   NINE,
   OPEN_PAREN,
   QUESTION,
   QUOTE,
   SPACE,
-  spells,
   ZERO,
 } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
@@ -64,16 +64,17 @@ export class Tail {
     this.argsTo = to
     let end = to
     if (bytes[to - 1] === GREATER) {
-      const remark = this.#remark(bytes, from, to)
+      const remark = this.#readRemark(bytes, from, to)
       if (remark !== 'none') return remark
-      end = this.#duration(bytes, from, to)
+      end = this.#readDuration(bytes, from, to)
     }
-    if (this.#fromEnd(bytes, from, end) || this.#fromFront(bytes, from, end)) return 'complete'
+    if (this.#parseFromEnd(bytes, from, end) || this.#parseFromFront(bytes, from, end))
+      return 'complete'
     this.durationNs = Number.NaN
     return 'none'
   }
 
-  #remark(bytes: Uint8Array, from: number, to: number): TailKind {
+  #readRemark(bytes: Uint8Array, from: number, to: number): TailKind {
     if (bytes[to - 2] === DOT) {
       if (endsWith(bytes, from, to, UNFINISHED)) {
         this.argsTo = to - UNFINISHED.length
@@ -90,7 +91,7 @@ export class Tail {
   }
 
   /** Reads a duration such as ` <0.000093>`. Returns where it begins, or `to` if there is none. */
-  #duration(bytes: Uint8Array, from: number, to: number): number {
+  #readDuration(bytes: Uint8Array, from: number, to: number): number {
     let at = to - 2
     let value = 0
     let scale = 1
@@ -111,7 +112,7 @@ export class Tail {
   }
 
   /** `) = 17`, `) = ?`, `) = 0x7f00`, `) = -1 EAGAIN (…)`, `) = 0 (Timeout)`. */
-  #fromEnd(bytes: Uint8Array, from: number, end: number): boolean {
+  #parseFromEnd(bytes: Uint8Array, from: number, end: number): boolean {
     let at = end - 1
     let remarkAt = 0
     while (bytes[at] === CLOSE_PAREN) {
@@ -131,7 +132,7 @@ export class Tail {
         at = before - 1
       }
     }
-    at = this.#number(bytes, from, at)
+    at = this.#readNumberBackwards(bytes, from, at)
     if (at < 0 || bytes[at] !== SPACE || bytes[at - 1] !== EQUALS || bytes[at - 2] !== SPACE) {
       return false
     }
@@ -145,7 +146,7 @@ export class Tail {
   }
 
   /** Reads the number that ends at `last`. Returns the index before it, or −1 if there is no number. */
-  #number(bytes: Uint8Array, from: number, last: number): number {
+  #readNumberBackwards(bytes: Uint8Array, from: number, last: number): number {
     let at = last
     if (bytes[at] === QUESTION) {
       this.result = Number.NaN
@@ -174,9 +175,9 @@ export class Tail {
   }
 
   /** Finds where the arguments end by reading them. */
-  #fromFront(bytes: Uint8Array, from: number, end: number): boolean {
+  #parseFromFront(bytes: Uint8Array, from: number, end: number): boolean {
     const close = closingParen(bytes, from, end)
-    if (close >= 0 && this.#resultFrom(bytes, close + 1, end)) {
+    if (close >= 0 && this.#readResult(bytes, close + 1, end)) {
       this.argsTo = close
       return true
     }
@@ -187,7 +188,7 @@ export class Tail {
       guesses++
       let paren = at - 1
       while (paren > from && bytes[paren] === SPACE) paren--
-      if (bytes[paren] === CLOSE_PAREN && this.#resultFrom(bytes, paren + 1, end)) {
+      if (bytes[paren] === CLOSE_PAREN && this.#readResult(bytes, paren + 1, end)) {
         this.argsTo = paren
         return true
       }
@@ -196,25 +197,25 @@ export class Tail {
   }
 
   /** Whether the text from `start`, just after the arguments, to `end` is a result. */
-  #resultFrom(bytes: Uint8Array, start: number, end: number): boolean {
+  #readResult(bytes: Uint8Array, start: number, end: number): boolean {
     let at = start
     while (at < end && bytes[at] === SPACE) at++
     if (at === start || bytes[at] !== EQUALS || bytes[at + 1] !== SPACE) return false
     at += 2
     let number = at
     while (number < end && isNumberByte(bytes[number] ?? 0)) number++
-    if (this.#number(bytes, at - 1, number - 1) !== at - 1) return false
+    if (this.#readNumberBackwards(bytes, at - 1, number - 1) !== at - 1) return false
     at = number
     if (bytes[at] === LESS) {
       const after = decorationEnd(bytes, at, end)
       if (after === at + 1) return false
-      at = spells(bytes, after, '(deleted)') ? after + '(deleted)'.length : after
+      at = matchesText(bytes, after, '(deleted)') ? after + '(deleted)'.length : after
     }
     this.errno = ''
     if (at === end) return true
     if (bytes[at] !== SPACE || at > end) return false
     if (bytes[end - 1] !== CLOSE_PAREN) {
-      return end - at === UNAVAILABLE.length && spells(bytes, at, UNAVAILABLE)
+      return end - at === UNAVAILABLE.length && matchesText(bytes, at, UNAVAILABLE)
     }
     let nameTo = at + 1
     while (nameTo < end && isNameByte(bytes[nameTo] ?? 0)) nameTo++
@@ -229,7 +230,7 @@ const UNAVAILABLE = ' <unavailable>'
 
 /** Returns `errno 999` for `(errno 999)`, which strace prints for an error without a name. Otherwise it is empty. */
 function unnamedError(bytes: Uint8Array, from: number, end: number): string {
-  return spells(bytes, from, '(errno ') ? asciiText(bytes, from + 1, end - 1) : ''
+  return matchesText(bytes, from, '(errno ') ? asciiText(bytes, from + 1, end - 1) : ''
 }
 
 /** The index of the parenthesis that ends the arguments, or −1 if there is none. */
@@ -251,7 +252,7 @@ function closingParen(bytes: Uint8Array, from: number, to: number): number {
 }
 
 function endsWith(bytes: Uint8Array, from: number, to: number, text: string): boolean {
-  return to - text.length >= from && spells(bytes, to - text.length, text)
+  return to - text.length >= from && matchesText(bytes, to - text.length, text)
 }
 
 /** Whether the byte can be part of an error name such as `EAGAIN`, `ERESTARTSYS` or `ERRNO_999`. */

@@ -96,11 +96,11 @@ export class UnfinishedCalls {
   /** Finds an open call with this name in any thread, provided that few threads are left. */
   named(called: CallName): Beginning | undefined {
     if (this.#threads.size > SILENT_THREADS_MAX) return undefined
-    let found: Beginning | undefined
+    let match: Beginning | undefined
     for (const call of this.#threads.values()) {
-      if (call.isOpen && call.called.text === called.text) found = call
+      if (call.isOpen && call.called.text === called.text) match = call
     }
-    return found
+    return match
   }
 
   /** Marks the thread's open call, if any, as one whose end the capture will never show. */
@@ -171,14 +171,14 @@ export class UnfinishedCalls {
   }
 
   #growBuffer(call: Beginning, length: number): boolean {
-    const before = call.buffer.length
-    if (length <= before) return true
+    const oldSize = call.buffer.length
+    if (length <= oldSize) return true
     const size = Math.max(BUFFER_BYTES, 2 * length)
-    if (length > ARGS_BYTES_MAX || this.#keptBytes + size - before > KEPT_BYTES_MAX) return false
+    if (length > ARGS_BYTES_MAX || this.#keptBytes + size - oldSize > KEPT_BYTES_MAX) return false
     const buffer = new Uint8Array(size)
     buffer.set(call.buffer)
     if (call.bytes === call.buffer) call.bytes = buffer
-    this.#keptBytes += size - before
+    this.#keptBytes += size - oldSize
     call.buffer = buffer
     return true
   }

@@ -69,13 +69,13 @@ export function parseSwimRsLog(text: string): SwimRsLog {
     if (line === '') continue
     const [, date = '', fraction = '', zone = '', message = ''] = LEADER.exec(line) ?? []
     const atS = Date.parse(date + zone) / 1000 + Number(fraction === '' ? 0 : fraction)
-    const read = readMessage(message === '' ? line : message, atS)
-    if (read === undefined) unrecognized += 1
-    else if (typeof read === 'string') problems.add(index + 1, read)
+    const parsed = readMessage(message === '' ? line : message, atS)
+    if (parsed === undefined) unrecognized += 1
+    else if (typeof parsed === 'string') problems.add(index + 1, parsed)
     else if (Number.isNaN(atS)) problems.add(index + 1, 'the line has no valid timestamp')
-    else if (read.kind === 'sample') samples.push(read.sample)
-    else if (read.kind === 'state') states.push(read.state)
-    else ticks.push(read.tick)
+    else if (parsed.kind === 'sample') samples.push(parsed.sample)
+    else if (parsed.kind === 'state') states.push(parsed.state)
+    else ticks.push(parsed.tick)
   }
   return {
     samples,
@@ -87,13 +87,13 @@ export function parseSwimRsLog(text: string): SwimRsLog {
   }
 }
 
-type Read =
+type ParsedMessage =
   | { readonly kind: 'sample'; readonly sample: SwimRsSample }
   | { readonly kind: 'state'; readonly state: SwimRsState }
   | { readonly kind: 'tick'; readonly tick: SwimRsTick }
 
 /** Returns undefined for an irrelevant message, and the reason for a relevant one that cannot be parsed. */
-function readMessage(message: string, atS: number): Read | string | undefined {
+function readMessage(message: string, atS: number): ParsedMessage | string | undefined {
   const ack = ACK.exec(message)
   if (ack !== null) {
     const [, sequence = '', from = '', duration = ''] = ack
@@ -114,9 +114,9 @@ function readMessage(message: string, atS: number): Read | string | undefined {
     const seconds: Record<string, number> = {}
     for (const figure of figures.split(/\s+/)) {
       const [, name = '', value = ''] = STATISTIC.exec(figure) ?? []
-      const read = parseDuration(value)
-      if (read === undefined) return `"${figure}" is not a valid name=duration pair`
-      seconds[name] = read
+      const parsed = parseDuration(value)
+      if (parsed === undefined) return `"${figure}" is not a valid name=duration pair`
+      seconds[name] = parsed
     }
     return { kind: 'tick', tick: { atS, count: Number(count), seconds } }
   }

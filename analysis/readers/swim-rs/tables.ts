@@ -37,13 +37,13 @@ export function swimRsTables(
   const builder = new ProbeTableBuilder()
   const changes: ViewChange[] = []
   for (const { agent, log } of logs) {
-    const seen = new Set<string>()
+    const knownPeers = new Set<string>()
     for (const { atS, from, rttS } of log.samples) {
       const sentAtS = atS - rttS - startS
       const cycle = { agent, target: from, intendedAtS: sentAtS, sentAtS, answerS: rttS }
       builder.append({ ...cycle, outcome: 'acked' })
-      if (seen.has(from)) continue
-      seen.add(from)
+      if (knownPeers.has(from)) continue
+      knownPeers.add(from)
       changes.push(change(agent, from, atS - startS, 'alive'))
     }
     for (const { atS, member, status } of log.states) {

@@ -11,21 +11,24 @@ export function logfmt(text: string): Layer | undefined {
   const pairs = LEADING_PAIRS.exec(text)?.[0]
   if (pairs === undefined) return undefined
   // Without a message field, the message is whatever follows the pairs.
-  const rest = text.slice(pairs.length)
+  const trailingText = text.slice(pairs.length)
   const layer = layerOf(parseLogfmt(text))
-  const opening = rest === '' ? undefined : OPENING_WORD.exec(pairs.slice(-OPENING_CHARS))?.[1]
+  const firstWord =
+    trailingText === '' ? undefined : OPENING_WORD.exec(pairs.slice(-OPENING_CHARS))?.[1]
   if (
-    opening !== undefined &&
-    (layer === undefined ? /^[a-z]/.test(rest) : layer.message === opening)
+    firstWord !== undefined &&
+    (layer === undefined ? /^[a-z]/.test(trailingText) : layer.message === firstWord)
   )
-    return layerOf(parseLogfmt(text), `${opening} ${rest}`)
+    return layerOf(parseLogfmt(text), `${firstWord} ${trailingText}`)
   if (layer === undefined) {
     const fields = parseLogfmt(pairs)
     // An entry with the usual keys and no message is data, such as a query that quotes log lines.
-    const isUsual = fields.has('caller') || fields.has('level')
-    return layerOf(fields, rest || (isUsual ? '' : sentenceIn(fields.values())))
+    const hasStandardKeys = fields.has('caller') || fields.has('level')
+    return layerOf(fields, trailingText || (hasStandardKeys ? '' : sentenceIn(fields.values())))
   }
-  return rest === '' ? layer : { ...layer, marks: new Map(wordsOf(rest, 'later word')) }
+  return trailingText === ''
+    ? layer
+    : { ...layer, marks: new Map(wordsOf(trailingText, 'later word')) }
 }
 
 /** Under an unknown key, the message is the value with the most words. */

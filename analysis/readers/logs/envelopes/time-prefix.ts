@@ -4,6 +4,11 @@ import { leadingTimestamp } from '../timestamps.ts'
 
 export function timePrefix(text: string): Layer | undefined {
   const rest = text.startsWith('[') ? text.slice(1) : text
-  const found = leadingTimestamp(rest)
-  return found && { message: rest.slice(found.length).replace(/^\]?[:,;]?/, ''), time: found.time }
+  const timestamp = leadingTimestamp(rest)
+  return (
+    timestamp && {
+      message: rest.slice(timestamp.length).replace(/^\]?[:,;]?/, ''),
+      time: timestamp.time,
+    }
+  )
 }

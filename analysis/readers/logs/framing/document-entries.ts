@@ -27,12 +27,12 @@ export function emitDocument(document: unknown, line: number, sink: EntrySink): 
 
 function entriesIn(item: unknown, labels: Entry, depth: number): Entry[] {
   if (typeof item === 'string') return [{ line: item, labels }]
-  const value = plain(item)
+  const value = unwrapValue(item)
   if (depth > DEPTH_MAX || typeof value !== 'object' || value === null) return []
   const lists: unknown[][] = []
-  const own = withoutLists({ ...value }, lists, depth)
-  if (lists.length === 0) return [{ ...own, '': labels }]
-  const fields = [...flatten({ ...own, '': labels })]
+  const ownFields = withoutLists({ ...value }, lists, depth)
+  if (lists.length === 0) return [{ ...ownFields, '': labels }]
+  const fields = [...flatten({ ...ownFields, '': labels })]
   const inherited = Object.fromEntries(
     fields
       .filter(([name, text]) => text.length <= LABEL_CHARS_MAX && !isMessageField(name))
@@ -40,7 +40,7 @@ function entriesIn(item: unknown, labels: Entry, depth: number): Entry[] {
   )
   const children = lists.flat().flatMap((child) => entriesIn(child, inherited, depth + 1))
   const hasMessage = fields.some(([name]) => isMessageField(name))
-  return hasMessage ? [{ ...own, '': labels }, ...children.filter(hasOwnMessage)] : children
+  return hasMessage ? [{ ...ownFields, '': labels }, ...children.filter(hasOwnMessage)] : children
 }
 
 function hasOwnMessage(entry: Entry): boolean {
@@ -50,15 +50,15 @@ function hasOwnMessage(entry: Entry): boolean {
 /** Moves the lists of entries out of an object and those inside it. */
 function withoutLists(object: Entry, lists: unknown[][], depth: number): Entry {
   const columns = COLUMN_LISTS.map((name) => object[name]).find(Array.isArray)
-  const kept = Object.entries(object).flatMap(([key, child]): [string, unknown][] => {
-    const value = plain(child)
+  const remainingFields = Object.entries(object).flatMap(([key, child]): [string, unknown][] => {
+    const value = unwrapValue(child)
     if (isObject(value))
       return depth > DEPTH_MAX ? [] : [[key, withoutLists(value, lists, depth + 1)]]
     if (!Array.isArray(value) || !value.some(isEntry)) return [[key, value]]
-    if (child !== columns) lists.push(value.map((row) => named(row, columns)))
+    if (child !== columns) lists.push(value.map((row) => withColumnNames(row, columns)))
     return []
   })
-  return Object.fromEntries(kept)
+  return Object.fromEntries(remainingFields)
 }
 
 function isEntry(item: unknown): boolean {
@@ -68,7 +68,7 @@ function isEntry(item: unknown): boolean {
 }
 
 /** A row of a table. Loki's query API has no column names: a row is the time, the line and its metadata. */
-function named(row: unknown, columns: readonly unknown[] | undefined): unknown {
+function withColumnNames(row: unknown, columns: readonly unknown[] | undefined): unknown {
   if (!Array.isArray(row) || isPair(row[0])) return row
   if (columns === undefined)
     return /^\d{19}$/.test(textOr(row[0], ''))
@@ -84,17 +84,17 @@ function textOr(value: unknown, fallback: string): string {
 }
 
 /** Turns a list of names and values (CloudWatch, OTLP) into an object, and removes OTLP's type wrappers. */
-function plain(value: unknown): unknown {
+function unwrapValue(value: unknown): unknown {
   if (Array.isArray(value)) {
     if (value.length === 0 || !value.every(isPair)) return value
     return Object.fromEntries(value.map((pair) => [keyOf(pair), pair['value'] ?? pair['Value']]))
   }
   if (!isObject(value)) return value
-  const [type = '', ...others] = Object.keys(value)
-  if (others.length > 0 || !/^(?:string|int|bool|double|kvlist|array)_?[vV]alue$/.test(type))
+  const [type = '', ...otherKeys] = Object.keys(value)
+  if (otherKeys.length > 0 || !/^(?:string|int|bool|double|kvlist|array)_?[vV]alue$/.test(type))
     return value
   const inner = value[type]
-  return isObject(inner) ? plain(inner['values']) : inner
+  return isObject(inner) ? unwrapValue(inner['values']) : inner
 }
 
 function isPair(item: unknown): item is Entry {

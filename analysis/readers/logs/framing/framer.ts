@@ -8,7 +8,7 @@ export type Section = Pick<Layer, 'pod' | 'host' | 'tag' | 'file' | 'marks'>
 export type EntrySink = {
   /** `line` is where the entry starts, counted from 1. */
   entry(text: string, line: number, section?: Section): void
-  /** Offered each line and each document first. True if it is a list of members or pods, and not a log entry. */
+  /** Called first for each line and each document. Returns true if it is a list of members or pods, not a log entry. */
   claims?(lineOrDocument: unknown, line: number): boolean
   /** An entry could not be read. */
   skip(reason: 'too-long' | 'malformed'): void
@@ -22,7 +22,7 @@ export type Framer = {
 /** Returns a framer if the first characters of a file are in this format. */
 export type Framing = (head: string, sink: EntrySink) => Framer | undefined
 
-/** A damaged document is read line by line, unless it is this: the environment of a pod is never read. */
+/** A damaged document is read line by line unless it matches this pattern, because a pod's environment must never be read. */
 export const KUBERNETES_OBJECT = /\b(?:apiVersion|containers)"?:/
 
 /** A longer entry is skipped and counted. */

@@ -23,10 +23,10 @@ type Frame = { readonly closer: string; openAt: number; itemsEnd: number }
 
 export class JsonDocuments implements Framer {
   readonly #sink: EntrySink
-  readonly #plain: PlainLines
+  readonly #plainLines: PlainLines
   #line = 1
   /** The current line, unless it is being scanned as JSON. */
-  #rest = ''
+  #pendingLine = ''
   #mode: 'undecided' | 'plain' | 'json' | 'discarded' = 'undecided'
   /** The open document, without the list items that were emitted. */
   #text = ''
@@ -37,8 +37,8 @@ export class JsonDocuments implements Framer {
   #lastCharacter = ''
 
   constructor(sink: EntrySink) {
-    this.#plain = new PlainLines(sink)
-    this.#sink = { ...sink, entry: (text, line) => this.#plain.entry(text, line) }
+    this.#plainLines = new PlainLines(sink)
+    this.#sink = { ...sink, entry: (text, line) => this.#plainLines.entry(text, line) }
   }
 
   push(text: string): void {
@@ -54,34 +54,34 @@ export class JsonDocuments implements Framer {
   end(): void {
     this.#endLine()
     this.#abandon()
-    this.#plain.flush()
+    this.#plainLines.flush()
   }
 
   #take(piece: string): void {
     if (this.#mode === 'json') this.#scan(piece)
-    else if (this.#rest.length <= ENTRY_CHARS_MAX) this.#rest += piece
-    if (this.#mode === 'undecided' && this.#rest.length >= LOOKAHEAD) this.#decide()
+    else if (this.#pendingLine.length <= ENTRY_CHARS_MAX) this.#pendingLine += piece
+    if (this.#mode === 'undecided' && this.#pendingLine.length >= LOOKAHEAD) this.#classifyLine()
   }
 
-  #decide(): void {
-    const head = this.#rest.slice(0, LOOKAHEAD)
+  #classifyLine(): void {
+    const head = this.#pendingLine.slice(0, LOOKAHEAD)
     if (this.#frames.length > 0) {
       const isNextEntry = head.startsWith('{') && !'[,:'.includes(this.#lastCharacter)
       if (isNextEntry || !CONTINUATION.test(head)) this.#abandon()
     }
     this.#mode = this.#frames.length > 0 || START.test(head) ? 'json' : 'plain'
     if (this.#mode === 'plain') return
-    this.#scan(this.#rest)
-    this.#rest = ''
+    this.#scan(this.#pendingLine)
+    this.#pendingLine = ''
   }
 
   #endLine(): void {
-    if (this.#mode === 'undecided') this.#decide()
-    if (this.#mode === 'plain') this.#plain.take(this.#rest, this.#line)
+    if (this.#mode === 'undecided') this.#classifyLine()
+    if (this.#mode === 'plain') this.#plainLines.take(this.#pendingLine, this.#line)
     else if (this.#isInString) this.#abandon()
     else if (this.#frames.length > 0) this.#append('\n')
     this.#line += 1
-    this.#rest = ''
+    this.#pendingLine = ''
     this.#mode = 'undecided'
     this.#isInString = false
     this.#isEscaped = false
@@ -126,7 +126,7 @@ export class JsonDocuments implements Framer {
     const parent = this.#frames.at(-1)
     if (parent !== undefined) parent.itemsEnd = this.#text.length
     else if (this.#emit(this.#text)) this.#reset()
-    else this.#giveUp(this.#text)
+    else this.#readAsPlainLines(this.#text)
   }
 
   /** Emits the items of the innermost list if it is long, and keeps what leads to that list. */
@@ -161,16 +161,16 @@ export class JsonDocuments implements Framer {
     const end = frames[depth]?.itemsEnd ?? 0
     const isKept =
       end > 0 && this.#emit(this.#text.slice(0, end) + closersOf(frames.slice(0, depth + 1)))
-    this.#giveUp(this.#text.slice(isKept ? end : 0))
+    this.#readAsPlainLines(this.#text.slice(isKept ? end : 0))
   }
 
   /** The text is not JSON after all, so its lines are read as lines. */
-  #giveUp(text: string): void {
+  #readAsPlainLines(text: string): void {
     if (this.#text.length > OBJECT_CHARS_MAX) this.#sink.skip('too-long')
     else {
       if (this.#text.includes('":')) this.#sink.skip('malformed')
       const lines = KUBERNETES_OBJECT.test(this.#text) ? [] : text.split('\n')
-      for (const [at, line] of lines.entries()) this.#plain.take(line, this.#firstLine + at)
+      for (const [at, line] of lines.entries()) this.#plainLines.take(line, this.#firstLine + at)
     }
     this.#reset()
   }

@@ -28,9 +28,9 @@ export function sectionAfter(line: string, current: Section | undefined): Sectio
     const [, program, args] = LOGS_COMMAND.exec(line) ?? []
     if (args !== undefined) return commandSection(program === 'kubectl' || program === 'oc', args)
   }
-  const stated = HEADERS.find((header) => header.test(line))?.exec(line)?.groups
-  if (stated !== undefined || (current !== undefined && current.marks === undefined))
-    return stated ?? current
+  const headerOrigin = HEADERS.find((header) => header.test(line))?.exec(line)?.groups
+  if (headerOrigin !== undefined || (current !== undefined && current.marks === undefined))
+    return headerOrigin ?? current
   const heading = HEADING.exec(line)?.[1]
   return heading === undefined ? current : { marks: new Map([['heading', heading]]) }
 }

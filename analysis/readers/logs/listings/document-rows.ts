@@ -26,10 +26,10 @@ function memberRow(member: unknown, list: MemberRow['kind']): MemberRow | undefi
   const field = (name: string): string => textAt(member, name) || textAt(member, name.toLowerCase())
   const name = field(list === 'ring' ? 'ID' : 'Name')
   const host = field(list === 'ring' ? 'Address' : 'Addr')
-  const stated = field(list === 'serf' ? 'Status' : 'State').trim()
-  // An unknown state must not pass for health.
-  const state = stateOf(stated, list) ?? 'suspect'
-  if (name === '' || host === '' || stated === '') return undefined
+  const stateText = field(list === 'serf' ? 'Status' : 'State').trim()
+  // An unknown state must not be mistaken for a healthy one.
+  const state = stateOf(stateText, list) ?? 'suspect'
+  if (name === '' || host === '' || stateText === '') return undefined
   if (list === 'serf' && (field('Port') === '' || Object.keys(member ?? {}).some(isMessageField)))
     return undefined
   const role = textAt(member, 'Tags', 'role')
@@ -47,20 +47,20 @@ function podRows(pod: unknown): PodRow[] {
   const name = textAt(pod, 'metadata', 'name')
   const containers = listOf(at(pod, 'spec', 'containers')).map((one) => textAt(one, 'name'))
   if (name === '' || containers.length === 0) return []
-  const main =
+  const mainContainer =
     textAt(pod, 'metadata', 'annotations', DEFAULT_CONTAINER) ||
     (containers.find((container) => !SIDECAR.test(container)) ?? containers[0])
   const status = listOf(at(pod, 'status', 'containerStatuses')).find(
-    (one) => textAt(one, 'name') === main,
+    (one) => textAt(one, 'name') === mainContainer,
   )
-  const ended = at(status, 'state', 'terminated') ?? at(status, 'lastState', 'terminated')
-  const reason = textAt(pod, 'status', 'reason') || textAt(ended, 'reason') || 'Error'
-  const hasFailed = reason === 'OOMKilled' || /^[1-9]/.test(textAt(ended, 'exitCode'))
+  const termination = at(status, 'state', 'terminated') ?? at(status, 'lastState', 'terminated')
+  const reason = textAt(pod, 'status', 'reason') || textAt(termination, 'reason') || 'Error'
+  const hasFailed = reason === 'OOMKilled' || /^[1-9]/.test(textAt(termination, 'exitCode'))
   const isDeleted = textAt(pod, 'metadata', 'deletionTimestamp') !== ''
   const isFinished = /^(?:Succeeded|Failed)$/.test(textAt(pod, 'status', 'phase'))
   const exit = {
     reason,
-    atS: timeOf(at(ended, 'finishedAt')),
+    atS: timeOf(at(termination, 'finishedAt')),
     isDown: at(status, 'state', 'running') === undefined,
   }
   return [
@@ -84,8 +84,8 @@ function at(value: unknown, ...path: string[]): unknown {
 
 /** Empty unless the value is a short text or a number. */
 export function textAt(value: unknown, ...path: string[]): string {
-  const found = at(value, ...path)
-  return typeof found === 'string' || typeof found === 'number' ? `${found}`.slice(0, 300) : ''
+  const field = at(value, ...path)
+  return typeof field === 'string' || typeof field === 'number' ? `${field}`.slice(0, 300) : ''
 }
 
 function listOf(value: unknown): readonly unknown[] {

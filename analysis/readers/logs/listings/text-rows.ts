@@ -75,30 +75,38 @@ export class TextRows {
     const ringState = stateOf(word, 'ring')
     if (id && ringState)
       return { kind: 'ring', name: id, zone, address: grpc, state: ringState, atS }
-    const [, name, address = '', rest = ''] = (this.#isInMembers && MEMBERLIST.exec(text)) || []
+    const [, name, address = '', remainingColumns = ''] =
+      (this.#isInMembers && MEMBERLIST.exec(text)) || []
     if (name === undefined) return undefined
     // Some versions have no state column: the page lists only members that are alive or suspect.
-    const state = stateOf(rest.split(' ', 1)[0] ?? '', 'memberlist') ?? 'alive'
+    const state = stateOf(remainingColumns.split(' ', 1)[0] ?? '', 'memberlist') ?? 'alive'
     return { kind: 'memberlist', name, address, state, atS }
   }
 }
 
 function serfRow(text: string): MemberRow | undefined {
   const [, server, host = '', port = '', word = ''] = NOMAD.exec(text) ?? []
-  const [, name = server, address = withPort(host, port), status = word, rest = ''] =
+  const [, name = server, address = withPort(host, port), status = word, remainingColumns = ''] =
     SERF.exec(text) ?? []
   const state = stateOf(status, 'serf')
   if (name === undefined || state === undefined) return undefined
   if (server !== undefined) return { kind: 'nomad', name, address, state }
-  const column = /^(?:server|client) \S+ \d (\S+)/.exec(rest)?.[1]
-  const kind = column !== undefined || /\brole=(?:consul|node)\b/.test(rest) ? 'consul' : 'serf'
-  return { kind, name, address, state, datacenter: column ?? /\bdc=([\w-]+)/.exec(rest)?.[1] }
+  const column = /^(?:server|client) \S+ \d (\S+)/.exec(remainingColumns)?.[1]
+  const kind =
+    column !== undefined || /\brole=(?:consul|node)\b/.test(remainingColumns) ? 'consul' : 'serf'
+  return {
+    kind,
+    name,
+    address,
+    state,
+    datacenter: column ?? /\bdc=([\w-]+)/.exec(remainingColumns)?.[1],
+  }
 }
 
 function podRow(text: string): PodRow | undefined {
-  const [, namespace, name, status = '', restarts, rest = ''] = POD.exec(text) ?? []
+  const [, namespace, name, status = '', restarts, remainingColumns = ''] = POD.exec(text) ?? []
   if (name === undefined) return undefined
-  const [address, node] = rest
+  const [address, node] = remainingColumns
     .split(' ', 2)
     .map((cell) => (/^[\w.:-]+$/.test(cell) ? cell : undefined))
   const isWide = address !== undefined && new RegExp(`^(?:${HOST})$`).test(address)
