@@ -33,13 +33,13 @@ import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
 import { CASES } from './cases/registry.ts'
 import { type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
-import { type CaseRun, shownRun, summarize } from './summary.ts'
+import { type CaseRun, representativeRun, summarize } from './summary.ts'
 import { caseScenario } from './trial.ts'
 
 export type WrittenCheck = { readonly result: CheckResult; readonly page: string }
 
-type Finished = Map<CaseName, readonly CaseRun[]>
-type Results = readonly TrialResult<CaseTrial>[]
+type RunsByCase = Map<CaseName, readonly CaseRun[]>
+type TrialResults = readonly TrialResult<CaseTrial>[]
 
 /**
  * Saves `check.json` after each run, or each simulated case. Throws if the program or the virtual network cannot be
@@ -49,47 +49,60 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   const { cases, limits, notGuaranteed, attempts, simulation, resumed } = plan
   const { program, simulator: _, ...settings } = plan.run
   const { observer } = context
-  const before = resumed === undefined ? undefined : await readCheck(join(resumed, CHECK_FILE))
+  const resumedCheck =
+    resumed === undefined ? undefined : await readCheck(join(resumed, CHECK_FILE))
   const startedAt = new Date()
-  const id = before?.id ?? newId('check', startedAt)
+  const id = resumedCheck?.id ?? newId('check', startedAt)
   const folder = resumed ?? join(plan.resultsDir, id)
   const traces = join(plan.tracesDir, id)
   const programs = { [program.name]: await fingerprintOf(program) }
-  const pinned = { ...settings, subject: program.name, cases, attempts, limits, notGuaranteed }
+  const pinnedSettings = {
+    ...settings,
+    subject: program.name,
+    cases,
+    attempts,
+    limits,
+    notGuaranteed,
+  }
   const seeds = simulation && { runs: simulation.runs }
-  await pinConditions(folder, { programs, settings: { ...pinned, ...seeds } }, context)
-  const finished: Finished = new Map()
+  await pinConditions(folder, { programs, settings: { ...pinnedSettings, ...seeds } }, context)
+  const finished: RunsByCase = new Map()
   const resultSoFar = (): CheckResult => ({
     ...summarize(plan, finished, folder),
-    startedAt: before?.startedAt ?? startedAt.toISOString(),
-    durationS: (before?.durationS ?? 0) + (Date.now() - startedAt.getTime()) / 1000,
+    startedAt: resumedCheck?.startedAt ?? startedAt.toISOString(),
+    durationS: (resumedCheck?.durationS ?? 0) + (Date.now() - startedAt.getTime()) / 1000,
   })
   const save = (): Promise<void> => writeStored(folder, CHECK_FILE, resultSoFar())
-  if (before === undefined) await save()
+  if (resumedCheck === undefined) await save()
   const count = plural(cases.length, 'case')
-  const what = simulation
+  const announcement = simulation
     ? `Simulating ${count} with ${plural(simulation.runs, 'seed')} each, from`
     : `Running ${count} with seed`
   observer.note(
-    `${what} ${settings.seed}. Deadlines: detection ${formatDurationShort(limits.detectionS)}, repair ${formatDurationShort(limits.repairS)}.`,
+    `${announcement} ${settings.seed}. Deadlines: detection ${formatDurationShort(limits.detectionS)}, repair ${formatDurationShort(limits.repairS)}.`,
   )
   const folders = { resultsDir: folder, tracesDir: traces }
   await runCases({ ...plan, ...folders }, finished, save, context).catch(async (error: unknown) => {
-    // The error of a program that does not start points to its record.
-    if (before === undefined && (await runFolders(folder)).length === 0) await removeFolder(folder)
+    // If a run left a record, the folder is kept, because the error message refers to that record.
+    if (resumedCheck === undefined && (await runFolders(folder)).length === 0)
+      await removeFolder(folder)
     await abandonRun({ id, results: folder, traces }).catch(() => {})
     throw error
   })
   // Rendering blocks the event loop, so it waits until no cluster is running.
-  const judged = resultSoFar()
-  const pages = judged.cases.map((one) =>
-    withTimeline(one, shownRun(one.name, plan, finished), folder, traces),
+  const judgedResult = resultSoFar()
+  const pages = judgedResult.cases.map((one) =>
+    withTimeline(one, representativeRun(one.name, plan, finished), folder, traces),
   )
   const { runs } = simulation ? { runs: [] } : await listRuns(folder)
   const exits = runs
     .flatMap(({ record }) => failureOf(record) ?? [])
     .filter(({ name }) => name === 'exit')
-  const result = { ...judged, cases: await Promise.all(pages), ...(exits.length > 0 && { exits }) }
+  const result = {
+    ...judgedResult,
+    cases: await Promise.all(pages),
+    ...(exits.length > 0 && { exits }),
+  }
   await writeStored(folder, CHECK_FILE, result)
   const page = join(folder, 'report.html')
   await writePage(
@@ -107,7 +120,7 @@ export async function readCheck(path: string): Promise<CheckResult> {
 
 async function runCases(
   check: CheckPlan,
-  finished: Finished,
+  finished: RunsByCase,
   save: () => Promise<void>,
   context: Context,
 ): Promise<void> {
@@ -124,7 +137,7 @@ async function runCases(
     const scenario = scenarios.use(registerScenario(script, `check-${name}`)).key
     return trialsOf(name, scenario, check).map((trial) => [trial])
   })
-  const add = async (results: Results): Promise<undefined> => {
+  const addResults = async (results: TrialResults): Promise<undefined> => {
     for (const result of results) {
       const { label } = result.trial
       const runs = [...(finished.get(label) ?? []), caseRunOf(result, check)]
@@ -136,7 +149,7 @@ async function runCases(
     }
   }
   let hasAnyStarted = false
-  const common: Omit<Plan<CaseTrial>, 'groups' | 'finished'> = {
+  const commonPlan: Omit<Plan<CaseTrial>, 'groups' | 'finished'> = {
     resultsDir: check.resultsDir,
     tracesDir: check.tracesDir,
     reuses: true,
@@ -149,11 +162,11 @@ async function runCases(
       return reason === 'interrupted' || !attempt.record ? { kind: 'failed', message } : undefined
     },
   }
-  const finishCase = async (results: Results): Promise<StepView> => {
+  const finishCase = async (results: TrialResults): Promise<StepView> => {
     const [first] = results as [TrialResult<CaseTrial>]
     const { label } = first.trial
-    await add(results)
-    const { result, observed } = shownRun(label, check, finished)?.judgement ?? INTERRUPTED
+    await addResults(results)
+    const { result, observed } = representativeRun(label, check, finished)?.judgement ?? INTERRUPTED
     if (check.simulation) {
       if (finished.get(label)?.length !== check.simulation.runs) return {}
     } else if (result === 'failed' && check.attempts > 1) {
@@ -161,7 +174,10 @@ async function runCases(
       const repeats = Array.from({ length: check.attempts - 1 }, (_, index) => [
         { ...first.trial, name: `${label}.repeat${index + 1}` },
       ])
-      await runPlan({ ...common, groups: repeats, finished: add }, { ...context, executor })
+      await runPlan(
+        { ...commonPlan, groups: repeats, finished: addResults },
+        { ...context, executor },
+      )
     }
     const runs = (finished.get(label) ?? []).map(({ judgement, seed }) => ({
       result: judgement.result,
@@ -170,7 +186,7 @@ async function runCases(
     const { mark, tone } = LOOKS[result]
     return { line: [{ text: mark, tone }, ` ${label}: ${resultText(result, runs)}`] }
   }
-  await runPlan({ ...common, groups, finished: finishCase }, { ...context, executor })
+  await runPlan({ ...commonPlan, groups, finished: finishCase }, { ...context, executor })
 }
 
 function caseRunOf(result: TrialResult<CaseTrial>, plan: CheckPlan): CaseRun {

@@ -44,15 +44,20 @@ export type CaseTrial = Trial & { readonly label: CaseName }
 
 const NO_TRAFFIC = "The built-in agent's simulation does not record traffic over time"
 
-/** Without a simulator, the subject is the built-in agent. */
+/**
+ * Describes the simulation and lists the cases that it cannot run. Without a simulator, the subject is the built-in
+ * agent.
+ */
 export function simulationOf(
   simulator: Pick<LibrarySimulator, 'isRepeatable' | 'notes' | 'unsupported'> | undefined,
   runs: number,
 ): Simulation {
   const unmodelled = Object.entries(CASES).flatMap(([name, { conditions = [], judgesTraffic }]) => {
     if (simulator === undefined) return judgesTraffic ? [[name, NO_TRAFFIC]] : []
-    const lacking = conditions.filter((one) => simulator.unsupported?.includes(one))
-    return lacking.length === 0 ? [] : [[name, `The simulator lacks: ${lacking.join(', ')}`]]
+    const unsupportedConditions = conditions.filter((one) => simulator.unsupported?.includes(one))
+    return unsupportedConditions.length === 0
+      ? []
+      : [[name, `The simulator lacks: ${unsupportedConditions.join(', ')}`]]
   })
   const { isRepeatable = true, notes = [`${NO_TRAFFIC}, so no case can find a flood.`] } =
     simulator ?? {}

@@ -9,7 +9,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { CASES } from './cases/registry.ts'
 import type { CheckPlan } from './plan.ts'
 
-/** A simulated check has hundreds of runs, so their timelines stay on disk. */
+/** The summary of one run. A simulated check has hundreds of runs, so their full timelines are not kept in memory. */
 export type CaseRun = {
   readonly judgement: Judgement
   readonly seed: number
@@ -17,13 +17,13 @@ export type CaseRun = {
   readonly record: Pick<RunRecord, 'id' | 'durationS' | 'implementation' | 'warnings'> | undefined
 }
 
-export type Finished = ReadonlyMap<CaseName, readonly CaseRun[]>
+export type RunsByCase = ReadonlyMap<CaseName, readonly CaseRun[]>
 
 /** The run whose judgement is the case's result; undefined while there is none. */
-export function shownRun(
+export function representativeRun(
   name: CaseName,
   { simulation }: CheckPlan,
-  finished: Finished,
+  finished: RunsByCase,
 ): CaseRun | undefined {
   const runs = finished.get(name) ?? []
   return simulation ? decisiveRun(runs, simulation.runs) : runs[0]
@@ -32,49 +32,58 @@ export function shownRun(
 /** Cases without a run count as interrupted, so that a check which is killed leaves a valid file. */
 export function summarize(
   plan: CheckPlan,
-  finished: Finished,
+  finished: RunsByCase,
   folder: string,
 ): Omit<CheckResult, 'startedAt' | 'durationS'> {
   const { command, limits, run, simulation, attempts } = plan
   const cases = plan.cases.map((name) => caseResult(name, plan, finished, folder))
-  const all = [...finished.values()].flat()
-  const [reported] = all.flatMap(({ record }) => record?.implementation ?? [])
-  const planned = simulation?.runs ?? attempts
+  const allRuns = [...finished.values()].flat()
+  const [reportedImplementation] = allRuns.flatMap(({ record }) => record?.implementation ?? [])
+  const plannedRuns = simulation?.runs ?? attempts
   return {
     schemaVersion: 1,
     id: basename(folder),
     interrupted: cases.some(
       ({ result, reason, runs }) =>
-        reason === 'interrupted' || (result === 'failed' && runs.length < planned),
+        reason === 'interrupted' || (result === 'failed' && runs.length < plannedRuns),
     ),
     implementation: {
-      name: reported?.name ?? run.program.name,
-      version: reported?.version ?? null,
+      name: reportedImplementation?.name ?? run.program.name,
+      version: reportedImplementation?.version ?? null,
     },
     command,
     seed: run.seed,
     limits,
     cases,
     ...(simulation && {
-      simulation: { runs: planned, isRepeatable: simulation.isRepeatable, notes: simulation.notes },
+      simulation: {
+        runs: plannedRuns,
+        isRepeatable: simulation.isRepeatable,
+        notes: simulation.notes,
+      },
     }),
-    invalidRuns: countInvalid(all.flatMap(({ rejected }) => rejected)),
+    invalidRuns: countInvalid(allRuns.flatMap(({ rejected }) => rejected)),
   }
 }
 
 function caseResult(
   name: CaseName,
   plan: CheckPlan,
-  finished: Finished,
+  finished: RunsByCase,
   folder: string,
 ): CaseResult {
   const { command, simulation } = plan
-  const shown = shownRun(name, plan, finished)
-  const missing = simulation?.unmodelled[name]
+  const representative = representativeRun(name, plan, finished)
+  const unmodelledReason = simulation?.unmodelled[name]
   const judgement: Judgement =
-    missing === undefined
-      ? (shown?.judgement ?? INTERRUPTED)
-      : { ...INTERRUPTED, result: 'not-simulated', reason: 'not-modelled', observed: missing }
+    unmodelledReason === undefined
+      ? (representative?.judgement ?? INTERRUPTED)
+      : {
+          ...INTERRUPTED,
+          result: 'not-simulated',
+          reason: 'not-modelled',
+          observed: unmodelledReason,
+        }
   const runs = finished.get(name)?.map(({ judgement: { result, reason }, record, seed }) => ({
     result,
     reason,
@@ -82,16 +91,16 @@ function caseResult(
     ...(simulation && { seed }),
   }))
   const { result, reason } = judgement
-  const repeat = `${command} --case ${name} --seed ${shown?.seed ?? plan.run.seed}`
+  const repeat = `${command} --case ${name} --seed ${representative?.seed ?? plan.run.seed}`
   return {
     name,
     summary: CASES[name].summary,
     ...judgement,
     runs: runs ?? (simulation ? [] : [{ result, reason, folder: null }]),
-    durationS: shown?.record?.durationS ?? 0,
+    durationS: representative?.record?.durationS ?? 0,
     timeline: null,
     repeat,
-    ...(simulation && { approximations: approximationsIn(shown) }),
+    ...(simulation && { approximations: approximationsIn(representative) }),
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * One run of a case. It marks each expectation in the record, and waits until the code that later judges the record
- * can decide it.
+ * Runs one conformance case against a cluster. A case calls `Trial` to inject faults and to state expectations. Each
+ * expectation is written to the run's record as a timestamped mark, and the case waits until the expectation is met or
+ * violated. The same code in analysis/conformance decides that here and later judges the stored record.
  */
 import { EXPECTATIONS, type ExpectationName } from '../../analysis/conformance/expectations.ts'
 import { brokenInvariant } from '../../analysis/conformance/invariants.ts'
@@ -24,14 +25,14 @@ export interface Case {
   readonly isSlow?: boolean
   /** The case isolates a member and does not require it to rejoin. */
   readonly mayEndSplit?: boolean
-  /** The network conditions that it injects. A simulator that lacks one does not run the case. */
+  /** The network conditions that the case injects. A simulator that lacks any of them does not run the case. */
   readonly conditions?: readonly (keyof Conditions)[]
-  /** Its own expectation is about traffic, which not every simulation records. */
+  /** The case has an expectation about traffic, which not every simulation records. */
   readonly judgesTraffic?: boolean
   run(trial: Trial): Promise<void>
 }
 
-/** Ends a scenario whose next steps would be meaningless. */
+/** Thrown when an expectation or invariant is violated. It ends the scenario, whose next steps would be meaningless. */
 class Violation extends Error {
   /** Undefined if an invariant was broken. */
   readonly expectation: ExpectationName | undefined
@@ -42,6 +43,7 @@ class Violation extends Error {
   }
 }
 
+/** The operations that a case can use during one run. */
 export class Trial {
   readonly stage: Stage
   readonly limits: Limits
@@ -65,8 +67,8 @@ export class Trial {
     return new Views(history, history.endS)
   }
 
-  /** Chooses a member for a fault, at random. */
-  victim(candidates = this.others(...this.victims)): Member {
+  /** Chooses a random member for a fault, by default one that has not been a victim yet. */
+  pickVictim(candidates = this.membersExcept(...this.victims)): Member {
     const [member] = this.stage.pick(candidates, 1)
     if (member === undefined) throw new Violation()
     this.victims.add(member)
@@ -74,11 +76,11 @@ export class Trial {
     return member
   }
 
-  others(...members: readonly Member[]): Member[] {
+  membersExcept(...members: readonly Member[]): Member[] {
     return this.stage.members.filter((member) => !members.includes(member))
   }
 
-  /** Declares that no member is a bystander any more, because a victim's wrong view can now spread by gossip. */
+  /** Marks every member as affected by the fault, because a victim's wrong view can now spread to all by gossip. */
   affectAll(): void {
     this.#mark(MARKS.affected, this.stage.members)
   }
@@ -89,10 +91,14 @@ export class Trial {
   }
 
   /** Applies a fault in both directions between two groups. */
-  separate(one: readonly Member[], other: readonly Member[], fault: Conditions): Promise<void> {
-    return this.disturb({ ...fault, from: one, to: other }, { ...fault, from: other, to: one })
+  separate(groupA: readonly Member[], groupB: readonly Member[], fault: Conditions): Promise<void> {
+    return this.disturb(
+      { ...fault, from: groupA, to: groupB },
+      { ...fault, from: groupB, to: groupA },
+    )
   }
 
+  /** Ends all network faults. */
   async heal(): Promise<void> {
     if (this.#networkFaults.length > 0) this.affectAll()
     await Promise.all(this.#networkFaults.splice(0).map((end) => end()))
@@ -101,10 +107,10 @@ export class Trial {
   /** Waits until the expectation is decided, and throws if it is violated. Returns the seconds that it took to be met. */
   async expect(name: ExpectationName, ...members: readonly Member[]): Promise<number> {
     const fromS = this.#mark(name, members)
-    return this.#conclude(name, await this.#decision(name, members, fromS)) - fromS
+    return this.#endExpectation(name, await this.#waitForVerdict(name, members, fromS)) - fromS
   }
 
-  /** Expects something to hold for a duration, which starts after the optional action. */
+  /** Expects the condition to hold throughout `action`, if given, and for `durationS` after it. */
   async expectFor(
     durationS: number,
     name: ExpectationName,
@@ -113,15 +119,18 @@ export class Trial {
   ): Promise<void> {
     const fromS = this.#mark(name, members)
     await action?.()
-    this.#conclude(
+    this.#endExpectation(
       name,
-      await this.#decision(name, members, fromS, this.history().endS + durationS),
+      await this.#waitForVerdict(name, members, fromS, this.history().endS + durationS),
     )
   }
 
-  /** Like `expect`, but missing the deadline is no violation. */
-  async allow(name: ExpectationName, ...members: readonly Member[]): Promise<void> {
-    await this.#decision(name, members, this.history().endS)
+  /**
+   * Waits until the condition is met or its deadline passes. Unlike with `expect`, a missed deadline is not a
+   * violation.
+   */
+  async waitFor(name: ExpectationName, ...members: readonly Member[]): Promise<void> {
+    await this.#waitForVerdict(name, members, this.history().endS)
   }
 
   async wait(durationS: number): Promise<void> {
@@ -129,7 +138,8 @@ export class Trial {
     while (this.#checkedHistory().endS < untilS) await this.stage.wait(POLL_MS)
   }
 
-  async #decision(
+  /** Polls until the expectation is violated, or until it is met and `untilS` has been reached. */
+  async #waitForVerdict(
     name: ExpectationName,
     members: readonly Member[],
     fromS: number,
@@ -144,12 +154,13 @@ export class Trial {
     }
   }
 
-  #conclude(name: ExpectationName, { state, atS }: Verdict): number {
+  #endExpectation(name: ExpectationName, { state, atS }: Verdict): number {
     this.#mark(MARKS.end, [])
     if (state === 'violated') throw new Violation(name)
     return atS
   }
 
+  /** Returns the history so far. Throws if it is truncated or breaks an invariant. */
   #checkedHistory(): History {
     const history = this.history()
     if (history.isTruncated || brokenInvariant(history, this.limits)) throw new Violation()
@@ -185,7 +196,7 @@ export function caseScenario(
       if (trial.history().reports.length === 0) return
       try {
         await trial.expect('formed')
-        // Gives the traffic baseline.
+        // The traffic of this fault-free period is the baseline for later comparisons.
         await trial.wait(limits.settleS)
         const hasPassed = await testCase.run(trial).then(() => true, ignoreIfExempt)
         await trial.heal()
@@ -202,29 +213,41 @@ export function caseScenario(
   }
 }
 
-/** A hung member looks like one with nothing to report, so kill a member of the largest connected group. */
+/**
+ * Checks that no member hangs. A hung member is as silent as a healthy member with nothing to report, so this kills a
+ * member of the largest connected group and expects its peers to report the crash.
+ */
 async function expectResponsive(trial: Trial): Promise<void> {
   const views = trial.views()
   const peersOf = (member: string) => views.peersOf(member, trial.stage.members)
-  const candidates = trial.others(...trial.victims)
-  const most = Math.max(...candidates.map((member) => peersOf(member).length))
-  if (most === 0) {
+  const candidates = trial.membersExcept(...trial.victims)
+  const peerCountMax = Math.max(...candidates.map((member) => peersOf(member).length))
+  if (peerCountMax === 0) {
     // The cluster has fallen apart, so no member would have to report the crash.
     await trial.expect('converged')
     return expectResponsive(trial)
   }
-  const victim = trial.victim(candidates.filter((member) => peersOf(member).length === most))
+  const victim = trial.pickVictim(
+    candidates.filter((member) => peersOf(member).length === peerCountMax),
+  )
   await trial.stage.crash(victim)
   await trial.expect('responsive', victim, ...peersOf(victim))
 }
 
-/** A victim that has not rejoined cannot see the final crash, so give it a new member to report. */
+/**
+ * A victim that has not rejoined cannot see the final crash. Instead a new member joins it, and it must report that
+ * join.
+ */
 async function expectIsolatedResponsive(trial: Trial): Promise<void> {
   const { stage, victims } = trial
   const views = trial.views()
-  const loner = stage.members.find(
+  const isolated = stage.members.find(
     (member) => victims.has(member) && views.peersOf(member, stage.members).length === 0,
   )
-  if (loner === undefined) return
-  await trial.expect('admits', loner, trial.victim([await stage.join({ seeds: [loner] })]))
+  if (isolated === undefined) return
+  await trial.expect(
+    'admits',
+    isolated,
+    trial.pickVictim([await stage.join({ seeds: [isolated] })]),
+  )
 }

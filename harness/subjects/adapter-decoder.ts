@@ -9,32 +9,35 @@ import { swimbenchDecoder } from './swimbench-decoder.ts'
 export function decoderOf(decoder: NonNullable<Adapter['decoder']>): () => Decoder {
   if (decoder === 'memberlist') return () => new MemberlistDecoder()
   if (decoder === 'swimbench') return () => swimbenchDecoder
-  return () => completed(decoder())
+  return () => withDefaults(decoder())
 }
 
-function completed(own: PacketDecoder): Decoder {
+function withDefaults(userDecoder: PacketDecoder): Decoder {
   return {
     product: 'custom',
     defaultPorts: [],
-    countsPings: own.countsPings ?? false,
-    datagram: (payload, from, to) => orProblem(() => checked(own.datagram(payload, from, to))),
+    countsPings: userDecoder.countsPings ?? false,
+    datagram: (payload, from, to) =>
+      catchAsProblem(() => validateDecoded(userDecoder.datagram(payload, from, to))),
     stream: (bytes, context) =>
-      orProblem(() => {
-        const decoded = own.stream?.(bytes, context)
-        return decoded === undefined || decoded === 'incomplete' ? decoded : checked(decoded)
+      catchAsProblem(() => {
+        const decoded = userDecoder.stream?.(bytes, context)
+        return decoded === undefined || decoded === 'incomplete'
+          ? decoded
+          : validateDecoded(decoded)
       }),
-    supersedes: own.supersedes?.bind(own) ?? supersedes,
+    supersedes: userDecoder.supersedes?.bind(userDecoder) ?? supersedes,
   }
 }
 
 /** Users' files are loaded without a type check. */
-function checked(decoded: Decoded): Decoded {
+function validateDecoded(decoded: Decoded): Decoded {
   if (Array.isArray(decoded?.messages) && decoded.messages.every((one) => one?.kind)) return decoded
   throw new Error('the decoder must return { messages: [{ kind, … }] }')
 }
 
 /** A packet that makes the decoder throw is counted as unreadable, with the reason. */
-function orProblem<T>(decode: () => T): T | Decoded {
+function catchAsProblem<T>(decode: () => T): T | Decoded {
   try {
     return decode()
   } catch (error) {

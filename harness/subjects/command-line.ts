@@ -63,15 +63,15 @@ function fillPlaceholders(member: Member, clusterKey: string): string[] {
   ])
   const values = new Map(Object.entries({ ...protocol, ...member, key }))
   const fill = (word: string, address = '') =>
-    word.replaceAll(PLACEHOLDER, (place, name) =>
-      lists.has(place) ? address : String(values.get(name)),
+    word.replaceAll(PLACEHOLDER, (placeholder, name) =>
+      lists.has(placeholder) ? address : String(values.get(name)),
     )
   return words.flatMap((word, index) => {
     if (word.startsWith('-') && lists.has(words[index + 1] ?? '')) return []
-    const [place, addresses] = [...lists].find(([one]) => word.includes(one)) ?? []
+    const [placeholder, addresses] = [...lists].find(([one]) => word.includes(one)) ?? []
     if (addresses === undefined) return [fill(word)]
-    const before = words[index - 1] ?? ''
-    const option = word === place && before.startsWith('-') ? [before] : []
+    const previousWord = words[index - 1] ?? ''
+    const option = word === placeholder && previousWord.startsWith('-') ? [previousWord] : []
     return addresses.flatMap((address) => [...option, fill(word, address)])
   })
 }
@@ -85,7 +85,7 @@ function requireOnPath(program: string, folder = '.'): void {
 }
 
 function validatePlaceholders(text: string, placeholders: readonly string[]): void {
-  const known = new Set([
+  const validNames = new Set([
     'address',
     'host',
     'port',
@@ -95,13 +95,13 @@ function validatePlaceholders(text: string, placeholders: readonly string[]): vo
     ...OVERRIDABLE,
     ...Object.keys(PRESETS.default),
   ])
-  const unknown = placeholders.find((name) => !known.has(name))
+  const invalidName = placeholders.find((name) => !validNames.has(name))
   const hasAddress = placeholders.includes('address') || placeholders.includes('port')
   const problem = !hasAddress
     ? 'is missing {address}, the address to listen on'
     : !placeholders.includes('seeds') && !placeholders.includes('peers')
       ? 'is missing {seeds}, the members to join through'
-      : unknown && `has an unknown {${unknown}}`
+      : invalidName && `has an unknown {${invalidName}}`
   if (problem === undefined) return
   refuse(
     `the command ${JSON.stringify(text)} ${problem}`,

@@ -2,20 +2,28 @@
 import type { RttSource } from '../../analysis/records/round-trip.ts'
 import type { MemberProgram } from './implementation.ts'
 
-type Sources = Pick<MemberProgram, 'isOurs' | 'adapted' | 'decoder' | 'rttSource'>
+type RttTraits = Pick<MemberProgram, 'isOurs' | 'adapted' | 'decoder' | 'rttSource'>
 
-/** The program, limited to packets if the other sides have another best source than its own. */
-export function withCommonRttSource<Program extends Sources>(
+/**
+ * Returns the program unchanged if all sides have the same best RTT source. Otherwise limits it to RTTs from packets.
+ */
+export function withCommonRttSource<Program extends RttTraits>(
   program: Program,
-  sides: readonly Sources[],
+  sides: readonly RttTraits[],
 ): Program {
-  const all = [program, ...sides]
-  if (new Set(all.map(expectedSource)).size === 1) return program
-  return { ...program, rttSource: all.every(({ decoder }) => decoder) ? 'decoder' : 'inferred' }
+  const programs = [program, ...sides]
+  if (new Set(programs.map(expectedSource)).size === 1) return program
+  return {
+    ...program,
+    rttSource: programs.every(({ decoder }) => decoder) ? 'decoder' : 'inferred',
+  }
 }
 
-/** Whether another program prints probe events shows only in a run. If just one side does, RTT is not judged. */
-function expectedSource({ isOurs, adapted, decoder }: Sources): RttSource {
+/**
+ * Only a run shows whether a third-party program prints probe events. If just one side prints them, RTT is not
+ * judged.
+ */
+function expectedSource({ isOurs, adapted, decoder }: RttTraits): RttSource {
   if (isOurs) return 'events'
   if (adapted?.adapter.patterns?.rtt !== undefined) return 'log'
   return decoder === undefined ? 'inferred' : 'decoder'

@@ -2,21 +2,27 @@
 import type { Fault } from '../../analysis/records/fault.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 
-/** It applies to a run with a fault of this kind, and at least this amount. */
+/**
+ * A known difference between simulation and real processes. It applies to runs with a fault of `kind` and at least
+ * `amountMin`.
+ */
 export type Disagreement = {
   readonly kind: Fault['kind']
   readonly amountMin?: number
   readonly message: string
 }
 
-/** Real processes are compared at 0 %, 30 % and 40 % loss. A result at 30 % is taken to hold from here on. */
+/**
+ * Real processes are compared at 0 %, 30 % and 40 % loss. A result at 30 % is assumed to hold from this loss rate
+ * upwards.
+ */
 export const HEAVY_LOSS = 0.25
 
 export function disagreementWarnings(
-  known: readonly Disagreement[],
+  disagreements: readonly Disagreement[],
   faults: readonly Pick<Fault, 'kind' | 'amount'>[],
 ): Warning[] {
-  return known
+  return disagreements
     .filter(({ kind, amountMin = 0 }) =>
       faults.some((fault) => fault.kind === kind && (fault.amount ?? 0) >= amountMin),
     )

@@ -5,17 +5,17 @@ import { KNOWN } from './registry.ts'
 
 export function examineImplementations(machine: Machine): Promise<Finding[]> {
   return Promise.all(
-    KNOWN.map(async (one) => {
-      if (one.examine !== undefined) return one.examine(machine)
-      const version = await one.findVersion(machine)
+    KNOWN.map(async (implementation) => {
+      if (implementation.examine !== undefined) return implementation.examine(machine)
+      const version = await implementation.findVersion(machine)
       return version === undefined
         ? finding(
-            one.name,
+            implementation.name,
             'missing',
             'not installed',
-            installCommand(machine, one.packages ?? one.name),
+            installCommand(machine, implementation.packages ?? implementation.name),
           )
-        : finding(one.name, 'ok', version)
+        : finding(implementation.name, 'ok', version)
     }),
   )
 }

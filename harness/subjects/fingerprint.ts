@@ -12,7 +12,7 @@ import { sampleCommand } from './sample-command.ts'
 export type Fingerprint = Readonly<Record<string, string>>
 
 const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|sh|pl|lua|exs?|go|java)$/
-/** Members write these, so they change while the program does not. */
+/** Files that members write. They change while the program does not, so they are not hashed. */
 const OUTPUT = /\.(?:log|out|err|pid|lock|jsonl)$/
 const SCRIPT_BYTES_MAX = 1024 ** 2
 const FILES_MAX = 500
@@ -20,13 +20,13 @@ const FILES_MAX = 500
 /** Covers the executable, the files on its command line, and the scripts and executables that those name. */
 export async function fingerprintOf(program: MemberProgram): Promise<Fingerprint> {
   const { file, args, cwd = '.' } = sampleCommand(program, configFrom('default'))
-  const named = [
+  const candidatePaths = [
     ...args.flatMap((word) => [word, ...word.split(/[=:\s]/)]),
     ...(program.files ?? []),
   ]
   const executable = file.includes('/') ? file : (findProgram(file) ?? file)
   const files = new Set(
-    [executable, ...named, ...(program.sources ?? [])]
+    [executable, ...candidatePaths, ...(program.sources ?? [])]
       .map((word) => resolve(cwd, word))
       .filter((path) => modeOf(path) !== undefined && !OUTPUT.test(path)),
   )
@@ -36,7 +36,7 @@ export async function fingerprintOf(program: MemberProgram): Promise<Fingerprint
   return { ...(version !== undefined && { version }), ...(await fingerprintOfFiles(files, cwd)) }
 }
 
-/** Includes the scripts and executables that they name. Paths without a file are left out. */
+/** Hashes the files, and the scripts and executables that they refer to. Paths without a file are left out. */
 export async function fingerprintOfFiles(paths: Iterable<string>, cwd = '.'): Promise<Fingerprint> {
   const files = new Set([...paths].filter((path) => modeOf(path) !== undefined))
   const hashes = new Map<string, string>()
@@ -44,7 +44,8 @@ export async function fingerprintOfFiles(paths: Iterable<string>, cwd = '.'): Pr
   for (const path of files) {
     const name = relative(cwd, path).startsWith('..') ? basename(path) : relative(cwd, path)
     hashes.set(name, `${hashes.get(name) ?? ''}${await hashFiles([path])}`)
-    if (files.size < FILES_MAX) for (const used of await usedBy(path, cwd)) files.add(used)
+    if (files.size < FILES_MAX)
+      for (const referenced of await filesReferencedBy(path, cwd)) files.add(referenced)
   }
   return Object.fromEntries(hashes)
 }
@@ -54,8 +55,11 @@ export function changedFiles(before: Fingerprint, after: Fingerprint): string[] 
   return Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name])
 }
 
-/** Any word of a script may be an import or a command. This finds those that are files beside it or in `cwd`. */
-async function usedBy(script: string, cwd: string): Promise<string[]> {
+/**
+ * Any word of a script may be an import or a command. Returns the words that are files next to the script or in
+ * `cwd`.
+ */
+async function filesReferencedBy(script: string, cwd: string): Promise<string[]> {
   if (statSync(script).size > SCRIPT_BYTES_MAX) return []
   const text = await readFile(script, 'latin1').catch(() => '')
   if (!SCRIPT.test(script) && !text.startsWith('#!')) return []

@@ -49,7 +49,7 @@ export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementati
       },
     }),
     findVersion: (machine) => adapter.findVersion(machine, at),
-    at: (place) => builtIn(adapter, place),
+    at: (versionOrPath) => builtIn(adapter, versionOrPath),
   }
 }
 
@@ -82,11 +82,13 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed, ...(own && { own }) })
       const protocol = defaultProtocol(adapter)
-      const given = settings.filter((one) => !adapter.reportsSettings || changed.includes(one))
+      const appliedSettings = settings.filter(
+        (one) => !adapter.reportsSettings || changed.includes(one),
+      )
       await using folder = await temporaryFolder()
       const home = { index: 1, dataDir: folder.path }
       const sample = memberOf({ ...SAMPLE, home, protocol }, { program, version, preset, changed })
-      // The adapter's errors come here, before any member starts.
+      // Calling the adapter for a sample member reveals its errors before any member starts.
       const configuration = [
         ...adapter.command(sample),
         ...Object.values({ ...adapter.environment?.(sample), ...adapter.files?.(sample) }),
@@ -100,9 +102,9 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
         overridable,
         ...(own && { own }),
         isOurs: false,
-        localOnly: localFeature(adapter, sample, configuration),
+        localOnly: localOnlyFeature(adapter, sample, configuration),
         takesPeers: configuration.some((text) => text.includes(hostOf(SAMPLE_PEER))),
-        settings: [...new Set([...fixedSettings, ...given])],
+        settings: [...new Set([...fixedSettings, ...appliedSettings])],
         adapted: { adapter, member },
         ...(decoder && { decoder: decoderOf(decoder) }),
         start(options) {
@@ -123,12 +125,13 @@ export function speaksContract({ patterns, poll }: Adapter): boolean {
   return patterns === undefined && poll === undefined
 }
 
-/** Undefined if its members leave on a command. */
+/** The signal for a graceful leave. Undefined if the adapter's members leave on a command from stdin. */
 export function leaveSignalOf(adapter: Adapter): Adapter['leave'] {
   return adapter.leave ?? (speaksContract(adapter) ? undefined : 'none')
 }
 
-function localFeature(
+/** Names the adapter feature that prevents running on remote hosts, if there is one. */
+function localOnlyFeature(
   adapter: Adapter,
   sample: Member,
   words: readonly string[],
@@ -145,10 +148,10 @@ function traitsOf({
   suspicionTimeoutMs,
   guarantees,
 }: Adapter): Traits {
-  const polling = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
+  const pollingNote = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
   return {
     warmupMs,
-    notes: poll === undefined ? notes : [...notes, polling],
+    notes: poll === undefined ? notes : [...notes, pollingNote],
     ...(predictDetection && { predictDetection }),
     ...(suspicionTimeoutMs && { suspicionTimeoutMs }),
     ...(guarantees && { guarantees }),

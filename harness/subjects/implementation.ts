@@ -44,10 +44,10 @@ export interface KnownImplementation extends Implementation {
   findVersion(machine: Machine): Promise<string | undefined>
   /** The Debian packages that it needs. */
   readonly packages?: string
-  /** Its line in `doctor`, if the version or the packages do not say enough. */
+  /** The implementation's line in `doctor`, if the version or the packages do not say enough. */
   examine?(machine: Machine): Promise<Finding>
   /** The same implementation, built from a checkout, a release or a commit. Omitted if it cannot be built. */
-  at?(place: string): KnownImplementation
+  at?(versionOrPath: string): KnownImplementation
   /** Whether the folder is a checkout of this implementation. */
   isIn?(folder: string): Promise<boolean>
 }
@@ -69,9 +69,9 @@ export interface MemberProgram extends Traits {
   readonly overridable?: readonly Overridable[]
   /** Local files on its command line, which remote hosts need too. */
   readonly files?: readonly string[]
-  /** Its adapter is swimbench's own, so it is known to print events whatever else it logs. */
+  /** Its adapter is built into swimbench, so the program is known to print events, whatever else it logs. */
   readonly isBuiltIn?: boolean
-  /** The quoted command that it came from, with placeholders. */
+  /** The command that the user typed as the subject, with its placeholders. */
   readonly typedCommand?: string
   /** Its members get the addresses of all others, so they must start one at a time. */
   readonly takesPeers?: boolean

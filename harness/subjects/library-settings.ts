@@ -23,10 +23,10 @@ export function configureMultiples(
     ['--suspicion', basis.suspicionMs / basis.probeIntervalMs, 'a multiple of --probe-interval'],
     ['--suspicion-stretch', config.suspicionStretch, 'an integer'],
   ] as const
-  for (const [flag, times, remedy] of multiples) {
-    if (Math.abs(times - Math.round(times)) < ROUNDING_ERROR) continue
+  for (const [flag, multiple, remedy] of multiples) {
+    if (Math.abs(multiple - Math.round(multiple)) < ROUNDING_ERROR) continue
     refuse(
-      `${flag}: ${name} takes whole multiples only, not ${formatNumber(times)}`,
+      `${flag}: ${name} takes whole multiples only, not ${formatNumber(multiple)}`,
       `Make ${flag} ${remedy}.`,
     )
   }
@@ -48,10 +48,12 @@ export function overridesOf<Value>(
   protocol: ProtocolConfig,
   changed: readonly Setting[],
 ): Readonly<Record<string, Value>> {
-  const usual = new Map(translate(defaults).map(([, name, value]) => [name, value]))
+  const defaultValues = new Map(translate(defaults).map(([, name, value]) => [name, value]))
   return Object.fromEntries(
     translate(protocol)
-      .filter(([setting, name, value]) => changed.includes(setting) || value !== usual.get(name))
+      .filter(
+        ([setting, name, value]) => changed.includes(setting) || value !== defaultValues.get(name),
+      )
       .map(([, name, value]) => [name, value]),
   )
 }

@@ -69,11 +69,11 @@ export function ownAgent(
         member.protocol.probeIntervalMs,
         process.versions.node,
       )
-      const { args, ...rest } =
+      const { args, ...launchOptions } =
         typeof build === 'object'
           ? build
           : { file: process.execPath, args: [...nodeFlags, build ?? agentEntry()] }
-      return { ...rest, args: [...args, ...agentFlags(withOverrides(member))] }
+      return { ...launchOptions, args: [...args, ...agentFlags(withOverrides(member))] }
     },
   }
 }

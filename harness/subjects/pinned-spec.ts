@@ -1,7 +1,10 @@
-/** Names the version that was simulated in a command for real processes, where a bare name may mean an installed copy. */
+/**
+ * Adds the simulated version to a subject's name, for a command that repeats the run on real processes. There, a name
+ * without a version may select an installed copy.
+ */
 import type { MemberProgram } from './implementation.ts'
 
 export function pinnedSpec(spec: string, program: MemberProgram): string {
-  const isBare = program.name === spec && !program.isOurs && program.checkout === undefined
-  return isBare && program.version ? `${spec}@${program.version}` : spec
+  const lacksVersion = program.name === spec && !program.isOurs && program.checkout === undefined
+  return lacksVersion && program.version ? `${spec}@${program.version}` : spec
 }

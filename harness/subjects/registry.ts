@@ -18,27 +18,29 @@ export type SubjectSpec = string | Adapter | Implementation
 /** The built-in implementations besides our agent. */
 export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, alertmanager, valkey]
 
-const ALL: readonly Implementation[] = [swimbench, ...KNOWN]
+const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
 /** Characters that occur in commands but never in a name. */
 const COMMAND_CHARACTER = /[\s/{]/
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */
-const AT = /^([a-z]+)@(.+)$/
+const NAME_AT_VERSION = /^([a-z]+)@(.+)$/
 const ADDRESS_PLACEHOLDER = /\{(?:address|port)\}/
 
 /** By name, adapter file or command; undefined for anything else, such as a stored run or a commit. */
 export function implementationNamed(spec: string, folder?: string): Implementation | undefined {
-  const known = ALL.find(({ name }) => name === spec)
-  if (known !== undefined) return known
+  const builtInMatch = ALL_BUILT_IN.find(({ name }) => name === spec)
+  if (builtInMatch !== undefined) return builtInMatch
   if (ADDRESS_PLACEHOLDER.test(spec)) return commandLine(spec, folder)
-  const [, name, place] = AT.exec(spec) ?? []
+  const [, name, versionOrPath] = NAME_AT_VERSION.exec(spec) ?? []
   const versioned =
-    place === undefined ? undefined : KNOWN.find((one) => one.name === name)?.at?.(place)
+    versionOrPath === undefined
+      ? undefined
+      : KNOWN.find((candidate) => candidate.name === name)?.at?.(versionOrPath)
   return versioned ?? userAdapter(spec, folder)
 }
 
 /** The built-in implementation that the folder is a checkout of, built from that folder. */
 export async function implementationIn(folder: string): Promise<KnownImplementation | undefined> {
-  for (const one of KNOWN) if (await one.isIn?.(folder)) return one.at?.(folder)
+  for (const candidate of KNOWN) if (await candidate.isIn?.(folder)) return candidate.at?.(folder)
   return undefined
 }
 
@@ -52,16 +54,16 @@ export async function versionOf(implementation: Implementation): Promise<string 
 /** Builds and starts nothing. Relative paths start in `folder`, by default the working directory. */
 export function findImplementation(spec: SubjectSpec, folder?: string): Implementation {
   if (typeof spec !== 'string') return isImplementation(spec) ? spec : adapterObject(spec)
-  const named = implementationNamed(spec, folder)
-  if (named !== undefined) return named
+  const implementation = implementationNamed(spec, folder)
+  if (implementation !== undefined) return implementation
   if (COMMAND_CHARACTER.test(spec)) return commandLine(spec, folder)
-  const names = ALL.map(({ name }) => name)
-  const near = closest(spec, names)
+  const names = ALL_BUILT_IN.map(({ name }) => name)
+  const closestName = closest(spec, names)
   refuse(
     `unknown implementation ${spec}`,
-    near === undefined
+    closestName === undefined
       ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
-      : `Did you mean ${near}?`,
+      : `Did you mean ${closestName}?`,
   )
 }
 

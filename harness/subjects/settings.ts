@@ -38,11 +38,11 @@ export const SETTING_FLAGS = {
 
 export type SettingsRequest = {
   readonly preset?: PresetName | undefined
-  /** What the user set. A setting that the subject lacks is an error. */
+  /** The settings that the user changed. A setting that the subject lacks is an error. */
   readonly changed?: Partial<ProtocolConfig> | undefined
   /**
-   * What the command would like, most important first. Each applies only if the subject has the setting, the user left
-   * it alone, and the result is valid.
+   * The settings that the command prefers, most important first. Each applies only if the subject has the setting, the
+   * user did not change it, and the result is valid.
    */
   readonly preferred?:
     | Partial<ProtocolConfig>
@@ -63,27 +63,29 @@ const SETTING_NAME = new RegExp(`\\b(?:${Object.keys(SETTING_FLAGS).join('|')})\
 
 export function chooseSettings(
   implementation: Implementation,
-  { preset: asked, changed = {}, preferred: preferences = {} }: SettingsRequest = {},
+  { preset: requested, changed = {}, preferred: preferences = {} }: SettingsRequest = {},
 ): Settings {
   const { presets, knobs } = implementation
   const preferred = typeof preferences === 'function' ? preferences(implementation) : preferences
-  if (asked !== undefined && !presets.includes(asked)) {
-    throw unsupported(implementation, `--preset ${asked}`)
+  if (requested !== undefined && !presets.includes(requested)) {
+    throw unsupportedError(implementation, `--preset ${requested}`)
   }
-  const lacking = settingsIn(changed).find((key) => !canSet(implementation, key))
-  if (lacking !== undefined) throw unsupported(implementation, flagOf(lacking))
+  const unsupportedKey = settingsIn(changed).find((key) => !canSet(implementation, key))
+  if (unsupportedKey !== undefined) throw unsupportedError(implementation, flagOf(unsupportedKey))
   // For a program with unknown settings, assume the most common ones.
-  const preset = asked ?? presets[0] ?? 'lan'
-  const extra = settingsIn(preferred).filter((key) => knobs.includes(key) && !(key in changed))
-  for (; extra.length > 0; extra.pop()) {
-    const added = Object.fromEntries(extra.map((key) => [key, preferred[key]]))
+  const preset = requested ?? presets[0] ?? 'lan'
+  const preferredKeys = settingsIn(preferred).filter(
+    (key) => knobs.includes(key) && !(key in changed),
+  )
+  for (; preferredKeys.length > 0; preferredKeys.pop()) {
+    const preferredValues = Object.fromEntries(preferredKeys.map((key) => [key, preferred[key]]))
     try {
-      return validated(implementation, preset, { ...added, ...changed })
+      return validateSettings(implementation, preset, { ...preferredValues, ...changed })
     } catch (error) {
       if (!(error instanceof UserError)) throw error
     }
   }
-  return validated(implementation, preset, changed)
+  return validateSettings(implementation, preset, changed)
 }
 
 /** Rewrites a problem from `configProblems` with flags for settings, and durations as they are typed. */
@@ -94,7 +96,7 @@ export function inFlagWords(problem: string): string {
   return text.replaceAll(SETTING_NAME, (key) => flagOf(key as Setting))
 }
 
-function validated(
+function validateSettings(
   implementation: Implementation,
   preset: PresetName,
   changes: Partial<ProtocolConfig>,
@@ -104,52 +106,56 @@ function validated(
   const problems = problemsOf(implementation, protocol)
   if (problems.length === 0) return { preset, protocol, changed }
   const message = problems.map(inFlagWords).join('; ')
-  const unset = [...new Set(problems.flatMap(namedIn))].filter((key) => !changed.includes(key))
-  if (unset.length === 0 || changed.length === 0) {
+  const unchangedKeys = [...new Set(problems.flatMap(settingsNamedIn))].filter(
+    (key) => !changed.includes(key),
+  )
+  if (unchangedKeys.length === 0 || changed.length === 0) {
     const suggestion = 'See swimbench run --help for the protocol settings.'
     refuse(message, suggestion)
   }
-  const given = changed.map(flagOf).join(' and ')
-  const switches = problems.flatMap((problem) => switchOff(problem, unset, protocol) ?? [])
+  const changedFlags = changed.map(flagOf).join(' and ')
+  const switches = problems.flatMap((problem) => switchOff(problem, unchangedKeys, protocol) ?? [])
   const remedy =
     switches.length === problems.length
       ? `add ${[...new Set(switches)].join(' ')}`
-      : `set ${unset.map(flagOf).join(' and ')} too, instead of the default`
-  refuse(message, `Change ${given}, or ${remedy}.`)
+      : `set ${unchangedKeys.map(flagOf).join(' and ')} too, instead of the default`
+  refuse(message, `Change ${changedFlags}, or ${remedy}.`)
 }
 
 /** The flag that turns off a mechanism of the preset whose prerequisite the user has turned off. */
 function switchOff(
   problem: string,
-  unset: readonly Setting[],
+  unchangedKeys: readonly Setting[],
   protocol: ProtocolConfig,
 ): string | undefined {
-  const mechanism = unset.find((key) => problem.startsWith(`${key} needs `))
+  const mechanism = unchangedKeys.find((key) => problem.startsWith(`${key} needs `))
   if (mechanism === undefined) return undefined
   const isNumber = typeof protocol[mechanism] === 'number'
   return isNumber ? `${flagOf(mechanism)} 0` : `--no-${SETTING_FLAGS[mechanism]}`
 }
 
-/** The limits are those of our agent. They do not bind a setting that another program derives or lacks. */
+/** Validates the settings against the built-in agent's limits, except for settings that the program derives or lacks. */
 function problemsOf(implementation: Implementation, protocol: ProtocolConfig): string[] {
   const applies = (problem: string): boolean =>
-    namedIn(problem).every((key) => canSet(implementation, key))
-  // A value out of bounds hides the problems between settings, so those are checked with defaults in its place.
+    settingsNamedIn(problem).every((key) => canSet(implementation, key))
+  // An out-of-range value hides conflicts between settings, so an ignored value is replaced by its default first.
   const defaults = configFrom('default')
-  const ignored = configProblems(protocol).filter((problem) => !applies(problem))
-  const replaced = ignored.flatMap(namedIn).filter((key) => !canSet(implementation, key))
-  const checked = {
+  const ignoredProblems = configProblems(protocol).filter((problem) => !applies(problem))
+  const replacedKeys = ignoredProblems
+    .flatMap(settingsNamedIn)
+    .filter((key) => !canSet(implementation, key))
+  const protocolToCheck = {
     ...protocol,
-    ...Object.fromEntries(replaced.map((key) => [key, defaults[key]])),
+    ...Object.fromEntries(replacedKeys.map((key) => [key, defaults[key]])),
   }
-  return configProblems(checked).filter(applies)
+  return configProblems(protocolToCheck).filter(applies)
 }
 
 function canSet({ knobs }: Implementation, key: Setting): boolean {
   return knobs.includes(key) || HARNESS_SETTINGS.includes(key)
 }
 
-function namedIn(problem: string): Setting[] {
+function settingsNamedIn(problem: string): Setting[] {
   return (problem.match(SETTING_NAME) ?? []) as Setting[]
 }
 
@@ -161,9 +167,9 @@ function flagOf(key: Setting): string {
   return `--${SETTING_FLAGS[key]}`
 }
 
-function unsupported({ name, presets, knobs }: Implementation, asked: string): UserError {
+function unsupportedError({ name, presets, knobs }: Implementation, requested: string): UserError {
   const supported = [...presets.map((preset) => `--preset ${preset}`), ...knobs.map(flagOf)]
-  return new UserError(`${name} does not support ${asked}`, {
+  return new UserError(`${name} does not support ${requested}`, {
     suggestion:
       supported.length === 0
         ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval. An adapter lists them in its settings field.'

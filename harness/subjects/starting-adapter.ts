@@ -57,17 +57,27 @@ export function exampleIn(
   return line === undefined ? undefined : { line, address }
 }
 
-/** The text from the word that names the event to the address, with a little context. Whatever has digits is left open. */
+/**
+ * Builds a pattern from the part of the line between the event's keyword and the address, with a little context. Any
+ * word that contains a digit becomes a wildcard.
+ */
 function patternOf({ line, address }: Example, name: PatternName): RegExp {
-  const named = mentions(line, address) ? address : hostOf(address)
-  const at = indexIn(line, named)
-  const group = named === address ? '\\b(?<address>[\\d.]+:\\d+)' : '\\b(?<host>\\d+(?:\\.\\d+){3})'
+  const addressOrHost = mentions(line, address) ? address : hostOf(address)
+  const at = indexIn(line, addressOrHost)
+  const group =
+    addressOrHost === address ? '\\b(?<address>[\\d.]+:\\d+)' : '\\b(?<host>\\d+(?:\\.\\d+){3})'
   const keyword = WORDS[name].exec(line)
-  const first = Math.min(at, keyword?.index ?? at)
-  const last = Math.max(at + named.length, (keyword?.index ?? 0) + (keyword?.[0].length ?? 0))
-  const before = CONTEXT_BEFORE.exec(line.slice(0, first))?.[0] ?? ''
-  const after = CONTEXT_AFTER.exec(line.slice(last))?.[0] ?? ''
-  const parts = [before + line.slice(first, at), line.slice(at + named.length, last) + after]
+  const startIndex = Math.min(at, keyword?.index ?? at)
+  const endIndex = Math.max(
+    at + addressOrHost.length,
+    (keyword?.index ?? 0) + (keyword?.[0].length ?? 0),
+  )
+  const before = CONTEXT_BEFORE.exec(line.slice(0, startIndex))?.[0] ?? ''
+  const after = CONTEXT_AFTER.exec(line.slice(endIndex))?.[0] ?? ''
+  const parts = [
+    before + line.slice(startIndex, at),
+    line.slice(at + addressOrHost.length, endIndex) + after,
+  ]
   return new RegExp(parts.map((text) => generalized(text, name === 'rtt')).join(group))
 }
 
@@ -103,22 +113,26 @@ function argumentsOf(words: readonly string[]): string[] {
     if (list === undefined) return [expressionOf(word)]
     const before = words[index - 1] ?? ''
     const option = word === list && before.startsWith('-') ? [quoted(before)] : []
-    const each = [...option, expressionOf(word)].join(', ')
+    const argumentsPerPeer = [...option, expressionOf(word)].join(', ')
     const addresses = `...member.${list.slice(1, -1)}`
-    return [each === 'peer' ? addresses : `${addresses}.flatMap((peer) => [${each}])`]
+    return [
+      argumentsPerPeer === 'peer'
+        ? addresses
+        : `${addresses}.flatMap((peer) => [${argumentsPerPeer}])`,
+    ]
   })
 }
 
 function expressionOf(word: string): string {
   if (LISTS.includes(word)) return 'peer'
   if (word.match(PLACEHOLDER) === null) return quoted(word)
-  const value = (place: string, name: string): string => {
-    if (LISTS.includes(place)) return 'peer'
+  const value = (placeholder: string, name: string): string => {
+    if (LISTS.includes(placeholder)) return 'peer'
     return MEMBER_FIELDS.includes(name) ? `member.${name}` : `member.protocol.${name}`
   }
   const template = word
     .replaceAll(/[\\`]/g, '\\$&')
-    .replaceAll(PLACEHOLDER, (place, name: string) => `\${${value(place, name)}}`)
+    .replaceAll(PLACEHOLDER, (placeholder, name: string) => `\${${value(placeholder, name)}}`)
   return `\`${template}\``
 }
 

@@ -45,8 +45,9 @@ export async function openSubject(
   spec: SubjectSpec = 'swimbench',
   { folder, own, note = () => {}, ...request }: SubjectRequest = {},
 ): Promise<Subject> {
-  const found = findImplementation(spec, folder)
-  const implementation = folder === undefined ? found : await builtFrom(folder, found)
+  const namedImplementation = findImplementation(spec, folder)
+  const implementation =
+    folder === undefined ? namedImplementation : await builtFrom(folder, namedImplementation)
   const { preset, protocol, changed } = chooseSettings(implementation, request)
   const program = await implementation.open(preset, note, changed, own)
   const hasCommit = program.isOurs || program.checkout !== undefined
@@ -62,10 +63,14 @@ export async function openSubject(
   }
 }
 
-/** In a checkout of a built-in library, its name means that source. */
+/** If the folder is a checkout of the built-in library, builds the library from that folder. */
 async function builtFrom(
   folder: string,
-  found: Implementation & Partial<KnownImplementation>,
+  namedImplementation: Implementation & Partial<KnownImplementation>,
 ): Promise<Implementation> {
-  return ((await found.isIn?.(folder)) === true ? found.at?.(folder) : undefined) ?? found
+  return (
+    ((await namedImplementation.isIn?.(folder)) === true
+      ? namedImplementation.at?.(folder)
+      : undefined) ?? namedImplementation
+  )
 }

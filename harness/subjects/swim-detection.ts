@@ -6,8 +6,8 @@ import { ROUNDS_PER_INTERVAL } from '../../agent/protocol/witnessing.ts'
 import type { DetectionRange } from './adapter.ts'
 
 /**
- * Together, its peers probe a member about once per interval. The first probe after a crash usually starts within
- * two intervals and fails one interval later. Each further one confirms the suspicion.
+ * Together, the peers probe a member about once per interval. The first probe after a crash usually starts within
+ * two intervals and fails one interval later. Each further failed probe confirms the suspicion.
  */
 export function swimDetection(protocol: ProtocolConfig, nodes: number): DetectionRange {
   const { probeIntervalMs, gossipIntervalMs, confirmationCount } = protocol
@@ -19,11 +19,12 @@ export function swimDetection(protocol: ProtocolConfig, nodes: number): Detectio
   const spreadMs = Math.ceil(Math.log2(nodes)) * (gossipIntervalMs || probeIntervalMs)
   const { witnessCount = 0, probeTimeoutMs } = protocol
   const nackMs = nackDelayMs(protocol)
-  const hasThird = 2 < nodes
+  const hasThirdMember = 2 < nodes
   const witnessedMs = nackMs + ((witnessCount - 1) * probeIntervalMs) / ROUNDS_PER_INTERVAL
-  const checkMs = witnessCount === 0 ? 0 : hasThird ? witnessedMs : probeIntervalMs
+  const witnessCheckMs = witnessCount === 0 ? 0 : hasThirdMember ? witnessedMs : probeIntervalMs
   // A killed process's ports are closed, so the first nack ends both the cycle and the suspicion timeout.
-  const isQuick = protocol.trustClosedPort && hasThird
-  const minMs = (isQuick ? probeTimeoutMs + nackMs : probeIntervalMs + timeoutMs) + checkMs
+  const endsAtFirstNack = protocol.trustClosedPort && hasThirdMember
+  const minMs =
+    (endsAtFirstNack ? probeTimeoutMs + nackMs : probeIntervalMs + timeoutMs) + witnessCheckMs
   return { minMs, maxMs: minMs + 2 * probeIntervalMs + spreadMs }
 }

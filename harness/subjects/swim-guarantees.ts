@@ -9,11 +9,12 @@ export function swimGuarantees(protocol: ProtocolConfig): Guarantees {
   // The slowest detector is an isolated member: it probes each peer at the worst local health, and no peer
   // confirms its suspicions. With a shuffled probe order, up to two rounds pass between probes of one peer.
   const probingMs = (2 * CASE_MEMBERS - 3) * (localHealthMax + 1) * probeIntervalMs
-  // Nor does it find a witness. The last round of its check can begin just before the isolation timeout.
-  const checkMs = protocol.witnessCount
+  // An isolated member finds no witness either. Its last round of witness checks can begin just before the isolation
+  // timeout.
+  const witnessCheckMs = protocol.witnessCount
     ? (protocol.isolationMs ?? ISOLATION_MS) + probeIntervalMs
     : 0
-  const evidenceMs = secondHandDelayMs(protocol) + checkMs
+  const evidenceMs = secondHandDelayMs(protocol) + witnessCheckMs
   return {
     detectionMs: probingMs + suspicionTimeoutMs(protocol, CASE_MEMBERS, 0) + evidenceMs,
     repairMs: 2 * antiEntropyMs + 3 * CASE_MEMBERS * probeIntervalMs,

@@ -4,7 +4,7 @@ import { MARK, VERSION } from '../../agent/wire/codec.ts'
 import { describeDatagram } from '../../agent/wire/describe-datagram.ts'
 import type { Decoder, Message } from '../../analysis/readers/decoders/decoder.ts'
 
-/** Longer than an update is gossiped. */
+/** This is longer than any update is gossiped, so an older state is no longer in circulation. */
 const STALE_S = 30
 
 export const swimbenchDecoder: Decoder = {
@@ -30,10 +30,10 @@ export const swimbenchDecoder: Decoder = {
   // A state sync is recognized, and its content is not read.
   stream: (bytes) => (bytes[0] === MARK && bytes[1] === VERSION ? { messages: [] } : undefined),
 
-  supersedes(update, known, ageS) {
+  supersedes(update, currentState, ageS) {
     const isNewProcess =
       update.status === 'alive' &&
-      (areFarApart(update, known) || update.incarnation < known.incarnation)
-    return supersedes(update, known) || (isNewProcess && ageS >= STALE_S)
+      (areFarApart(update, currentState) || update.incarnation < currentState.incarnation)
+    return supersedes(update, currentState) || (isNewProcess && ageS >= STALE_S)
   },
 }

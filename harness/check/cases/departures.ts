@@ -2,9 +2,9 @@
 import type { Limits } from '../../../analysis/conformance/limits.ts'
 import type { Case, Trial } from '../trial.ts'
 
-/** Covers one state sync of common implementations. */
+/** How long to check that a removed member stays removed. It covers one state sync of common implementations. */
 const RESURRECTION_WATCH_S_MAX = 30
-/** A single pause may fall between probes. */
+/** The victim is paused several times, because a single pause may fall between two probes. */
 const PAUSES = 4
 /**
  * The detection time includes the wait for the next probe. A paused member may be probed at once, so the pause must be
@@ -15,7 +15,7 @@ const PAUSE_SHARE_OF_DETECTION = 0.4
 export const crash: Case = {
   summary: 'A killed member is declared dead by all, and stays dead.',
   async run(trial) {
-    const victim = trial.victim()
+    const victim = trial.pickVictim()
     await trial.stage.crash(victim)
     await trial.expect('detected', victim)
     await trial.expect('reported-as-dead', victim)
@@ -26,7 +26,7 @@ export const crash: Case = {
 export const gracefulLeave: Case = {
   summary: 'A member that leaves is reported as left, not dead.',
   async run(trial) {
-    const victim = trial.victim()
+    const victim = trial.pickVictim()
     await trial.stage.leave(victim)
     await trial.expect('detected', victim)
     await trial.expectFor(resurrectionWatchS(trial.limits), 'never-revived', [victim])
@@ -40,7 +40,7 @@ export const shortPause: Case = {
     const { stage, limits } = trial
     const pauseS =
       limits.toleratedOutageS ?? PAUSE_SHARE_OF_DETECTION * (await measureDetection(trial))
-    const victim = trial.victim()
+    const victim = trial.pickVictim()
     trial.affectAll()
     await trial.expectFor(limits.settleS, 'stable', [], async () => {
       for (let count = 0; count < PAUSES; count++) {
@@ -60,9 +60,9 @@ export function resurrectionWatchS({ detectionS, repairS }: Limits): number {
 
 /** Returns the seconds from a crash until the first member declares the victim dead. */
 async function measureDetection(trial: Trial): Promise<number> {
-  const victim = trial.victim()
+  const victim = trial.pickVictim()
   await trial.stage.crash(victim)
-  const firstS = await trial.expect('detected-by-any', victim)
-  await trial.allow('detected', victim)
-  return firstS
+  const firstDetectionS = await trial.expect('detected-by-any', victim)
+  await trial.waitFor('detected', victim)
+  return firstDetectionS
 }

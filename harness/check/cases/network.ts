@@ -9,15 +9,18 @@ const LONG_PARTITION_S = 30
 export const cutLink: Case = {
   summary: 'One cut link gets no member declared dead.',
   conditions: ['cut'],
-  run: (trial) => expectTolerated(trial, trial.victim(), [trial.victim()], { cut: true }),
+  run: (trial) => expectTolerated(trial, trial.pickVictim(), [trial.pickVictim()], { cut: true }),
 }
 
 export const udpBlocked: Case = {
   summary: 'A member that is reachable only over TCP stays alive.',
   conditions: ['cut', 'protocol'],
   run(trial) {
-    const victim = trial.victim()
-    return expectTolerated(trial, victim, trial.others(victim), { cut: true, protocol: 'udp' })
+    const victim = trial.pickVictim()
+    return expectTolerated(trial, victim, trial.membersExcept(victim), {
+      cut: true,
+      protocol: 'udp',
+    })
   },
 }
 
@@ -26,7 +29,7 @@ export const interfaceDown: Case = {
   conditions: ['interfaceDown'],
   mayEndSplit: true,
   async run(trial) {
-    const victim = trial.victim()
+    const victim = trial.pickVictim()
     await trial.disturb({ to: victim, interfaceDown: true })
     await trial.expect('detected', victim)
     await trial.expect('isolation-noticed', victim)
@@ -37,8 +40,8 @@ export const shortPartition: Case = {
   summary: 'Views converge after a split that ends at the first death.',
   conditions: ['cut'],
   async run(trial) {
-    const minority = [trial.victim(), trial.victim()]
-    await trial.separate(minority, trial.others(...minority), { cut: true })
+    const minority = [trial.pickVictim(), trial.pickVictim()]
+    await trial.separate(minority, trial.membersExcept(...minority), { cut: true })
     await trial.expect('detected-by-any', ...minority)
     await trial.heal()
     await trial.expect('recovered')
@@ -66,7 +69,7 @@ export const stalePackets: Case = {
   isSlow: true,
   async run(trial) {
     // The victim still receives the suspicions about itself, so its refutations are among the held packets.
-    const victim = trial.victim()
+    const victim = trial.pickVictim()
     await trial.disturb({ from: victim, hold: true })
     await trial.expect('detected', victim)
     await trial.stage.crash(victim)
@@ -92,9 +95,9 @@ function expectTolerated(
 }
 
 async function isolateUntilDead(trial: Trial, fault: Conditions): Promise<void> {
-  const victim = trial.victim()
-  await trial.separate([victim], trial.others(victim), fault)
+  const victim = trial.pickVictim()
+  await trial.separate([victim], trial.membersExcept(victim), fault)
   await trial.expect('detected', victim)
   // A protocol that needs a majority never declares deaths on the minority side.
-  await trial.allow('isolation-noticed', victim)
+  await trial.waitFor('isolation-noticed', victim)
 }

@@ -9,15 +9,15 @@ export function captureCost(
   watched: WindowUsage,
   rttSource: string,
 ): CaptureCost {
-  const pair = (of: (usage: WindowUsage) => number | null | undefined) => ({
-    control: control === undefined ? null : (of(control) ?? null),
-    watched: of(watched) ?? null,
+  const withAndWithout = (measure: (usage: WindowUsage) => number | null | undefined) => ({
+    control: control === undefined ? null : (measure(control) ?? null),
+    watched: measure(watched) ?? null,
   })
   return {
-    durationS: pair(({ durationS }) => durationS),
-    cpuCores: pair(({ cpuCores }) => cpuCores),
-    rttP50S: pair(({ rttS }) => medianS(rttS)),
-    rttSamples: pair(({ rttS }) => rttS?.length),
+    durationS: withAndWithout(({ durationS }) => durationS),
+    cpuCores: withAndWithout(({ cpuCores }) => cpuCores),
+    rttP50S: withAndWithout(({ rttS }) => medianS(rttS)),
+    rttSamples: withAndWithout(({ rttS }) => rttS?.length),
     rttSource: watched.rttS === undefined ? null : rttSource,
   }
 }

@@ -41,8 +41,8 @@ export async function waitWithProgress(options: {
     if (signal.aborted) return { durationS, end: 'interrupted' }
     if (isOver()) return { durationS, end: 'over' }
     if (elapsedMs >= plannedMs) return { durationS, end: 'planned' }
-    const leftMs = Math.min(plannedMs - elapsedMs, POLL_MS)
-    await sleep(leftMs, undefined, { signal }).catch(() => {})
+    const sleepMs = Math.min(plannedMs - elapsedMs, POLL_MS)
+    await sleep(sleepMs, undefined, { signal }).catch(() => {})
   }
 }
 
@@ -53,8 +53,9 @@ export async function withProgress<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const startedMs = performance.now()
-  const show = (elapsedMs: number) => observer.progress({ phase, elapsedMs, plannedMs: undefined })
-  show(0)
-  using _timer = setInterval(() => show(performance.now() - startedMs), POLL_MS)
+  const reportProgress = (elapsedMs: number) =>
+    observer.progress({ phase, elapsedMs, plannedMs: undefined })
+  reportProgress(0)
+  using _timer = setInterval(() => reportProgress(performance.now() - startedMs), POLL_MS)
   return await work()
 }

@@ -5,7 +5,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 
 const CYCLES_MIN = 20
 
-export function fewCycles({ count }: ProbeCycles, durationS: number): Warning[] {
+export function fewCyclesWarnings({ count }: ProbeCycles, durationS: number): Warning[] {
   if (!count || count >= CYCLES_MIN) return []
   const neededS = 10 * Math.ceil((CYCLES_MIN * durationS) / count / 10 + 0.5)
   return [

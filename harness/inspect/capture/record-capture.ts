@@ -55,14 +55,17 @@ const WARM_UP_MS = 2000
 const EXIT_MS_MAX = { member: 2000, tool: 180_000 }
 
 /** The fields that start the record of every capture. */
-type Head = Pick<CaptureRecord, 'schemaVersion' | 'id' | 'startedAt' | 'commit' | 'environment'>
+type RecordHeader = Pick<
+  CaptureRecord,
+  'schemaVersion' | 'id' | 'startedAt' | 'commit' | 'environment'
+>
 
-/** `make` finds a process, attaches a tool, writes the pages, and returns the record, which is written last. */
+/** `buildRecord` finds a process, attaches a tool, writes the pages, and returns the record, which is written last. */
 export async function recordCapture<R extends CaptureRecord>(
   kind: R['kind'],
   options: CaptureOptions,
   observer: CaptureObserver,
-  make: (capture: Capturing) => Promise<R>,
+  buildRecord: (capture: Capturing) => Promise<R>,
 ): Promise<Captured<R>> {
   const startedAt = new Date()
   // Read before the folders are made, so that there is nothing to remove if this fails.
@@ -77,7 +80,7 @@ export async function recordCapture<R extends CaptureRecord>(
       elapsedMs: 0,
       plannedMs: undefined,
     })
-    const record = await make(capturing)
+    const record = await buildRecord(capturing)
     await writeCapture(folders, record)
     return { record, folders }
   } catch (error) {
@@ -89,16 +92,16 @@ export async function recordCapture<R extends CaptureRecord>(
     if (options.signal.aborted && !capturing.hasAttached) {
       throw interrupted('interrupted before the capture started', error)
     }
-    throw capturing.blameExits(error)
+    throw capturing.withExitsAsCause(error)
   }
 }
 
 /** The record fields that all captures share, and the tool's own result in `seen`. */
-export type Watched<Seen> = Pick<
+export type Watched<ToolResult> = Pick<
   CaptureRecord,
   'durationS' | 'outcome' | 'target' | 'cost' | 'exits'
 > & {
-  readonly seen: Seen
+  readonly seen: ToolResult
 }
 
 /** Extends a capture beyond its planned duration until `isEnough`, up to `msMax` in total. */
@@ -107,19 +110,24 @@ export type Overtime = { readonly msMax: number; isEnough(): boolean }
 /** A capture in progress, with the steps that each tool's recorder calls. */
 export class Capturing {
   readonly folders: RunFolders
-  readonly head: Head
+  readonly head: RecordHeader
   hasAttached = false
   /** From when the tool had attached until it was told to stop. */
   window: TimeWindow = { fromNs: 0, toNs: 0 }
   readonly #options: CaptureOptions
   readonly #observer: CaptureObserver
   readonly #outputPath: string
-  /** Noted before any member is told to stop. */
+  /** The unexpected exits of members. They are recorded before any member is told to stop. */
   #exits: readonly MemberExit[] = []
   #nodes = 1
   #hasFailedStart = false
 
-  constructor(folders: RunFolders, head: Head, options: CaptureOptions, observer: CaptureObserver) {
+  constructor(
+    folders: RunFolders,
+    head: RecordHeader,
+    options: CaptureOptions,
+    observer: CaptureObserver,
+  ) {
     this.folders = folders
     this.head = head
     this.#options = options
@@ -132,7 +140,10 @@ export class Capturing {
     return this.hasAttached || this.#hasFailedStart || this.#exits.length > 0
   }
 
-  /** Finds the process, or starts members and keeps their output. `tool` is one that needs them started in its own way. */
+  /**
+   * Finds the process, or starts members and saves their output. Pass `tool` if it needs members started in a special
+   * way.
+   */
   async open(options: TargetOrClusterOptions, tool?: MemberLauncher): Promise<Target> {
     const outputPath = this.#outputPath
     const note = (text: string) => this.#observer.note(text)
@@ -146,8 +157,11 @@ export class Capturing {
     }
   }
 
-  /** If members have exited, that is the likely cause of the error, so it comes first. */
-  blameExits(error: unknown): unknown {
+  /**
+   * If members have exited, that is the likely cause of `error`, so this returns an error that reports the exits
+   * first.
+   */
+  withExitsAsCause(error: unknown): unknown {
     const exits = this.#exits
     if (exits.length === 0 || !(error instanceof UserError)) return error
     const lines = [describeExits(exits, this.#nodes), ...lastLinesOf(exits)]
@@ -159,23 +173,27 @@ export class Capturing {
   }
 
   /** Waits until the time is up, Ctrl-C is pressed or the process ends. */
-  async pass(phase: string, plannedMs: number, target: Target): Promise<void> {
+  async waitPhase(phase: string, plannedMs: number, target: Target): Promise<void> {
     await this.#wait(phase, plannedMs, () => !target.isAlive())
-    await this.#noteExits(target, !target.isAlive(), EXIT_MS_MAX.member)
+    await this.#recordExits(target, !target.isAlive(), EXIT_MS_MAX.member)
   }
 
   /** Keeps the start-up work of a new member out of the measurement. */
   async warmUp(target: Target): Promise<void> {
     if (!target.isOurs) return
     const neededMs = Math.max(WARM_UP_MS, target.warmupMs ?? 0)
-    await this.pass('warming up', Math.min(neededMs, this.#options.durationMs), target)
+    await this.waitPhase('warming up', Math.min(neededMs, this.#options.durationMs), target)
     if (target.probes !== undefined) target.probes.isWarm = true
   }
 
   /** Measures the process without the tool, for as long as it will be watched, but at most for `msMax`. */
   async measureBaseline(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<WindowUsage> {
     using usageWindow = await UsageWindow.begin(target)
-    await this.pass('measuring the baseline', Math.min(this.#options.durationMs, msMax), target)
+    await this.waitPhase(
+      'measuring the baseline',
+      Math.min(this.#options.durationMs, msMax),
+      target,
+    )
     return usageWindow.end()
   }
 
@@ -183,13 +201,13 @@ export class Capturing {
    * Lets a tool watch the process until the time is up, Ctrl-C is pressed or the process ends. `control` is the
    * baseline measurement of the same process without the tool.
    */
-  async watch<Seen>(
+  async watch<ToolResult>(
     phase: string,
     target: Target,
-    attach: () => Promise<Watch<Seen>>,
+    attach: () => Promise<Watch<ToolResult>>,
     control: WindowUsage | undefined,
-    more?: Overtime,
-  ): Promise<Watched<Seen>> {
+    overtime?: Overtime,
+  ): Promise<Watched<ToolResult>> {
     const { signal } = this.#options
     const observer = this.#observer
     signal.throwIfAborted()
@@ -197,7 +215,7 @@ export class Capturing {
     await using attached = await withProgress('attaching', observer, () =>
       attachInstrument(target, attach),
     ).catch(async (error: unknown) => {
-      await this.#noteExits(target, !target.isAlive(), EXIT_MS_MAX.member)
+      await this.#recordExits(target, !target.isAlive(), EXIT_MS_MAX.member)
       throw error
     })
     this.hasAttached = true
@@ -210,16 +228,16 @@ export class Capturing {
     const { durationS, end } = await this.#waitWithOvertime(
       phase,
       () => !!watch.ended || isGone(),
-      more,
+      overtime,
     )
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
     usageWindow?.close()
-    await this.#noteExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
-    // Stopped first, so that the tool does not see the member answer the request for its probe cycles.
+    await this.#recordExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
+    // The tool detaches first, so that it does not record the member answering the request for its probe cycles.
     const { seen, window } = await withProgress('processing the capture', observer, attached.detach)
     this.window = window
-    const during = await usageWindow?.end()
+    const usageWithTool = await usageWindow?.end()
     const { pid, address = null, command, isOurs, cluster } = target
     return {
       durationS,
@@ -231,7 +249,10 @@ export class Capturing {
         startedByUs: isOurs,
         ...(cluster && { cluster }),
       },
-      cost: during === undefined ? null : captureCost(control, during, rttSourceOf(target, window)),
+      cost:
+        usageWithTool === undefined
+          ? null
+          : captureCost(control, usageWithTool, rttSourceOf(target, window)),
       ...(this.#exits.length > 0 && { exits: [...this.#exits] }),
       seen,
     }
@@ -241,25 +262,25 @@ export class Capturing {
   async #waitWithOvertime(
     phase: string,
     isOver: () => boolean,
-    more: Overtime | undefined,
+    overtime: Overtime | undefined,
   ): Promise<WaitResult> {
     const { durationMs } = this.#options
-    const planned = await this.#wait(phase, durationMs, isOver)
-    const needsMore = more !== undefined && more.msMax > durationMs && !more.isEnough()
-    if (planned.end !== 'planned' || !needsMore) return planned
+    const plannedWait = await this.#wait(phase, durationMs, isOver)
+    const needsMore = overtime !== undefined && overtime.msMax > durationMs && !overtime.isEnough()
+    if (plannedWait.end !== 'planned' || !needsMore) return plannedWait
     const { durationS, end } = await this.#wait(
       `${phase} longer, for more samples`,
-      more.msMax - durationMs,
-      () => isOver() || more.isEnough(),
+      overtime.msMax - durationMs,
+      () => isOver() || overtime.isEnough(),
     )
-    return { durationS: planned.durationS + durationS, end }
+    return { durationS: plannedWait.durationS + durationS, end }
   }
 
-  /** If the inspected member is gone, this waits for its exit code. */
-  async #noteExits(target: Target, isGone: boolean, msMax: number): Promise<void> {
-    const started = target.agent?.process
-    if (isGone && started !== undefined) {
-      await this.#wait('waiting for the exit code', msMax, () => started.condition === 'died')
+  /** Records which members have exited. If the inspected member is gone, this first waits for its exit code. */
+  async #recordExits(target: Target, isGone: boolean, msMax: number): Promise<void> {
+    const memberProcess = target.agent?.process
+    if (isGone && memberProcess !== undefined) {
+      await this.#wait('waiting for the exit code', msMax, () => memberProcess.condition === 'died')
     }
     this.#exits = target.exits()
     this.#nodes = target.cluster?.nodes ?? 1

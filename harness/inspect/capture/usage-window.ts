@@ -14,20 +14,20 @@ export type WindowUsage = {
   readonly rttS: readonly number[] | undefined
 }
 
-type Measured = Pick<Target, 'pid' | 'address' | 'probes'>
+type MeasuredProcess = Pick<Target, 'pid' | 'address' | 'probes'>
 
 /** The window starts when this is created, and ends at the latest when it is disposed of. */
 export class UsageWindow implements Disposable {
-  readonly #target: Measured
+  readonly #target: MeasuredProcess
   readonly #sampler: ProcessSampler
   readonly #startedNs = nowNs()
   #endedNs: number | undefined
 
-  static async begin(target: Measured): Promise<UsageWindow> {
+  static async begin(target: MeasuredProcess): Promise<UsageWindow> {
     return new UsageWindow(target, await readTicksPerSecond())
   }
 
-  private constructor(target: Measured, ticksPerSecond: number) {
+  private constructor(target: MeasuredProcess, ticksPerSecond: number) {
     this.#target = target
     this.#sampler = new ProcessSampler(() => [target.pid], ticksPerSecond)
     this.#sampler.start()

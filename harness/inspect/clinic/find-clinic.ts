@@ -6,13 +6,13 @@ import { findPackage } from '../../machine/npm-package.ts'
 export type Clinic = { readonly bin: string; readonly version: string }
 
 export function findClinic(project?: string): Clinic {
-  const found = findPackage('clinic', project)
-  const program = found?.bin['clinic']
-  if (found === undefined || program === undefined) {
+  const installedPackage = findPackage('clinic', project)
+  const program = installedPackage?.bin['clinic']
+  if (installedPackage === undefined || program === undefined) {
     throw new ToolUnavailableError('clinic is not installed', {
       suggestion:
         'Install it with npm install --save-dev clinic@13 (or --global, if swimbench is installed globally).',
     })
   }
-  return { bin: join(found.folder, program), version: found.version }
+  return { bin: join(installedPackage.folder, program), version: installedPackage.version }
 }

@@ -27,8 +27,8 @@ import { type Clinic, findClinic } from './find-clinic.ts'
 export type ClinicOptions = CaptureOptions & TargetOrClusterOptions & { readonly tool: ClinicTool }
 type ClinicRecord = CaptureRecord & { readonly kind: 'clinic' }
 
-/** Its files are called `agent.clinic-doctor…`. */
-const NAME = 'agent'
+/** The prefix of clinic's output files, which are called `agent.clinic-doctor…`. */
+const FILE_PREFIX = 'agent'
 /** clinic bundles its page for every capture, which is slow on a busy machine. */
 const PAGE_MS_MAX = 180_000
 const ERROR_LINES = 3
@@ -39,7 +39,7 @@ export async function recordClinic(
 ): Promise<Captured<ClinicRecord>> {
   const clinic = findClinic()
   const { tool, signal } = options
-  const page = `${NAME}.clinic-${tool}.html`
+  const page = `${FILE_PREFIX}.clinic-${tool}.html`
   return recordCapture('clinic', options, observer, async (capture) => {
     const folder = capture.folders.traces
     await using target = await capture.open(options, launcherOf(tool, clinic))
@@ -61,9 +61,9 @@ export async function recordClinic(
       tool: { name: 'clinic', version: clinic.version, options: [tool] },
       files: capture.files(),
       warnings: [
-        ...(isBuiltIn(target) ? [ONE_THREAD] : []),
+        ...(isBuiltIn(target) ? [ONE_THREAD_WARNING] : []),
         ...target.warnings(),
-        ...(target.cluster?.nodes === 1 ? [ALONE] : []),
+        ...(target.cluster?.nodes === 1 ? [NO_PEERS_WARNING] : []),
       ],
       clinic: { view: tool, page, ...(conclusion && { conclusion }) },
     }
@@ -83,7 +83,17 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
       }
       return {
         nodeOptions: [
-          ...[bin, tool, '--open=false', '--dest', '.', '--name', NAME, '--', process.execPath],
+          ...[
+            bin,
+            tool,
+            '--open=false',
+            '--dest',
+            '.',
+            '--name',
+            FILE_PREFIX,
+            '--',
+            process.execPath,
+          ],
         ],
         agentOptions: [
           ...['--one-thread', '--transport', 'dgram'],
@@ -112,7 +122,7 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
     childPid: descendantsOf(target.pid).at(-1)?.pid ?? target.pid,
     async stop() {
       if (CLINIC_TOOLS[tool].closesStdin || !isBuiltIn(target)) {
-        for (const one of descendantsOf(target.pid)) killProcess(one, 'SIGINT')
+        for (const child of descendantsOf(target.pid)) killProcess(child, 'SIGINT')
       }
       // Stopping an adapted member would signal clinic too, before it has written its page.
       if (!isBuiltIn(target)) {
@@ -134,13 +144,13 @@ function errorOutput({ process: { stderrTail } }: StartedMember): string {
   return output === '' ? 'no error output' : output
 }
 
-const ONE_THREAD: Warning = {
+const ONE_THREAD_WARNING: Warning = {
   code: 'one-thread',
   message:
     'the agent ran single-threaded over node:dgram, as clinic requires, so its latencies differ from a normal run',
   advice: 'Use swimbench flamegraph to profile an agent in its normal configuration.',
 }
-const ALONE: Warning = {
+const NO_PEERS_WARNING: Warning = {
   code: 'alone',
   message: 'the agent had no peers, so it was idle',
   advice: 'Increase --nodes, or use --join.',

@@ -10,15 +10,15 @@ import { openSubject } from '../../subjects/subject.ts'
 
 /** Lines about a single probe or packet, which say nothing about the peer's state. */
 const PROBE_FAILURE = /\b(?:ping|probe|ack|send|sending|connect|dial)/i
-const NEVER = /(?<address>(?!))/
+const MATCHES_NOTHING = /(?<address>(?!))/
 const STEADY_MS = 3000
 /** memberlist takes this long to declare a crash that few members confirm. */
 const DETECTION_MS = 30_000
 const LINES_MAX = 10_000
 
-/** `adapter` starts the program. Events that no line shows have no example. */
+/** `adapter` starts the program. The result has no example for an event that no log line mentions. */
 export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Promise<Examples> {
-  const patterns = { alive: NEVER, dead: NEVER }
+  const patterns = { alive: MATCHES_NOTHING, dead: MATCHES_NOTHING }
   const timeoutMs = 2 * DETECTION_MS
   const { program, protocol } = await openSubject({ ...adapter, ready: /./, patterns, timeoutMs })
   const lines = new Map<string, string[]>()
@@ -27,28 +27,28 @@ export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Prom
     { program, protocol, nodes: 3, seed: 1, convergenceMs: STEADY_MS, signal },
     {
       line({ name }, text, isEvent) {
-        const own = lines.get(name) ?? []
-        if (!isEvent && own.length < LINES_MAX) own.push(plainLine(text))
-        lines.set(name, own)
+        const memberLines = lines.get(name) ?? []
+        if (!isEvent && memberLines.length < LINES_MAX) memberLines.push(plainLine(text))
+        lines.set(name, memberLines)
       },
     },
   )
   const { cluster, formation } = started
   if (formation.kind === 'broken') throw formationError(formation.problem, '')
   const [seed = '', , victim = ''] = cluster.addresses
-  const steady = lines.get(seed)?.splice(0) ?? []
+  const linesBeforeCrash = lines.get(seed)?.splice(0) ?? []
   await cluster.kill(victim)
-  const afterCrash = (words: RegExp, unless: RegExp): Example | undefined =>
-    exampleIn(lines.get(seed)?.filter((line) => !unless.test(line)) ?? [], victim, words)
+  const afterCrash = (words: RegExp, excluded: RegExp): Example | undefined =>
+    exampleIn(lines.get(seed)?.filter((line) => !excluded.test(line)) ?? [], victim, words)
   const dead = (): Example | undefined =>
     afterCrash(WORDS.dead, new RegExp(`${WORDS.suspect.source}|${PROBE_FAILURE.source}`, 'i'))
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(DETECTION_MS)])
   while (dead() === undefined && !deadline.aborted) await waitFor(100, deadline)
   return {
-    ready: exampleIn(steady, seed, WORDS.ready),
-    alive: exampleIn(steady, victim, WORDS.alive),
-    suspect: afterCrash(WORDS.suspect, NEVER),
+    ready: exampleIn(linesBeforeCrash, seed, WORDS.ready),
+    alive: exampleIn(linesBeforeCrash, victim, WORDS.alive),
+    suspect: afterCrash(WORDS.suspect, MATCHES_NOTHING),
     dead: dead() ?? afterCrash(WORDS.dead, WORDS.suspect),
-    rtt: exampleIn(steady, victim, WORDS.rtt),
+    rtt: exampleIn(linesBeforeCrash, victim, WORDS.rtt),
   }
 }

@@ -42,16 +42,16 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
     evidence: evidence.rows,
   }
   const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
-  const recorded = storyOfRun(record, tables)
+  const recordedStory = storyOfRun(record, tables)
   const doubts = [
-    ...recorded.doubts,
+    ...recordedStory.doubts,
     ...failure,
     ...problems,
     ...unanswered.problems,
     ...accusers.problems,
     ...evidence.problems,
   ]
-  const story = { ...recorded, doubts }
+  const story = { ...recordedStory, doubts }
   const output = new MemberOutput(record)
   const events = join(folder, '..', '..', 'traces', id, 'events.jsonl')
   if (isRegular(events)) for await (const line of linesIn(events)) output.push(line)

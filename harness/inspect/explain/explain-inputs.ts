@@ -95,8 +95,10 @@ async function diagnoseFiles(
   const diagnosis = diagnose(store, coverage)
   const label =
     coverage.length === 1 ? (coverage[0]?.source ?? '') : plural(coverage.length, 'input')
-  const isUnread = coverage.every((one) => one.understood === 0 && one.unrecognized.length === 0)
-  if (isUnread && diagnosis.findings.length === 0) throw nothingToDiagnose(diagnosis, label)
+  const hasReadNothing = coverage.every(
+    (one) => one.understood === 0 && one.unrecognized.length === 0,
+  )
+  if (hasReadNothing && diagnosis.findings.length === 0) throw nothingToDiagnose(diagnosis, label)
   return { diagnosis, label, details: { unanswered: { pings, seesArrivals: false } } }
 }
 

@@ -5,7 +5,7 @@ import { readTextOrPipe } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
 
 const KEY_BYTES = [16, 24, 32]
-const LOGGED = /Keys:\[\[([\d \][]+)\]\]/g
+const DOCKERD_KEYS = /Keys:\[\[([\d \][]+)\]\]/g
 
 /** Accepts one base64 key per line, a keyring file, or a dockerd log. */
 export async function readGossipKeys(path: string | undefined): Promise<Uint8Array[]> {
@@ -13,9 +13,9 @@ export async function readGossipKeys(path: string | undefined): Promise<Uint8Arr
   const text = await readTextOrPipe(path).catch((cause: Error) => {
     throw new UserError(`${path} cannot be read: ${cause.message}`, { cause, exitCode: 2 })
   })
-  const logged = loggedIn(text)
-  const found = logged.length > 0 ? logged : text.split(/[\s",[\]]+/).flatMap(keyFrom)
-  const keys = found.filter(({ length }) => KEY_BYTES.includes(length))
+  const loggedKeys = keysInDockerdLog(text)
+  const candidates = loggedKeys.length > 0 ? loggedKeys : text.split(/[\s",[\]]+/).flatMap(keyFrom)
+  const keys = candidates.filter(({ length }) => KEY_BYTES.includes(length))
   if (keys.length > 0) return keys
   refuse(`${path} holds no key of 16, 24 or 32 bytes in base64`)
 }
@@ -27,7 +27,7 @@ function keyFrom(word: string): Uint8Array[] {
 }
 
 /** `Keys:[[170 209 …] [35 244 …]]`: dockerd logs them when it joins a swarm. */
-function loggedIn(text: string): Uint8Array[] {
-  const keys = [...text.matchAll(LOGGED)].flatMap(([, keys = '']) => keys.split('] ['))
+function keysInDockerdLog(text: string): Uint8Array[] {
+  const keys = [...text.matchAll(DOCKERD_KEYS)].flatMap(([, keys = '']) => keys.split('] ['))
   return [...new Set(keys)].map((bytes) => Uint8Array.from(bytes.split(' '), Number))
 }

@@ -25,20 +25,23 @@ export type InputOptions = Pick<CaptureOptions, 'observe' | 'onUnanswered'> & {
 /** Without any date, logs are taken to be from the last twelve months. */
 const HALF_YEAR_S = 180 * 86_400
 
-/** An input by its position in its source. */
-type Listed = Pick<Input, 'kind' | 'name'> & { readonly source: Source; readonly index: number }
+/** An input, identified by its source file and its position in that file, so that it can be opened again. */
+type ListedInput = Pick<Input, 'kind' | 'name'> & {
+  readonly source: Source
+  readonly index: number
+}
 
 /** A damaged or unsupported file becomes a warning, unless nothing else can be read. */
 export async function readInputs(
   paths: readonly string[],
   options: InputOptions,
 ): Promise<SourceCoverage[]> {
-  const reading = new InputReading(options)
-  const listed = await reading.list(await findSources(paths, options.names))
+  const inputReader = new InputReader(options)
+  const listed = await inputReader.list(await findSources(paths, options.names))
   const logs = listed.filter(({ kind }) => kind === 'text')
   const captures = listed.filter(({ kind }) => kind === 'capture')
   if (logs.length + captures.length === 0) {
-    const [first] = reading.unreadable.values()
+    const [first] = inputReader.unreadable.values()
     refuse(
       first
         ? `cannot read ${first.name}: ${first.problem}`
@@ -47,18 +50,18 @@ export async function readInputs(
         'Pass log files, pcap or pcapng files, or a folder or archive that contains them.',
     )
   }
-  const reader = await reading.readLogs(logs)
+  const logReader = await inputReader.readLogs(logs)
   // Without logs there is no list to match, and a capture has many observations.
-  const captured = await reading.readCaptures(
+  const captureCoverage = await inputReader.readCaptures(
     captures,
-    logs.length > 0 ? reader.observe : options.observe,
+    logs.length > 0 ? logReader.observe : options.observe,
   )
-  reader.finish(captured)
+  logReader.finish(captureCoverage)
   return [
-    ...reader.coverage(),
-    ...captured,
-    ...Array.from(reading.unreadable.values(), ({ name, problem, advice }) =>
-      notRead(name, {
+    ...logReader.coverage(),
+    ...captureCoverage,
+    ...Array.from(inputReader.unreadable.values(), ({ name, problem, advice }) =>
+      emptyCoverage(name, {
         message: `${name} could not be read completely: ${problem}`,
         advice,
         isBlindSpot: true,
@@ -67,7 +70,7 @@ export async function readInputs(
     ...listed
       .filter(({ kind, name }) => kind === 'binary' && paths.includes(name))
       .map(({ name }) =>
-        notRead(name, {
+        emptyCoverage(name, {
           message: `${name} is neither a text log nor a packet capture`,
           advice: null,
           isBlindSpot: true,
@@ -76,20 +79,20 @@ export async function readInputs(
   ]
 }
 
-class InputReading {
+class InputReader {
   readonly unreadable = new Map<string, Unreadable>()
   readonly #options: InputOptions
   #bytes = 0
   /** The latest date at the start of a gossip log, for the logs that state no year. */
-  #datedS: number | undefined
+  #latestDateS: number | undefined
 
   constructor(options: InputOptions) {
     this.#options = options
   }
 
   /** A first pass, because the label of a file depends on the names of all the others. */
-  async list(sources: readonly Source[]): Promise<Listed[]> {
-    const listed: Listed[] = []
+  async list(sources: readonly Source[]): Promise<ListedInput[]> {
+    const listed: ListedInput[] = []
     for (const source of sources) {
       let index = 0
       for await (const input of this.#unpack(source)) {
@@ -101,26 +104,26 @@ class InputReading {
     return listed
   }
 
-  async readLogs(logs: readonly Listed[]): Promise<LogReader> {
-    const reader = new LogReader(
+  async readLogs(logs: readonly ListedInput[]): Promise<LogReader> {
+    const logReader = new LogReader(
       this.#options.observe,
-      this.#datedS ?? Date.now() / 1000 - HALF_YEAR_S,
+      this.#latestDateS ?? Date.now() / 1000 - HALF_YEAR_S,
     )
     const labels = labelFiles(logs.map(({ name }) => name))
 
     for (const source of new Set(logs.map((log) => log.source))) {
       for await (const input of this.#unpack(source)) {
         if (input.kind !== 'text') continue
-        const file = reader.open(input.name, labels.get(input.name) ?? input.name)
+        const file = logReader.open(input.name, labels.get(input.name) ?? input.name)
         for await (const chunk of this.#content(input.name, input.chunks)) file.push(chunk)
         file.end()
       }
     }
-    return reader
+    return logReader
   }
 
   async readCaptures(
-    captures: readonly Listed[],
+    captures: readonly ListedInput[],
     observe: InputOptions['observe'],
   ): Promise<SourceCoverage[]> {
     if (captures.length === 0) return []
@@ -134,10 +137,10 @@ class InputReading {
   #noteDate(head: string): void {
     const time = mayBeGossip(head) ? findTimestamp(head) : undefined
     if (time && time.completeness > COMPLETENESS.noYear)
-      this.#datedS = Math.max(this.#datedS ?? 0, time.atS)
+      this.#latestDateS = Math.max(this.#latestDateS ?? 0, time.atS)
   }
 
-  async *#reopen({ source, index }: Listed): Chunks {
+  async *#reopen({ source, index }: ListedInput): Chunks {
     let at = 0
     for await (const input of this.#unpack(source)) {
       if (at++ < index) continue
@@ -165,7 +168,10 @@ class InputReading {
   }
 }
 
-function notRead(source: string, warning: SourceCoverage['warnings'][number]): SourceCoverage {
+function emptyCoverage(
+  source: string,
+  warning: SourceCoverage['warnings'][number],
+): SourceCoverage {
   return {
     source,
     unit: 'lines',

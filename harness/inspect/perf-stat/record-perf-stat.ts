@@ -12,7 +12,7 @@ import { perfAvailability } from '../../machine/tools/perf.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
-import { fewCycles } from '../capture/few-cycles.ts'
+import { fewCyclesWarnings } from '../capture/few-cycles.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -33,7 +33,7 @@ export type PerfStatOptions = CaptureOptions &
 
 type PerfStatRecord = CaptureRecord & { readonly kind: 'perf-stat' }
 
-const RAW = 'perf-stat.csv'
+const RAW_FILE = 'perf-stat.csv'
 const CONTROL_MS_MAX = 3000
 
 export async function recordPerfStat(
@@ -42,16 +42,16 @@ export async function recordPerfStat(
 ): Promise<Captured<PerfStatRecord>> {
   const version = requireAvailable(await perfAvailability(thisMachine()))
   return recordCapture('perf-stat', options, observer, async (capture) => {
-    const capturePath = join(capture.folders.traces, RAW)
-    const watched = await count(options, capture, capturePath)
+    const capturePath = join(capture.folders.traces, RAW_FILE)
+    const watched = await runPerfStat(options, capture, capturePath)
     const { seen: problems, probeCycles, warnings, ...facts } = watched
-    const counted = parsePerfStat(await readFile(capturePath, 'utf8').catch(() => ''))
+    const parsedCounters = parsePerfStat(await readFile(capturePath, 'utf8').catch(() => ''))
     const cycles = probeCycles.count
-    const counters = counted.counters.map((counter) => ({
+    const counters = parsedCounters.counters.map((counter) => ({
       ...counter,
       perCycle: counter.value !== null && cycles ? counter.value / cycles : null,
     }))
-    if (counted.counters.length === 0) {
+    if (parsedCounters.counters.length === 0) {
       throw new UserError(`perf returned no counters for process ${facts.target.pid}`, {
         suggestion: problems[0] ?? 'Run swimbench doctor to check perf.',
       })
@@ -65,29 +65,29 @@ export async function recordPerfStat(
       warnings: [
         ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
         ...warnings,
-        ...(cycles === 0 ? [ALONE] : []),
-        ...(probeCycles.source === 'estimated' ? [ESTIMATED] : []),
-        ...fewCycles(probeCycles, facts.durationS),
-        ...counterWarnings(counted),
+        ...(cycles === 0 ? [NO_CYCLES_WARNING] : []),
+        ...(probeCycles.source === 'estimated' ? [ESTIMATED_CYCLES_WARNING] : []),
+        ...fewCyclesWarnings(probeCycles, facts.durationS),
+        ...counterWarnings(parsedCounters),
       ],
-      perfStat: { wallS: facts.durationS, cycles, probeCycles, ...counted, counters },
+      perfStat: { wallS: facts.durationS, cycles, probeCycles, ...parsedCounters, counters },
     }
     await renderCapture(record, capture.folders.results)
     return record
   })
 }
 
-type Counted = Watched<readonly string[]> & {
+type CountingResult = Watched<readonly string[]> & {
   readonly probeCycles: ProbeCycles
   readonly warnings: readonly Warning[]
 }
 
 /** When this returns, perf has detached and any started members have stopped. */
-async function count(
+async function runPerfStat(
   options: PerfStatOptions,
   capture: Capturing,
   capturePath: string,
-): Promise<Counted> {
+): Promise<CountingResult> {
   const { hasControl, signal } = options
   await using target = await capture.open(options)
   const { address, probes } = target
@@ -103,7 +103,10 @@ async function count(
   return { ...watched, probeCycles, warnings: target.warnings() }
 }
 
-/** A running process reports to its own parent only, but the built-in agent's command line has its probe interval. */
+/**
+ * Estimates the probe cycles of a process that swimbench did not start. Such a process reports its cycles only to its
+ * own parent, but the built-in agent's command line shows its probe interval.
+ */
 function estimatedCycles(perSecond: number | undefined, durationS: number): ProbeCycles {
   const count = Math.round((perSecond ?? 0) * durationS)
   return count > 0
@@ -113,12 +116,12 @@ function estimatedCycles(perSecond: number | undefined, durationS: number): Prob
       )
 }
 
-const ALONE: Warning = {
+const NO_CYCLES_WARNING: Warning = {
   code: 'no-probe-cycles',
   message: 'no probe cycle completed during the capture, so the counters describe an idle member',
   advice: 'Give the member peers with --nodes or --join, or increase --duration.',
 }
-const ESTIMATED: Warning = {
+const ESTIMATED_CYCLES_WARNING: Warning = {
   code: 'cycles-reckoned',
   message: "the number of probe cycles is estimated from the agent's configured probe interval",
   advice: 'The estimate is too high if the agent has no peers or has slowed its probing.',

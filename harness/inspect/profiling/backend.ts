@@ -1,4 +1,7 @@
-/** The interface of a profiler: whether it is available, how members are started for it, and how it attaches. */
+/**
+ * The interface that every profiler implements. Profilers are called backends, after the `--backend` flag of
+ * `swimbench flamegraph` that selects one. `backends.ts` lists them.
+ */
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
@@ -10,22 +13,29 @@ import type { MemberLauncher } from '../target/target-or-cluster.ts'
 /** These names are stored in records. */
 export type BackendName = 'inspector' | 'perf' | '0x' | 'async-profiler'
 
+/** A profiler: whether it is available, how members are started for it, and how it attaches to a process. */
 export interface Backend extends MemberLauncher {
   readonly name: BackendName
-  readonly seesOffCpu: boolean
-  /** The only rate at which it can sample. */
+  /** Whether the profiler can also measure the time that threads spend waiting. */
+  readonly supportsOffCpu: boolean
+  /** Set if the profiler can sample at this rate only. */
   readonly fixedFrequencyHz?: number
-  /** Set if it samples CPU time, so that the frequency can be raised for a mostly idle process. */
+  /**
+   * The highest sampling rate. Set if the profiler samples CPU time, where a mostly idle process needs a higher rate.
+   */
   readonly frequencyHzMax?: number
-  /** The processes that it profiles together, by member. Without this, it profiles the target's own pid. */
+  /** The pids to profile together, with one list for each member. If omitted, only the target's own pid is profiled. */
   members?(target: Target): readonly (readonly number[])[]
-  /** Fetches what it needs. Throws a `UserError` if it cannot. */
+  /** Downloads the profiler's dependencies. Throws a `UserError` if that fails. */
   prepare?(note: (text: string) => void): Promise<void>
-  /** Whether it can be used here; never throws. */
+  /** Whether the profiler can be used on this machine. Never throws. */
   availability(machine: Machine): Promise<Availability>
-  /** Throws a `UserError` for a process that it must not touch. */
-  requireWatchable?(pid: number): void
-  /** Resolves once it has attached. If it cannot, it rejects with a `UserError` and leaves nothing attached. */
+  /** Throws a `UserError` if the profiler cannot safely attach to the process. */
+  requireAttachable?(pid: number): void
+  /**
+   * Attaches the profiler, and resolves to a handle whose `stop` returns the profiles. If attaching fails, this rejects
+   * with a `UserError` and leaves nothing attached.
+   */
   watch(target: Target, options: ProfilerOptions): Promise<Watch<Profiled>>
 }
 
@@ -39,10 +49,11 @@ export type ProfilerOptions = {
   readonly signal: AbortSignal
 }
 
+/** The result of a profiling session. */
 export type Profiled = {
   /** Empty when the process ended before its profile could be fetched. */
   readonly profiles: readonly Profile[]
-  /** Raw data to be kept beside what the profiler wrote itself. */
+  /** Raw data to store in the capture, in addition to the files that the profiler wrote itself. */
   readonly raw: readonly RawData[]
   readonly warnings: readonly Warning[]
 }

@@ -18,22 +18,23 @@ export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
 }
 
 /**
- * Chooses the profiler for a member that swimbench has started for `planned`, because its runtime is known only then.
- * A JVM gets async-profiler if that works. A member that was started for perf suits async-profiler too.
+ * Chooses the profiler for a member that is already running, because only then is its language runtime known. A JVM
+ * gets async-profiler if that can attach; any other member keeps `defaultProfiler`, for which it was started. The JVM
+ * options that are set for perf suit async-profiler too.
  */
 export async function chooseProfiler(
   pid: number,
-  planned: Backend,
+  defaultProfiler: Backend,
   note: (text: string) => void,
 ): Promise<Backend> {
-  if (runtimeOf(pid) !== 'jvm') return planned
+  if (runtimeOf(pid) !== 'jvm') return defaultProfiler
   try {
     requireAvailable(await asyncProfiler.availability(thisMachine()))
     await asyncProfiler.prepare?.(note)
     await askJvm(pid, 'properties', [])
     return asyncProfiler
   } catch (error) {
-    note(`Using ${planned.name} instead of async-profiler: ${messageOf(error)}.`)
-    return planned
+    note(`Using ${defaultProfiler.name} instead of async-profiler: ${messageOf(error)}.`)
+    return defaultProfiler
   }
 }

@@ -45,11 +45,11 @@ export async function diffStored(
   const title = `${a.name} → ${b.name}`
   const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
   const measure = options.isPerSecond ? 'second' : 'share'
-  const pairs = a.profiles.flatMap((one) => {
-    const other = b.profiles.find(({ kind }) => kind === one.kind)
-    return other === undefined
+  const pairs = a.profiles.flatMap((profileBefore) => {
+    const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
+    return profileAfter === undefined
       ? []
-      : [diffProfiles(...withMatchingThreads(one, other), { title, measure })]
+      : [diffProfiles(...withMatchingThreads(profileBefore, profileAfter), { title, measure })]
   })
   if (pairs.length === 0) {
     refuse(
@@ -60,26 +60,27 @@ export async function diffStored(
   const diffs = pairs.map(diffOf)
   const assets = readPageAssets()
   const pages: string[] = []
-  const lists: string[] = []
+  const markdownFiles: string[] = []
   for (const [index, diff] of diffs.entries()) {
     const name = index === 0 ? 'flamegraph-diff' : `flamegraph-diff-${diff.kind}`
     const document = profileDiffDocument(diff)
     await writeWhole(to, `${name}.html`, renderPage(document, assets))
     await writeWhole(to, `${name}.md`, renderMarkdown(document))
     pages.push(join(to, `${name}.html`))
-    lists.push(join(to, `${name}.md`))
+    markdownFiles.push(join(to, `${name}.md`))
   }
-  return { diffs, files: [...pages, ...lists] }
+  return { diffs, files: [...pages, ...markdownFiles] }
 }
 
 /** Threads are matched by name, but the only thread of a .cpuprofile is named after its file. */
 function withMatchingThreads(before: Profile, after: Profile): [Profile, Profile] {
   if (showsAllThreads(before) || showsAllThreads(after))
     return [mergeThreads(before), mergeThreads(after)]
-  const [only, ...others] = after.threads
-  if (only === undefined || others.length > 0 || before.threads.length !== 1) return [before, after]
+  const [firstThread, ...otherThreads] = after.threads
+  if (firstThread === undefined || otherThreads.length > 0 || before.threads.length !== 1)
+    return [before, after]
   return [
-    { ...before, threads: before.threads.map((thread) => ({ ...thread, name: only.name })) },
+    { ...before, threads: before.threads.map((thread) => ({ ...thread, name: firstThread.name })) },
     after,
   ]
 }

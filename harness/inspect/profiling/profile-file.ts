@@ -50,21 +50,24 @@ function tooLarge(title: string): UserError {
   })
 }
 
-async function parseFile(path: string, rest: AsyncGenerator<Buffer, void>): Promise<Profile[]> {
+async function parseFile(
+  path: string,
+  remainingChunks: AsyncGenerator<Buffer, void>,
+): Promise<Profile[]> {
   const title = inputName(path)
-  const first = await readUpTo(rest, HEAD_BYTES)
+  const headBytes = await readUpTo(remainingChunks, HEAD_BYTES)
   // pprof is gzipped by its writer, and sometimes once more by its owner.
-  if (isPprof(first) || isGzip(first)) {
-    const bytes = Buffer.concat([first, await readUpTo(rest, PPROF_BYTES_MAX)])
+  if (isPprof(headBytes) || isGzip(headBytes)) {
+    const bytes = Buffer.concat([headBytes, await readUpTo(remainingChunks, PPROF_BYTES_MAX)])
     return readPprof(title, isGzip(bytes) ? gunzipped(title, bytes) : bytes)
   }
-  const head = await collectText(path, decodeChunks(prepend(first, [])), SIZE_MAX)
+  const head = await collectText(path, decodeChunks(prepend(headBytes, [])), SIZE_MAX)
   if (PPROF_AS_TEXT.test(head)) {
     throw new UserError(`${title} is the text form of a Go profile, which is not supported`, {
       suggestion: 'Fetch it again without ?debug=1, or convert it with go tool pprof -proto.',
     })
   }
-  const chunks = decodeChunks(prepend(first, rest))
+  const chunks = decodeChunks(prepend(headBytes, remainingChunks))
   const file = path === '-' ? undefined : statSync(path)
   const locate = sourceLocator(file?.mtimeMs)
   switch (detectProfileFormat(head, title)) {
@@ -186,8 +189,8 @@ async function readUpTo(chunks: AsyncGenerator<Buffer, void>, size: number): Pro
 
 async function* prepend(
   head: Buffer,
-  rest: AsyncIterable<Buffer> | Iterable<Buffer>,
+  remainingChunks: AsyncIterable<Buffer> | Iterable<Buffer>,
 ): AsyncGenerator<Buffer, void> {
   yield head
-  yield* rest
+  yield* remainingChunks
 }

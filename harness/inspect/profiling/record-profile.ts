@@ -33,20 +33,20 @@ import {
   CpuMeter,
   chooseFrequency,
   chooseNodes,
+  DEFAULT_HZ,
   type Demand,
   fewSamplesWarning,
   membersThatFit,
   SAMPLES_MIN,
-  USUAL_HZ,
 } from './sampling-plan.ts'
 import { withSubjectAsOwn } from './symbols/own-code.ts'
 import { writeProfile } from './write-profile.ts'
 
 export type ProfileOptions = CaptureOptions &
   TargetOrClusterOptions & {
-    /** Undefined chooses by the process's runtime. */
+    /** If undefined, the backend is chosen by the process's language runtime. */
     readonly backend: BackendName | undefined
-    /** Undefined chooses by the process's CPU use. */
+    /** If undefined, the frequency is chosen by the process's CPU use. */
     readonly frequencyHz: number | undefined
     /** If set, members are added up to this number when `nodes` give too few samples. */
     readonly nodesMax?: number
@@ -59,7 +59,7 @@ export type ProfileOptions = CaptureOptions &
 
 export type ProfileRecord = CaptureRecord & { readonly kind: 'flamegraph' }
 
-type Recorded = Watched<Profiled> & {
+type ProfilingResult = Watched<Profiled> & {
   readonly title: string
   readonly tool: ProfileRecord['tool']
   readonly sampling: Omit<ProfileRecord['profile'], 'views'>
@@ -81,28 +81,36 @@ export async function recordProfile(
   requireSupported(backend, options)
   requireAvailable(await backend.availability(thisMachine()))
   return recordCapture('flamegraph', options, observer, async (capture) => {
-    const { title, seen, sampling, ...facts } = await profile(capture, backend, options, observer)
-    requireSamples(seen.profiles, facts)
-    const profiles = seen.profiles.map((one) => ({ ...one, title }))
-    await writeProfile(capture.folders.traces, title, { ...seen, profiles })
-    const shown = profiles.map((one) => (showsAllThreads(one) ? mergeThreadPools(one) : one))
-    const report = { ...sampling, ...reportProfiles(shown, sampling.frequencyHz) }
+    const {
+      title,
+      seen: result,
+      sampling,
+      ...facts
+    } = await profile(capture, backend, options, observer)
+    requireSamples(result.profiles, facts)
+    const profiles = result.profiles.map((one) => ({ ...one, title }))
+    await writeProfile(capture.folders.traces, title, { ...result, profiles })
+    const displayedProfiles = profiles.map((one) =>
+      showsAllThreads(one) ? mergeThreadPools(one) : one,
+    )
+    const report = { ...sampling, ...reportProfiles(displayedProfiles, sampling.frequencyHz) }
     const cpu = report.views.find(({ kind }) => kind === 'on-cpu')
     const samples = cpu?.samples
     // At a high frequency the timer can fire late, and perf then reports the longer period.
     const periodS =
       cpu?.samples && cpu.busy ? (cpu.busy + cpu.waiting) / cpu.samples : 1 / sampling.frequencyHz
-    const isShort = samples !== undefined && facts.outcome === 'complete'
-    const few = isShort && fewSamplesWarning(samples, facts.durationS, facts.target.startedByUs)
+    const isCompleteCpuProfile = samples !== undefined && facts.outcome === 'complete'
+    const samplesWarning =
+      isCompleteCpuProfile && fewSamplesWarning(samples, facts.durationS, facts.target.startedByUs)
     const record: ProfileRecord = {
       ...capture.head,
       ...facts,
       kind: 'flamegraph',
       files: capture.files(),
-      warnings: [...seen.warnings, ...(few ? [few] : [])],
+      warnings: [...result.warnings, ...(samplesWarning ? [samplesWarning] : [])],
       profile: { ...report, periodS },
     }
-    await renderCapture(record, capture.folders.results, shown)
+    await renderCapture(record, capture.folders.results, displayedProfiles)
     return record
   })
 }
@@ -117,29 +125,31 @@ export async function backendFor({ pid, address, subject }: TargetRequest): Prom
     return isOurs ? 'inspector' : 'perf'
   }
   if (pid === undefined && address === undefined) return 'inspector'
-  const wanted = address === undefined ? undefined : parseTargetAddress(address)
-  const found = await findRunning(pid, wanted)
-  return found === undefined || isNode(found.pid) ? 'inspector' : 'perf'
+  const targetAddress = address === undefined ? undefined : parseTargetAddress(address)
+  const running = await findRunning(pid, targetAddress)
+  return running === undefined || isNode(running.pid) ? 'inspector' : 'perf'
 }
 
 /** When this returns, the profiler has detached and any started members have stopped. */
 async function profile(
   capture: Capturing,
-  planned: Backend,
+  plannedBackend: Backend,
   options: ProfileOptions,
   observer: CaptureObserver,
-): Promise<Recorded> {
+): Promise<ProfilingResult> {
   const folder = capture.folders.traces
   const note = (text: string) => observer.note(text)
-  await planned.prepare?.(note)
-  await using target = await capture.open(options, planned)
-  const isOpen = options.backend === undefined && !options.isOffCpu && target.isOurs
-  const backend = isOpen ? await chooseProfiler(target.pid, planned, note) : planned
+  await plannedBackend.prepare?.(note)
+  await using target = await capture.open(options, plannedBackend)
+  const maySwitchBackend = options.backend === undefined && !options.isOffCpu && target.isOurs
+  const backend = maySwitchBackend
+    ? await chooseProfiler(target.pid, plannedBackend, note)
+    : plannedBackend
   const version = requireAvailable(await backend.availability(thisMachine()))
-  backend.requireWatchable?.(target.pid)
+  backend.requireAttachable?.(target.pid)
   await capture.warmUp(target)
   const members = () => backend.members?.(target) ?? [[target.pid]]
-  const meter = () => new CpuMeter(members().flat())
+  const startMeter = () => new CpuMeter(members().flat())
   const demandOf = ({ cores }: CpuMeter): Demand | undefined => {
     const { frequencyHzMax } = backend
     const durationS = options.durationMs / 1000
@@ -147,33 +157,33 @@ async function profile(
       ? undefined
       : { cores, durationS, frequencyHzMax }
   }
-  const readCpu = () => capture.pass('measuring CPU use', CPU_READING_MS, target)
-  const isChosen = options.frequencyHz === undefined && backend.frequencyHzMax !== undefined
-  if (isChosen && options.nodesMax !== undefined && members().length > 1) {
-    const reading = meter()
+  const readCpu = () => capture.waitPhase('measuring CPU use', CPU_READING_MS, target)
+  const choosesFrequency = options.frequencyHz === undefined && backend.frequencyHzMax !== undefined
+  if (choosesFrequency && options.nodesMax !== undefined && members().length > 1) {
+    const initialMeter = startMeter()
     await readCpu()
-    if (await addMembers(target, demandOf(reading), options.nodesMax, note))
-      await capture.pass('warming up', JOINING_MS, target)
+    if (await addMembers(target, demandOf(initialMeter), options.nodesMax, note))
+      await capture.waitPhase('warming up', JOINING_MS, target)
   }
-  const before = meter()
+  const baselineMeter = startMeter()
   const hasControl = options.hasControl && backend.attaches
   const control = hasControl ? await capture.measureBaseline(target, CONTROL_MS_MAX) : undefined
-  if (isChosen && !hasControl) await readCpu()
-  const demand = isChosen ? demandOf(before) : undefined
-  const frequencyHz = options.frequencyHz ?? (demand ? chooseFrequency(demand) : USUAL_HZ)
+  if (choosesFrequency && !hasControl) await readCpu()
+  const demand = choosesFrequency ? demandOf(baselineMeter) : undefined
+  const frequencyHz = options.frequencyHz ?? (demand ? chooseFrequency(demand) : DEFAULT_HZ)
   const hz = backend.fixedFrequencyHz ?? frequencyHz
-  let during = before
+  let captureMeter = baselineMeter
   const attach = async () => {
     const watch = await backend.watch(target, { ...options, frequencyHz: hz, folder })
-    during = meter()
+    captureMeter = startMeter()
     return watch
   }
   const msMax = backend.frequencyHzMax === undefined ? 0 : (options.durationMsMax ?? 0)
-  const overtime = { msMax, isEnough: () => during.hasEnough(hz) }
-  const profiled = members().length
+  const overtime = { msMax, isEnough: () => captureMeter.hasEnough(hz) }
+  const memberCount = members().length
   const watched = await capture.watch('profiling', target, attach, control, overtime)
   const { fromNs, toNs } = capture.window
-  const cycles = target.probes?.between(fromNs, toNs, profiled > 1 ? undefined : target.address)
+  const cycles = target.probes?.between(fromNs, toNs, memberCount > 1 ? undefined : target.address)
   const flags = [`--frequency ${hz}`, ...(options.isOffCpu ? ['--off-cpu'] : [])]
   return {
     ...watched,
@@ -188,7 +198,7 @@ async function profile(
     tool: { name: backend.name, version, options: flags },
     sampling: {
       frequencyHz: hz,
-      members: profiled,
+      members: memberCount,
       probeCycles: cycles?.length || null,
     },
   }
@@ -205,12 +215,12 @@ async function addMembers(
   const nodes = target.memberPids().length
   const limits = [nodesMax, nodes + membersThatFit(target.pids())]
   if (runtimeOf(target.pid) === 'jvm') limits.push(JVMS_MAX)
-  const added = chooseNodes(demand, nodes, Math.min(...limits)) - nodes
-  if (added === 0) return false
+  const extraMembers = chooseNodes(demand, nodes, Math.min(...limits)) - nodes
+  if (extraMembers === 0) return false
   note(
-    `Starting ${plural(added, 'more member')}, because ${nodes} use too little CPU for ${formatCount(SAMPLES_MIN)} samples.`,
+    `Starting ${plural(extraMembers, 'more member')}, because ${nodes} use too little CPU for ${formatCount(SAMPLES_MIN)} samples.`,
   )
-  await target.addMembers(added).catch((error: unknown) => {
+  await target.addMembers(extraMembers).catch((error: unknown) => {
     if (!(error instanceof UserError)) throw error
     note(`Continuing with the members that started: ${error.message}.`)
   })
@@ -218,7 +228,7 @@ async function addMembers(
 }
 
 function requireSupported(backend: Backend, { frequencyHz, isOffCpu }: ProfileOptions): void {
-  if (isOffCpu && !backend.seesOffCpu) {
+  if (isOffCpu && !backend.supportsOffCpu) {
     refuse(
       `the ${backend.name} backend cannot measure off-CPU time`,
       'Use --off-cpu with --backend perf.',

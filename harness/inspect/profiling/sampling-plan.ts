@@ -8,16 +8,19 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import { namesIn, readText } from '../../machine/process-info.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 
-/** With this many, a share is within about three percentage points. */
+/** With this many samples, a function's share of the time is accurate to about three percentage points. */
 export const SAMPLES_MIN = 1000
-/** The scheduler counts more CPU time than a profiler can sample, and load varies. */
+/**
+ * The plan aims above the minimum, because the scheduler counts more CPU time than a profiler can sample, and load
+ * varies.
+ */
 const SAMPLES_PLANNED = 3000
 /** Frequencies are prime numbers, so that sampling does not run in lockstep with timers. */
-export const USUAL_HZ = 997
+export const DEFAULT_HZ = 997
 const HIGH_HZ = 19_997
 /** A last resort, because the interrupts then take a noticeable part of the time. */
 const HIGHEST_HZ = 49_999
-const FREQUENCIES_HZ = [USUAL_HZ, 1999, 4999, 9973, HIGH_HZ]
+const FREQUENCIES_HZ = [DEFAULT_HZ, 1999, 4999, 9973, HIGH_HZ]
 /** Part of the free memory that added members may take. */
 const MEMORY_SHARE = 0.25
 
@@ -30,10 +33,10 @@ export type Demand = {
 
 export function chooseFrequency({ cores, durationS, frequencyHzMax }: Demand): number {
   const samplesAt = (hz: number) => hz * cores * durationS
-  const enough = FREQUENCIES_HZ.find((hz) => samplesAt(hz) >= SAMPLES_PLANNED)
+  const sufficientHz = FREQUENCIES_HZ.find((hz) => samplesAt(hz) >= SAMPLES_PLANNED)
   return Math.min(
     frequencyHzMax,
-    enough ?? (samplesAt(HIGH_HZ) < 2 * SAMPLES_MIN ? HIGHEST_HZ : HIGH_HZ),
+    sufficientHz ?? (samplesAt(HIGH_HZ) < 2 * SAMPLES_MIN ? HIGHEST_HZ : HIGH_HZ),
   )
 }
 
@@ -52,24 +55,27 @@ export function membersThatFit(pids: readonly number[]): number {
 /** CPU time of processes in nanoseconds. Their usual counters advance only in steps of 10 ms. */
 export class CpuMeter {
   readonly #pids: readonly number[]
-  readonly #start: ReadonlyMap<string, number>
+  readonly #startNsByThread: ReadonlyMap<string, number>
   readonly #startMs = performance.now()
 
   constructor(pids: readonly number[]) {
     this.#pids = pids
-    this.#start = this.#read()
+    this.#startNsByThread = this.#readNsByThread()
   }
 
   get usedS(): number {
     return (
-      [...this.#read()].reduce((sum, [tid, ns]) => sum + ns - (this.#start.get(tid) ?? 0), 0) / 1e9
+      [...this.#readNsByThread()].reduce(
+        (sum, [tid, ns]) => sum + ns - (this.#startNsByThread.get(tid) ?? 0),
+        0,
+      ) / 1e9
     )
   }
 
   /** Undefined on a kernel without scheduler statistics. */
   get cores(): number | undefined {
-    const isKnown = [...this.#start.values()].some((ns) => ns > 0)
-    return isKnown ? (1000 * this.usedS) / (performance.now() - this.#startMs) : undefined
+    const hasStatistics = [...this.#startNsByThread.values()].some((ns) => ns > 0)
+    return hasStatistics ? (1000 * this.usedS) / (performance.now() - this.#startMs) : undefined
   }
 
   /** Whether sampling since the meter was made has surely reached the minimum. */
@@ -79,7 +85,7 @@ export class CpuMeter {
     return this.cores === undefined || samples >= 2 * SAMPLES_MIN
   }
 
-  #read(): Map<string, number> {
+  #readNsByThread(): Map<string, number> {
     const times = this.#pids.flatMap((pid) =>
       namesIn(`/proc/${pid}/task`).map(
         (tid) =>
@@ -97,13 +103,13 @@ export function fewSamplesWarning(
 ): Warning | undefined {
   if (samples >= SAMPLES_MIN) return undefined
   const neededS = Math.ceil((1.2 * durationS * SAMPLES_MIN) / samples / 10) * 10
-  const longer = neededS <= 600 ? `--duration ${neededS}s` : '--duration 10m'
-  const busier = isOurs
+  const durationAdvice = neededS <= 600 ? `--duration ${neededS}s` : '--duration 10m'
+  const loadAdvice = isOurs
     ? 'start more --nodes, or shorten the probe interval (a command takes it as {probeIntervalMs})'
     : 'put the process under load, or let swimbench start a cluster of it: swimbench flamegraph SUBJECT'
   return {
     code: 'few-samples',
     message: `${plural(samples, 'sample')} in ${formatDurationShort(Number(durationS.toPrecision(2)))}; reliable shares need ${formatCount(SAMPLES_MIN)}`,
-    advice: `Use ${longer}, ${busier}.`,
+    advice: `Use ${durationAdvice}, ${loadAdvice}.`,
   }
 }

@@ -29,10 +29,10 @@ export async function readProfiles(
     return { name: basename(argument), profiles: await readProfileFile(argument) }
   const stored = await readCapture(argument, folders)
   if (hasSamples(stored.profiles)) return stored
-  throw new UserError(`${argument} contains no stack samples`, { suggestion: KNOWN })
+  throw new UserError(`${argument} contains no stack samples`, { suggestion: INPUT_ADVICE })
 }
 
-const KNOWN = 'Pass a swimbench flamegraph capture or a profile file.'
+const INPUT_ADVICE = 'Pass a swimbench flamegraph capture or a profile file.'
 
 async function readCapture(
   argument: string,
@@ -41,12 +41,12 @@ async function readCapture(
   const { id, folder, record } = await resolveCapture(argument, resultsDir)
   if (record.kind !== 'flamegraph') {
     throw new UserError(`${id} is a ${record.kind} capture and has no stacks`, {
-      suggestion: KNOWN,
+      suggestion: INPUT_ADVICE,
     })
   }
   // A capture that was copied to another place has its traces beside its results there.
-  const beside = join(folder, '..', '..', 'traces', id)
-  const traces = (await isFolder(beside)) ? beside : join(tracesDir, id)
+  const siblingTraces = join(folder, '..', '..', 'traces', id)
+  const traces = (await isFolder(siblingTraces)) ? siblingTraces : join(tracesDir, id)
   const { periodS, members, views } = record.profile
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
   const profiles = views.map(async ({ kind, durationS }) => {

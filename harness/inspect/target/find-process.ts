@@ -21,32 +21,35 @@ export type FoundProcess = ProcessInfo & { readonly address: string | undefined 
 
 const SHOWN_MAX = 5
 
-/** The owner of `wanted`; undefined when nothing is bound there. */
-export async function findByAddress(wanted: TargetAddress): Promise<FoundProcess | undefined> {
-  const sockets = await findSockets(wanted)
+/** The owner of `targetAddress`; undefined when nothing is bound there. */
+export async function findByAddress(
+  targetAddress: TargetAddress,
+): Promise<FoundProcess | undefined> {
+  const sockets = await findSockets(targetAddress)
   if (sockets.length === 0) return undefined
   const holders = await holdersOf(sockets)
-  const seen = new Set(holders.flatMap((holder) => holder.sockets.map(({ inode }) => inode)))
-  const hidden = sockets.find(({ inode }) => !seen.has(inode))
+  const ownedInodes = new Set(holders.flatMap((holder) => holder.sockets.map(({ inode }) => inode)))
+  const ownerlessSocket = sockets.find(({ inode }) => !ownedInodes.has(inode))
   const [holder] = holders
-  if (holder === undefined || hidden !== undefined) {
+  if (holder === undefined || ownerlessSocket !== undefined) {
     // A socket without a visible owner belongs to another user, or its process has just exited. If it still exists,
     // it is the former.
-    const remaining = hidden && (await findSockets(wanted)).find(isSame(hidden))
-    if (remaining !== undefined) throw notOurs(remaining)
+    const remaining =
+      ownerlessSocket && (await findSockets(targetAddress)).find(isSame(ownerlessSocket))
+    if (remaining !== undefined) throw otherUserError(remaining)
     if (holder === undefined) return undefined
   }
-  if (holders.length > 1) throw severalOwners(wanted, holders)
+  if (holders.length > 1) throw severalOwnersError(targetAddress, holders)
   const info = readProcess(holder.pid)
   if (info === undefined) return undefined
-  requireOpen(info)
+  requireInspectable(info)
   return { ...info, address: addressAmong(holder.sockets) }
 }
 
 /** The process `pid`. If an address is given too, the process has to be bound to it. */
 export async function findByPid(
   pid: number,
-  wanted: TargetAddress | undefined,
+  targetAddress: TargetAddress | undefined,
 ): Promise<FoundProcess> {
   const info = readProcess(pid)
   if (info === undefined || info.isZombie) {
@@ -55,37 +58,43 @@ export async function findByPid(
       { suggestion: 'List processes with ps -e, or pass an address such as :9000.' },
     )
   }
-  requireOpen(info)
-  const held = (await heldBy(info.pid, await boundSockets(info.pid))).filter(
+  requireInspectable(info)
+  const listeningSockets = (await heldBy(info.pid, await boundSockets(info.pid))).filter(
     (one) => one.isListening,
   )
-  if (wanted === undefined) return { ...info, address: addressAmong(held) }
-  const there = socketsAt(held, wanted)
-  if (there.length > 0) return { ...info, address: addressAmong(there) }
-  const bound = [...new Set(held.map(addressOf))].slice(0, SHOWN_MAX).join(', ')
+  if (targetAddress === undefined) return { ...info, address: addressAmong(listeningSockets) }
+  const matchingSockets = socketsAt(listeningSockets, targetAddress)
+  if (matchingSockets.length > 0) return { ...info, address: addressAmong(matchingSockets) }
+  const bound = [...new Set(listeningSockets.map(addressOf))].slice(0, SHOWN_MAX).join(', ')
   refuse(
-    `process ${pid} is not bound to ${describe(wanted)}`,
+    `process ${pid} is not bound to ${describe(targetAddress)}`,
     bound === '' ? 'Omit the address.' : `It is bound to ${bound}. Use that address, or omit it.`,
   )
 }
 
-async function findSockets(wanted: TargetAddress): Promise<BoundSocket[]> {
-  const here = socketsAt(await boundSockets(), wanted)
-  return here.length > 0 || isLoopback(wanted.host)
-    ? here
-    : socketsAt(await socketsElsewhere(), wanted)
+async function findSockets(targetAddress: TargetAddress): Promise<BoundSocket[]> {
+  const localSockets = socketsAt(await boundSockets(), targetAddress)
+  return localSockets.length > 0 || isLoopback(targetAddress.host)
+    ? localSockets
+    : socketsAt(await socketsElsewhere(), targetAddress)
 }
 
-/** Sockets that a datagram or a connection to `wanted` could reach. */
-function socketsAt(sockets: readonly BoundSocket[], wanted: TargetAddress): BoundSocket[] {
-  const ofPort = sockets.filter(({ port, isListening }) => port === wanted.port && isListening)
-  const { host } = wanted
-  if (host === undefined) return ofPort
-  const exact = ofPort.filter((socket) => socket.host === host)
+/** Sockets that a datagram or a connection to `targetAddress` could reach. */
+function socketsAt(sockets: readonly BoundSocket[], targetAddress: TargetAddress): BoundSocket[] {
+  const socketsOnPort = sockets.filter(
+    ({ port, isListening }) => port === targetAddress.port && isListening,
+  )
+  const { host } = targetAddress
+  if (host === undefined) return socketsOnPort
+  const exact = socketsOnPort.filter((socket) => socket.host === host)
   if (exact.length > 0) return exact
   // An IPv6 wildcard accepts IPv4 too, unless IPV6_V6ONLY is set, which the socket tables do not show.
-  const anywhere = ofPort.filter((one) => one.host === (host.includes(':') ? '::' : '0.0.0.0'))
-  return anywhere.length > 0 ? anywhere : ofPort.filter((one) => one.host === '::')
+  const wildcardSockets = socketsOnPort.filter(
+    (one) => one.host === (host.includes(':') ? '::' : '0.0.0.0'),
+  )
+  return wildcardSockets.length > 0
+    ? wildcardSockets
+    : socketsOnPort.filter((one) => one.host === '::')
 }
 
 /** The address to show for the process: that of a datagram socket if it has one, and never a wildcard. */
@@ -102,7 +111,7 @@ function addressAmong(sockets: readonly BoundSocket[]): string | undefined {
   return addresses.size === 1 ? only : undefined
 }
 
-function requireOpen({ pid, uid }: ProcessInfo): void {
+function requireInspectable({ pid, uid }: ProcessInfo): void {
   if (canInspectProcess(pid)) return
   // It may have ended since it was found.
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
@@ -111,7 +120,7 @@ function requireOpen({ pid, uid }: ProcessInfo): void {
   })
 }
 
-function notOurs(socket: BoundSocket): UserError {
+function otherUserError(socket: BoundSocket): UserError {
   const what = `${addressOf(socket)} (${socket.protocol})`
   return new UserError(
     `${what} is bound by a process of user ${socket.uid}, which you lack permission to inspect`,
@@ -119,14 +128,14 @@ function notOurs(socket: BoundSocket): UserError {
   )
 }
 
-function severalOwners(wanted: TargetAddress, holders: readonly Holder[]): UserError {
-  const shown = holders.slice(0, SHOWN_MAX).map(({ pid, command, sockets }) => {
+function severalOwnersError(targetAddress: TargetAddress, holders: readonly Holder[]): UserError {
+  const descriptions = holders.slice(0, SHOWN_MAX).map(({ pid, command, sockets }) => {
     const bound = sockets.map((one) => `${one.protocol} ${addressOf(one)}`)
     return `pid ${pid} (${[...new Set(bound)].join(', ')}: ${command})`
   })
   const more = holders.length > SHOWN_MAX ? ` and ${holders.length - SHOWN_MAX} more` : ''
   return new UserError(
-    `${describe(wanted)} is bound by ${holders.length} processes: ${shown.join('; ')}${more}`,
+    `${describe(targetAddress)} is bound by ${holders.length} processes: ${descriptions.join('; ')}${more}`,
     {
       suggestion: `Select one, for example: --pid ${holders.map(({ pid }) => pid)[0]}`,
       exitCode: 2,

@@ -30,7 +30,8 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   const listeners = new Set<MemberListener>([
     { event: ({ event }) => event === 'joined' && joined.resolve() },
   ])
-  const ended = (one: LaunchedProcess): void => joined.reject(endedEarly(address, one))
+  const ended = (agentProcess: LaunchedProcess): void =>
+    joined.reject(earlyExitError(address, agentProcess))
   joined.promise.catch(() => {})
   const program = launchedFor(ownAgent(), options)
   let agent: StartedMember | undefined
@@ -47,9 +48,12 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   }
 }
 
-function endedEarly(address: string, one: LaunchedProcess): UserError {
-  return new UserError(`the agent on ${address} exited during start-up (${one.describeEnd()})`, {
-    suggestion:
-      'Check that the address is free, that the --join members are running, and that --key-file is their key.',
-  })
+function earlyExitError(address: string, agentProcess: LaunchedProcess): UserError {
+  return new UserError(
+    `the agent on ${address} exited during start-up (${agentProcess.describeEnd()})`,
+    {
+      suggestion:
+        'Check that the address is free, that the --join members are running, and that --key-file is their key.',
+    },
+  )
 }

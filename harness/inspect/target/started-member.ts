@@ -58,7 +58,7 @@ export class StartedMember implements AsyncDisposable {
   async report(): Promise<Stats | undefined> {
     const askedAtNs = nowNs()
     const answer = Promise.withResolvers<Stats | undefined>()
-    const forget = this.listen({
+    const stopListening = this.listen({
       event: (event) => {
         if (event.event === 'stats' && event.timeNs >= askedAtNs) answer.resolve(event)
       },
@@ -69,11 +69,11 @@ export class StartedMember implements AsyncDisposable {
     try {
       return await answer.promise
     } finally {
-      forget()
+      stopListening()
     }
   }
 
-  /** Stops it gracefully. A tool that it runs under gets `flushMs` to write its results. */
+  /** Stops the member gracefully. A tool that it runs under gets `flushMs` to write its results. */
   async stop(flushMs?: number): Promise<void> {
     await this.#end(() => this.process.stop(flushMs))
   }
@@ -86,12 +86,12 @@ export class StartedMember implements AsyncDisposable {
     await this.stop()
   }
 
-  /** Processes that a tool has started beside the member end with it. */
-  async #end(how: () => Promise<unknown>): Promise<void> {
-    const started = descendantsOf(this.process.pid)
-    const ending = how()
+  /** Ends the member with `terminate`, and then kills the processes that a tool has started beside it. */
+  async #end(terminate: () => Promise<unknown>): Promise<void> {
+    const descendants = descendantsOf(this.process.pid)
+    const ending = terminate()
     await this.process.exited
-    for (const one of started) killProcess(one)
+    for (const descendant of descendants) killProcess(descendant)
     await ending
     await removeLeftovers(this.#leftovers)
   }

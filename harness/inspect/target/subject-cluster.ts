@@ -43,8 +43,8 @@ export async function startSubjectCluster(
   options: SubjectClusterOptions,
 ): Promise<Target> {
   const { program } = subject
-  await using opened = new AsyncDisposableStack()
-  const started = opened.use(await startCluster(clusterSpec(subject, options)))
+  await using resources = new AsyncDisposableStack()
+  const started = resources.use(await startCluster(clusterSpec(subject, options)))
   const { cluster, formation, probes, exits } = started
   options.signal.throwIfAborted()
   if (formation.kind === 'broken') {
@@ -68,7 +68,7 @@ export async function startSubjectCluster(
   cluster.observe(observerOf(address, listeners))
   const target = await targetOf({ ...info, address }, new StartedMember(process, listeners))
   const pids = () => [...new Set([pid, ...pidsOfTree(process.pid)])]
-  const kept = opened.move()
+  const cleanup = resources.move()
   return {
     ...target,
     program,
@@ -79,14 +79,18 @@ export async function startSubjectCluster(
     get cluster() {
       return describeCluster(subject, cluster.addresses.length)
     },
-    warnings: () => [...startProblems, ...lostPeers(exits(), address), ...polling(program)],
+    warnings: () => [
+      ...startProblems,
+      ...exitedPeerWarnings(exits(), address),
+      ...pollingWarnings(program),
+    ],
     memberPids: () => [
       pids(),
       ...cluster.pids.filter((one) => one !== process.pid).map(pidsOfTree),
     ],
     threads: () => pids().flatMap(readThreads),
     addMembers: (count) => cluster.grow(count),
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
 }
 
@@ -127,13 +131,15 @@ async function requirePid(member: Slot): Promise<number> {
   throw new UserError(message, { suggestion: advice ?? undefined })
 }
 
-function lostPeers(exits: readonly MemberExit[], inspected: string): Warning[] {
-  const lost = exits.flatMap(({ members }) => members).filter((member) => member !== inspected)
-  const message = `${plural(lost.length, 'other member')} exited during the capture: ${lost.join(', ')}`
-  return lost.length === 0 ? [] : [{ code: 'peers-exited', message, advice: null }]
+function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Warning[] {
+  const exitedPeers = exits
+    .flatMap(({ members }) => members)
+    .filter((member) => member !== inspected)
+  const message = `${plural(exitedPeers.length, 'other member')} exited during the capture: ${exitedPeers.join(', ')}`
+  return exitedPeers.length === 0 ? [] : [{ code: 'peers-exited', message, advice: null }]
 }
 
-function polling({ adapted }: MemberProgram): Warning[] {
+function pollingWarnings({ adapted }: MemberProgram): Warning[] {
   const poll = adapted?.adapter.poll
   if (poll === undefined) return []
   const message = `the figures include answering the adapter, which polls the member list every ${poll.intervalMs ?? POLL_INTERVAL_MS} ms`

@@ -27,7 +27,7 @@ export type TargetOrClusterOptions = {
   readonly keyFile?: string | undefined
   /** Members to start, including the inspected one. */
   readonly nodes: number | undefined
-  /** The user's choice. A subject that cannot take it is refused. */
+  /** The value that the user chose. It is an error if the subject does not have this setting. */
   readonly probeIntervalMs: number | undefined
   readonly load?: Load | undefined
   /** Shows the progress of a build, and what was started. */
@@ -53,7 +53,7 @@ export interface MemberLauncher {
   launch(folder: string, program?: MemberProgram): ToolLaunch
 }
 
-type Profiler = { readonly tool: MemberLauncher; readonly folder: string }
+type ProfilerLaunch = { readonly tool: MemberLauncher; readonly folder: string }
 
 const NODES = 4
 /**
@@ -73,12 +73,12 @@ const CAUTIOUS_INTERVAL_MS = 50
 /** `profiler` is omitted for tools that need no special launch. */
 export async function openTargetOrCluster(
   options: TargetOrClusterOptions,
-  profiler?: Profiler,
+  profiler?: ProfilerLaunch,
 ): Promise<Target> {
   const { request, join, probeIntervalMs, load, note, signal } = options
   const address = request.address === undefined ? undefined : parseTargetAddress(request.address)
-  const isNamed = address !== undefined || request.pid !== undefined
-  const running = isNamed ? await findRunning(request.pid, address) : undefined
+  const hasAddressOrPid = address !== undefined || request.pid !== undefined
+  const running = hasAddressOrPid ? await findRunning(request.pid, address) : undefined
   if (running !== undefined && profiler?.tool.attaches === false) {
     refuse(
       `${profiler.tool.name} cannot attach to process ${running.pid}, which is already running`,
@@ -142,15 +142,15 @@ async function subjectOf(
   if (typeof subject === 'object' && 'program' in subject) return subject
   const implementation = findImplementation(subject)
   const kind = implementation === swimbench ? 'builtIn' : implementation.warmupMs ? 'slow' : 'other'
-  const usualMs = INTERVAL_MS[purpose][kind]
-  const busy = busySettings(
+  const defaultIntervalMs = INTERVAL_MS[purpose][kind]
+  const busyDefaults = busySettings(
     implementation,
-    probeIntervalMs ?? load?.probeIntervalMs ?? usualMs,
+    probeIntervalMs ?? load?.probeIntervalMs ?? defaultIntervalMs,
     purpose,
   )
   return openSubject(implementation, {
     changed: probeIntervalMs === undefined ? {} : { probeIntervalMs },
-    preferred: { ...busy, ...load?.settings },
+    preferred: { ...busyDefaults, ...load?.settings },
     note,
   })
 }

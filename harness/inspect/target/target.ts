@@ -19,12 +19,12 @@ import { type StartAgent, startOwnAgent } from './own-agent.ts'
 import type { StartedMember } from './started-member.ts'
 import { parseTargetAddress, type TargetAddress } from './target-address.ts'
 
-/** Empty: a cluster of the built-in agent. */
+/** Which process to inspect. An empty request starts a cluster of the built-in agent. */
 export type TargetRequest = {
   /** `:9000`, `127.0.0.1:9000` or `[::1]:9000`. */
   readonly address?: string | undefined
   readonly pid?: number | undefined
-  /** The implementation to start a cluster of. One that is open already keeps its settings. */
+  /** The implementation to start a cluster of. A `Subject` that was opened earlier keeps its settings. */
   readonly subject?: SubjectSpec | Subject | undefined
 }
 
@@ -35,7 +35,7 @@ export interface Target extends AsyncDisposable {
   readonly address: string | undefined
   /** Its command line, shortened. A process can write anything there: escape it before showing it. */
   readonly command: string
-  /** swimbench started it. */
+  /** Whether swimbench started the process. */
   readonly isOurs: boolean
   /** The inspected member, if swimbench started it. */
   readonly agent: StartedMember | undefined
@@ -67,16 +67,17 @@ export interface Target extends AsyncDisposable {
 export const HOST = '127.0.0.1'
 
 export async function openTarget(request: TargetRequest, start: StartAgent): Promise<Target> {
-  const wanted = request.address === undefined ? undefined : parseTargetAddress(request.address)
-  const found = await findRunning(request.pid, wanted)
-  if (found !== undefined) {
-    if (start.join.length === 0) return targetOf(found)
+  const targetAddress =
+    request.address === undefined ? undefined : parseTargetAddress(request.address)
+  const runningProcess = await findRunning(request.pid, targetAddress)
+  if (runningProcess !== undefined) {
+    if (start.join.length === 0) return targetOf(runningProcess)
     refuse(
-      `--join starts a new agent, but process ${found.pid} is already running there`,
+      `--join starts a new agent, but process ${runningProcess.pid} is already running there`,
       'Omit --join, or choose a free port.',
     )
   }
-  const address = addressOf({ host: wanted?.host ?? HOST, port: wanted?.port ?? 0 })
+  const address = addressOf({ host: targetAddress?.host ?? HOST, port: targetAddress?.port ?? 0 })
   const agent = await startOwnAgent(address, start)
   const info = readProcess(agent.process.pid)
   if (info !== undefined) {
@@ -91,15 +92,18 @@ export async function openTarget(request: TargetRequest, start: StartAgent): Pro
 /** Undefined when nothing is bound at the address. */
 export async function findRunning(
   pid: number | undefined,
-  wanted: TargetAddress | undefined,
+  targetAddress: TargetAddress | undefined,
 ): Promise<FoundProcess | undefined> {
-  if (pid !== undefined) return findByPid(pid, wanted)
-  if (wanted !== undefined) return findByAddress(wanted)
+  if (pid !== undefined) return findByPid(pid, targetAddress)
+  if (targetAddress !== undefined) return findByAddress(targetAddress)
   refuse('no process was specified', 'Pass an address such as :9000, or a process id with --pid.')
 }
 
-export async function targetOf(found: FoundProcess, agent?: StartedMember): Promise<Target> {
-  const { pid, address, startTicks } = found
+export async function targetOf(
+  runningProcess: FoundProcess,
+  agent?: StartedMember,
+): Promise<Target> {
+  const { pid, address, startTicks } = runningProcess
   return {
     pid,
     address,
@@ -109,7 +113,7 @@ export async function targetOf(found: FoundProcess, agent?: StartedMember): Prom
     agent,
     warnings: () => [],
     exits: () => [agent?.process.unexpectedExit ?? []].flat(),
-    isAlive: () => isRunning(found),
+    isAlive: () => isRunning(runningProcess),
     pids: () => [pid],
     memberPids: () => [[pid]],
     threads: () => readThreads(pid),

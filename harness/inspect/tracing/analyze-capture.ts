@@ -28,36 +28,38 @@ export async function analyzeCapture(
   files: readonly string[],
   { run, page, resultsDir, tracesDir, signal }: AnalyzeRequest,
 ): Promise<SyscallFindings> {
-  const stored = run === undefined ? undefined : await resolveRun(run, resultsDir)
-  const rtts = stored === undefined ? undefined : await readRunRtts(join(tracesDir, stored.id))
+  const storedRun = run === undefined ? undefined : await resolveRun(run, resultsDir)
+  const rtts =
+    storedRun === undefined ? undefined : await readRunRtts(join(tracesDir, storedRun.id))
   const options = { signal, ...(rtts !== undefined && { rtts }) }
   const analyzed = await analyzeFiles(files, options).catch((error: unknown) => {
     if (!signal.aborted) throw error
     throw interrupted('interrupted before the capture was read', error)
   })
   const { tool, report, warnings } = analyzed
-  const [first = '-', ...others] = files
-  const what = first === '-' ? 'standard input' : basename(first)
-  const more = others.length === 0 ? '' : ` and ${plural(others.length, 'more file')}`
-  const other = warnings.find(({ code }) => code === NOT_A_CAPTURE)
-  if (other !== undefined) {
-    const suggestion = other.advice ?? undefined
-    refuse(`${what}${more}: ${other.message}`, suggestion)
+  const [first = '-', ...otherFiles] = files
+  const firstName = first === '-' ? 'standard input' : basename(first)
+  const moreFilesText =
+    otherFiles.length === 0 ? '' : ` and ${plural(otherFiles.length, 'more file')}`
+  const wrongFormat = warnings.find(({ code }) => code === NOT_A_CAPTURE)
+  if (wrongFormat !== undefined) {
+    const suggestion = wrongFormat.advice ?? undefined
+    refuse(`${firstName}${moreFilesText}: ${wrongFormat.message}`, suggestion)
   }
   const findings: SyscallFindings = {
-    title: `System calls in ${what}${more}`,
-    about: `${tool}${report.lines === null ? '' : `, ${plural(report.lines.lines, 'line')}`}${stored === undefined ? '' : `, from run ${stored.id}`}`,
+    title: `System calls in ${firstName}${moreFilesText}`,
+    about: `${tool}${report.lines === null ? '' : `, ${plural(report.lines.lines, 'line')}`}${storedRun === undefined ? '' : `, from run ${storedRun.id}`}`,
     report,
     tool,
     cost: null,
-    warnings: [...warnings, ...(rtts?.size === 0 ? [noRtts(run ?? '')] : [])],
+    warnings: [...warnings, ...(rtts?.size === 0 ? [noRttsWarning(run ?? '')] : [])],
     facts: [['files', files.join(', ')]],
   }
   if (page !== undefined) await writePage(page, syscallDocument(findings))
   return findings
 }
 
-function noRtts(run: string) {
+function noRttsWarning(run: string) {
   return {
     code: 'no-reported-rtts',
     message: `the traces of ${run} contain no RTTs with sequence numbers`,

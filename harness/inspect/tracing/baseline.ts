@@ -1,7 +1,7 @@
 /**
- * Measures the baseline of a process before it is traced. A member that swimbench started has its own source of RTTs.
- * Those of any other process show only in its system calls. So before strace, which inflates RTTs, bpftrace records
- * the same calls with little overhead.
+ * Measures the baseline of a process before it is traced. A member that swimbench started reports its own RTTs, but
+ * the RTTs of any other process show only in its system calls. strace inflates RTTs, so for its baseline, bpftrace
+ * first records the same calls with little overhead.
  */
 import { join } from 'node:path'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
@@ -31,12 +31,12 @@ export async function measureControl(
 ): Promise<Control> {
   const capturePath = join(capture.folders.traces, CONTROL_NAME)
   const skipsBpftrace = target.agent !== undefined || tool !== 'strace'
-  await using watching = skipsBpftrace
+  await using attachment = skipsBpftrace
     ? undefined
     : await attachBpftrace(target, capturePath, signal)
   const usage = await capture.measureBaseline(target)
-  if (watching === undefined) return { usage }
-  await watching.stop()
+  if (attachment === undefined) return { usage }
+  await attachment.stop()
   const { report } = await analyzeFiles([capturePath])
   return { usage, rtt: roundTripsOf(report) }
 }
@@ -56,16 +56,16 @@ async function attachBpftrace(
 /** For processes that report no RTTs themselves: adds the RTTs from system calls to the tool's overhead. */
 export function withRoundTrips(
   cost: CaptureCost | null,
-  before: CallTiming | undefined,
+  baselineRtt: CallTiming | undefined,
   report: SyscallReport,
 ): CaptureCost | null {
   const watched = roundTripsOf(report)
   if (cost === null || cost.rttSource !== null) return cost
-  if (before === undefined || watched === undefined) return cost
+  if (baselineRtt === undefined || watched === undefined) return cost
   return {
     ...cost,
-    rttP50S: { control: before.p50S, watched: watched.p50S },
-    rttSamples: { control: before.count, watched: watched.count },
+    rttP50S: { control: baselineRtt.p50S, watched: watched.p50S },
+    rttSamples: { control: baselineRtt.count, watched: watched.count },
     rttSource: 'from system calls; baseline measured with bpftrace',
   }
 }

@@ -8,8 +8,8 @@ import { requireAvailable, type Tool, type ToolName } from '../../machine/tools/
 export type ToolChoice = ToolName | 'auto'
 
 /** The lowest overhead first. */
-const BY_COST: readonly ToolName[] = ['bpftrace', 'perf', 'strace']
-const WHY: Readonly<Record<ToolName, string>> = {
+const TOOLS_BY_OVERHEAD: readonly ToolName[] = ['bpftrace', 'perf', 'strace']
+const CHOICE_REASONS: Readonly<Record<ToolName, string>> = {
   bpftrace: 'it has the lowest overhead',
   perf: 'it has less overhead than strace, but does not capture datagrams',
   strace: 'it is the only available tracer, and stops the process twice per call',
@@ -29,31 +29,36 @@ export async function chooseTool(choice: ToolChoice, machine: Machine): Promise<
     const tool = TOOLS[choice]
     return { tool, version: requireAvailable(await tool.availability(machine)), why: undefined }
   }
-  const refused: Refusal[] = []
-  const chosen = await firstAvailable(BY_COST, machine, refused)
+  const refusals: Refusal[] = []
+  const chosen = await firstAvailable(TOOLS_BY_OVERHEAD, machine, refusals)
   if (chosen !== undefined) return chosen
-  const reasons = refused.map(({ reason }) => reason).join('; ')
+  const reasons = refusals.map(({ reason }) => reason).join('; ')
   throw new ToolUnavailableError(`no system call tracer is available: ${reasons}`, {
-    suggestion: refused.map(({ advice }) => advice).join(' Or: '),
+    suggestion: refusals.map(({ advice }) => advice).join(' Or: '),
   })
 }
 
 type Refusal = { readonly reason: string; readonly advice: string }
 
 async function firstAvailable(
-  [name, ...others]: readonly ToolName[],
+  [name, ...fallbacks]: readonly ToolName[],
   machine: Machine,
-  refused: Refusal[],
+  refusals: Refusal[],
 ): Promise<ChosenTool | undefined> {
   if (name === undefined) return undefined
   const tool = TOOLS[name]
   const available = await tool.availability(machine)
   if (!available.ok) {
-    refused.push(available)
-    return firstAvailable(others, machine, refused)
+    refusals.push(available)
+    return firstAvailable(fallbacks, machine, refusals)
   }
-  const why = [WHY[name], ...refused.map(({ reason }) => reason)].join('; ')
-  return { tool, version: available.version, why, next: () => firstAvailable(others, machine, []) }
+  const why = [CHOICE_REASONS[name], ...refusals.map(({ reason }) => reason)].join('; ')
+  return {
+    tool,
+    version: available.version,
+    why,
+    next: () => firstAvailable(fallbacks, machine, []),
+  }
 }
 
 /** Calls `attach` with each tracer until one succeeds, and `onFallback` for each change. Throws the last failure. */

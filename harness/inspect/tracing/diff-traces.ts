@@ -12,8 +12,8 @@ export type DiffedTraces = {
 }
 
 export async function diffTraces(a: string, b: string, resultsDir: string): Promise<DiffedTraces> {
-  const [one, other] = [await loadTrace(a, resultsDir), await loadTrace(b, resultsDir)]
-  const diff = diffSummaries(one.report, other.report)
+  const [traceA, traceB] = [await loadTrace(a, resultsDir), await loadTrace(b, resultsDir)]
+  const diff = diffSummaries(traceA.report, traceB.report)
   if (diff === undefined) {
     throw new UserError(
       'one of the captures has neither probe cycles nor timestamps, so rates cannot be compared',
@@ -24,7 +24,7 @@ export async function diffTraces(a: string, b: string, resultsDir: string): Prom
   }
   return {
     diff,
-    names: { a: one.name, b: other.name },
-    tools: { a: one.tool, b: other.tool },
+    names: { a: traceA.name, b: traceB.name },
+    tools: { a: traceA.tool, b: traceB.tool },
   }
 }

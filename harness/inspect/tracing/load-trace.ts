@@ -33,9 +33,9 @@ export async function loadTrace(argument: string, resultsDir: string): Promise<L
 
 /** Undefined when the argument names a recorded capture. */
 function rawFile(argument: string): string | undefined {
-  const found = statSync(argument, { throwIfNoEntry: false })
-  if (found === undefined) return undefined
-  if (!found.isDirectory()) return basename(argument) === CAPTURE_FILE ? undefined : argument
-  const inside = Object.values(TOOLS).map(({ captureName }) => join(argument, captureName))
-  return inside.find((path) => existsSync(path))
+  const stats = statSync(argument, { throwIfNoEntry: false })
+  if (stats === undefined) return undefined
+  if (!stats.isDirectory()) return basename(argument) === CAPTURE_FILE ? undefined : argument
+  const candidates = Object.values(TOOLS).map(({ captureName }) => join(argument, captureName))
+  return candidates.find((path) => existsSync(path))
 }

@@ -14,7 +14,7 @@ import { renderCapture } from '../../records/render-capture.ts'
 import { type AnalyzedTrace, analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import { ReportedRtts } from '../../records/syscalls/reported-rtts.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
-import { fewCycles } from '../capture/few-cycles.ts'
+import { fewCyclesWarnings } from '../capture/few-cycles.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -45,19 +45,20 @@ export async function recordTrace(
   options: TraceOptions,
   observer: CaptureObserver,
 ): Promise<Captured<SyscallCapture>> {
-  const first = await chooseTool(options.tool, thisMachine())
-  if (first.why !== undefined) observer.note(`Tracing with ${first.tool.name}: ${first.why}.`)
+  const preferredTool = await chooseTool(options.tool, thisMachine())
+  if (preferredTool.why !== undefined)
+    observer.note(`Tracing with ${preferredTool.tool.name}: ${preferredTool.why}.`)
   return recordCapture('syscalls', options, observer, async (capture) => {
-    const traced = await trace(options, observer, first, capture)
-    const { used, control, probes, known, warnings, seen: problems, ...facts } = traced
-    const path = pathOf(used, capture)
-    const analyzed = await analyzeFiles([path], known).catch(async (error: unknown) => {
+    const traced = await trace(options, observer, preferredTool, capture)
+    const { usedTool, control, probes, targetFacts, warnings, seen: problems, ...facts } = traced
+    const path = pathOf(usedTool, capture)
+    const analyzed = await analyzeFiles([path], targetFacts).catch(async (error: unknown) => {
       await refuseFullDisk(path)
       throw error
     })
-    const cycles = probes?.count(tracedWindow(capture.window, analyzed), known.address)
+    const cycles = probes?.count(tracedWindow(capture.window, analyzed), targetFacts.address)
     const report = cycles === undefined ? analyzed.report : withProbeCycles(analyzed.report, cycles)
-    const { tool, version } = used
+    const { tool, version } = usedTool
     const record: SyscallCapture = {
       ...capture.head,
       ...facts,
@@ -69,7 +70,7 @@ export async function recordTrace(
         ...warnings,
         ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
         ...(facts.outcome === 'target-ended' ? [endedWarning(facts.target.pid)] : []),
-        ...fewCycles(cyclesOf(report), facts.durationS),
+        ...fewCyclesWarnings(cyclesOf(report), facts.durationS),
         ...analyzed.warnings,
       ],
       syscalls: report,
@@ -79,13 +80,13 @@ export async function recordTrace(
   })
 }
 
-type Traced = Watched<readonly string[]> & {
-  readonly used: ChosenTool
+type TracingResult = Watched<readonly string[]> & {
+  readonly usedTool: ChosenTool
   readonly control: Control | undefined
   readonly probes: ProbeLog | undefined
   readonly warnings: readonly Warning[]
   /** What the analysis cannot learn from the calls. */
-  readonly known: {
+  readonly targetFacts: {
     readonly address: string | undefined
     readonly rtts: ReportedRtts
     readonly threadNames: ReadonlyMap<number, string>
@@ -96,15 +97,15 @@ type Traced = Watched<readonly string[]> & {
 async function trace(
   options: TraceOptions,
   observer: CaptureObserver,
-  first: ChosenTool,
+  preferredTool: ChosenTool,
   capture: Capturing,
-): Promise<Traced> {
+): Promise<TracingResult> {
   const { calls, hasControl, signal } = options
   await using target = await capture.open(options)
   const { address, probes } = target
   await capture.warmUp(target)
   const control = hasControl
-    ? await measureControl(capture, target, first.tool.name, signal)
+    ? await measureControl(capture, target, preferredTool.tool.name, signal)
     : undefined
   const threadNames = new Map<number, string>()
   const noteThreads = (): void => {
@@ -112,10 +113,10 @@ async function trace(
   }
   const rtts = new ReportedRtts()
   target.agent?.listen({ event: (event) => rtts.take(event) })
-  let used = first
+  let usedTool = preferredTool
   const attach = async (chosen: ChosenTool): Promise<Attachment> => {
-    if (chosen !== used) await removeLeftovers([pathOf(used, capture)])
-    used = chosen
+    if (chosen !== usedTool) await removeLeftovers([pathOf(usedTool, capture)])
+    usedTool = chosen
     const capturePath = pathOf(chosen, capture)
     return chosen.tool.attach({ pids: target.pids(), calls, capturePath, signal })
   }
@@ -125,12 +126,19 @@ async function trace(
     observer.note(`Warning: ${warning.message}`)
   }
   noteThreads()
-  const attachAny = () => attachFirst(first, attach, onFallback)
+  const attachAny = () => attachFirst(preferredTool, attach, onFallback)
   const watched = await capture.watch('tracing', target, attachAny, control?.usage)
   noteThreads()
   if (watched.outcome === 'complete') await probes?.settle(address, signal)
   const warnings = [...fallbacks, ...target.warnings()]
-  return { ...watched, used, control, probes, warnings, known: { address, rtts, threadNames } }
+  return {
+    ...watched,
+    usedTool,
+    control,
+    probes,
+    warnings,
+    targetFacts: { address, rtts, threadNames },
+  }
 }
 
 function pathOf({ tool }: ChosenTool, { folders }: Capturing): string {
@@ -139,14 +147,14 @@ function pathOf({ tool }: ChosenTool, { folders }: Capturing): string {
 
 /** A tracer also records while it starts and stops, bpftrace for up to a second. The cycles of that time count too. */
 function tracedWindow(
-  planned: TimeWindow,
+  plannedWindow: TimeWindow,
   { span, originS }: Pick<AnalyzedTrace, 'span' | 'originS'>,
 ): TimeWindow {
   const offsetNs = originS === 0 ? 0 : Number(BigInt(originS) * 10n ** 9n - monotonicEpochNs())
-  const fromNs = Math.min(planned.fromNs, span.firstNs + offsetNs)
-  const toNs = Math.max(planned.toNs, span.lastNs + offsetNs)
-  const marginNs = Math.max(planned.fromNs - fromNs, toNs - planned.toNs)
-  return marginNs <= MARGIN_NS_MAX ? { fromNs, toNs } : planned
+  const fromNs = Math.min(plannedWindow.fromNs, span.firstNs + offsetNs)
+  const toNs = Math.max(plannedWindow.toNs, span.lastNs + offsetNs)
+  const marginNs = Math.max(plannedWindow.fromNs - fromNs, toNs - plannedWindow.toNs)
+  return marginNs <= MARGIN_NS_MAX ? { fromNs, toNs } : plannedWindow
 }
 
 function endedWarning(pid: number): Warning {

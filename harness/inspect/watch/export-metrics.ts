@@ -29,7 +29,7 @@ const OUTCOMES = ['acked', 'indirect', 'tcp-only', 'no-direct-ack', 'failed']
 export class MetricsExport implements Watcher, AsyncDisposable {
   readonly #capture: LiveCapture
   readonly #subnets: readonly Subnet[]
-  readonly #recent = new ObservationStore({ windowS: WINDOW_S })
+  readonly #recentObservations = new ObservationStore({ windowS: WINDOW_S })
   readonly #probes = { made: tally(OUTCOMES), got: tally(OUTCOMES), elsewhere: tally(OUTCOMES) }
   #hosts: LocalHosts
   #metrics: WatchMetrics | undefined
@@ -48,13 +48,13 @@ export class MetricsExport implements Watcher, AsyncDisposable {
     capture: LiveCapture,
     { prometheus, local, note }: MetricsOptions,
   ): Promise<MetricsExport | undefined> {
-    const exported = new MetricsExport(capture, local)
+    const metricsExport = new MetricsExport(capture, local)
     let lastProblem = ''
-    exported.#metrics = await openWatchMetrics({
+    metricsExport.#metrics = await openWatchMetrics({
       prometheus,
       environment: process.env,
       version: implementation().version,
-      standing: () => exported.#standing(),
+      standing: () => metricsExport.#currentValues(),
       onProblem(problem) {
         if (problem !== lastProblem) note(problem)
         lastProblem = problem
@@ -64,20 +64,20 @@ export class MetricsExport implements Watcher, AsyncDisposable {
       const message = `--prometheus: port ${prometheus?.port} cannot be used (${systemCode(cause)})`
       throw new UserError(message, { suggestion: 'Choose a free port.', cause })
     })
-    return exported.#metrics && exported
+    return metricsExport.#metrics && metricsExport
   }
 
   onObservation(observation: Observation): void {
-    this.#recent.add(observation)
+    this.#recentObservations.add(observation)
     if (observation.kind === 'probe' && !observation.isRelayed) {
       const counts = this.#probes[this.#sideOf(observation)]
       counts[observation.outcome] = (counts[observation.outcome] ?? 0) + 1
     } else if (observation.kind === 'suspicion' && !observation.isConfirmation) {
       this.#metrics?.accusation(this.#sideOf(observation), 'suspect')
     } else if (observation.kind === 'membership' && observation.state === 'dead') {
-      const isFirst =
+      const isFirstReport =
         this.#capture.pipeline.observer.members.reporterCount(observation.subject) === 1
-      if (isFirst) this.#metrics?.accusation(this.#sideOf(observation), 'dead')
+      if (isFirstReport) this.#metrics?.accusation(this.#sideOf(observation), 'dead')
     }
   }
 
@@ -100,9 +100,9 @@ export class MetricsExport implements Watcher, AsyncDisposable {
     return this.#hosts.sideOf(members.addressOf(observer), members.addressOf(subject))
   }
 
-  #standing(): Standing {
+  #currentValues(): Standing {
     if (this.#findings === undefined) {
-      const { findings } = diagnose(this.#recent, [this.#capture.coverage()])
+      const { findings } = diagnose(this.#recentObservations, [this.#capture.coverage()])
       const ongoing = findings.filter(({ endedAtS }) => endedAtS === undefined)
       this.#findings = tally(
         CAUSES,

@@ -17,8 +17,8 @@ export class LastPackets implements AsyncDisposable {
   readonly #fileBytesMax: number
   #file: Capture
   #header: Buffer = Buffer.alloc(0)
-  #rest: Buffer = Buffer.alloc(0)
-  #written = 0
+  #incompleteBytes: Buffer = Buffer.alloc(0)
+  #writtenBytes = 0
 
   constructor(folder: string, fileBytesMax = FILE_BYTES_MAX) {
     this.path = join(folder, 'packets.pcap')
@@ -34,18 +34,19 @@ export class LastPackets implements AsyncDisposable {
 
   /** Takes tcpdump's output in chunks of any size. Only complete packets are written to disk. */
   async write(chunk: Buffer): Promise<void> {
-    let bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
+    let bytes =
+      this.#incompleteBytes.length === 0 ? chunk : Buffer.concat([this.#incompleteBytes, chunk])
     if (this.#header.length === 0) {
-      this.#rest = bytes
+      this.#incompleteBytes = bytes
       if (bytes.length < FILE_HEADER_BYTES) return
       this.#header = Buffer.from(bytes.subarray(0, FILE_HEADER_BYTES))
       await this.#append(this.#header)
       bytes = bytes.subarray(FILE_HEADER_BYTES)
     }
     const end = endOfPackets(bytes)
-    this.#rest = Buffer.from(bytes.subarray(end))
+    this.#incompleteBytes = Buffer.from(bytes.subarray(end))
     if (end === 0) return
-    if (this.#written + end > this.#fileBytesMax) await this.#rotate()
+    if (this.#writtenBytes + end > this.#fileBytesMax) await this.#rotate()
     await this.#append(bytes.subarray(0, end))
   }
 
@@ -54,7 +55,7 @@ export class LastPackets implements AsyncDisposable {
   }
 
   async #append(bytes: Buffer): Promise<void> {
-    this.#written += bytes.length
+    this.#writtenBytes += bytes.length
     await this.#file.write(bytes)
   }
 
@@ -63,7 +64,7 @@ export class LastPackets implements AsyncDisposable {
     await finishFile(this.path, this.#previousPath)
     this.#isRotated = true
     this.#file = new Capture(this.path)
-    this.#written = 0
+    this.#writtenBytes = 0
     await this.#append(this.#header)
   }
 }

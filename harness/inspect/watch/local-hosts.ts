@@ -11,29 +11,33 @@ import { readText } from '../../machine/process-info.ts'
 export type Subnet = { readonly address: string; readonly prefix: number }
 type Route = Subnet & { readonly device: string; readonly hasGateway: boolean }
 
-const [REMOTE, BEHIND, OWN] = [0, 1, 2]
+/**
+ * How near a member is, in increasing order: on another host, in a pod that this host routes for, or at its own
+ * address.
+ */
+const [REMOTE, LOCAL_POD, THIS_HOST] = [0, 1, 2]
 const CACHED_MAX = 4096
 const RTF_GATEWAY = 2
 
 export class LocalHosts {
-  readonly #own: ReadonlySet<string>
-  readonly #behind = new BlockList()
+  readonly #hostAddresses: ReadonlySet<string>
+  readonly #localSubnets = new BlockList()
   readonly #nearness = new RecentMap<string, number>(CACHED_MAX)
 
-  constructor(own: readonly string[], behind: readonly Subnet[]) {
-    this.#own = new Set(own)
-    for (const { address, prefix } of behind)
-      this.#behind.addSubnet(address, prefix, familyOf(address))
+  constructor(hostAddresses: readonly string[], localSubnets: readonly Subnet[]) {
+    this.#hostAddresses = new Set(hostAddresses)
+    for (const { address, prefix } of localSubnets)
+      this.#localSubnets.addSubnet(address, prefix, familyOf(address))
   }
 
   /** `subnets` replace those in the routing table. */
   static discover(subnets: readonly Subnet[]): LocalHosts {
-    const own = Object.values(networkInterfaces()).flatMap((all = []) =>
-      all.map(({ address }) => address),
+    const hostAddresses = Object.values(networkInterfaces()).flatMap((interfaceInfos = []) =>
+      interfaceInfos.map(({ address }) => address),
     )
-    const behind =
+    const localSubnets =
       subnets.length > 0 ? subnets : podSubnets(readText('/proc/net/route'), leavesHost)
-    return new LocalHosts(own, behind)
+    return new LocalHosts(hostAddresses, localSubnets)
   }
 
   /** For a probe or suspicion by `observer` of `subject`. */
@@ -47,9 +51,13 @@ export class LocalHosts {
     const cached = this.#nearness.get(member)
     if (cached !== undefined) return cached
     const host = hostOf(member).replace(/^\[|\]$/g, '')
-    const isBehind =
-      isIP(host) !== 0 && (host.startsWith('127.') || this.#behind.check(host, familyOf(host)))
-    return this.#nearness.set(member, this.#own.has(host) ? OWN : isBehind ? BEHIND : REMOTE)
+    const isInLocalSubnet =
+      isIP(host) !== 0 &&
+      (host.startsWith('127.') || this.#localSubnets.check(host, familyOf(host)))
+    return this.#nearness.set(
+      member,
+      this.#hostAddresses.has(host) ? THIS_HOST : isInLocalSubnet ? LOCAL_POD : REMOTE,
+    )
   }
 }
 
@@ -72,10 +80,11 @@ export function podSubnets(table: string, isUplink: (device: string) => boolean)
   if (byDevice.length < 2) return []
   return byDevice
     .filter(
-      ([device, own]) =>
-        own.every(({ hasGateway, prefix }) => !hasGateway && prefix > 0) && !isUplink(device),
+      ([device, deviceRoutes]) =>
+        deviceRoutes.every(({ hasGateway, prefix }) => !hasGateway && prefix > 0) &&
+        !isUplink(device),
     )
-    .flatMap(([, own]) => own.map(({ address, prefix }) => ({ address, prefix })))
+    .flatMap(([, deviceRoutes]) => deviceRoutes.map(({ address, prefix }) => ({ address, prefix })))
 }
 
 function parseRoute(line: string): Route {

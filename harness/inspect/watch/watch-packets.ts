@@ -27,7 +27,7 @@ export type WatchOptions = MetricsOptions & {
   readonly spectator: Spectator | undefined
 }
 
-type Watched = {
+type WatchResult = {
   readonly diagnosis: Diagnosis
   readonly folder: string
   readonly paths: readonly string[]
@@ -41,7 +41,7 @@ const FIRST_PACKET_TICKS = 10
 export const OBSERVATIONS_MAX = 200_000
 
 /** Runs until `signal` aborts. */
-export async function watchPackets(options: WatchOptions): Promise<Watched> {
+export async function watchPackets(options: WatchOptions): Promise<WatchResult> {
   const { port, keys, tracesDir, signal, display, spectator } = options
   const store = new ObservationStore({ capacity: OBSERVATIONS_MAX })
   const watchers: Watcher[] = [display, { onObservation: (observation) => store.add(observation) }]
@@ -60,7 +60,7 @@ export async function watchPackets(options: WatchOptions): Promise<Watched> {
   if (capture.datagrams.understood > 0 || diagnosis.findings.length > 0)
     return { diagnosis, folder, paths }
   throw new UserError(`no gossip could be read on port ${port}`, {
-    suggestion: adviceOn(capture, options),
+    suggestion: noGossipAdvice(capture, options),
   })
 }
 
@@ -111,7 +111,7 @@ async function runTcpdump(
     const members = capture.members().size
     for (const watcher of watchers) watcher.onTick?.(members)
     if (++ticks === FIRST_PACKET_TICKS && capture.datagrams.understood === 0) {
-      note(`No packet can be read so far. ${adviceOn(capture, options)}`)
+      note(`No packet can be read so far. ${noGossipAdvice(capture, options)}`)
     }
   }, TICK_MS)
   try {
@@ -146,7 +146,7 @@ function captureFilter(port: number): string {
   ].join(' or ')
 }
 
-function adviceOn({ datagrams }: LiveCapture, { port, keys }: WatchOptions): string {
+function noGossipAdvice({ datagrams }: LiveCapture, { port, keys }: WatchOptions): string {
   if (datagrams.unread === 0)
     return `Check that members on this host gossip on port ${port}, without TLS.`
   return keys.length > 0

@@ -19,7 +19,7 @@ import { LIVE_PROBES_MAX, type LiveSource } from '../../run/live/spectator.ts'
 import type { Watcher } from './watcher.ts'
 
 /** The page shows a matrix of the most recently seen members. */
-const SHOWN_MAX = 512
+const DISPLAYED_MEMBERS_MAX = 512
 const CHANGES_MAX = 2 ** 16
 
 export class WatchedSource implements LiveSource, Watcher {
@@ -29,9 +29,12 @@ export class WatchedSource implements LiveSource, Watcher {
   readonly #probes = new ProbeSample(LIVE_PROBES_MAX)
   readonly #unanswered = new UnansweredLog()
   readonly #changes: ViewChange[] = []
-  readonly #views = new ViewTracker({ onChange: (event) => this.#onChange(event) }, SHOWN_MAX)
+  readonly #views = new ViewTracker(
+    { onChange: (event) => this.#onChange(event) },
+    DISPLAYED_MEMBERS_MAX,
+  )
   /** Pairs of prober and target. A quiet cluster sends no updates, but a member probes only peers that it considers members. */
-  readonly #probed = new RecentMap<string, 'alive'>(CHANGES_MAX)
+  readonly #probedPairs = new RecentMap<string, 'alive'>(CHANGES_MAX)
 
   constructor(capture: LiveCapture, port: number, store: ObservationStore) {
     this.#store = store
@@ -56,7 +59,7 @@ export class WatchedSource implements LiveSource, Watcher {
       outcome: cycleOutcome(ping),
     })
     this.#unanswered.add(ping)
-    this.#probed.set(`${agent} ${target}`, 'alive')
+    this.#probedPairs.set(`${agent} ${target}`, 'alive')
   }
 
   nowS(): number {
@@ -66,7 +69,7 @@ export class WatchedSource implements LiveSource, Watcher {
 
   look(): LiveState {
     const table = this.#probes.build()
-    const members = [...this.#capture.members()].slice(-SHOWN_MAX).sort()
+    const members = [...this.#capture.members()].slice(-DISPLAYED_MEMBERS_MAX).sort()
     return {
       title: `Port ${this.#port}, from its packets`,
       isPartial: true,
@@ -79,7 +82,9 @@ export class WatchedSource implements LiveSource, Watcher {
       views: members.map(([observer]) =>
         members.map(
           ([peer]) =>
-            this.#views.statusOf(observer, peer) ?? this.#probed.get(`${observer} ${peer}`) ?? null,
+            this.#views.statusOf(observer, peer) ??
+            this.#probedPairs.get(`${observer} ${peer}`) ??
+            null,
         ),
       ),
       story: {

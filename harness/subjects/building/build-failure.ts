@@ -30,9 +30,10 @@ export async function toolchainProblem(
 ): Promise<BuildError | undefined> {
   const { name, pinned, toolchain, toolchainMin } = library
   if (purpose === 'run' && !toolchain.isRuntime) return undefined
-  const found = await toolchain.findVersion(machine)
-  const tool = found && purpose === 'build' ? await toolchain.missingTool?.(machine) : undefined
-  if (found === undefined || tool !== undefined) {
+  const installedVersion = await toolchain.findVersion(machine)
+  const tool =
+    installedVersion && purpose === 'build' ? await toolchain.missingTool?.(machine) : undefined
+  if (installedVersion === undefined || tool !== undefined) {
     return new BuildError(
       'missing-toolchain',
       `${name} ${version} needs ${tool ?? toolchain.name}, which is not installed`,
@@ -40,9 +41,9 @@ export async function toolchainProblem(
     )
   }
   const isMinimumKnown = version === pinned || toolchain.isRuntime
-  if (!isMinimumKnown || isAtLeast(found, toolchainMin)) return undefined
+  if (!isMinimumKnown || isAtLeast(installedVersion, toolchainMin)) return undefined
   if (await toolchain.upgradesItself?.(machine)) return undefined
-  return tooOld({ library, version }, found, toolchainMin, machine)
+  return oldToolchainError({ library, version }, installedVersion, toolchainMin, machine)
 }
 
 /** Classifies the output of a failed build step. */
@@ -64,7 +65,7 @@ export async function stepFailure(
     new BuildError(kind, `${message}:\n${excerpt(output, match?.index)}`, suggestion)
   switch (kind) {
     case 'old-toolchain':
-      return tooOld(target, await toolchain.findVersion(machine), match?.[1], machine)
+      return oldToolchainError(target, await toolchain.findVersion(machine), match?.[1], machine)
     case 'missing-toolchain':
       return failure(
         `${subject} needs a build tool that is not installed`,
@@ -91,19 +92,24 @@ export function sourceAdvice({ name, pinned }: Library): string {
   return `Name a published version (${name}@${pinned}) or the folder of a checkout (${name}@../${name}).`
 }
 
-function tooOld(
+function oldToolchainError(
   { library: { name, toolchain, toolchainMin }, version }: BuildTarget,
-  found: string | undefined,
-  needed: string | undefined,
+  installedVersion: string | undefined,
+  requiredVersion: string | undefined,
   machine: Machine,
 ): BuildError {
-  const installed = found === undefined ? toolchain.name : `${toolchain.name} ${found}`
-  const requirement = needed === undefined ? 'a newer version' : `${needed} or later`
-  const wanted = needed !== undefined && isAtLeast(needed, toolchainMin) ? needed : toolchainMin
+  const installed =
+    installedVersion === undefined ? toolchain.name : `${toolchain.name} ${installedVersion}`
+  const requirement =
+    requiredVersion === undefined ? 'a newer version' : `${requiredVersion} or later`
+  const versionToInstall =
+    requiredVersion !== undefined && isAtLeast(requiredVersion, toolchainMin)
+      ? requiredVersion
+      : toolchainMin
   return new BuildError(
     'old-toolchain',
     `${installed} is too old: ${name} ${version} needs ${requirement}`,
-    toolchain.install(machine, wanted),
+    toolchain.install(machine, versionToInstall),
   )
 }
 
@@ -111,6 +117,7 @@ function tooOld(
 function excerpt(output: string, index: number | undefined): string {
   const start = index === undefined ? 0 : output.lastIndexOf('\n', index) + 1
   const lines = output.slice(start).replace(MAVEN_EPILOGUE, '').match(/^.*\S/gm) ?? []
-  const shown = index === undefined ? lines.slice(-EXCERPT_LINES) : lines.slice(0, EXCERPT_LINES)
-  return shown.map((line) => `  ${line.slice(0, EXCERPT_LINE_CHARS)}`).join('\n')
+  const excerptLines =
+    index === undefined ? lines.slice(-EXCERPT_LINES) : lines.slice(0, EXCERPT_LINES)
+  return excerptLines.map((line) => `  ${line.slice(0, EXCERPT_LINE_CHARS)}`).join('\n')
 }

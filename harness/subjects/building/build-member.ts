@@ -25,14 +25,14 @@ export type BuiltMember = {
   readonly checkout: string | undefined
 }
 
-/** `place` is the text after `@`, if any. A cached build needs neither the compiler nor the network. */
+/** `versionOrPath` is the text after `@`, if any. A cached build needs neither the compiler nor the network. */
 export async function buildMember(
   library: Library,
-  place: string | undefined,
+  versionOrPath: string | undefined,
   note: (text: string) => void,
 ): Promise<BuiltMember> {
   const machine = thisMachine()
-  const source = await resolveSource(library, place, machine)
+  const source = await resolveSource(library, versionOrPath, machine)
   const { version } = source
   const folder = await cachePath(library, source)
   const target = { library, version }
@@ -56,7 +56,10 @@ export async function examineLibrary(library: Library, machine: Machine): Promis
   return finding(name, 'ok', `${version}, ${isBuilt ? 'cached' : 'built on first use'}`)
 }
 
-/** By folder. These files are not compiled into `dist`, so the installed package has them at the same place. */
+/**
+ * The member's source files, by folder. They are not compiled into `dist`, so the installed package has them at the
+ * same path.
+ */
 function memberFiles({ name, files, toolchain }: Library): [string, readonly string[]][] {
   const root = dirname(findPackageJSON(import.meta.url) ?? '.')
   return Object.entries({ building: toolchain.sharedFiles ?? [], [name]: files }).map(

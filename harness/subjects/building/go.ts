@@ -57,10 +57,13 @@ export const go: Toolchain = {
   ],
 }
 
-/** The executable is named after the last part of the module's path. `forked`: a dependency that it replaces. */
+/**
+ * Builds members against a Go module. The executable is named after the last part of the module's path.
+ * `forkedModule` names a dependency that the module replaces with a fork.
+ */
 export function goModule(
   module: string,
-  forked?: string,
+  forkedModule?: string,
 ): Pick<Library, 'toolchain' | 'isIn' | 'resolve' | 'compile'> {
   return {
     toolchain: go,
@@ -75,7 +78,12 @@ export function goModule(
     async compile(build) {
       const { source, scratch, output, run } = build
       const isLocked = source.from === 'release' && source.isPinned
-      if (!isLocked) await unlock(module, build, forked && (await forkOf(module, forked, build)))
+      if (!isLocked)
+        await dropPinnedVersions(
+          module,
+          build,
+          forkedModule && (await replaceDirectiveFor(module, forkedModule, build)),
+        )
       const executable = join(output, module.replace(/.*\//, ''))
       const mode = isLocked ? '-mod=readonly' : '-mod=mod'
       await run('go', ['build', mode, '-buildvcs=false', '-o', executable, '.'], {
@@ -87,7 +95,11 @@ export function goModule(
 }
 
 /** Drops our pins, so that another version gets the dependencies that its own go.mod names. */
-async function unlock(module: string, { source, scratch }: Build, fork = ''): Promise<void> {
+async function dropPinnedVersions(
+  module: string,
+  { source, scratch }: Build,
+  fork = '',
+): Promise<void> {
   const requirement =
     source.from === 'checkout'
       ? `require ${module} v0.0.0\nreplace ${module} => ${JSON.stringify(source.folder)}`
@@ -97,12 +109,16 @@ async function unlock(module: string, { source, scratch }: Build, fork = ''): Pr
 }
 
 /** Go ignores the `replace` directives of dependencies, so the member must repeat the library's. */
-async function forkOf(module: string, forked: string, { source, run }: Build): Promise<string> {
+async function replaceDirectiveFor(
+  module: string,
+  forkedModule: string,
+  { source, run }: Build,
+): Promise<string> {
   const args = ['list', '-m', '-f', '{{.GoMod}}', `${module}@${source.version}`]
   const manifest =
     source.from === 'checkout'
       ? await readManifest(source.folder, 'go.mod')
       : await readText((await run('go', args, GO_ENVIRONMENT)).trim())
-  const line = manifest.split('\n').find((text) => text.includes(`${forked} =>`))
-  return line === undefined ? '' : `replace ${line.slice(line.indexOf(forked))}`
+  const line = manifest.split('\n').find((text) => text.includes(`${forkedModule} =>`))
+  return line === undefined ? '' : `replace ${line.slice(line.indexOf(forkedModule))}`
 }

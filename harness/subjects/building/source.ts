@@ -14,10 +14,10 @@ const EXACT_VERSION = /^v?(\d{1,9}\.\d{1,9}\.\d[\w.+-]{0,80})$/
 const REVISION = /^\w[\w.+-]{0,100}$/
 const PATH = /^\.|[/\\]/
 
-/** Without `place`, the pinned version. Only a branch, a commit or a partial version needs the registry. */
+/** Without `versionOrPath`, the pinned version. Only a branch, a commit or a partial version needs the registry. */
 export async function resolveSource(
   library: Library,
-  place: string | undefined,
+  versionOrPath: string | undefined,
   machine: Machine,
 ): Promise<Source> {
   const { name, pinned } = library
@@ -28,25 +28,26 @@ export async function resolveSource(
   })
   const refusal = (message: string) =>
     new UserError(message, { suggestion: sourceAdvice(library), exitCode: 2 })
-  if (place === undefined) return release(pinned)
+  if (versionOrPath === undefined) return release(pinned)
 
   // Shells do not expand a tilde after `@`.
-  const folder = resolve(place.replace(/^~(?=\/)/, homedir))
+  const folder = resolve(versionOrPath.replace(/^~(?=\/)/, homedir))
   if (await library.isIn(folder)) {
     return { from: 'checkout', folder, version: await checkoutVersion(folder, machine) }
   }
-  if (PATH.test(place)) {
+  if (PATH.test(versionOrPath)) {
     const problem = existsSync(folder) ? `is not a checkout of ${name}` : 'does not exist'
     throw refusal(`${JSON.stringify(folder)} ${problem}`)
   }
 
-  const [, exact] = EXACT_VERSION.exec(place) ?? []
-  if (exact !== undefined) return release(pinned.startsWith('v') ? `v${exact}` : exact)
-  if (library.resolve === undefined || !REVISION.test(place)) {
-    throw refusal(`${JSON.stringify(place)} is not a valid version of ${name}`)
+  const [, exactVersion] = EXACT_VERSION.exec(versionOrPath) ?? []
+  if (exactVersion !== undefined)
+    return release(pinned.startsWith('v') ? `v${exactVersion}` : exactVersion)
+  if (library.resolve === undefined || !REVISION.test(versionOrPath)) {
+    throw refusal(`${JSON.stringify(versionOrPath)} is not a valid version of ${name}`)
   }
-  const target = { library, version: place }
+  const target = { library, version: versionOrPath }
   const problem = await toolchainProblem(target, machine)
   if (problem !== undefined) throw problem
-  return release(await library.resolve(place, stepRunner(target, tmpdir())))
+  return release(await library.resolve(versionOrPath, stepRunner(target, tmpdir())))
 }

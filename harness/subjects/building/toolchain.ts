@@ -3,15 +3,15 @@ import type { Machine } from '../../machine/doctor/finding.ts'
 
 export interface Toolchain {
   readonly name: string
-  /** Whether members also need it to run, as with an interpreter. */
+  /** Whether members also need the toolchain to run, as with an interpreter. */
   readonly isRuntime?: boolean
-  /** Source files in this folder that all its members use. They are copied next to a library's `files`. */
+  /** Source files in this folder that all members in this language use. They are copied next to a library's `files`. */
   readonly sharedFiles?: readonly string[]
   /** Matches the names of environment variables that change a build. They are part of the cache key. */
   readonly buildVariables?: RegExp
-  /** Undefined if it is not installed. */
+  /** Undefined if the toolchain is not installed. */
   findVersion(machine: Machine): Promise<string | undefined>
-  /** A further tool that builds need and that is not installed. */
+  /** Returns the name of another tool that builds need, if that tool is not installed. */
   missingTool?(machine: Machine): Promise<string | undefined>
   /** Whether it downloads a newer version of itself when a build needs one. */
   upgradesItself?(machine: Machine): Promise<boolean>

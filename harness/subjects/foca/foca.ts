@@ -113,7 +113,7 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
   })
 }
 
-/** What `settings.rs` reads. */
+/** The settings in the format that `settings.rs` reads. */
 function memberSettings(member: Pick<Member, 'preset' | 'protocol' | 'changed' | 'own'>): object {
   const own = Object.entries(member.own ?? {}).map(([name, { value }]) => [name, value])
   return { preset: member.preset, ...changedSettings(member), own: Object.fromEntries(own) }
@@ -125,8 +125,10 @@ export function changedSettings({
   protocol,
   changed,
 }: Pick<Member, 'preset' | 'protocol' | 'changed'>): Partial<ProtocolConfig> {
-  const usual = configure(preset, DEFAULTS)
-  const keys = SETTINGS.filter((key) => changed.includes(key) || protocol[key] !== usual[key])
+  const presetDefaults = configure(preset, DEFAULTS)
+  const keys = SETTINGS.filter(
+    (key) => changed.includes(key) || protocol[key] !== presetDefaults[key],
+  )
   return Object.fromEntries(keys.map((key) => [key, protocol[key]]))
 }
 

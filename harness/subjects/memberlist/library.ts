@@ -32,8 +32,10 @@ export const library: Library = {
       if (!canRetry || source.from !== 'checkout') throw error
       // Debian's packages may have the checkout's dependencies.
       await placeInGoPath(source.folder, build)
-      await compileInGoPath(build).catch((second: unknown) => {
-        throw /cannot find package|is not in (?:GOROOT|std)/.test(String(second)) ? error : second
+      await compileInGoPath(build).catch((goPathError: unknown) => {
+        throw /cannot find package|is not in (?:GOROOT|std)/.test(String(goPathError))
+          ? error
+          : goPathError
       })
     }
   },

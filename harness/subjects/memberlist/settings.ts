@@ -34,7 +34,7 @@ export function configOverrides(
   return overridesOf(translate, PRESETS[preset], protocol, changed)
 }
 
-/** As Go reads them from JSON. */
+/** Converts the settings from `--set` to the JSON values that Go reads, with durations in nanoseconds. */
 export function ownFields(own: OwnSettings): Readonly<Record<string, number | boolean>> {
   return Object.fromEntries(
     Object.entries(own).map(([name, { kind, value }]) => [

@@ -9,14 +9,14 @@ import { configOverrides } from './settings.ts'
 const PARTS = ['member', 'gossip', 'network', 'tcp'].map((part) => `simulated-${part}.go`)
 const MIB = 2 ** 20
 
-const TCP: Warning = {
+const TCP_WARNING: Warning = {
   code: 'simulated-tcp',
   message:
     "TCP is modelled: lost segments are sent again on Linux's timers, and there is no congestion control",
   advice: 'Confirm results that depend on TCP probes or state sync with swimbench run.',
 }
 
-const PAUSE: Warning = {
+const PAUSE_WARNING: Warning = {
   code: 'simulated-pause',
   message:
     "pauses are approximate: memberlist's timers cannot be frozen, so a pause holds only a member's packets and events",
@@ -54,9 +54,9 @@ export const simulator: LibrarySimulator = {
     ...(faults.some(
       ({ kind, protocol }) => (kind === 'loss' || kind === 'rate') && protocol !== 'udp',
     )
-      ? [TCP]
+      ? [TCP_WARNING]
       : []),
-    ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+    ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE_WARNING] : []),
     ...disagreementWarnings(DISAGREEMENTS, faults),
   ],
 }

@@ -31,7 +31,7 @@ const WARMUP_MS = 20_000
 /** Sync partners are random. Four members all miss an isolated seed in six rounds with probability 0.75²⁴, or 0.1%. */
 const REPAIR_SYNCS = 6
 
-/** It has no Lifeguard. A join that times out is retried only at a later sync. */
+/** scalecube has no Lifeguard extensions. A join that times out is retried only at a later sync. */
 const DEFAULTS: Partial<ProtocolConfig> = {
   suspicionGrows: false,
   suspicionStretch: 1,
@@ -75,16 +75,16 @@ export const scalecube: KnownImplementation = builtIn({
     'Uses the TCP transport and the default codec, Java serialization, with a class filter. Packet loss becomes delay.',
     `CPU time and memory include the JVM, which runs with ${JVM_FLAGS.join(' ')}.`,
   ],
-  suspicionTimeoutMs: (protocol, nodes) => atSize(protocol, nodes).suspicionMs,
-  predictDetection: (protocol, nodes) => swimDetection(atSize(protocol, nodes), nodes),
+  suspicionTimeoutMs: (protocol, nodes) => scaledToSize(protocol, nodes).suspicionMs,
+  predictDetection: (protocol, nodes) => swimDetection(scaledToSize(protocol, nodes), nodes),
   guarantees,
 })
 
 function guarantees(protocol: ProtocolConfig): Guarantees {
   return {
-    ...swimGuarantees(atSize(protocol, CASE_MEMBERS)),
+    ...swimGuarantees(scaledToSize(protocol, CASE_MEMBERS)),
     // Departed members count towards the cluster size until they are removed.
-    detectionMs: swimGuarantees(atSize(protocol, 2 * CASE_MEMBERS)).detectionMs,
+    detectionMs: swimGuarantees(scaledToSize(protocol, 2 * CASE_MEMBERS)).detectionMs,
     repairMs: REPAIR_SYNCS * protocol.antiEntropyMs,
     notGuaranteed: { 'udp-blocked': 'The case does not apply: scalecube uses no UDP.' },
   }
@@ -101,7 +101,7 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
 }
 
 /** The settings with the actual suspicion timeout, as in scalecube's `ClusterMath.suspicionTimeout`. */
-function atSize(protocol: ProtocolConfig, nodes: number): ProtocolConfig {
+function scaledToSize(protocol: ProtocolConfig, nodes: number): ProtocolConfig {
   return { ...protocol, suspicionMs: protocol.suspicionMs * (32 - Math.clz32(nodes)) }
 }
 

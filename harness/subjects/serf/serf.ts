@@ -22,5 +22,5 @@ const serfLibrary: BuiltInAdapter = {
 
 export const serf: KnownImplementation = {
   ...builtIn(findProgram('serf') === undefined ? serfLibrary : serfAgent),
-  at: (place) => builtIn(serfLibrary, place),
+  at: (versionOrPath) => builtIn(serfLibrary, versionOrPath),
 }

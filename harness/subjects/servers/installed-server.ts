@@ -16,7 +16,7 @@ export type Server = {
   readonly install: string
 }
 
-type Found = { readonly file: string; readonly version: string }
+type ServerExecutable = { readonly file: string; readonly version: string }
 
 export function installedServer(
   server: Server,
@@ -26,10 +26,10 @@ export function installedServer(
     name,
     async findVersion(machine, at) {
       if (at !== undefined) return (await findServer(server, machine, at)).version
-      return (await identify(server, machine, executables))[0]?.version
+      return (await findExecutables(server, machine, executables))[0]?.version
     },
     async examine(machine) {
-      const [found] = await identify(server, machine, executables)
+      const [found] = await findExecutables(server, machine, executables)
       return found
         ? finding(name, 'ok', found.version)
         : finding(name, 'missing', 'not installed', install)
@@ -46,16 +46,16 @@ async function findServer(
   server: Server,
   machine: Machine,
   at: string | undefined,
-): Promise<Found> {
+): Promise<ServerExecutable> {
   const { name, executables, install } = server
-  const byPath = `${name}@/path/to/${executables[0]}`
+  const pathExample = `${name}@/path/to/${executables[0]}`
   if (at?.includes('/')) {
-    const [found] = await identify(server, machine, [resolve(at)])
+    const [found] = await findExecutables(server, machine, [resolve(at)])
     if (found !== undefined) return found
     const problem = existsSync(at) ? `is not a working ${name} executable` : 'does not exist'
-    refuse(`${at} ${problem}`, `Name the executable itself: ${byPath}.`)
+    refuse(`${at} ${problem}`, `Name the executable itself: ${pathExample}.`)
   }
-  const installed = await identify(server, machine, executables)
+  const installed = await findExecutables(server, machine, executables)
   if (installed.length === 0)
     throw new ToolUnavailableError(`${name} is not installed`, { suggestion: install })
   const prefix = at === undefined ? '' : `${at.replace(/^v/, '')}.`
@@ -63,16 +63,17 @@ async function findServer(
   if (found !== undefined) return found
   const versions = installed.map(({ version }) => version).join(' and ')
   throw new ToolUnavailableError(`${name} ${at} is not installed (found ${versions})`, {
-    suggestion: `swimbench does not download ${name}. Install that version and pass ${byPath}.`,
+    suggestion: `swimbench does not download ${name}. Install that version and pass ${pathExample}.`,
   })
 }
 
-async function identify(
+/** Runs each file with `--version`, and returns those that print this server's version. */
+async function findExecutables(
   server: Server,
   machine: Machine,
   files: readonly string[],
-): Promise<Found[]> {
-  const found: Found[] = []
+): Promise<ServerExecutable[]> {
+  const found: ServerExecutable[] = []
   for (const file of files) {
     const output = await machine.run(file, ['--version'])
     const [, version] = server.version.exec(output?.text ?? '') ?? []

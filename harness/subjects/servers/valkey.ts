@@ -27,11 +27,12 @@ export const valkey = builtIn({
   poll: { trigger: /ready to accept|fail/i, members: listNodes },
   async join(member) {
     // After a restart, nodes.conf has the slot and the peers.
-    const nodes = await ask(member, 'CLUSTER NODES')
-    if (!/myself.* connected \d/.test(nodes)) await ask(member, `CLUSTER ADDSLOTS ${member.index}`)
+    const nodes = await sendCommand(member, 'CLUSTER NODES')
+    if (!/myself.* connected \d/.test(nodes))
+      await sendCommand(member, `CLUSTER ADDSLOTS ${member.index}`)
     if (parseNodes(nodes, member.address).length > 1) return
     for (const seed of member.seeds)
-      await ask(member, `CLUSTER MEET ${hostOf(seed)} ${portOf(seed)}`)
+      await sendCommand(member, `CLUSTER MEET ${hostOf(seed)} ${portOf(seed)}`)
   },
   leave: 'none',
   settings: ['suspicionMs'],
@@ -79,10 +80,10 @@ export function parseNodes(text: string, ownAddress: string): Peer[] {
 }
 
 async function listNodes(member: RunningMember): Promise<Peer[]> {
-  return parseNodes(await ask(member, 'CLUSTER NODES'), member.address)
+  return parseNodes(await sendCommand(member, 'CLUSTER NODES'), member.address)
 }
 
-async function ask(member: RunningMember, command: string): Promise<string> {
+async function sendCommand(member: RunningMember, command: string): Promise<string> {
   const answer = await member.request(socketOf(member), `${command}\r\nQUIT\r\n`)
   if (!answer.startsWith('-') && answer.endsWith('+OK\r\n')) return answer
   throw new Error(`${command} failed: ${answer.split('\r\n')[0]}`)

@@ -12,31 +12,32 @@ import { validateAdapter } from './validate-adapter.ts'
 
 /** `./mine.ts`, `./mine.ts@v1.2` */
 const FILE = /^(.+\.[cm]?[jt]s)(?:@(.+))?$/
-/** No git ref starts like this. */
+/** A path that starts with `/`, `./` or `../`, as no git ref does. */
 const PATH = /^\.{0,2}\/\S+$/
 
-const objects = new Map<string, Implementation>()
+const registeredAdapters = new Map<string, Implementation>()
 
 /** Jobs take their arguments as text, so they refer to an adapter object by a key. No git ref can have that name. */
 export function registerAdapter(value: unknown): Disposable & { readonly key: string } {
   const implementation = adapterObject(value)
   let key = `${implementation.name} (adapter)`
-  for (let copy = 2; objects.has(key); copy++) key = `${implementation.name} (adapter ${copy})`
-  objects.set(key, implementation)
-  return { key, [Symbol.dispose]: () => void objects.delete(key) }
+  for (let copy = 2; registeredAdapters.has(key); copy++)
+    key = `${implementation.name} (adapter ${copy})`
+  registeredAdapters.set(key, implementation)
+  return { key, [Symbol.dispose]: () => void registeredAdapters.delete(key) }
 }
 
 export function adapterObject(value: unknown): Implementation {
-  return fromAdapter(checked(value, 'adapter'))
+  return fromAdapter(validateAndGuard(value, 'adapter'))
 }
 
 /**
- * Undefined if `asked` names neither a registered object nor an adapter file. With `folder`, a checkout of another
+ * Undefined if `spec` names neither a registered object nor an adapter file. With `folder`, a checkout of another
  * commit, members run there, and the adapter is that commit's. A commit from before the adapter gets the current one.
  */
-export function userAdapter(asked: string, folder?: string): Implementation | undefined {
-  const [, path, at] = FILE.exec(asked) ?? []
-  if (path === undefined || objects.has(asked)) return objects.get(asked)
+export function userAdapter(spec: string, folder?: string): Implementation | undefined {
+  const [, path, at] = FILE.exec(spec) ?? []
+  if (path === undefined || registeredAdapters.has(spec)) return registeredAdapters.get(spec)
   if (existsSync(path) || existsSync(resolve(folder ?? '.', path)))
     return adapterIn(path, at, folder)
   if (!PATH.test(path)) return undefined
@@ -47,10 +48,10 @@ export function userAdapter(asked: string, folder?: string): Implementation | un
 }
 
 function adapterIn(path: string, at: string | undefined, folder?: string): Implementation {
-  const place =
+  const pathInCheckout =
     folder === undefined || path.startsWith('..') ? resolve(path) : resolve(folder, path)
-  const source = existsSync(place) ? place : resolve(path)
-  const adapter = checked(load(path, source, place), `adapter ${path}`)
+  const source = existsSync(pathInCheckout) ? pathInCheckout : resolve(path)
+  const adapter = validateAndGuard(load(path, source, pathInCheckout), `adapter ${path}`)
   if (at !== undefined && adapter.prepare === undefined) {
     const suggestion = `Remove @${at}, or add a prepare({ at }) function.`
     refuse(`adapter ${path} cannot select a version`, suggestion)
@@ -68,9 +69,9 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   }
 }
 
-function load(path: string, source: string, place: string): unknown {
+function load(path: string, source: string, pathInCheckout: string): unknown {
   try {
-    return requireUserModule(source, place)
+    return requireUserModule(source, pathInCheckout)
   } catch (error) {
     throw new UserError(`adapter ${path} cannot be read: ${messageOf(error)}`, {
       suggestion: `The file must be a TypeScript or JavaScript module with "export default { … }" and no top-level await. To run it as a member instead, quote a command: 'node ${path} {address} {seeds}'.`,
@@ -80,7 +81,7 @@ function load(path: string, source: string, place: string): unknown {
   }
 }
 
-function checked(value: unknown, subject: string): Adapter {
+function validateAndGuard(value: unknown, subject: string): Adapter {
   validateAdapter(value, subject)
   return withGuardedCallbacks(value, subject)
 }

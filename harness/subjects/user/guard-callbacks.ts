@@ -13,7 +13,7 @@ export type Limits = { readonly callMs: number; readonly prepareMs: number }
 
 const LIMITS: Limits = { callMs: 10_000, prepareMs: 600_000 }
 const PREPARE_NOTE_MS = 5000
-/** What a template literal makes of a misspelt field. */
+/** Matches the text that a template literal produces for a misspelt field, such as `--bind=undefined`. */
 const UNDEFINED_VALUE = /^(?:\S*[=:])?undefined(?:$|[:/])/
 
 const text = z
@@ -88,7 +88,7 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
       `Fix the adapter's ${step} function. See docs/your-implementation.md.`,
     )
   }
-  const checked = <Result>(step: keyof typeof RESULTS, result: Result): Result => {
+  const validateResult = <Result>(step: keyof typeof RESULTS, result: Result): Result => {
     if (result instanceof Promise) {
       result.catch(() => {})
       fail(step, 'must not be async; do slow work in prepare')
@@ -96,16 +96,19 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
     const problem = problemWith(result, RESULTS[step])
     return problem === undefined ? result : fail(step, `returned an invalid value: ${problem}`)
   }
-  const guarded =
-    <Args extends unknown[], Result>(step: keyof typeof RESULTS, own: (...args: Args) => Result) =>
+  const guard =
+    <Args extends unknown[], Result>(
+      step: keyof typeof RESULTS,
+      userCallback: (...args: Args) => Result,
+    ) =>
     (...args: Args): Result => {
       let result: Result
       try {
-        result = callWithin(limits.callMs, () => own.apply(adapter, args))
+        result = callWithin(limits.callMs, () => userCallback.apply(adapter, args))
       } catch (error) {
         return fail(step, `failed: ${messageOf(error)}`)
       }
-      return checked(step, result)
+      return validateResult(step, result)
     }
   const {
     prepare,
@@ -121,21 +124,21 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
   } = adapter
   return {
     ...adapter,
-    command: guarded('command', command),
-    ...(environment && { environment: guarded('environment', environment) }),
-    ...(files && { files: guarded('files', files) }),
-    ...(configure && { configure: guarded('configure', configure) }),
-    ...(typeof decoder === 'function' && { decoder: guarded('decoder', decoder) }),
-    ...(predictDetection && { predictDetection: guarded('predictDetection', predictDetection) }),
+    command: guard('command', command),
+    ...(environment && { environment: guard('environment', environment) }),
+    ...(files && { files: guard('files', files) }),
+    ...(configure && { configure: guard('configure', configure) }),
+    ...(typeof decoder === 'function' && { decoder: guard('decoder', decoder) }),
+    ...(predictDetection && { predictDetection: guard('predictDetection', predictDetection) }),
     ...(suspicionTimeoutMs && {
-      suspicionTimeoutMs: guarded('suspicionTimeoutMs', suspicionTimeoutMs),
+      suspicionTimeoutMs: guard('suspicionTimeoutMs', suspicionTimeoutMs),
     }),
-    ...(guarantees && { guarantees: guarded('guarantees', guarantees) }),
+    ...(guarantees && { guarantees: guard('guarantees', guarantees) }),
     ...(poll && { poll: withCheckedPeers(poll) }),
     ...(prepare && {
       prepare: (request) =>
         prepareWithin(limits.prepareMs, prepare.bind(adapter), request).then(
-          (prepared) => checked('prepare', prepared),
+          (prepared) => validateResult('prepare', prepared),
           (error: unknown) => fail('prepare', `failed: ${messageOf(error)}`),
         ),
     }),
@@ -147,7 +150,7 @@ function callWithin<Result>(timeout: number, call: () => Result): Result {
   try {
     return runInNewContext('call()', { call }, { timeout })
   } catch (error) {
-    throw systemCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? tooSlow(timeout) : error
+    throw systemCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? timeoutError(timeout) : error
   }
 }
 
@@ -156,25 +159,25 @@ async function prepareWithin(
   prepare: NonNullable<Adapter['prepare']>,
   request: PrepareRequest,
 ): Promise<Prepared> {
-  const { promise: hung, reject } = Promise.withResolvers<never>()
+  const { promise: failure, reject } = Promise.withResolvers<never>()
   const timers = [
     setTimeout(
       () => request.note("Waiting for the adapter's prepare step."),
       PREPARE_NOTE_MS,
     ).unref(),
-    setTimeout(() => reject(tooSlow(timeoutMs)), timeoutMs).unref(),
+    setTimeout(() => reject(timeoutError(timeoutMs)), timeoutMs).unref(),
   ]
   const whenIdle = () => reject(new Error('its promise never resolves'))
   process.once('beforeExit', whenIdle)
   try {
-    return await Promise.race([callWithin(timeoutMs, () => prepare(request)), hung])
+    return await Promise.race([callWithin(timeoutMs, () => prepare(request)), failure])
   } finally {
     process.off('beforeExit', whenIdle)
     for (const timer of timers) clearTimeout(timer)
   }
 }
 
-function tooSlow(timeoutMs: number): Error {
+function timeoutError(timeoutMs: number): Error {
   return new Error(`it did not return within ${timeoutMs / 1000} s`)
 }
 

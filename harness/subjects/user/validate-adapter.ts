@@ -13,9 +13,9 @@ const GROUPS = [...PEER_GROUPS, 'port']
 const RTT_GROUPS = ['rtt', 'unit', ...GROUPS]
 const HOUR_MS = 3_600_000
 
-function unknown(kind: string, word: string, known: readonly string[]): string {
-  const near = closest(word, known)
-  return `unknown ${kind} ${word} (${near ? `did you mean ${near}?` : `use ${known.join(', ')}`})`
+function unknownWordMessage(kind: string, word: string, validWords: readonly string[]): string {
+  const closestWord = closest(word, validWords)
+  return `unknown ${kind} ${word} (${closestWord ? `did you mean ${closestWord}?` : `use ${validWords.join(', ')}`})`
 }
 
 /** An object without other fields than these. */
@@ -23,13 +23,15 @@ export function fields<Shape extends z.ZodRawShape>(shape: Shape) {
   return z.strictObject(shape, {
     error: (issue) =>
       issue.code === 'unrecognized_keys'
-        ? unknown('field', issue.keys[0] ?? '', Object.keys(shape))
+        ? unknownWordMessage('field', issue.keys[0] ?? '', Object.keys(shape))
         : undefined,
   })
 }
 
-export function oneOf(kind: string, known: readonly string[]) {
-  return z.enum(known, { error: ({ input }) => unknown(kind, String(input), known) })
+export function oneOf(kind: string, validWords: readonly string[]) {
+  return z.enum(validWords, {
+    error: ({ input }) => unknownWordMessage(kind, String(input), validWords),
+  })
 }
 
 export const callback = z.custom((value) => typeof value === 'function', 'must be a function')
@@ -56,8 +58,9 @@ const pattern = z
 
 const peerPattern = pattern.superRefine((value, context) => {
   const groups = groupNames(value)
-  const other = groups.find((group) => !GROUPS.includes(group))
-  if (other !== undefined) context.addIssue(unknown('group', other, GROUPS))
+  const unknownGroup = groups.find((group) => !GROUPS.includes(group))
+  if (unknownGroup !== undefined)
+    context.addIssue(unknownWordMessage('group', unknownGroup, GROUPS))
   else if (!groups.some((group) => PEER_GROUPS.includes(group))) {
     context.addIssue(
       `needs a named group for the peer, such as (?<address>\\S+); use ${PEER_GROUPS.join(', ')}`,
@@ -67,8 +70,9 @@ const peerPattern = pattern.superRefine((value, context) => {
 
 const rttPattern = pattern.superRefine((value, context) => {
   const groups = groupNames(value)
-  const other = groups.find((group) => !RTT_GROUPS.includes(group))
-  if (other !== undefined) context.addIssue(unknown('group', other, RTT_GROUPS))
+  const unknownGroup = groups.find((group) => !RTT_GROUPS.includes(group))
+  if (unknownGroup !== undefined)
+    context.addIssue(unknownWordMessage('group', unknownGroup, RTT_GROUPS))
   else if (!groups.includes('rtt')) {
     context.addIssue('needs a named group for the time and its unit, such as (?<rtt>[\\d.]+ms)')
   }
@@ -125,8 +129,8 @@ const adapter = fields({
   )
   .superRefine(({ patterns, poll }, context) => {
     if (patterns === undefined || poll !== undefined) return
-    const given: Readonly<Record<string, unknown>> = patterns
-    for (const state of ['alive', 'dead'].filter((one) => given[one] === undefined)) {
+    const patternsByState: Readonly<Record<string, unknown>> = patterns
+    for (const state of ['alive', 'dead'].filter((one) => patternsByState[one] === undefined)) {
       const message = 'must be a regular expression, unless the adapter has poll'
       context.addIssue({ code: 'custom', path: ['patterns', state], message })
     }
@@ -146,8 +150,8 @@ export function problemWith(value: unknown, schema: z.ZodType): string | undefin
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]
   if (issue === undefined) return undefined
   const path = issue.path.join('.')
-  const place = typeof issue.path[0] === 'number' ? `at index ${path}` : path
-  return place === '' ? issue.message : `${place}: ${issue.message}`
+  const location = typeof issue.path[0] === 'number' ? `at index ${path}` : path
+  return location === '' ? issue.message : `${location}: ${issue.message}`
 }
 
 export function validateAdapter(value: unknown, subject: string): asserts value is Adapter {

@@ -32,7 +32,7 @@ const SIGNATURES: readonly (readonly [Format, signature: string, offset?: number
   ['journal', 'LPKSHHRH'],
 ]
 
-type Identified = {
+type IdentifiedStream = {
   readonly format: Format
   readonly head: Uint8Array
   /** The whole stream, including the bytes that identified it. */
@@ -40,13 +40,13 @@ type Identified = {
   close(): Promise<unknown> | undefined
 }
 
-export async function identify(stream: Chunks): Promise<Identified> {
-  const rest = stream[Symbol.asyncIterator]()
+export async function identify(stream: Chunks): Promise<IdentifiedStream> {
+  const iterator = stream[Symbol.asyncIterator]()
   let head: Buffer = Buffer.alloc(0)
   let failure: unknown
   try {
     while (head.length < HEAD_BYTES) {
-      const next = await rest.next()
+      const next = await iterator.next()
       if (next.done) break
       head = Buffer.concat([head, next.value])
     }
@@ -54,41 +54,42 @@ export async function identify(stream: Chunks): Promise<Identified> {
     if (head.length === 0) throw error
     failure = error
   }
-  async function* whole(): Chunks {
+  async function* wholeStream(): Chunks {
     yield head
     if (failure) throw failure
-    for (let next = await rest.next(); !next.done; next = await rest.next()) yield next.value
+    for (let next = await iterator.next(); !next.done; next = await iterator.next())
+      yield next.value
   }
   return {
     format: formatOf(head.subarray(0, HEAD_BYTES)),
     head,
-    chunks: whole(),
-    close: () => rest.return?.(),
+    chunks: wholeStream(),
+    close: () => iterator.return?.(),
   }
 }
 
 function formatOf(head: Buffer): Format {
   if (isPacketFile(head)) return 'capture'
   const text = head.toString('latin1')
-  const known = SIGNATURES.find(([, signature, offset]) => text.startsWith(signature, offset))
-  if (known) return known[0]
+  const knownFormat = SIGNATURES.find(([, signature, offset]) => text.startsWith(signature, offset))
+  if (knownFormat) return knownFormat[0]
   // A log rotated with copytruncate can start with zero bytes.
-  const invalid =
+  const invalidCharacters =
     decodeText(head)
       .replace(/^\0+/, '')
       .match(/(?!\s)[\p{Cc}\ufffd]/gu)?.length ?? 0
-  return invalid > head.length / 5 ? 'binary' : 'text'
+  return invalidCharacters > head.length / 5 ? 'binary' : 'text'
 }
 
 export async function buffered(name: string, chunks: Chunks): Promise<Buffer> {
-  const all: Uint8Array[] = []
+  const pieces: Uint8Array[] = []
   let bytes = 0
   for await (const chunk of chunks) {
     bytes += chunk.length
     checkBuffered(name, bytes)
-    all.push(chunk)
+    pieces.push(chunk)
   }
-  return Buffer.concat(all)
+  return Buffer.concat(pieces)
 }
 
 export async function* sliced(bytes: Uint8Array, size: number = CHUNK_BYTES): Chunks {

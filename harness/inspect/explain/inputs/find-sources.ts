@@ -20,7 +20,7 @@ export async function findSources(
   names?: ReadonlyMap<string, string>,
 ): Promise<Source[]> {
   const sources: Source[] = []
-  const seen = new Set<string>()
+  const visitedPaths = new Set<string>()
   async function visit(path: string, root: string): Promise<void> {
     try {
       const stats = await stat(path)
@@ -29,8 +29,8 @@ export async function findSources(
         return
       }
       const target = await realpath(path).catch(() => path)
-      if (seen.has(target)) return
-      checkFileCount(root, seen.add(target).size)
+      if (visitedPaths.has(target)) return
+      checkFileCount(root, visitedPaths.add(target).size)
       if (stats.isFile())
         sources.push({ name: names?.get(path) ?? path, path, sizeBytes: stats.size })
       else {
@@ -41,7 +41,7 @@ export async function findSources(
     } catch (error) {
       if (error instanceof UserError) throw error
       if (path === root) throw unreadable(path, error)
-      // Opening it fails in the same way, and is reported as missing coverage.
+      // The file is listed anyway. Opening it will fail with the same error, which is then reported as missing coverage.
       sources.push({ name: path, path, sizeBytes: 0 })
     }
   }

@@ -36,7 +36,7 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
   let files = 0
   const bytesByLayer: number[] = []
 
-  async function* metered(chunks: Chunks, layer: number): Chunks {
+  async function* withSizeLimit(chunks: Chunks, layer: number): Chunks {
     for await (const chunk of chunks) {
       checkInterrupted()
       bytesByLayer[layer] = (bytesByLayer[layer] ?? 0) + chunk.length
@@ -49,9 +49,9 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
     checkLayers(source.name, layer)
     let close: (() => unknown) | undefined
     try {
-      const opened = await identify(metered(stream, layer))
-      const { format, head, chunks } = opened
-      close = opened.close
+      const identified = await identify(withSizeLimit(stream, layer))
+      const { format, head, chunks } = identified
+      close = identified.close
       if (format === 'gzip' || format === 'zstd')
         yield* visit(name, decompress(name, format, chunks), layer + 1)
       else if (format === 'tar' || format === 'zip') {

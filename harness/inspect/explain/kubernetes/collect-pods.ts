@@ -91,11 +91,11 @@ export async function collectPods(
     'pods.json',
     `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: pods }, null, 2)}\n`,
   )
-  const kept = stack.move()
+  const cleanup = stack.move()
   return {
     names: new Map(files.sort().map((file) => [join(folder, file), join(save ?? '', file)])),
     label: `${plural(pods.length, 'pod')} in namespace ${pods[0]?.metadata.namespace}`,
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
 }
 
@@ -122,14 +122,14 @@ async function listPods(
     signal,
     take(chunk) {
       bytes += chunk.length
-      if (bytes > LIST_BYTES_MAX) throw tooMany()
+      if (bytes > LIST_BYTES_MAX) throw tooManyPodsError()
       chunks.push(chunk)
     },
   })
   if (failure !== undefined) throw listFailure(failure)
   const pods = PodList.safeParse(parseJson(Buffer.concat(chunks).toString())).data?.items
   if (pods === undefined) throw listFailure('its output is not a list of pods')
-  if (pods.length > PODS_MAX) throw tooMany()
+  if (pods.length > PODS_MAX) throw tooManyPodsError()
   if (pods.length > 0) return pods
   const where = namespace === undefined ? "the context's namespace" : `namespace ${namespace}`
   refuse(
@@ -138,7 +138,7 @@ async function listPods(
   )
 }
 
-function tooMany(): UserError {
+function tooManyPodsError(): UserError {
   return new UserError(`more than ${PODS_MAX} pods match`, {
     suggestion: 'Narrow them with --selector.',
     exitCode: 2,
@@ -153,7 +153,7 @@ function logsOf(pod: Pod): Log[] {
   })
 }
 
-/** What arrived before a failure is kept. */
+/** Writes one log to `path`. If kubectl fails midway, the output received until then is kept. */
 async function saveLog(
   path: string,
   args: readonly string[],

@@ -17,22 +17,22 @@ const SILENCE_S_MAX = 60
 const INSTALL =
   'Install kubectl (https://kubernetes.io/docs/tasks/tools/), or pass saved logs as files.'
 
-/** Returns its error message, or undefined if it succeeded. */
+/** Runs kubectl and passes its output to `take`. Returns kubectl's error message, or undefined if it succeeded. */
 export async function kubectl({
   verb,
   args,
   signal,
   take,
 }: KubectlCall): Promise<string | undefined> {
-  if (signal?.aborted) throw stopped()
+  if (signal?.aborted) throw interruptedError()
   await using command = await startCommand('kubectl', [verb, ...args], { install: INSTALL })
-  let isSilent = false
+  let hasTimedOut = false
   const stop = (): void => {
     command.stdout.destroy()
     void command.stop(500)
   }
   const timer = setTimeout(() => {
-    isSilent = true
+    hasTimedOut = true
     stop()
   }, SILENCE_S_MAX * 1000)
   using _abort = onAbort(signal, stop)
@@ -43,19 +43,19 @@ export async function kubectl({
     }
     await command.exited
   } catch (error) {
-    if (!isSilent && !signal?.aborted) throw error
+    if (!hasTimedOut && !signal?.aborted) throw error
   } finally {
     clearTimeout(timer)
   }
   const exit = await command.exited
   const lines = (await command.lastWords()).trim().split('\n')
-  if (signal?.aborted || exit.signal === 'SIGINT') throw stopped()
-  if (isSilent) return `no answer for ${SILENCE_S_MAX} s`
+  if (signal?.aborted || exit.signal === 'SIGINT') throw interruptedError()
+  if (hasTimedOut) return `no answer for ${SILENCE_S_MAX} s`
   if (exit.code === 0) return undefined
   return quotable(lines.at(-1) ?? '') || `kubectl ended with ${exit.code ?? exit.signal}`
 }
 
-function stopped(): UserError {
+function interruptedError(): UserError {
   return interrupted('interrupted while collecting from Kubernetes')
 }
 

@@ -13,12 +13,12 @@ export function podQuery(query: PodQuery): PodQuery | undefined {
   if (sinceMs !== undefined && sinceMs < 1000)
     throw refusal('--since is shorter than 1s', 'Give a period such as 30m or 6h.')
   if (namespace !== undefined || selector !== undefined) return query
-  const [stray] = Object.entries({ context, since: sinceMs, save }).filter(
+  const [unusedOption] = Object.entries({ context, since: sinceMs, save }).filter(
     ([, value]) => value !== undefined,
   )
-  if (stray === undefined) return undefined
+  if (unusedOption === undefined) return undefined
   throw refusal(
-    `--${stray[0]} applies only to logs from Kubernetes`,
+    `--${unusedOption[0]} applies only to logs from Kubernetes`,
     'Add --namespace or --selector.',
   )
 }

@@ -29,7 +29,7 @@ type Message = {
   readonly result?: unknown
   readonly error?: { readonly message?: string }
 }
-type Answer = ReturnType<typeof Promise.withResolvers<unknown>>
+type PendingReply = ReturnType<typeof Promise.withResolvers<unknown>>
 
 const ANSWER_MS_MAX = 15_000
 const MAIN_THREAD = 'main'
@@ -42,7 +42,7 @@ export class InspectorClient {
   readonly #socket: WebSocket
   readonly #events: InspectorEvents
   readonly #workers = new Map<string, InspectedThread>()
-  readonly #answers = new Map<string, Answer>()
+  readonly #pendingReplies = new Map<string, PendingReply>()
   #lastId = 0
   #isClosed = false
 
@@ -85,8 +85,8 @@ export class InspectorClient {
     socket.onclose = () => {
       this.#isClosed = true
       closed.resolve()
-      for (const answer of this.#answers.values()) answer.reject(goneError())
-      this.#answers.clear()
+      for (const reply of this.#pendingReplies.values()) reply.reject(goneError())
+      this.#pendingReplies.clear()
     }
   }
 
@@ -103,19 +103,21 @@ export class InspectorClient {
   async #call(method: string, params: object = {}, sessionId = ''): Promise<unknown> {
     if (this.#isClosed) throw goneError()
     const id = ++this.#lastId
-    const answer: Answer = Promise.withResolvers()
+    const reply: PendingReply = Promise.withResolvers()
     const key = `${sessionId} ${id}`
     using _timer = setTimeout(() => {
-      answer.reject(new UserError(`the process did not answer ${method}`, { suggestion: BUSY }))
+      reply.reject(
+        new UserError(`the process did not answer ${method}`, { suggestion: BUSY_ADVICE }),
+      )
     }, ANSWER_MS_MAX)
-    this.#answers.set(key, answer)
+    this.#pendingReplies.set(key, reply)
     const message = JSON.stringify({ id, method, params })
     if (sessionId === '') this.#socket.send(message)
     else this.#sendToWorker(message, sessionId)
     try {
-      return await answer.promise
+      return await reply.promise
     } finally {
-      this.#answers.delete(key)
+      this.#pendingReplies.delete(key)
     }
   }
 
@@ -128,10 +130,9 @@ export class InspectorClient {
 
   #receive(message: Message, sessionId = ''): void {
     if (message.id !== undefined) {
-      const answer = this.#answers.get(`${sessionId} ${message.id}`)
-      if (message.error === undefined) answer?.resolve(message.result)
-      else
-        answer?.reject(new UserError(`the inspector returned an error: ${message.error.message}`))
+      const reply = this.#pendingReplies.get(`${sessionId} ${message.id}`)
+      if (message.error === undefined) reply?.resolve(message.result)
+      else reply?.reject(new UserError(`the inspector returned an error: ${message.error.message}`))
       return
     }
     const { params } = message
@@ -140,13 +141,13 @@ export class InspectorClient {
     if (params === undefined) return
     switch (message.method) {
       case 'NodeWorker.attachedToWorker':
-        this.#attached(params.sessionId, params.workerInfo?.title ?? '')
+        this.#onWorkerAttached(params.sessionId, params.workerInfo?.title ?? '')
         return
       case 'NodeWorker.detachedFromWorker': {
         const worker = this.#workers.get(params.sessionId)
         this.#workers.delete(params.sessionId)
-        for (const [key, answer] of this.#answers) {
-          if (key.startsWith(`${params.sessionId} `)) answer.reject(goneError())
+        for (const [key, reply] of this.#pendingReplies) {
+          if (key.startsWith(`${params.sessionId} `)) reply.reject(goneError())
         }
         if (worker !== undefined) this.#events.threadEnded(worker)
         return
@@ -157,7 +158,7 @@ export class InspectorClient {
     }
   }
 
-  #attached(sessionId: string, title: string): void {
+  #onWorkerAttached(sessionId: string, title: string): void {
     const worker: InspectedThread = {
       name: title.replace(WORKER_TITLE, ''),
       call: (method, params) => this.#call(method, params, sessionId),
@@ -167,7 +168,7 @@ export class InspectorClient {
   }
 }
 
-const BUSY = 'The process may be busy or stopped. Try --backend perf.'
+const BUSY_ADVICE = 'The process may be busy or stopped. Try --backend perf.'
 
 function goneError(): UserError {
   return new UserError('the process exited or closed its inspector')

@@ -10,9 +10,9 @@ import { requireNode } from './node-process.ts'
 
 export type InspectorPort = {
   readonly webSocketUrl: string
-  /** It was already open, so it must stay open afterwards. */
+  /** The inspector was already open, so it must stay open afterwards. */
   readonly wasOpen: boolean
-  /** Waits until it is closed. Returns false on timeout. */
+  /** Waits until the inspector is closed. Returns false on timeout. */
   closed(): Promise<boolean>
 }
 
@@ -24,45 +24,46 @@ const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
 export async function openInspector(pid: number, signal: AbortSignal): Promise<InspectorPort> {
   const { inspectorPort, opensOnSignal } = requireNode(pid)
-  const before = await listening(pid)
-  const open = before.find(({ port }) => port === inspectorPort)
-  if (open !== undefined) return portAt(pid, open, true, signal)
+  const socketsBefore = await listeningSockets(pid)
+  const existingSocket = socketsBefore.find(({ port }) => port === inspectorPort)
+  if (existingSocket !== undefined) return portAt(pid, existingSocket, true, signal)
   if (!opensOnSignal) {
     throw new UserError(`process ${pid} does not open its inspector on a signal`, {
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })
   }
   process.kill(pid, 'SIGUSR1')
-  const known = new Set(before.map(({ inode }) => inode))
+  const inodesBefore = new Set(socketsBefore.map(({ inode }) => inode))
   const deadlineMs = performance.now() + OPEN_MS_MAX
   while (performance.now() < deadlineMs) {
-    const opened = (await listening(pid)).find(({ inode }) => !known.has(inode))
-    if (opened !== undefined) return portAt(pid, opened, false, signal)
+    const newSocket = (await listeningSockets(pid)).find(({ inode }) => !inodesBefore.has(inode))
+    if (newSocket !== undefined) return portAt(pid, newSocket, false, signal)
     await sleep(POLL_MS, undefined, { signal })
   }
-  throw await unopened(pid, inspectorPort)
+  throw await openFailure(pid, inspectorPort)
 }
 
-type Listening = Awaited<ReturnType<typeof listening>>[number]
+type ListeningSocket = Awaited<ReturnType<typeof listeningSockets>>[number]
 
-async function listening(pid: number) {
+async function listeningSockets(pid: number) {
   const sockets = await heldBy(pid, await boundSockets())
   return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
 }
 
 async function portAt(
   pid: number,
-  { host, port, inode }: Listening,
+  { host, port, inode }: ListeningSocket,
   wasOpen: boolean,
   signal: AbortSignal,
 ): Promise<InspectorPort> {
-  const at = addressOf({ host: isWildcard(host) ? '127.0.0.1' : host, port })
+  const address = addressOf({ host: isWildcard(host) ? '127.0.0.1' : host, port })
   return {
-    webSocketUrl: await askForUrl(pid, at, signal),
+    webSocketUrl: await askForUrl(pid, address, signal),
     wasOpen,
     async closed() {
       const deadlineMs = performance.now() + CLOSE_MS_MAX
-      const isOpen = async () => (await listening(pid)).some((socket) => socket.inode === inode)
+      const isOpen = async () =>
+        (await listeningSockets(pid)).some((socket) => socket.inode === inode)
       while (await isOpen()) {
         if (performance.now() > deadlineMs) return false
         await sleep(POLL_MS)
@@ -72,23 +73,23 @@ async function portAt(
   }
 }
 
-async function askForUrl(pid: number, at: string, signal: AbortSignal): Promise<string> {
+async function askForUrl(pid: number, address: string, signal: AbortSignal): Promise<string> {
   try {
-    const within = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
-    const response = await fetch(`http://${at}/json/list`, { signal: within })
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
+    const response = await fetch(`http://${address}/json/list`, { signal: deadline })
     const [first] = (await response.json()) as { webSocketDebuggerUrl?: string }[]
     if (first?.webSocketDebuggerUrl !== undefined) return first.webSocketDebuggerUrl
     throw new Error('it lists no debugging target')
   } catch (error) {
     signal.throwIfAborted()
     throw new UserError(
-      `the inspector of process ${pid} does not answer on ${at}: ${messageOf(error)}`,
+      `the inspector of process ${pid} does not answer on ${address}: ${messageOf(error)}`,
       { suggestion: 'Use --backend perf, which does not need the inspector.', cause: error },
     )
   }
 }
 
-async function unopened(pid: number, port: number): Promise<UserError> {
+async function openFailure(pid: number, port: number): Promise<UserError> {
   const owner = await portOwner(port)
   return owner === undefined || owner.pid === pid
     ? new UserError(`process ${pid} did not open its inspector`, {

@@ -19,16 +19,16 @@ import { type InspectorPort, openInspector } from './inspector-port.ts'
 import { requireNode } from './node-process.ts'
 
 /** Node before 22.3 has `require` here, and no `getBuiltinModule`. */
-const CLOSE = `(process.getBuiltinModule?.('node:inspector') ?? require('node:inspector')).close()`
+const CLOSE_EXPRESSION = `(process.getBuiltinModule?.('node:inspector') ?? require('node:inspector')).close()`
 
 export const inspector: Backend = {
   name: 'inspector',
   attaches: true,
-  seesOffCpu: false,
+  supportsOffCpu: false,
   // The default port may be taken by another agent or another program.
   launch: () => ({ nodeOptions: ['--inspect-port=0'] }),
 
-  requireWatchable(pid) {
+  requireAttachable(pid) {
     requireNode(pid)
   },
 
@@ -65,7 +65,7 @@ class InspectorWatch implements Watch<Profiled> {
   #client: InspectorClient | undefined
   #isSampling = false
   #isEnding = false
-  #lost = 0
+  #lostThreads = 0
   #released: Promise<readonly Warning[]> | undefined
 
   constructor(target: Target, port: InspectorPort, { frequencyHz }: ProfilerOptions) {
@@ -81,9 +81,9 @@ class InspectorWatch implements Watch<Profiled> {
 
   async start(signal: AbortSignal): Promise<void> {
     const client = await InspectorClient.open(this.#port.webSocketUrl, signal, {
-      thread: (thread) => this.#started(thread),
+      thread: (thread) => this.#onThreadStarted(thread),
       threadEnded: (thread) => {
-        if (this.#threads.delete(thread) && this.#isSampling) this.#lost += 1
+        if (this.#threads.delete(thread) && this.#isSampling) this.#lostThreads += 1
       },
       ending: () => {
         this.#isEnding = true
@@ -91,7 +91,7 @@ class InspectorWatch implements Watch<Profiled> {
     })
     this.#client = client
     this.#threads.add(client.main)
-    await Promise.all([...this.#threads].map((thread) => this.#sample(thread)))
+    await Promise.all([...this.#threads].map((thread) => this.#startSampling(thread)))
     this.#isSampling = true
     signal.throwIfAborted()
   }
@@ -119,8 +119,8 @@ class InspectorWatch implements Watch<Profiled> {
       }
     })
     await Promise.all(fetched)
-    if (this.#lost > 0) {
-      const message = `samples are missing for ${plural(this.#lost, 'thread')} that exited during the capture`
+    if (this.#lostThreads > 0) {
+      const message = `samples are missing for ${plural(this.#lostThreads, 'thread')} that exited during the capture`
       warnings.push({ code: 'thread-ended', message, advice: null })
     }
     warnings.push(...(await this.#release()))
@@ -131,13 +131,13 @@ class InspectorWatch implements Watch<Profiled> {
     await this.#release()
   }
 
-  #started(thread: InspectedThread): void {
+  #onThreadStarted(thread: InspectedThread): void {
     this.#threads.add(thread)
     // A worker that has just started, and may end before it can be sampled.
-    if (this.#isSampling) this.#sample(thread).catch(() => this.#threads.delete(thread))
+    if (this.#isSampling) this.#startSampling(thread).catch(() => this.#threads.delete(thread))
   }
 
-  async #sample(thread: InspectedThread): Promise<void> {
+  async #startSampling(thread: InspectedThread): Promise<void> {
     // Sent together, so that none of them waits for the answer to the one before.
     await Promise.all([
       thread.call('Profiler.enable'),
@@ -149,8 +149,8 @@ class InspectorWatch implements Watch<Profiled> {
   /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
   #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
     if (thread === this.#client?.main) return { tid: this.#target.pid }
-    const named = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
-    return named.length === 1 && named[0] !== undefined ? { tid: named[0].tid } : undefined
+    const matches = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
+    return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
   }
 
   /** Closes the inspector if we opened it. Only the first call has an effect. */
@@ -160,7 +160,7 @@ class InspectorWatch implements Watch<Profiled> {
   }
 
   async #disconnect(): Promise<readonly Warning[]> {
-    const left: Warning = {
+    const stillOpenWarning: Warning = {
       code: 'inspector-open',
       message: `the inspector of process ${this.#target.pid} is still open`,
       advice: 'Every user of this machine can debug the process until it is restarted.',
@@ -175,16 +175,16 @@ class InspectorWatch implements Watch<Profiled> {
         return []
       }
       const closing = client.main.call('Runtime.evaluate', {
-        expression: CLOSE,
+        expression: CLOSE_EXPRESSION,
         includeCommandLineAPI: true,
       })
       // The inspector may close the connection before it has answered.
       await Promise.race([client.closed, closing.catch(() => {})])
       await client.close()
-      return (await this.#port.closed()) ? [] : [left]
+      return (await this.#port.closed()) ? [] : [stillOpenWarning]
     } catch (error) {
       return this.#target.isAlive()
-        ? [{ ...left, message: `${left.message}: ${messageOf(error)}` }]
+        ? [{ ...stillOpenWarning, message: `${stillOpenWarning.message}: ${messageOf(error)}` }]
         : []
     }
   }
@@ -192,11 +192,11 @@ class InspectorWatch implements Watch<Profiled> {
   /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
     if (!this.#target.isAlive() || this.#port.wasOpen) return undefined
-    const nothing = () => {}
+    const ignore = () => {}
     return InspectorClient.open(this.#port.webSocketUrl, AbortSignal.timeout(5000), {
-      thread: nothing,
-      threadEnded: nothing,
-      ending: nothing,
+      thread: ignore,
+      threadEnded: ignore,
+      ending: ignore,
     })
   }
 }

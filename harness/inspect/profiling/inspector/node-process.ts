@@ -45,18 +45,20 @@ export function requireNode(pid: number): NodeProcess {
       suggestion: `Enter that namespace with nsenter --net --target ${pid}, or use --backend perf.`,
     })
   }
-  const caught = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
+  const handledSignals = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
   return {
     inspectorPort: portAmong(argumentsOf(pid)),
-    opensOnSignal: (caught & SIGUSR1_BIT) !== 0n,
+    opensOnSignal: (handledSignals & SIGUSR1_BIT) !== 0n,
   }
 }
 
 function argumentsOf(pid: number): string[] {
   const argv = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
   const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-  const given = environment.find((one) => one.startsWith(NODE_OPTIONS))?.slice(NODE_OPTIONS.length)
-  return [...(given ?? '').split(/\s+/), ...argv]
+  const nodeOptions = environment
+    .find((one) => one.startsWith(NODE_OPTIONS))
+    ?.slice(NODE_OPTIONS.length)
+  return [...(nodeOptions ?? '').split(/\s+/), ...argv]
 }
 
 function portAmong(options: readonly string[]): number {

@@ -23,7 +23,7 @@ const TIMEOUT_S = 660
 export const asyncProfiler: Backend = {
   name: 'async-profiler',
   attaches: true,
-  seesOffCpu: false,
+  supportsOffCpu: false,
   // Each sample is a signal and a stack walk inside the JVM.
   frequencyHzMax: 9973,
   launch: () => ({ environment: jvmEnvironment(), leftovers: (pid) => [attachSocket(pid)] }),
@@ -38,51 +38,51 @@ export const asyncProfiler: Backend = {
     return { ok: false, reason, advice: installCommand(machine, 'maven') }
   },
 
-  requireWatchable(pid) {
+  requireAttachable(pid) {
     if (runtimeOf(pid) === 'jvm') return
     refuse(`async-profiler profiles JVMs only, and process ${pid} is not one`, 'Omit --backend.')
   },
 
   async watch(target, { frequencyHz }) {
     const pids = asyncProfiler.members?.(target).flat() ?? []
-    await using opened = new AsyncDisposableStack()
-    const folder = resolve(opened.use(await temporaryFolder()).path)
-    const running = new Set<number>()
+    await using resources = new AsyncDisposableStack()
+    const folder = resolve(resources.use(await temporaryFolder()).path)
+    const profiledPids = new Set<number>()
     const stopAll = (options: (pid: number) => string) => {
-      const stopping = [...running].map((pid) => command(pid, options(pid)))
-      running.clear()
+      const stopping = [...profiledPids].map((pid) => sendCommand(pid, options(pid)))
+      profiledPids.clear()
       return Promise.allSettled(stopping)
     }
-    opened.defer(async () => void (await stopAll(() => 'stop')))
+    resources.defer(async () => void (await stopAll(() => 'stop')))
     const start = `start,event=cpu,interval=${Math.round(1e9 / frequencyHz)},threads,timeout=${TIMEOUT_S}`
-    const starts = pids.map((pid) => command(pid, start).then(() => running.add(pid)))
-    const refused = (await Promise.allSettled(starts)).find((one) => one.status === 'rejected')
-    if (refused !== undefined) {
-      throw new UserError(`async-profiler could not attach: ${messageOf(refused.reason)}`, {
+    const starts = pids.map((pid) => sendCommand(pid, start).then(() => profiledPids.add(pid)))
+    const failedStart = (await Promise.allSettled(starts)).find((one) => one.status === 'rejected')
+    if (failedStart !== undefined) {
+      throw new UserError(`async-profiler could not attach: ${messageOf(failedStart.reason)}`, {
         suggestion: 'Use --backend perf.',
       })
     }
     const startedMs = performance.now()
-    const kept = opened.move()
+    const cleanup = resources.move()
     return {
       async stop(): Promise<Profiled> {
         const durationS = (performance.now() - startedMs) / 1000
         const fileOf = (pid: number) => join(folder, `${pid}.txt`)
         await stopAll((pid) => `stop,collapsed,threads,ann,lib,dot,file=${fileOf(pid)}`)
         const stacks = pids.map((pid) => readText(fileOf(pid))).join('')
-        const lost = pids.filter((pid) => !existsSync(fileOf(pid)))
+        const pidsWithoutSamples = pids.filter((pid) => !existsSync(fileOf(pid)))
         return {
           profiles: [parseJvmStacks(stacks, frequencyHz, durationS)],
           raw: [],
-          warnings: lost.map(lostWarning),
+          warnings: pidsWithoutSamples.map(lostWarning),
         }
       },
-      [Symbol.asyncDispose]: () => kept.disposeAsync(),
+      [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
 }
 
-async function command(pid: number, options: string): Promise<void> {
+async function sendCommand(pid: number, options: string): Promise<void> {
   const answer = await askJvm(pid, 'load', [libraryPath(), 'true', `${options},loglevel=error`])
   if (!/^(?:return code: )?0$/m.test(answer)) throw new Error(answer)
 }

@@ -9,7 +9,7 @@ import { readText } from '../../../machine/process-info.ts'
 const TIMEOUT_MS = 20_000
 const SIGQUIT_BIT = 1n << 2n
 
-/** For JVMs that swimbench starts. They affect only how well a profiler can see the JVM. */
+/** Options for the JVMs that swimbench starts. They affect only how well a profiler can see the JVM. */
 const JVM_OPTIONS = [
   '-XX:+IgnoreUnrecognizedVMOptions',
   '-XX:+StartAttachListener',
@@ -47,13 +47,13 @@ export async function askJvm(
 
 /** jcmd asks for the socket with SIGQUIT, which would end a JVM that does not handle it (-Xrs). */
 async function openSocket(pid: number): Promise<void> {
-  const caught = /^SigCgt:\s+(\w+)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? '0'
-  const beside = join(dirname(readlinkSync(`/proc/${pid}/exe`)), 'jcmd')
+  const handledSignals = /^SigCgt:\s+(\w+)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? '0'
+  const bundledJcmd = join(dirname(readlinkSync(`/proc/${pid}/exe`)), 'jcmd')
   // Another user's JVM may have any program of that name beside it.
-  const owner = statSync(beside, { throwIfNoEntry: false })?.uid
+  const owner = statSync(bundledJcmd, { throwIfNoEntry: false })?.uid
   const isTrusted = owner === 0 || owner === process.getuid?.()
-  const jcmd = findProgram('jcmd') ?? (isTrusted ? beside : undefined)
-  if ((BigInt(`0x${caught}`) & SIGQUIT_BIT) === 0n)
+  const jcmd = findProgram('jcmd') ?? (isTrusted ? bundledJcmd : undefined)
+  if ((BigInt(`0x${handledSignals}`) & SIGQUIT_BIT) === 0n)
     throw new Error('the JVM does not accept attach requests')
   if (jcmd === undefined) throw new Error('jcmd is not installed')
   await runCommand(jcmd, [String(pid), 'VM.version'], { timeoutMs: TIMEOUT_MS, bound: true })

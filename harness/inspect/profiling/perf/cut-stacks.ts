@@ -24,10 +24,10 @@ export function cutStacksWarning(
   profiles: readonly Profile[],
   runtime: Runtime = 'native',
 ): Warning | undefined {
-  let [cut, all] = [0, 0]
+  let [truncatedSamples, totalSamples] = [0, 0]
   for (const { frames, threads } of profiles.filter(({ kind }) => kind === 'on-cpu')) {
     for (const { tree } of threads) {
-      const isWhole: boolean[] = []
+      const reachesThreadStart: boolean[] = []
       tree.samples.forEach((samples, node) => {
         const parent = tree.parents[node] ?? 0
         const frame = frames[tree.frames[node] ?? -1]
@@ -35,18 +35,18 @@ export function cutStacksWarning(
         // Without libc's debug symbols, the function that starts a thread has no name.
         const isCalledByLibc =
           caller?.name === '[unknown]' && /^lib(?:c|pthread)\b/.test(caller.file)
-        isWhole.push(
-          isWhole[parent] === true ||
+        reachesThreadStart.push(
+          reachesThreadStart[parent] === true ||
             THREAD_START.test(frame?.name ?? '') ||
             (isCalledByLibc && frame?.layer !== 'kernel'),
         )
-        all += samples
-        if (!isWhole[node]) cut += samples
+        totalSamples += samples
+        if (!reachesThreadStart[node]) truncatedSamples += samples
       })
     }
   }
-  if (all === 0 || cut / all < CUT_SHARE_MIN) return undefined
-  const message = `${Math.round((100 * cut) / all)} % of the stacks lack their outermost callers`
+  if (totalSamples === 0 || truncatedSamples / totalSamples < CUT_SHARE_MIN) return undefined
+  const message = `${Math.round((100 * truncatedSamples) / totalSamples)} % of the stacks lack their outermost callers`
   return { code: 'stacks-cut', message, advice: ADVICE[runtime] }
 }
 

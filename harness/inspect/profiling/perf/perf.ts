@@ -36,7 +36,7 @@ const NAMES_OPTIONS = ['--perf-basic-prof', '--interpreted-frames-native-stack']
 export const perf: Backend = {
   name: 'perf',
   attaches: true,
-  seesOffCpu: true,
+  supportsOffCpu: true,
   get frequencyHzMax() {
     return perfFrequencyHzMax(thisMachine())
   },
@@ -44,22 +44,22 @@ export const perf: Backend = {
   launch: (folder) => ({
     environment: { ...jvmEnvironment(), PYTHONPERFSUPPORT: '1' },
     // Without these two V8 writes a log for every thread into the current folder.
-    nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${logIn(folder)}`],
-    leftovers: (pid) => [mapOf(pid), logIn(folder), attachSocket(pid)],
+    nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
+    leftovers: (pid) => [perfMapPath(pid), v8LogPath(folder), attachSocket(pid)],
   }),
   availability: perfAvailability,
 
   async watch(target, options) {
     const { frequencyHz, isOffCpu, signal, folder } = options
-    const missing = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
-    if (missing !== undefined) requireAvailable(missing)
+    const tracingProblem = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
+    if (tracingProblem !== undefined) requireAvailable(tracingProblem)
     if (isOffCpu && !perfSeesSwitches(thisMachine())) {
       throw new UserError('perf cannot access the context switch tracepoint', {
         suggestion:
           'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
       })
     }
-    await using opened = new AsyncDisposableStack()
+    await using resources = new AsyncDisposableStack()
     const runtime = runtimeOf(target.pid)
     // V8, HotSpot and Go keep frame pointers, and their code has no .eh_frame.
     const hasFramePointers = runtime === 'node' || runtime === 'jvm' || runtime === 'go'
@@ -67,20 +67,21 @@ export const perf: Backend = {
       ? undefined
       : await perfStackCopies(thisMachine(), isOffCpu)
     // Copies of the stack can hold keys, so they are not kept with the capture.
-    const into = stackCopies === undefined ? folder : opened.use(await temporaryFolder()).path
+    const recordingFolder =
+      stackCopies === undefined ? folder : resources.use(await temporaryFolder()).path
     const recording = {
       runtime,
       frequencyHz,
-      capturePath: join(into, CAPTURE),
+      capturePath: join(recordingFolder, CAPTURE),
       pids: membersOf(target).flat(),
       executable: executableOf(target.pid),
       hasUnwinder: hasFramePointers || stackCopies !== undefined,
     }
     if (stackCopies !== undefined) recording.pids.forEach(mapStackPages)
-    const attachment = opened.use(
+    const attachment = resources.use(
       await attachPerfRecord({ ...recording, isOffCpu, stackCopies, signal }),
     )
-    const kept = opened.move()
+    const cleanup = resources.move()
     let profiled: Promise<Profiled> | undefined
     return {
       get ended() {
@@ -90,7 +91,7 @@ export const perf: Backend = {
         profiled ??= stop(attachment, target, recording)
         return profiled
       },
-      [Symbol.asyncDispose]: () => kept.disposeAsync(),
+      [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
 }
@@ -104,12 +105,12 @@ type Recording = {
   readonly hasUnwinder: boolean
 }
 
-/** The peers of our own agent write no perf map. */
+/** With the built-in agent, only the inspected member is profiled, because its peers write no perf map. */
 function membersOf(target: Target): readonly (readonly number[])[] {
   return target.program?.isOurs ? [target.pids()] : target.memberPids()
 }
 
-function logIn(folder: string): string {
+function v8LogPath(folder: string): string {
   return join(folder, 'v8.log')
 }
 
@@ -121,18 +122,19 @@ async function stop(
   const { runtime, pids, capturePath, frequencyHz } = recording
   const problems = await attachment.stop()
   const warnings: Warning[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
-  // Opening a JVM's attach socket takes a signal and leaves a thread in it, so that is done only to started members.
+  // Opening a JVM's attach socket needs a signal and leaves a thread running in the JVM, so swimbench opens it only in
+  // members that it started.
   const jvms = pids.filter(
     (pid) => runtimeOf(pid) === 'jvm' && (target.isOurs || existsSync(attachSocket(pid))),
   )
-  const unmapped = jvms.filter((pid) => !existsSync(mapOf(pid)))
+  const jvmsWithoutMap = jvms.filter((pid) => !existsSync(perfMapPath(pid)))
   await using cleanup = new AsyncDisposableStack()
-  cleanup.defer(() => removeLeftovers(unmapped.map(mapOf)))
+  cleanup.defer(() => removeLeftovers(jvmsWithoutMap.map(perfMapPath)))
   // An existing map is rewritten too: methods move when they are recompiled.
-  const asked = await Promise.allSettled(
+  const mapRequests = await Promise.allSettled(
     jvms.map((pid) => askJvm(pid, 'jcmd', ['Compiler.perfmap'])),
   )
-  const map = readText(mapOf(target.pid)) || undefined
+  const map = readText(perfMapPath(target.pid)) || undefined
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
   const findBinary = (object: string) => `${root}${object}`
@@ -145,19 +147,23 @@ async function stop(
       })
     : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
-  const refusal = asked.find((one) => one.status === 'rejected')
-  const others = [
+  const refusal = mapRequests.find((one) => one.status === 'rejected')
+  const extraWarnings = [
     runtime === 'jvm' && jvms.length === 0 && map === undefined
-      ? unaskedJvmWarning(target.pid)
+      ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
-    perfSeesKernel(thisMachine()) ? undefined : KERNEL_UNSEEN,
+    perfSeesKernel(thisMachine()) ? undefined : NO_KERNEL_SAMPLES,
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
   ]
-  return { profiles, raw, warnings: [...warnings, ...others.filter((one) => one !== undefined)] }
+  return {
+    profiles,
+    raw,
+    warnings: [...warnings, ...extraWarnings.filter((one) => one !== undefined)],
+  }
 }
 
-const KERNEL_UNSEEN: Warning = {
+const NO_KERNEL_SAMPLES: Warning = {
   code: 'kernel-unseen',
   message: 'the profile excludes kernel code',
   advice: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
@@ -170,7 +176,7 @@ const NO_UNWINDER: Warning = {
     'Build with -fno-omit-frame-pointer (Rust: -C force-frame-pointers=yes), or install a perf with libunwind or libdw.',
 }
 
-function unaskedJvmWarning(pid: number): Warning {
+function noJvmMapWarning(pid: number): Warning {
   return {
     code: 'java-unnamed',
     message: 'Java method names are missing, because the JVM has written no perf map',
@@ -208,6 +214,6 @@ function namesWarning(
   }
 }
 
-function mapOf(pid: number): string {
+function perfMapPath(pid: number): string {
   return `/tmp/perf-${pid}.map`
 }

@@ -10,7 +10,7 @@ import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { startPerfScript } from '../../../machine/tools/perf.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
 
-async function parsed(
+async function parseChunks(
   chunks: AsyncIterable<string>,
   options: PerfScriptOptions,
 ): Promise<PerfScriptParser> {
@@ -23,7 +23,7 @@ export async function readPerfScript(
   chunks: AsyncIterable<string>,
   options: PerfScriptOptions,
 ): Promise<Profile[]> {
-  return (await parsed(chunks, options)).end()
+  return (await parseChunks(chunks, options)).end()
 }
 
 /**
@@ -36,14 +36,14 @@ export async function readPerfData(
   fields?: readonly string[],
 ): Promise<Profile[]> {
   await using script = await startPerfScript(path, fields)
-  const parser = await parsed(decodeChunks(script.stdout), options)
+  const parser = await parseChunks(decodeChunks(script.stdout), options)
   const { code } = await script.exited
   if (code === 0) return symbolizedProfiles(parser, options.findBinary)
-  const isOurs = fields === undefined
-  if (isOurs) await refuseFullDisk(path)
+  const isOwnRecording = fields === undefined
+  if (isOwnRecording) await refuseFullDisk(path)
   const reason = script.stderrTail.trim().split('\n').at(-1) ?? ''
   throw new UserError(`perf script could not read ${path}: ${reason}`, {
-    suggestion: isOurs
+    suggestion: isOwnRecording
       ? 'The recording is incomplete. Record it again.'
       : 'The file may be truncated. If it comes from another machine, run perf script there and pass its output.',
   })

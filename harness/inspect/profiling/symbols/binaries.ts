@@ -26,12 +26,12 @@ export async function symbolizedProfiles(
   parser: PerfScriptParser,
   find: FindBinary,
 ): Promise<Profile[]> {
-  using opened = new DisposableStack()
+  using openFiles = new DisposableStack()
   const binaries = new Map<string, Binary>()
   for (const [object, symbols] of symbolsByObject(parser.stacks())) {
     const layer = layerOf({ name: 'main', file: objectName(object) })
     const path = layer === 'own' || layer === 'library' ? find(object) : undefined
-    const elf = path === undefined ? undefined : opened.use(ElfFile.open(path))
+    const elf = path === undefined ? undefined : openFiles.use(ElfFile.open(path))
     if (path !== undefined && elf !== undefined)
       binaries.set(object, await readBinary(path, elf, symbols))
   }
@@ -41,7 +41,7 @@ export async function symbolizedProfiles(
       .map(([object, { elf }]) => [objectName(object), originRule(elf)]),
   )
   const profiles = await Promise.all(
-    parser.end((stack) => completed(stack, binaries)).map(demangled),
+    parser.end((stack) => withMissingFrames(stack, binaries)).map(demangled),
   )
   return profiles.map((profile) =>
     regroup(profile.title, profile.kind, [profile], {
@@ -94,21 +94,22 @@ async function readBinary(
   return { elf, go: undefined, names: new Map(names) }
 }
 
-function completed(stack: Stack, binaries: ReadonlyMap<string, Binary>): Stack {
+/** Adds the inlined functions to a stack, and the caller that a Go function without a stack frame hides. */
+function withMissingFrames(stack: Stack, binaries: ReadonlyMap<string, Binary>): Stack {
   const leaf = stack.findIndex((frame) => !isKernel(frame))
   return stack.flatMap((frame, index) => {
     const binary = binaries.get(frame.object)
     const names = binary?.names.get(offsetIn(stack, index)) ?? []
     if (binary === undefined || names.length === 0) return [frame]
     const caller = stack[index + 1]
-    const hidden =
+    const skippedCaller =
       index === leaf && caller?.object === frame.object
         ? binary.go?.hiddenCaller(
             binary.elf.addressOf(frame.address) ?? 0,
             binary.elf.addressOf(caller.address) ?? 0,
           )
         : undefined
-    return [...names, ...(hidden === undefined ? [] : [hidden])].map((symbol) => ({
+    return [...names, ...(skippedCaller === undefined ? [] : [skippedCaller])].map((symbol) => ({
       ...frame,
       symbol,
     }))

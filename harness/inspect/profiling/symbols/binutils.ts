@@ -23,7 +23,7 @@ export async function inlinedFunctions(
   // GNU's version misses the innermost function of static C++ and link-time optimized code.
   const program = findProgram('llvm-addr2line') === undefined ? 'addr2line' : 'llvm-addr2line'
   const output = await inBatches(program, ['-a', '-f', '-i', '-C', '-e', path], words)
-  const found = new Map<number, string[]>()
+  const namesByAddress = new Map<number, string[]>()
   for (const block of output.split(/^0x(?=[0-9a-f]+$)/m).slice(1)) {
     const [address = '', ...lines] = block.trimEnd().split('\n')
     // Pairs of a name and a position. The last pair is the function that perf has named.
@@ -36,9 +36,9 @@ export async function inlinedFunctions(
           name !== lines.at(-2) &&
           !SYSTEM_SOURCE.test(lines[at + 1] ?? ''),
       )
-    found.set(Number.parseInt(address, 16), names)
+    namesByAddress.set(Number.parseInt(address, 16), names)
   }
-  return found
+  return namesByAddress
 }
 
 /** Demangles the C++ and Rust names that the profiler left as they were. */

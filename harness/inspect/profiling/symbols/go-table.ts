@@ -84,10 +84,10 @@ export class GoTable {
 
   /** The functions that run at an address, innermost first. Empty for code that is not Go. */
   namesAt(address: number): string[] {
-    const found = this.#functionAt(address)
-    if (found === undefined) return []
-    const name = stringAt(this.#names, found.entry.readInt32LE(4))
-    return [...this.#inlinedAt(found.entry, address - found.start), name]
+    const goFunction = this.#functionAt(address)
+    if (goFunction === undefined) return []
+    const name = stringAt(this.#names, goFunction.entry.readInt32LE(4))
+    return [...this.#inlinedAt(goFunction.entry, address - goFunction.start), name]
   }
 
   /**

@@ -38,7 +38,7 @@ const resolver = createRequire(import.meta.url)
 export const zeroX: Backend = {
   name: '0x',
   attaches: false,
-  seesOffCpu: false,
+  supportsOffCpu: false,
   fixedFrequencyHz: 1000,
 
   async availability() {
@@ -50,15 +50,15 @@ export const zeroX: Backend = {
 
   launch(folder) {
     // 0x starts in this folder, where a relative path would resolve differently.
-    const working = resolve(folder)
+    const workingFolder = resolve(folder)
     return {
       nodeOptions: [
         resolver.resolve('0x/cmd.js'),
         ...[
           '--working-dir',
-          working,
+          workingFolder,
           '--output-dir',
-          join(working, OUTPUT),
+          join(workingFolder, OUTPUT),
           '--title',
           'swimbench agent',
         ],
@@ -97,15 +97,15 @@ async function finish(
   toS: number,
 ): Promise<Profiled> {
   await agent.process.stop(RENDER_MS_MAX)
-  const own = join(folder, OUTPUT)
-  const log = namesIn(own).find((name) => name.endsWith('-v8.log.json'))
+  const outputFolder = join(folder, OUTPUT)
+  const log = namesIn(outputFolder).find((name) => name.endsWith('-v8.log.json'))
   if (log === undefined) {
     const output = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
     throw new UserError(`0x recorded no samples: ${output}`, {
       suggestion: 'Try --backend inspector or --backend perf.',
     })
   }
-  const text = readFileSync(join(own, log), 'utf8')
+  const text = readFileSync(join(outputFolder, log), 'utf8')
   const profile = parseProfLog(text, {
     title: '',
     thread: THREAD,
@@ -114,8 +114,10 @@ async function finish(
     locate: sourceLocator(),
   })
   // The log itself is kept. The intermediate files of 0x are larger, and no longer needed.
-  const intermediate = namesIn(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
-  await removeLeftovers(intermediate.map((name) => join(own, name)))
+  const intermediate = namesIn(outputFolder).filter((name) =>
+    /\.(?:json|preprocess-ready)$/.test(name),
+  )
+  await removeLeftovers(intermediate.map((name) => join(outputFolder, name)))
   return { profiles: [profile], raw: [], warnings: [ONE_THREAD] }
 }
 
