@@ -46,7 +46,7 @@ export type Plan<T extends Trial> = {
 const INVALID_ATTEMPTS_MAX = 3
 const FAILED_ATTEMPTS_MAX = 2
 const LOST_IN_A_ROW_MAX = 2
-/** Starting and stopping a few members, and writing the record. */
+/** The time to start and stop a few members and write the record. */
 const SETUP_MS = 4000
 const BARE_RTT_MS = 4500
 
@@ -80,7 +80,10 @@ export async function runPlan<T extends Trial>(
   await new Scheduler(plan, context).run()
 }
 
-/** A kill can leave one side's last attempt without a record. Its earlier one began at least a whole run before. */
+/**
+ * Whether the stored runs overlapped in time. Killing swimbench can leave one side's last attempt without a record, and
+ * that side's previous attempt began at least a whole run earlier.
+ */
 function areSimultaneous(results: readonly TrialResult[]): boolean {
   const records = results.flatMap(({ record }) => record ?? [])
   const startsMs = records.map(({ startedAt }) => Date.parse(startedAt))
@@ -97,9 +100,9 @@ class Scheduler<T extends Trial> {
   readonly #lostInARow = new Map<string | undefined, readonly RunProblem[]>()
   readonly #running = new Set<T>()
   #startedAtMs = performance.now()
-  #finished = 0
-  #measured = 0
-  #atOnce = 1
+  #finishedGroups = 0
+  #measuredGroups = 0
+  #peakConcurrency = 1
   #hasAnyFormed = false
 
   constructor(plan: Plan<T>, { executor, observer, signal }: Context & { executor: Executor }) {
@@ -134,7 +137,7 @@ class Scheduler<T extends Trial> {
 
   #restore(trial: T, records: readonly RunRecord[]): TrialResult<T> {
     const problems = records.map((record) => this.#problemOf({ record }, trial))
-    // An earlier attempt of a duet had another partner than the last.
+    // Of simultaneous runs only the last attempt counts, because earlier attempts overlapped with other runs.
     const first = this.#plan.isTogether ? records.length - 1 : 0
     const record = records.findLast((_, index) => index >= first && problems[index] === undefined)
     const rejected = problems.flatMap((one) => (one && one.kind !== 'failed' ? [one] : []))
@@ -149,16 +152,20 @@ class Scheduler<T extends Trial> {
       for (const result of await this.#measure(unit)) measured.set(result.trial, result)
     })
     if (!missing.every(({ trial }) => measured.has(trial))) return
-    this.#measured++
-    await this.#report(group.map((before) => measured.get(before.trial) ?? before))
+    this.#measuredGroups++
+    await this.#report(
+      group.map((storedResult) => measured.get(storedResult.trial) ?? storedResult),
+    )
   }
 
-  /** Attempts these trials at the same time, until all are usable or out of attempts. Empty if it was interrupted. */
+  /** Attempts these trials at the same time, until all are usable or out of attempts. Returns no results if interrupted. */
   async #measure(unit: readonly TrialResult<T>[]): Promise<TrialResult<T>[]> {
-    const cause = unit.flatMap(({ trial }) => this.#lost(trial)[LOST_IN_A_ROW_MAX - 1] ?? [])[0]
+    const cause = unit.flatMap(
+      ({ trial }) => this.#recentLosses(trial)[LOST_IN_A_ROW_MAX - 1] ?? [],
+    )[0]
     if (cause !== undefined && !this.#signal.aborted) {
       const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
-      return unit.map((before) => ({ ...before, problem, isGivenUp: true }))
+      return unit.map((storedResult) => ({ ...storedResult, problem, isGivenUp: true }))
     }
     const problems: RunProblem[] = []
     for (let results = unit; !this.#signal.aborted; ) {
@@ -176,18 +183,18 @@ class Scheduler<T extends Trial> {
       return results.map((result) => {
         const { trial, problem } = result
         if (trial.arm !== undefined && !this.#plan.neverGivesUp)
-          this.#lostInARow.set(trial.arm, problem ? [...this.#lost(trial), problem] : [])
-        return { ...result, isGivenUp: this.#lost(trial).length >= LOST_IN_A_ROW_MAX }
+          this.#lostInARow.set(trial.arm, problem ? [...this.#recentLosses(trial), problem] : [])
+        return { ...result, isGivenUp: this.#recentLosses(trial).length >= LOST_IN_A_ROW_MAX }
       })
     }
     return []
   }
 
-  #lost({ arm }: T): readonly RunProblem[] {
+  #recentLosses({ arm }: T): readonly RunProblem[] {
     return this.#lostInARow.get(arm) ?? []
   }
 
-  /** Empty if it was interrupted. */
+  /** Makes one attempt at each of these trials at the same time. Returns no results if interrupted. */
   async #attemptAll(unit: readonly TrialResult<T>[]): Promise<TrialResult<T>[]> {
     const partners = unit.length > 1 ? rendezvous(unit.length) : []
     const attempts: Attempt[] = []
@@ -201,8 +208,15 @@ class Scheduler<T extends Trial> {
     return unit.map(({ trial, rejected }, index) => {
       const attempt = attempts[index] ?? {}
       const problem = this.#problemOf(attempt, trial)
-      const all = problem === undefined ? rejected : [...rejected, problem]
-      return { trial, record: undefined, ...attempt, problem, rejected: all, isStored: false }
+      const allProblems = problem === undefined ? rejected : [...rejected, problem]
+      return {
+        trial,
+        record: undefined,
+        ...attempt,
+        problem,
+        rejected: allProblems,
+        isStored: false,
+      }
     })
   }
 
@@ -213,9 +227,15 @@ class Scheduler<T extends Trial> {
   ): Promise<Attempt> {
     const { resultsDir, tracesDir } = this.#plan
     const name = freeName(trial.name, [resultsDir, tracesDir])
-    const own = { name, resultsDir, tracesDir, signal: this.#signal, ...(partner && { partner }) }
+    const attemptOptions = {
+      name,
+      resultsDir,
+      tracesDir,
+      signal: this.#signal,
+      ...(partner && { partner }),
+    }
     // A report of each run would block the others. `swimbench report` can write it later.
-    const options = { report: false, ...trial.options, ...own }
+    const options = { report: false, ...trial.options, ...attemptOptions }
     try {
       return { record: await this.#executor.run(options, this.#runObserver(trial), rejected) }
     } catch (error) {
@@ -229,21 +249,21 @@ class Scheduler<T extends Trial> {
   /** Shows the phases of a single run of known length, and otherwise which trials are running. */
   #runObserver(trial: T): RunObserver {
     const observer = this.#observer
-    const isAlone = this.#executor.width === 1 && !this.#plan.isTogether
-    const showsPhases = isAlone && trial.options.durationMs > SCRIPTED.durationMs
+    const runsAlone = this.#executor.width === 1 && !this.#plan.isTogether
+    const showsPhases = runsAlone && trial.options.durationMs > SCRIPTED.durationMs
     return {
       spectator: observer.spectator,
-      // Its crashes and deaths are in its record, and would bury the results.
+      // A trial's crashes and deaths are in its record. Printing them would bury the results.
       note() {},
       progress: (progress) => {
         this.#hasAnyFormed ||= progress.phase === 'measuring'
         if (showsPhases) return observer.progress(progress)
         const { size } = this.#running.add(trial)
-        this.#atOnce = Math.max(this.#atOnce, size)
+        this.#peakConcurrency = Math.max(this.#peakConcurrency, size)
         const names = [...this.#running].map(({ label }) => label)
         const elapsed = roughly(performance.now() - this.#startedAtMs)
         observer.busy?.(
-          `${this.#finished} of ${this.#plan.groups.length} done after ${elapsed}; running ${size > 3 ? plural(size, 'cluster') : names.join(', ')}`,
+          `${this.#finishedGroups} of ${this.#plan.groups.length} done after ${elapsed}; running ${size > 3 ? plural(size, 'cluster') : names.join(', ')}`,
         )
       },
     }
@@ -257,14 +277,14 @@ class Scheduler<T extends Trial> {
   async #report(results: readonly TrialResult<T>[]): Promise<void> {
     const { groups, finished } = this.#plan
     // Parallel groups finish in waves, so the first to finish represents its whole wave.
-    const timed = Math.max(this.#measured, this.#atOnce / results.length)
-    const eachMs =
-      this.#measured === 0
+    const timedGroups = Math.max(this.#measuredGroups, this.#peakConcurrency / results.length)
+    const groupMs =
+      this.#measuredGroups === 0
         ? expectedMs(results.map(({ trial }) => trial))
-        : (performance.now() - this.#startedAtMs) / timed
+        : (performance.now() - this.#startedAtMs) / timedGroups
     const planned = groups.length
-    const count = ++this.#finished
-    const position = { finished: count, planned, leftMs: eachMs * (planned - count) }
+    const count = ++this.#finishedGroups
+    const position = { finished: count, planned, leftMs: groupMs * (planned - count) }
     const view = await finished(results, position)
     if (view !== undefined) this.#observer.step({ ...position, ...view })
   }

@@ -24,10 +24,10 @@ export interface Executor extends AsyncDisposable {
   ): Promise<RunRecord>
 }
 
-/** One event loop reads the output of all clusters. */
+/** The limit for `--jobs auto`, because a single event loop reads the output of all clusters. */
 const AUTO_CLUSTERS_MAX = 32
 /** Baselines and spans only serve RTT metrics, which parallel runs do not have. */
-const IN_PARALLEL = { network: 'virtual', bareRtt: false, spans: false } as const
+const PARALLEL_OPTIONS = { network: 'virtual', bareRtt: false, spans: false } as const
 
 /** Starts each cluster when the machine has room for it. With one job, records keep their RTT and CPU metrics. */
 export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
@@ -39,12 +39,12 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
   if (isParallel) resources.use(raisePriority())
   return {
     width,
-    async run(asked, observer, rejected) {
-      const options = { ...asked, ...(isParallel && IN_PARALLEL) }
+    async run(trialOptions, observer, rejected) {
+      const options = { ...trialOptions, ...(isParallel && PARALLEL_OPTIONS) }
       const clustersMax = clustersForRepeat(rejected) ?? width
       using monitor = new RunMonitor(options, isParallel)
       const isRepeat = rejected !== undefined
-      using _place = await queue.enter({ options, monitor, clustersMax, isRepeat })
+      using _queueSlot = await queue.enter({ options, monitor, clustersMax, isRepeat })
       return await record(options, observer, isMonitored ? monitor : undefined)
     },
     [Symbol.asyncDispose]: async () => resources.dispose(),
@@ -65,17 +65,17 @@ function clustersForRepeat(rejected: RunRecord | undefined): number | undefined 
   return Math.max(1, Math.floor(0.75 * parallel.clusters))
 }
 
-/** One thread per core, started on demand. */
+/** Runs simulations in worker threads, with at most one thread per core. Threads start on demand. */
 export async function simulationExecutor(): Promise<Executor> {
   const environment = await readEnvironment()
   const threads = new AsyncDisposableStack()
-  const idle: Simulator[] = []
+  const idleThreads: Simulator[] = []
   return {
     width: availableParallelism(),
     async run(options, observer) {
-      const thread = idle.pop() ?? threads.use(new Simulator(environment))
+      const thread = idleThreads.pop() ?? threads.use(new Simulator(environment))
       const record = await thread.run(options, options.simulator && observer)
-      idle.push(thread)
+      idleThreads.push(thread)
       return record
     },
     [Symbol.asyncDispose]: () => threads.disposeAsync(),

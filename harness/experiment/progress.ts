@@ -11,7 +11,7 @@ export type Position = {
 }
 
 export type StepView = {
-  /** Stays on the screen. Without it, only a status is redrawn. */
+  /** A line that stays on the screen. If a step has no line, only the status is redrawn. */
   readonly line?: Text | ((columns: number) => { readonly heading: string; readonly row: Text })
   /** Interim results for the status. They may be expensive, so the display chooses when to compute them. */
   readonly figures?: (() => readonly Block[]) | undefined

@@ -39,7 +39,7 @@ export type Values = Readonly<Record<string, unknown>>
 export type Conditions = {
   readonly programs: Readonly<Record<string, Fingerprint>>
   readonly settings: Values
-  /** Names or files. */
+  /** The names of built-in scenarios, or the paths of scenario files. */
   readonly scenarios?: readonly string[]
   /** Replaces what an abandoned experiment left in the folder. */
   readonly isRestart?: boolean
@@ -71,8 +71,8 @@ export async function pinConditions(
   const machine = readMachine()
   const scenarios = await scenarioFiles(conditions.scenarios ?? [])
   refuseChanges(basename(folder), [
-    ...edited('program', before?.programs, programs),
-    ...edited('scenario', before?.scenarios, scenarios),
+    ...describeEdits('program', before?.programs, programs),
+    ...describeEdits('scenario', before?.scenarios, scenarios),
     ...differences(before?.machine ?? machine, machine).map((text) => `machine ${text}`),
     ...differences(storable(before?.settings ?? settings), settings),
   ])
@@ -93,11 +93,13 @@ export async function pinConditions(
   })
 }
 
-/** False if a scenario file of the experiment in `folder` has been edited since. */
+/** False if a scenario file of the experiment in `folder` has been edited since the experiment started. */
 export async function hasSameScenarios(folder: string): Promise<boolean> {
   const { scenarios = {} } =
     (await readPlan(join(folder, MANIFEST_FILE), manifest).catch(() => undefined)) ?? {}
-  return edited('scenario', scenarios, await scenarioFiles(Object.keys(scenarios))).length === 0
+  return (
+    describeEdits('scenario', scenarios, await scenarioFiles(Object.keys(scenarios))).length === 0
+  )
 }
 
 async function scenarioFiles(scenarios: readonly string[]): Promise<Conditions['programs']> {
@@ -106,7 +108,7 @@ async function scenarioFiles(scenarios: readonly string[]): Promise<Conditions['
   return Object.fromEntries(await Promise.all(entries))
 }
 
-function edited(
+function describeEdits(
   noun: string,
   before: Conditions['programs'] | undefined,
   now: Conditions['programs'],
@@ -159,16 +161,19 @@ export async function storedAttempts(
   folder: string,
 ): Promise<(trial: string) => Promise<RunRecord[]>> {
   const names = await recordedFolders(folder, () => true)
-  const firsts = new Set(names)
+  const folderNames = new Set(names)
   const repeats = Map.groupBy(names, (name) => name.replace(/-\d+$/, ''))
   return async (trial) => {
-    const own = new Set([...(firsts.has(trial) ? [trial] : []), ...(repeats.get(trial) ?? [])])
-    const records = await Promise.all([...own].map((name) => readAttempt(folder, name)))
+    const attemptNames = new Set([
+      ...(folderNames.has(trial) ? [trial] : []),
+      ...(repeats.get(trial) ?? []),
+    ])
+    const records = await Promise.all([...attemptNames].map((name) => readAttempt(folder, name)))
     return records.filter((record) => record !== undefined)
   }
 }
 
-/** Undefined if the attempt left no readable record. */
+/** Returns undefined if the attempt left no readable record. */
 export function readAttempt(folder: string, name: string): Promise<RunRecord | undefined> {
   return resolveRun(join(folder, name), folder).then(
     ({ record }) => record,

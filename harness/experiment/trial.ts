@@ -8,7 +8,7 @@ import type { RunOptions } from '../run/run-options.ts'
 export type TrialOptions = Omit<RunOptions, 'name' | 'resultsDir' | 'tracesDir' | 'signal'>
 
 export type Trial = {
-  /** The folder of its first attempt. Later attempts add `-2`, `-3` and so on. */
+  /** The folder name of the first attempt. Later attempts add `-2`, `-3` and so on. */
   readonly name: string
   readonly label: string
   /** Trials of the same program and settings. An arm that keeps failing is given up. */
@@ -26,11 +26,11 @@ export type Attempt = {
 export type TrialResult<T extends Trial = Trial> = Attempt & {
   readonly trial: T
   readonly problem?: RunProblem | undefined
-  /** The problems of all its attempts, including the last. */
+  /** The problems of all attempts at the trial, including the last. */
   readonly rejected: readonly RunProblem[]
-  /** It was finished earlier, and has been read from disk. */
+  /** The trial was finished earlier, and has been read from disk. */
   readonly isStored: boolean
-  /** The remaining trials of its arm are skipped. */
+  /** The remaining trials of this trial's arm are skipped. */
   readonly isGivenUp?: boolean
 }
 
@@ -64,8 +64,8 @@ export function shuffledRounds<T>(
   const random = seededRandom(seed, 0)
   return Array.from({ length: rounds }, (_, index) =>
     items
-      .map((item) => ({ item, round: index + 1, place: random() }))
-      .sort((one, other) => one.place - other.place),
+      .map((item) => ({ item, round: index + 1, sortKey: random() }))
+      .sort((one, other) => one.sortKey - other.sortKey),
   ).flat()
 }
 

@@ -150,7 +150,11 @@ async function call<Result>(
   table: OptionTable,
   options: WithSweep,
   subjectOptions: readonly string[],
-  perform: (subjects: string[], input: Input, session: Session) => Promise<{ result: Result }>,
+  libraryFunction: (
+    subjects: string[],
+    input: Input,
+    session: Session,
+  ) => Promise<{ result: Result }>,
 ): Promise<Result> {
   requireObject('options', options)
   const { signal, onProgress, scenario, scenarioOptions = {}, sweep, ...rest } = options
@@ -170,8 +174,8 @@ async function call<Result>(
     const key = typeof scenario === 'object' ? scope.use(registerScenario(scenario)).key : scenario
     if (sweep !== undefined) input['sweep'] = sweepsOf(await withScenario(table, key), sweep)
     for (const subject of subjects) rememberSecrets(subject)
-    const all = { scenario: key, ...scenarioOptions, ...input }
-    return (await perform(subjects, all, callbackSession(stop, report))).result
+    const fullInput = { scenario: key, ...scenarioOptions, ...input }
+    return (await libraryFunction(subjects, fullInput, callbackSession(stop, report))).result
   })
 }
 

@@ -17,7 +17,7 @@ import { ableToMeasure, refuseParallel } from '../measurements/blocks/block-run-
 import { BISECTION_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import { explainOption } from './compare.ts'
-import { Measurement, type MeasurementKind } from './measurement.ts'
+import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { interleavedOptions, interleavedRuns, sizingFrom } from './options/interleaved.ts'
 import { withScenario } from './options/scenario.ts'
 import type { Session } from './session.ts'
@@ -57,10 +57,10 @@ const BISECT: MeasurementKind = {
  */
 export async function performBisect(
   ends: readonly string[],
-  asked: Input,
+  callerInput: Input,
   session: Session,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
-  await using owner = await Measurement.open(BISECT, ends, asked)
+  await using owner = await MeasurementHandle.open(BISECT, ends, callerInput)
   const { bisect, readBisection } = await import('../measurements/bisect/bisect.ts')
   const resumeFrom = owner.resumed?.folder
   const stored = resumeFrom && ends.length === 0 ? await readBisection(resumeFrom) : undefined
@@ -79,8 +79,8 @@ export async function bisectRequestFrom(
   const values = { ...given, ...withDefaults(bisectOptions, given) }
   const { margin, blocks, explain: explains } = values
   const { crashMs } = await findScenario(values.scenario)
-  const [usual] = usualMetrics(crashMs !== undefined)
-  const metric = METRICS.find(({ id }) => id === (values.metric ?? usual)) as Metric
+  const [defaultMetric] = usualMetrics(crashMs !== undefined)
+  const metric = METRICS.find(({ id }) => id === (values.metric ?? defaultMetric)) as Metric
   const runs = await interleavedRuns(values, given)
   const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })

@@ -33,7 +33,7 @@ import { leaveSignalOf } from '../subjects/from-adapter.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
 import type { Subject } from '../subjects/subject.ts'
 import { swimGuarantees } from '../subjects/swim-guarantees.ts'
-import { Measurement, type MeasurementKind } from './measurement.ts'
+import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { jobs, out } from './options/common.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import { flagWords } from './options/recorded-command.ts'
@@ -43,23 +43,25 @@ import { openMeasured } from './subject.ts'
 const GUARANTEE = { group: 'guarantee' }
 const SEEDS = 20
 const SYNC_INTERVAL_MS = 10_000
-const BEYOND_SWIM = {
+const SWIM_EXEMPTIONS = {
   'udp-blocked': 'SWIM does not require a TCP fallback. --guaranteed udp-blocked requires it.',
   'long-partition':
     'SWIM does not reconnect to dead members. --guaranteed long-partition requires it.',
 }
 
-const NO_LEAVE = { 'graceful-leave': "The adapter has no graceful leave (leave: 'none')." }
+const NO_LEAVE_EXEMPTION = {
+  'graceful-leave': "The adapter has no graceful leave (leave: 'none').",
+}
 
 const caseName = optionType((quoted): CaseName => {
   const text = quoted.replace(/^(["'])(.*)\1$/, '$2')
   const name = CASE_NAMES.find((one) => one === text)
   if (name !== undefined) return name
-  const containing = CASE_NAMES.filter((one) => text.length > 2 && one.includes(text))
-  const near = containing.join(' or ') || closest(text, CASE_NAMES)
+  const partialMatches = CASE_NAMES.filter((one) => text.length > 2 && one.includes(text))
+  const closestName = partialMatches.join(' or ') || closest(text, CASE_NAMES)
   return refuse(
     `unknown case ${JSON.stringify(text)}`,
-    near ? `Did you mean ${near}?` : `Cases: ${CASE_NAMES.join(', ')}.`,
+    closestName ? `Did you mean ${closestName}?` : `Cases: ${CASE_NAMES.join(', ')}.`,
   )
 })
 
@@ -112,11 +114,15 @@ const CHECK: MeasurementKind = {
 }
 
 export async function performCheck(
-  named: string | undefined,
-  asked: Input,
+  subjectArgument: string | undefined,
+  callerInput: Input,
   session: Session,
 ): Promise<WrittenCheck> {
-  await using owner = await Measurement.open(CHECK, named === undefined ? [] : [named], asked)
+  await using owner = await MeasurementHandle.open(
+    CHECK,
+    subjectArgument === undefined ? [] : [subjectArgument],
+    callerInput,
+  )
   const [spec] = owner.args
   const { input } = owner
   const given = readOptions(checkOptions, input)
@@ -127,12 +133,12 @@ export async function performCheck(
   }
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
-  const { subject, simulation } = await openChecked(spec, given, session)
+  const { subject, simulation } = await openSubjectToCheck(spec, given, session)
   const adapter = subject.program.adapted?.adapter
   const guarantees = statedGuarantees(given, subject, adapter)
   const warmupMs = given.warmup ?? guarantees.warmupMs ?? subject.warmupMs
   const leavesBySignal = adapter !== undefined && leaveSignalOf(adapter) !== undefined
-  const real = spec && simulation ? pinnedSpec(spec, subject.program) : spec
+  const realProcessSpec = spec && simulation ? pinnedSpec(spec, subject.program) : spec
   const plan = {
     cases: CASE_NAMES.filter((name) => given.case?.includes(name) ?? true),
     limits: limitsOf(guarantees, subject.protocol.probeIntervalMs, leavesBySignal),
@@ -142,7 +148,7 @@ export async function performCheck(
     simulation,
     run: { ...subject.run, seed, warmupMs },
     ...foldersOf(out),
-    command: suiteCommand(real, input),
+    command: suiteCommand(realProcessSpec, input),
     resumed: owner.resumed?.folder,
   }
   const suite = await import('../check/check.ts')
@@ -152,7 +158,7 @@ export async function performCheck(
   return written
 }
 
-async function openChecked(
+async function openSubjectToCheck(
   spec: string | undefined,
   given: GivenOptions,
   session: Session,
@@ -186,8 +192,19 @@ async function openChecked(
  * need.
  */
 function suiteCommand(spec: string | undefined, input: Input): string {
-  const { case: _, seed, jobs, attempts, simulate, runs, junit, out, resume, ...kept } = input
-  return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, kept)]
+  const {
+    case: _,
+    seed,
+    jobs,
+    attempts,
+    simulate,
+    runs,
+    junit,
+    out,
+    resume,
+    ...repeatedOptions
+  } = input
+  return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, repeatedOptions)]
     .flat()
     .map((word) => shellWord(maskCommand(word)))
     .join(' ')
@@ -207,8 +224,9 @@ function refuseContradictions(given: GivenOptions): void {
   if ((given.toleratedPause ?? 0) >= (given.detectionTime ?? Number.POSITIVE_INFINITY)) {
     refuse('--tolerated-pause must be shorter than --detection-time')
   }
-  const both = given.guaranteed?.find((name) => given.notGuaranteed?.includes(name))
-  if (both !== undefined) refuse(`${both} cannot be both --guaranteed and --not-guaranteed`)
+  const contradictoryCase = given.guaranteed?.find((name) => given.notGuaranteed?.includes(name))
+  if (contradictoryCase !== undefined)
+    refuse(`${contradictoryCase} cannot be both --guaranteed and --not-guaranteed`)
 }
 
 /** Options override the subject's guarantees, which replace the defaults. */
@@ -221,10 +239,10 @@ export function statedGuarantees(
     ...swimGuarantees(protocol),
     toleratedOutageMs: undefined,
     syncIntervalMs: Math.min(SYNC_INTERVAL_MS, given.repairTime ?? SYNC_INTERVAL_MS),
-    notGuaranteed: BEYOND_SWIM,
+    notGuaranteed: SWIM_EXEMPTIONS,
   }
   const cannotLeave = adapter !== undefined && leaveSignalOf(adapter) === 'none'
-  const notGuaranteed = { ...(cannotLeave && NO_LEAVE), ...base.notGuaranteed }
+  const notGuaranteed = { ...(cannotLeave && NO_LEAVE_EXEMPTION), ...base.notGuaranteed }
   for (const name of given.guaranteed ?? []) delete notGuaranteed[name]
   for (const name of given.notGuaranteed ?? [])
     notGuaranteed[name] = 'Declared with --not-guaranteed.'

@@ -28,7 +28,7 @@ import {
 import { swimbench } from '../subjects/own-agent.ts'
 import { implementationNamed } from '../subjects/registry.ts'
 import { chooseSettings } from '../subjects/settings.ts'
-import { Measurement, type MeasurementKind } from './measurement.ts'
+import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import {
   interleavedOptions,
   interleavedRuns,
@@ -97,11 +97,11 @@ const COMPARE: MeasurementKind = {
 /** `needsVerdict` names a flag of the caller, such as --fail-on, that needs a verdict and so rules out a sweep. */
 export async function performCompare(
   sides: readonly string[],
-  asked: Input,
+  callerInput: Input,
   session: Session,
   needsVerdict?: string,
 ): Promise<ComparisonOutcome | SweepOutcome> {
-  await using owner = await Measurement.open(COMPARE, sides, asked)
+  await using owner = await MeasurementHandle.open(COMPARE, sides, callerInput)
   const { input, resumed } = owner
   const table = await withScenario(compareOptions, input['scenario'])
   const given = readOptions(table, input)
@@ -132,11 +132,11 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, given, { baseline, page: session.isLive }),
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
-    blocks: await plannedBlocks(owner, asked, values.blocks),
+    blocks: await plannedBlocks(owner, callerInput, values.blocks),
     seed,
     resumeFrom: resumed?.folder,
     explains: values.explain,
-    isParticular: Object.keys(given).some(isMethod),
+    isParticular: Object.keys(given).some(affectsMeasurement),
     owner,
     ...(await session.experimentContext()),
   }
@@ -149,8 +149,8 @@ function valuesFor(given: GivenOptions): Values<typeof compareOptions> {
   return { ...given, ...withDefaults(compareOptions, given) }
 }
 
-/** Whether an option affects how the runs are measured. The options of a user's scenario do. */
-function isMethod(name: string): boolean {
+/** Whether an option affects how the runs are measured. This includes every option of a user's scenario. */
+function affectsMeasurement(name: string): boolean {
   return (
     ['blocks', 'budget', 'serial'].includes(name) ||
     name in methodOptions ||
@@ -158,13 +158,13 @@ function isMethod(name: string): boolean {
   )
 }
 
-/** Unless the caller sets `blocks`, a resumed comparison has as many as its plan says. */
+/** Unless the caller sets `blocks`, a resumed comparison has the number of blocks in its stored plan. */
 async function plannedBlocks(
-  { resumed }: Measurement,
-  asked: Input,
+  { resumed }: MeasurementHandle,
+  callerInput: Input,
   blocks: number,
 ): Promise<number> {
-  if (resumed === undefined || asked['blocks'] !== undefined) return blocks
+  if (resumed === undefined || callerInput['blocks'] !== undefined) return blocks
   const { storedPlan } = await import('../measurements/blocks/block-set.ts')
   return (await storedPlan(resumed.folder, resumed.folder)).set.planned
 }
@@ -187,7 +187,7 @@ export function questionFrom(
 }
 
 async function performSweep(
-  owner: Measurement,
+  owner: MeasurementHandle,
   table: OptionTable,
   given: GivenOptions,
   session: Session,
@@ -232,25 +232,25 @@ async function pointsFrom(
   const { spans: _, ...sweepable } = methodOptions
   // Points are keyed by their options, so that a default which is also given explicitly is measured only once.
   const points = new Map<string, SweepPoint>()
-  const skipped = new Set<string>()
-  for (const { settings, given: varied } of variationsOf(sweepable, given)) {
+  const skipReasons = new Set<string>()
+  for (const { settings, given: variedOptions } of variationsOf(sweepable, given)) {
     for (const side of sides) {
       try {
-        const { runOptions: shared, settings: request } = await interleavedRuns(
-          valuesFor(varied),
-          varied,
+        const { runOptions: sharedOptions, settings: request } = await interleavedRuns(
+          valuesFor(variedOptions),
+          variedOptions,
         )
         const { preset, protocol } = chooseSettings(implementationNamed(side) ?? swimbench, request)
-        const runOptions = { ...shared, preset, protocol }
+        const runOptions = { ...sharedOptions, preset, protocol }
         const key = JSON.stringify([side, { ...runOptions, isDefaultWarmup: undefined }])
         if (!points.has(key)) points.set(key, { side, settings, runOptions, request })
       } catch (error) {
-        const isSwept = Object.keys(varied).length > Object.keys(given).length
+        const isSwept = Object.keys(variedOptions).length > Object.keys(given).length
         if (!(error instanceof UserError) || !isSwept) throw error
-        skipped.add(error.message)
+        skipReasons.add(error.message)
       }
     }
   }
-  for (const message of skipped) session.note(`Skipped: ${message}.`)
+  for (const message of skipReasons) session.note(`Skipped: ${message}.`)
   return [...points.values()]
 }

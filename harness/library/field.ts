@@ -21,7 +21,7 @@ import type { FieldOptions } from '../measurements/field/measure-field.ts'
 import { DESIGN, SIZES, USUAL_KINDS } from '../measurements/field/scenarios.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { FIELD_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
-import { Measurement, type MeasurementKind } from './measurement.ts'
+import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { jobs, out, resume } from './options/common.ts'
 import type { Session } from './session.ts'
 
@@ -96,13 +96,13 @@ type FieldOutcome = {
 /** Repeating a command also continues its comparison, because the name determines the folder. */
 export async function performField(
   sides: readonly string[],
-  asked: Input,
+  callerInput: Input,
   session: Session,
 ): Promise<FieldOutcome> {
-  const conflict = ['name', 'from'].find((name) => asked[name] !== undefined)
-  if (asked['resume'] !== undefined && conflict !== undefined)
+  const conflict = ['name', 'from'].find((name) => callerInput[name] !== undefined)
+  if (callerInput['resume'] !== undefined && conflict !== undefined)
     refuse(`--resume cannot be used with --${conflict}`, 'Remove one of the two flags.')
-  await using owner = await Measurement.open(FIELD, sides, asked)
+  await using owner = await MeasurementHandle.open(FIELD, sides, callerInput)
   const folder = owner.resumed?.folder
   if (folder !== undefined) owner.pin({ name: basename(resolve(folder)) })
   const values = withDefaults(fieldOptions, readOptions(fieldOptions, owner.input))

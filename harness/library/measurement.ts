@@ -30,13 +30,13 @@ export type MeasurementKind = {
 }
 
 /** These options apply to one call, and are neither stored nor restored. */
-const PER_CALL = new Set([
+const PER_CALL_OPTIONS = new Set([
   ...['resume', 'out', 'name', 'measure', 'aa', 'explain', 'timeLimit'],
   ...['html', 'markdown', 'csv', 'junit', 'publish', 'quiet', 'json', 'full'],
 ])
 
-/** Holds the lock on the measurement's folder until it is disposed of. */
-export class Measurement implements MeasurementOwner, AsyncDisposable {
+/** A handle on a new or resumed measurement. It keeps the measurement's folder locked until the handle is disposed of. */
+export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
   /** The folder and the stored arguments and options of the measurement that is resumed. */
   resumed: (Invocation & { readonly folder: string }) | undefined
   /** The caller's arguments, or else the stored ones. */
@@ -54,16 +54,19 @@ export class Measurement implements MeasurementOwner, AsyncDisposable {
     kind: MeasurementKind,
     args: readonly string[],
     input: Input,
-  ): Promise<Measurement> {
-    const measurement = new Measurement(args, input)
-    const where = readOptions({ resume, out }, { resume: input['resume'], out: input['out'] })
-    if (where.resume === undefined) return measurement
-    const { resultsDir } = foldersOf(withDefaults({ out }, where).out)
+  ): Promise<MeasurementHandle> {
+    const handle = new MeasurementHandle(args, input)
+    const resumeOptions = readOptions(
+      { resume, out },
+      { resume: input['resume'], out: input['out'] },
+    )
+    if (resumeOptions.resume === undefined) return handle
+    const { resultsDir } = foldersOf(withDefaults({ out }, resumeOptions).out)
     try {
-      await measurement.#restore(kind, await kind.find(where.resume, resultsDir))
-      return measurement
+      await handle.#restore(kind, await kind.find(resumeOptions.resume, resultsDir))
+      return handle
     } catch (error) {
-      await measurement[Symbol.asyncDispose]()
+      await handle[Symbol.asyncDispose]()
       throw error
     }
   }
@@ -121,7 +124,7 @@ export class Measurement implements MeasurementOwner, AsyncDisposable {
 }
 
 function withoutPerCall(input: Input): Input {
-  return Object.fromEntries(Object.entries(input).filter(([name]) => !PER_CALL.has(name)))
+  return Object.fromEntries(Object.entries(input).filter(([name]) => !PER_CALL_OPTIONS.has(name)))
 }
 
 /** The stored arguments and options that had credentials and were not repeated: their names, and their stored form. */

@@ -15,7 +15,7 @@ import type { OverheadOptions } from '../measurements/overhead.ts'
 import { ARMS } from '../measurements/overhead-arms.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { chooseSettings } from '../subjects/settings.ts'
-import { Measurement } from './measurement.ts'
+import { MeasurementHandle } from './measurement.ts'
 import { interleavedOptions } from './options/interleaved.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import type { Session } from './session.ts'
@@ -46,10 +46,10 @@ export const overheadOptions = {
   probeInterval: { ...settings.probeInterval, default: '100ms' },
 }
 
-export async function performOverhead(asked: Input, session: Session): Promise<Overhead> {
+export async function performOverhead(callerInput: Input, session: Session): Promise<Overhead> {
   const { findOverhead, measureOverhead } = await import('../measurements/overhead.ts')
   const kind = { command: 'overhead', options: overheadOptions, find: findOverhead }
-  await using owner = await Measurement.open(kind, [], asked)
+  await using owner = await MeasurementHandle.open(kind, [], callerInput)
   const options = overheadOptionsFrom(owner.input)
   owner.pin({ seed: options.seed, keep: options.keepDir })
   const context = { ...(await session.experimentContext()), owner }
@@ -57,12 +57,10 @@ export async function performOverhead(asked: Input, session: Session): Promise<O
 }
 
 export function overheadOptionsFrom(input: Input): OverheadOptions {
-  const { arm, rounds, nodes, duration, warmup, transport, seed, keep, ...rest } = withDefaults(
-    overheadOptions,
-    readOptions(overheadOptions, input),
-  )
+  const { arm, rounds, nodes, duration, warmup, transport, seed, keep, ...protocolValues } =
+    withDefaults(overheadOptions, readOptions(overheadOptions, input))
   if (duration <= 0) refuse('--duration must be above zero')
-  const { preset, protocol } = chooseSettings(swimbench, settingsRequest(rest))
+  const { preset, protocol } = chooseSettings(swimbench, settingsRequest(protocolValues))
   return {
     arms: arm,
     rounds,

@@ -76,10 +76,10 @@ export async function performRun(
 /** Validates the options, opens the subject and chooses values for the options that are not set. Starts no member. */
 export async function planRun(
   spec: string | undefined,
-  asked: Input,
+  callerInput: Input,
   session: Pick<Session, 'signal' | 'isLive' | 'note'>,
 ): Promise<RunOptions> {
-  const input = await withConfigFile(runOptions, asked)
+  const input = await withConfigFile(runOptions, callerInput)
   const table = await withScenario(runOptions, input['scenario'])
   const given = readOptions(table, input)
   const values = withDefaults(table, given)

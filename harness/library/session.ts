@@ -7,7 +7,7 @@ import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/sweep.t
 import type { OutFolders } from '../records/store/out-folders.ts'
 import type { RunObserver } from '../run/run-options.ts'
 
-/** A function asks for an observer only after validating its options, because that opens the live page. */
+/** A function asks for an observer only after validating its options, because asking for one opens the live page. */
 export interface Session {
   readonly signal: AbortSignal
   /** A live page will show the cluster. */

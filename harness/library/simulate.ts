@@ -20,7 +20,7 @@ import { directOptions, type RunOptions, soleAgent } from '../run/run-options.ts
 import { plannedScenario } from '../run/scenarios/planned-scenario.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { chooseSettings } from '../subjects/settings.ts'
-import { Measurement, type MeasurementKind } from './measurement.ts'
+import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { conditionOptions, out, readThreshold, threshold, warmup } from './options/common.ts'
 import { ownSettings, readOwnSettings } from './options/own-settings.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
@@ -91,23 +91,23 @@ const SIMULATE: MeasurementKind = {
   },
 }
 
-/** `spec`: a library whose own code is simulated. Default: the built-in agent. */
+/** `spec` names a library whose own code is simulated. Default: the built-in agent. */
 export async function performSimulate(
   input: Input,
   session: Session,
   spec?: string,
 ): Promise<RunOutcome | SweepOutcome> {
   const { signal } = session
-  const named = spec === undefined || spec === swimbench.name ? [] : [spec]
-  await using owner = await Measurement.open(SIMULATE, named, input)
+  const subjectArguments = spec === undefined || spec === swimbench.name ? [] : [spec]
+  await using owner = await MeasurementHandle.open(SIMULATE, subjectArguments, input)
   const table = await withScenario(simulateOptions, owner.input['scenario'])
   const given = readOptions(table, owner.input)
-  const askedRuns = input['runs'] === undefined ? undefined : given.runs
+  const requestedRuns = input['runs'] === undefined ? undefined : given.runs
   const { readSurvey } = await import('../records/store/survey-store.ts')
   const stored = owner.resumed && (await readSurvey(owner.resumed.folder))
   if (owner.resumed && stored) {
-    const now = { ...owner.invocation, ...(spec && { args: named }) }
-    refuseChangedOptions(table, stored.plan, owner.resumed, now, ['runs'])
+    const currentInvocation = { ...owner.invocation, ...(spec && { args: subjectArguments }) }
+    refuseChangedOptions(table, stored.plan, owner.resumed, currentInvocation, ['runs'])
   }
   const [subject] = owner.args
   const conflict = ['sweep', 'threshold', 'set', ...Object.keys(protocolOptions)].find(
@@ -125,10 +125,10 @@ export async function performSimulate(
   const runs: RunOptions[] = []
   for (const one of variations)
     runs.push(await planSimulation(subject, valuesOf(one.given), session))
-  const [first] = runs as [RunOptions]
-  if (first.simulator?.isRepeatable === false) {
+  const [firstRun] = runs as [RunOptions]
+  if (firstRun.simulator?.isRepeatable === false) {
     session.note(
-      `A seed does not repeat a run of ${first.simulator.name}: it fixes only the scenario's random choices.`,
+      `A seed does not repeat a run of ${firstRun.simulator.name}: it fixes only the scenario's random choices.`,
     )
   }
   const wish =
@@ -137,10 +137,12 @@ export async function performSimulate(
       : { withinS: given.advise / 1000, deathsPerDay: valuesOf(given).falseDeaths }
   const rounds =
     given.runs ??
-    (wish ? ADVICE_RUNS_FACTOR * runsToTell(wish, first.durationMs / 3_600_000) : defaultRuns(runs))
+    (wish
+      ? ADVICE_RUNS_FACTOR * runsToTell(wish, firstRun.durationMs / 3_600_000)
+      : defaultRuns(runs))
   if (!stored && runs.length === 1 && ((rounds === 1 && !wish) || session.isLive)) {
     const { simulateOne } = await import('../run/simulation/simulator.ts')
-    return { result: await simulateOne(first, await session.runObserver()), folders: first }
+    return { result: await simulateOne(firstRun, await session.runObserver()), folders: firstRun }
   }
   const { advise, simulateSweep } = await import('../measurements/sweep/simulate-sweep.ts')
   const { finishSweep } = await import('../measurements/sweep/sweep.ts')
@@ -150,7 +152,7 @@ export async function performSimulate(
     seed: given.seed,
     resumed: stored,
     ...foldersOf(given.out ?? out.default),
-    rounds: askedRuns ?? stored?.plan.rounds ?? rounds,
+    rounds: requestedRuns ?? stored?.plan.rounds ?? rounds,
     ...(await session.experimentContext()),
   }
   if (wish && subject !== undefined) {
@@ -159,17 +161,17 @@ export async function performSimulate(
       const set = Object.entries(own).map((pair) => pair.join('='))
       return planSimulation(subject, valuesOf({ ...given, set }), session)
     }
-    const sizes = { durationMs: given.duration, runs: askedRuns }
-    const search = { wish, spec: subject, options: first, optionsFor, ...sizes }
+    const sizes = { durationMs: given.duration, runs: requestedRuns }
+    const search = { wish, spec: subject, options: firstRun, optionsFor, ...sizes }
     return await finishSweep(await adviseSubject(search, request), {
       isInterrupted: signal.aborted,
     })
   }
   const points = variations.map(({ settings }, index) => ({
     settings,
-    options: runs[index] ?? first,
+    options: runs[index] ?? firstRun,
   }))
-  const measured = await (wish ? advise(wish, first, request) : simulateSweep(points, request))
+  const measured = await (wish ? advise(wish, firstRun, request) : simulateSweep(points, request))
   return await finishSweep(measured, { isInterrupted: signal.aborted })
 }
 

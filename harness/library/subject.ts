@@ -28,11 +28,14 @@ export async function openMeasured(
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
   }
   const { openSubject } = await import('../subjects/subject.ts')
-  const checked = await checkOwnSettings(spec, values, note)
-  const own = checked?.run.simulator.own
+  const validatedSubject = await checkOwnSettings(spec, values, note)
+  const own = validatedSubject?.run.simulator.own
   const subject = {
     ...(await openSubject(spec, { ...settingsRequest(values), own, note })),
-    ...(checked && { protocol: checked.protocol, guarantees: checked.guarantees }),
+    ...(validatedSubject && {
+      protocol: validatedSubject.protocol,
+      guarantees: validatedSubject.guarantees,
+    }),
   }
   const { program, preset, protocol } = subject
   const { realtime, transport = 'auto' } = values

@@ -73,10 +73,10 @@ export async function measureOverhead(
   const folder = resumed ?? join(unfinishedDir(), newId('overhead'))
   const resultsDir = keepDir === undefined ? folder : join(keepDir, 'results')
   const tracesDir = join(keepDir ?? folder, 'traces')
-  const taken = trials.find(({ name }) => !resumed && existsSync(join(resultsDir, name)))
-  if (taken !== undefined) {
+  const existingTrial = trials.find(({ name }) => !resumed && existsSync(join(resultsDir, name)))
+  if (existingTrial !== undefined) {
     const suggestion = 'Use another --seed or --keep folder, or continue with --resume latest.'
-    refuse(`run ${taken.name} already exists in ${resultsDir}`, suggestion)
+    refuse(`run ${existingTrial.name} already exists in ${resultsDir}`, suggestion)
   }
   const programs = { swimbench: await subject.fingerprint() }
   await pinConditions(folder, { programs, settings: options }, context)
@@ -88,15 +88,15 @@ export async function measureOverhead(
     const [{ trial, record, problem, isStored }] = group as [TrialResult<ArmTrial>]
     results.push(...group)
     if (keepDir === undefined) await removeFolder(tracesDir)
-    const found = problem
+    const resultText = problem
       ? `failed: ${problem.message}`
       : `RTT p50 ${formatDuration(record?.rtt?.p50)}`
-    return isStored ? undefined : { line: `${trial.label}: ${found}${timeLeft(position)}` }
+    return isStored ? undefined : { line: `${trial.label}: ${resultText}${timeLeft(position)}` }
   }
   await using executor = context.executor ?? clusterExecutor()
   const groups = trials.map((trial) => [trial])
   await runPlan({ groups, resultsDir, tracesDir, reuses: true, finished }, { ...context, executor })
-  // An invalid run describes the machine as well as any.
+  // The result needs one record to describe the machine. An invalid run serves for that as well as a valid one.
   const sample = results.find(({ record, problem }) => record && problem?.kind !== 'failed')?.record
   const isComplete = results.length === trials.length
   if (isComplete || sample === undefined) await removeFolder(folder)
@@ -139,19 +139,19 @@ export async function measureOverhead(
 }
 
 async function measurableArms(
-  wanted: OverheadOptions['arms'],
+  requestedArms: OverheadOptions['arms'],
   observer: Context['observer'],
 ): Promise<Pick<Overhead, 'skipped'> & { readonly arms: readonly Arm[] }> {
   const arms: Arm[] = []
   const skipped: Overhead['skipped'][number][] = []
   for (const arm of ARMS) {
     const { name, label, tool, baselines } = arm
-    if (baselines.length > 0 && wanted?.includes(name) === false) continue
-    const found = tool && (await TOOLS[tool].availability(thisMachine()))
-    if (found === undefined || found.ok) arms.push(arm)
+    if (baselines.length > 0 && requestedArms?.includes(name) === false) continue
+    const availability = tool && (await TOOLS[tool].availability(thisMachine()))
+    if (availability === undefined || availability.ok) arms.push(arm)
     else {
-      skipped.push({ name, label, reason: found.reason, advice: found.advice })
-      observer.note(`Skipping ${label}: ${found.reason}. ${found.advice}`)
+      skipped.push({ name, label, reason: availability.reason, advice: availability.advice })
+      observer.note(`Skipping ${label}: ${availability.reason}. ${availability.advice}`)
     }
   }
   if (arms.length >= 2) return { arms, skipped }

@@ -11,12 +11,12 @@ import { maskedJson, maskSecrets } from '../../machine/credentials.ts'
 import { describeFailure, isOrderlyExit } from './failure.ts'
 
 export abstract class BaseCommand extends Command {
-  #harmless = stripVTControlCharacters
+  #escapeText = stripVTControlCharacters
 
   protected override async init(): Promise<void> {
     await super.init()
     // Loaded only when a command runs, so that --help stays fast.
-    this.#harmless = (await import('../../../analysis/formatting/printable.ts')).printableLines
+    this.#escapeText = (await import('../../../analysis/formatting/printable.ts')).printableLines
   }
 
   protected override async catch(error: Error): Promise<void> {
@@ -32,21 +32,21 @@ export abstract class BaseCommand extends Command {
   }
 
   override log(text = ''): void {
-    super.log(this.#harmless(maskSecrets(text)))
+    super.log(this.#escapeText(maskSecrets(text)))
   }
 
   override logToStderr(text = ''): void {
-    super.logToStderr(this.#harmless(maskSecrets(text)))
+    super.logToStderr(this.#escapeText(maskSecrets(text)))
   }
 
   override warn(problem: string): string {
-    super.warn(this.#harmless(problem.replace(/\s+/g, ' ')))
+    super.warn(this.#escapeText(problem.replace(/\s+/g, ' ')))
     return problem
   }
 
   /** Escaping control characters does not change the parsed value of the JSON. */
   protected override logJson(value: unknown): void {
-    process.stdout.write(`${this.#harmless(maskedJson(withFormerJson(value), 2))}\n`)
+    process.stdout.write(`${this.#escapeText(maskedJson(withFormerJson(value), 2))}\n`)
   }
 }
 

@@ -22,11 +22,11 @@ export abstract class CaptureCommand extends ReportCommand {
       display.note('Stopping and saving the capture. Press Ctrl-C again to exit immediately.'),
     )
     const recording = record(interruption.signal, display)
-    const { record: made, folders } = await recording.finally(() => display.close())
-    const files = filesOfCapture(made, folders)
-    await this.show(captureDocument(made), files)
-    if (made.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
-    if (opensPage) await this.openPage(pageIn(files, made.id))
-    return made
+    const { record: captureRecord, folders } = await recording.finally(() => display.close())
+    const files = filesOfCapture(captureRecord, folders)
+    await this.show(captureDocument(captureRecord), files)
+    if (captureRecord.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
+    if (opensPage) await this.openPage(pageIn(files, captureRecord.id))
+    return captureRecord
   }
 }

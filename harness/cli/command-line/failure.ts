@@ -54,7 +54,7 @@ function failureOf(error: unknown): Failure {
   if (error instanceof UserError) {
     const { suggestion, exitCode } = error
     // If a flag's parser threw the error, oclif has added its own text to the message.
-    return { message: readable(error.message).message, suggestion, exitCode }
+    return { message: rewriteParserMessage(error.message).message, suggestion, exitCode }
   }
   const parserError = error as ParserError
   if (parserError.flags !== undefined && parserError.parse !== undefined) {
@@ -64,17 +64,17 @@ function failureOf(error: unknown): Failure {
     return { message: '', suggestion: undefined, exitCode: parserError.oclif?.exit ?? 0 }
   }
   const [word] = parserError.args ?? []
-  if (typeof word === 'string') return unexpectedWord(word, parserError)
+  if (typeof word === 'string') return unexpectedArgument(word, parserError)
   // Not instanceof: plugins have their own copy of oclif.
   if (parserError.oclif !== undefined) {
-    return { ...readable(parserError.message), exitCode: USAGE_EXIT_CODE }
+    return { ...rewriteParserMessage(parserError.message), exitCode: USAGE_EXIT_CODE }
   }
   const { message, suggestion, exitCode } = asUserError(error)
   return { message, suggestion, exitCode }
 }
 
 /** Reports a surplus argument, and suggests a flag that would take it: `run 30s` means `run --duration 30s`. */
-function unexpectedWord(word: string, error: ParserError): Failure {
+function unexpectedArgument(word: string, error: ParserError): Failure {
   const flag = flagFor(word, error.parse?.input?.flags ?? {})
   return {
     message: `unexpected argument ${word}`,
@@ -84,7 +84,7 @@ function unexpectedWord(word: string, error: ParserError): Failure {
 }
 
 /** Patterns of flag values, each with its placeholder in the help. */
-const VALUES: readonly (readonly [RegExp, string])[] = [
+const VALUE_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/^\d+(?:\.\d+)?(?:ms|s|m|h)$/, '<duration>'],
   [/^\d+$/, '<n>'],
   [/^\S*:\d+$/, '<address>'],
@@ -92,44 +92,45 @@ const VALUES: readonly (readonly [RegExp, string])[] = [
 
 /** Returns the first flag, in the order of the help, that accepts this word as its value. */
 function flagFor(word: string, flags: Readonly<Record<string, FlagShape>>): string | undefined {
-  const value = VALUES.find(([pattern]) => pattern.test(word))?.[1]
-  const fitting = Object.entries(flags).find(
+  const value = VALUE_PATTERNS.find(([pattern]) => pattern.test(word))?.[1]
+  const matchingFlag = Object.entries(flags).find(
     ([, { options, helpValue, hidden }]) =>
       !hidden && (options?.includes(word) || (value !== undefined && helpValue === value)),
   )
-  return fitting?.[0]
+  return matchingFlag?.[0]
 }
 
 function unknownFlag(error: ParserError): Failure {
   const [given = ''] = error.flags ?? []
   const [name = ''] = given.split('=', 1)
-  const known = Object.entries(error.parse?.input?.flags ?? {}).flatMap(([flag, shape]) => {
+  const flagNames = Object.entries(error.parse?.input?.flags ?? {}).flatMap(([flag, shape]) => {
     if (shape.hidden) return []
     return shape.allowNo ? [`--${flag}`, `--no-${flag}`] : [`--${flag}`]
   })
-  const near = closest(name, known)
+  const closestName = closest(name, flagNames)
   return {
     message: `unknown flag ${name}`,
-    suggestion: near === undefined ? '--help lists the flags.' : `Did you mean ${near}?`,
+    suggestion:
+      closestName === undefined ? '--help lists the flags.' : `Did you mean ${closestName}?`,
     exitCode: USAGE_EXIT_CODE,
   }
 }
 
 const SEE_HELP = /\s*See more help with --help\s*$/
-const PARSING = /^Parsing (--\S+)\s+/
-const NO_OPTION = /^Expected (--[^=]+)=(.*) to be one of: (.*)$/s
+const PARSING_PREFIX = /^Parsing (--\S+)\s+/
+const INVALID_CHOICE = /^Expected (--[^=]+)=(.*) to be one of: (.*)$/s
 
 /** Rewrites oclif's messages in the style of swimbench's own. */
-function readable(text: string): Pick<Failure, 'message' | 'suggestion'> {
-  const message = text.replace(SEE_HELP, '').replace(PARSING, '$1: ')
-  const choice = NO_OPTION.exec(message)
+function rewriteParserMessage(text: string): Pick<Failure, 'message' | 'suggestion'> {
+  const message = text.replace(SEE_HELP, '').replace(PARSING_PREFIX, '$1: ')
+  const choice = INVALID_CHOICE.exec(message)
   if (choice !== null) {
     const [, flag, given = '', options = ''] = choice
-    const near = closest(given, options.split(', '))
-    const meant = near === undefined ? '' : ` Did you mean ${near}?`
+    const closestName = closest(given, options.split(', '))
+    const hint = closestName === undefined ? '' : ` Did you mean ${closestName}?`
     return {
       message: `${flag} does not accept ${JSON.stringify(given)}`,
-      suggestion: `Known: ${options}.${meant}`,
+      suggestion: `Known: ${options}.${hint}`,
     }
   }
   return { message, suggestion: SEE_HELP.test(text) ? 'See --help for usage.' : undefined }

@@ -14,35 +14,39 @@ type Report = Pick<SweepOutcome, 'document' | 'files' | 'page' | 'output'>
 type Parsed = { readonly args: string[]; readonly flags: Input; readonly input: Input }
 
 export abstract class LibraryCommand extends ReportCommand {
-  /** `input` has the options of `table`, of a user's scenario and of the terminal. */
+  /** Parses the command line. The returned `input` has the options in `table`, scenario options and terminal options. */
   protected async parseOptions(table: OptionTable): Promise<Parsed> {
-    const at = this.argv.findLastIndex((word) => /^--scenario(=|$)/.test(word))
+    const scenarioIndex = this.argv.findLastIndex((word) => /^--scenario(=|$)/.test(word))
     const scenario =
-      at < 0 ? undefined : (/=(.*)/.exec(this.argv[at] ?? '')?.[1] ?? this.argv[at + 1])
-    const known = { ...table, ...terminalOptions }
-    const all = table['scenario'] ? await withScenario(known, scenario) : known
+      scenarioIndex < 0
+        ? undefined
+        : (/=(.*)/.exec(this.argv[scenarioIndex] ?? '')?.[1] ?? this.argv[scenarioIndex + 1])
+    const staticOptions = { ...table, ...terminalOptions }
+    const allOptions = table['scenario']
+      ? await withScenario(staticOptions, scenario)
+      : staticOptions
     const { args, baseFlags } = this.ctor
-    const added = Object.entries(all).filter(([name]) => !(name in known))
-    const flags = { ...flagsOf(Object.fromEntries(added)), ...this.ctor.flags }
+    const scenarioEntries = Object.entries(allOptions).filter(([name]) => !(name in staticOptions))
+    const flags = { ...flagsOf(Object.fromEntries(scenarioEntries)), ...this.ctor.flags }
     const parsed = await this.parse({ args, baseFlags, flags, enableJsonFlag: true })
     const words = Object.values<string | string[]>(parsed.args).flat()
-    return { args: words, flags: parsed.flags, input: inputOf(all, parsed.flags) }
+    return { args: words, flags: parsed.flags, input: inputOf(allOptions, parsed.flags) }
   }
 
   /** Calls a library function that has no live page. The caller prints the report. */
   protected async measure<Result>(
     { open, quiet, ...input }: Input,
-    perform: (input: Input, session: Session) => Promise<Result>,
+    libraryFunction: (input: Input, session: Session) => Promise<Result>,
   ): Promise<Result> {
     const { TerminalSession } = await import('./terminal-session.ts')
     await using session = new TerminalSession(this.id ?? '', { quiet: quiet === true })
-    return await perform(input, session).finally(() => session.closeDisplay())
+    return await libraryFunction(input, session).finally(() => session.closeDisplay())
   }
 
   /** Calls `run`, `simulate` or `compare`, prints its report and sets the exit code. */
-  protected async perform(
+  protected async performAndReport(
     { open, ui, uiAt, quiet, ...input }: Input,
-    perform: (input: Input, session: Session) => Promise<Outcome>,
+    libraryFunction: (input: Input, session: Session) => Promise<Outcome>,
     failOn: readonly string[] = [],
   ): Promise<Outcome['result']> {
     const { TerminalSession } = await import('./terminal-session.ts')
@@ -50,7 +54,7 @@ export abstract class LibraryCommand extends ReportCommand {
       this.id ?? '',
       readOptions(terminalOptions, { ui, uiAt, quiet }),
     )
-    const outcome = await perform(input, session).finally(() => session.closeDisplay())
+    const outcome = await libraryFunction(input, session).finally(() => session.closeDisplay())
     const report = 'folders' in outcome ? await runReport(outcome) : outcome
     if (report.output === undefined) await this.show(report.document, report.files)
     else this.log(report.output.trimEnd())

@@ -32,28 +32,28 @@ export async function receivePiped(names: readonly string[]): Promise<PipedFiles
       if (isReceived) process.exit(INTERRUPTED_EXIT_CODE)
     }),
   )
-  const failing = new AbortController()
-  const ending = AbortSignal.any([signal, failing.signal])
-  const received = names.map(async (name, index) => {
+  const copyFailed = new AbortController()
+  const stopSignal = AbortSignal.any([signal, copyFailed.signal])
+  const copies = names.map(async (name, index) => {
     const pipe = pipes[index]
     if (pipe === undefined) return name
     const path = join(folder.path, name === '-' ? 'stdin' : `pipe-${index + 1}`)
-    await receive(pipe(), path, ending)
+    await receive(pipe(), path, stopSignal)
     return path
   })
-  const files = await Promise.all(received).catch((error: unknown) => {
-    failing.abort()
+  const files = await Promise.all(copies).catch((error: unknown) => {
+    copyFailed.abort()
     throw error
   })
   isReceived = true
-  const kept = resources.move()
-  return { names: files, [Symbol.asyncDispose]: () => kept.disposeAsync() }
+  const ownedResources = resources.move()
+  return { names: files, [Symbol.asyncDispose]: () => ownedResources.disposeAsync() }
 }
 
 function pipeOf(name: string): (() => Readable) | undefined {
-  const there = existsSync(name) ? statSync(name) : undefined
-  if (name === '-' || (name === '/dev/stdin' && !there?.isFile())) return () => process.stdin
-  if (!there?.isFIFO()) return undefined
+  const stats = existsSync(name) ? statSync(name) : undefined
+  if (name === '-' || (name === '/dev/stdin' && !stats?.isFile())) return () => process.stdin
+  if (!stats?.isFIFO()) return undefined
   // A blocking open of a pipe without a writer would hang the process, and signals could not end it.
   const flags = constants.O_RDONLY | constants.O_NONBLOCK
   return () => new Socket({ fd: openSync(name, flags), readable: true, writable: false })
@@ -62,7 +62,7 @@ function pipeOf(name: string): (() => Readable) | undefined {
 async function receive(pipe: Readable, path: string, signal: AbortSignal): Promise<void> {
   await using copy = new Capture(path)
   try {
-    for await (const piece of addAbortSignal(signal, pipe)) await copy.write(piece)
+    for await (const chunk of addAbortSignal(signal, pipe)) await copy.write(chunk)
   } catch (error) {
     if (!signal.aborted) throw error
   }

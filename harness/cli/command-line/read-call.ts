@@ -21,10 +21,11 @@ export function readCall(argv: readonly string[], ids: readonly string[]): Call 
   const [name, ...rest] = words
   if (name === undefined) return { asks: 'list' }
   const asks = isHelp ? 'help' : 'command'
-  const [own = '', ...added] = ownWordsFor(name)
-  const nested = `${own}:${rest[0]}`
-  if (ids.includes(nested)) return { asks, id: nested, argv: [...added, ...rest.slice(1)] }
-  if (ids.includes(own)) return { asks, id: own, argv: [...added, ...rest] }
+  const [commandName = '', ...aliasFlags] = ownWordsFor(name)
+  const subcommandId = `${commandName}:${rest[0]}`
+  if (ids.includes(subcommandId))
+    return { asks, id: subcommandId, argv: [...aliasFlags, ...rest.slice(1)] }
+  if (ids.includes(commandName)) return { asks, id: commandName, argv: [...aliasFlags, ...rest] }
   throw unknownCommand(name, rest, ids)
 }
 
@@ -43,9 +44,10 @@ function unknownCommand(name: string, rest: readonly string[], ids: readonly str
 
 function suggestSimilar(name: string, ids: readonly string[]): string {
   const names = [...ids.filter((id) => !id.includes(':')), ...OTHER_NAMES]
-  const near = closest(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name))
-  if (near === undefined) return 'swimbench --help lists all commands.'
-  return `Did you mean swimbench ${ownWordsFor(near)[0]}?`
+  const closestName =
+    closest(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name))
+  if (closestName === undefined) return 'swimbench --help lists all commands.'
+  return `Did you mean swimbench ${ownWordsFor(closestName)[0]}?`
 }
 
 /** Hidden aliases: former command names and names from other tools, each with the words that replace it. */
@@ -66,20 +68,20 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
   trace: ['trace-syscalls'],
 }
 
-const START = 'swimbench run measures a cluster; swimbench cluster starts an interactive one.'
-const PROMPT = 'Run swimbench cluster, then type this command at its prompt.'
+const START_HINT = 'swimbench run measures a cluster; swimbench cluster starts an interactive one.'
+const PROMPT_HINT = 'Run swimbench cluster, then type this command at its prompt.'
 
 /** Names that are ambiguous or have no equivalent command, each with a hint. */
 const HINTS: Readonly<Record<string, string>> = {
-  start: START,
-  up: START,
+  start: START_HINT,
+  up: START_HINT,
   test: 'swimbench check tests an implementation for correctness; swimbench run measures a cluster.',
   init: 'There is nothing to set up: swimbench run measures a cluster.',
   install: 'swimbench doctor lists missing tools and how to install them.',
   crash: 'swimbench run --scenario crash measures how crashes are detected.',
-  kill: PROMPT,
-  pause: PROMPT,
-  status: PROMPT,
+  kill: PROMPT_HINT,
+  pause: PROMPT_HINT,
+  status: PROMPT_HINT,
   stop: 'Press Ctrl-C to stop a running command.',
   join: 'swimbench agent --join ADDRESS runs a member that joins a cluster.',
   open: "swimbench report latest --open opens the last run's report.",
@@ -87,7 +89,7 @@ const HINTS: Readonly<Record<string, string>> = {
 
 export const OTHER_NAMES: readonly string[] = Object.keys(ALIASES)
 
-/** The swimbench names that correspond to what a user typed as `name`. */
+/** Expands an alias into a command name and its flags. Any other name is returned unchanged. */
 export function ownWordsFor(name: string): readonly string[] {
   return entry(ALIASES, name) ?? [name]
 }

@@ -64,8 +64,8 @@ function cacheCompiledCode(): void {
 }
 
 async function dispatch(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {
-  // oclif reads the width when it is loaded, and knows only a variable of its own.
-  // When it prints a description below its flag, it exceeds that width by two columns.
+  // oclif reads the width when it is loaded, and takes it from OCLIF_COLUMNS rather than COLUMNS.
+  // When oclif prints a description below its flag, the line exceeds that width by two columns.
   const columns = Number(process.env['COLUMNS']) || process.stdout.columns || 80
   process.env['OCLIF_COLUMNS'] ??= String(Math.max(columns, 40) - 2)
   // main.ts has checked the Node version.
@@ -74,13 +74,13 @@ async function dispatch(argv: readonly string[], root: string, manifest: Manifes
   // oclif would map dist/ back to source with ts-node; Node runs our source itself.
   settings.enableAutoTranspile = false
   const folder = fileURLToPath(new URL('../commands', import.meta.url))
-  const own = commandFiles(argv, folder)
+  const commandGlob = commandFiles(argv, folder)
   const commands = {
     strategy: 'pattern',
     target: relative(root, folder),
-    globPatterns: [own ?? `**/*${extname(import.meta.url)}`],
+    globPatterns: [commandGlob ?? `**/*${extname(import.meta.url)}`],
   }
-  const plugins = own === undefined ? manifest.oclif['plugins'] : []
+  const plugins = commandGlob === undefined ? manifest.oclif['plugins'] : []
   const pjson = { ...manifest, oclif: { ...manifest.oclif, commands, plugins } }
   const config = await Config.load({ root, pjson } as unknown as Parameters<typeof Config.load>[0])
   const call = readCall(argv, config.commandIDs)
@@ -103,14 +103,15 @@ async function dispatch(argv: readonly string[], root: string, manifest: Manifes
   await flush()
 }
 
-/** A glob for the requested command, if it is one of ours. oclif imports every command that it finds. */
+/** A glob for the requested command, if it is built in. oclif imports every command that it finds. */
 function commandFiles(argv: readonly string[], folder: string): string | undefined {
   const type = extname(import.meta.url)
   const [name = ''] = argv.filter((word) => word !== 'help')
-  const [own = ''] = ownWordsFor(name)
-  const isOurs =
-    /^[a-z-]+$/.test(own) && [own, own + type].some((file) => existsSync(join(folder, file)))
-  return isOurs ? `${own}{,/**/*}${type}` : undefined
+  const [commandName = ''] = ownWordsFor(name)
+  const isBuiltIn =
+    /^[a-z-]+$/.test(commandName) &&
+    [commandName, commandName + type].some((file) => existsSync(join(folder, file)))
+  return isBuiltIn ? `${commandName}{,/**/*}${type}` : undefined
 }
 
 async function reportFailure(error: unknown): Promise<void> {

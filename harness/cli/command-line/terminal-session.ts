@@ -45,13 +45,13 @@ export class TerminalSession implements Session, AsyncDisposable {
   }
 
   runObserver(): Promise<RunObserver> {
-    return this.#show(this.#runDisplay)
+    return this.#attachDisplay(this.#runDisplay)
   }
 
   async experimentContext(): Promise<Context> {
     const { experimentProgress } = await import('../terminal/experiment-progress.ts')
     const display = this.#options.quiet ? silentProgress : experimentProgress(process.stderr)
-    return { signal: this.signal, observer: await this.#show(display) }
+    return { signal: this.signal, observer: await this.#attachDisplay(display) }
   }
 
   /** Clears the progress lines, so that a report or an error can follow. */
@@ -64,7 +64,7 @@ export class TerminalSession implements Session, AsyncDisposable {
     await this.page?.[Symbol.asyncDispose]()
   }
 
-  async #show<Shown extends Display>(display: Shown): Promise<Shown> {
+  async #attachDisplay<Shown extends Display>(display: Shown): Promise<Shown> {
     this.#display = display
     const command = this.#command
     // A fault injected into one side would bias a comparison.
@@ -80,7 +80,7 @@ export class TerminalSession implements Session, AsyncDisposable {
   }
 }
 
-/** Undefined without --ui. */
+/** Opens the live page and prints its address. Returns undefined without --ui. */
 export async function openLivePage(
   { ui, uiAt }: TerminalOptions,
   options: Omit<LivePageOptions, 'at'>,

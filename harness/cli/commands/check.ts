@@ -13,7 +13,7 @@ import { terminalOptions } from '../flags/terminal-options.ts'
 type CaseList = { readonly cases: readonly Pick<CaseResult, 'name' | 'summary'>[] }
 
 const { open, quiet } = terminalOptions
-const ownOptions = { list: toggle('List the cases without running them.'), open, quiet }
+const commandLineOptions = { list: toggle('List the cases without running them.'), open, quiet }
 
 export default class Check extends LibraryCommand {
   static override summary = 'Test a membership implementation for correctness.'
@@ -44,11 +44,11 @@ export default class Check extends LibraryCommand {
         "<%= config.bin %> check './mine --bind {address} --join {seeds}' --detection-time 5s --not-guaranteed cut-link",
     },
   ]
-  static override flags = flagsOf({ ...checkOptions, ...ownOptions })
+  static override flags = flagsOf({ ...checkOptions, ...commandLineOptions })
 
   override async run(): Promise<CheckResult | CaseList> {
     const { args, flags, input } = await this.parseOptions(checkOptions)
-    const { list, open, junit } = valuesOf({ ...checkOptions, ...ownOptions }, flags)
+    const { list, open, junit } = valuesOf({ ...checkOptions, ...commandLineOptions }, flags)
     if (list) return await this.#list()
     const { checkDocument } = await import('../../../analysis/reports/check/check-document.ts')
     const { result, page } = await this.measure(input, (options, session) =>

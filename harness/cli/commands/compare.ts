@@ -77,7 +77,7 @@ export default class Compare extends LibraryCommand {
   override async run(): Promise<unknown> {
     const { args, flags, input } = await this.parseOptions(compareOptions)
     const { failOn } = valuesOf(exitOptions, flags)
-    return await this.perform(
+    return await this.performAndReport(
       input,
       (options, session) => performCompare(args, options, session, failOn && 'fail-on'),
       failOn,

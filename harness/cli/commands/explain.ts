@@ -16,7 +16,7 @@ import { ReportCommand } from '../command-line/base-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 /** A suggested command abbreviates its list of inputs if there are more than this. */
-const NAMED_MAX = 3
+const LISTED_INPUTS_MAX = 3
 
 const { keyFile, ...sourceOptions } = explainOptions
 const options = {
@@ -69,23 +69,25 @@ export default class Explain extends ReportCommand {
     const { args, flags } = await this.parse(Explain)
     const { keyFile, failOn, out, member, at, html, since, ...query } = valuesOf(options, flags)
     const pods = podQuery({ ...query, sinceMs: since })
-    const asked = args.what ?? []
+    const inputNames = args.what ?? []
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')
-    await using piped = await receivePiped(asked)
-    const spooled = piped.names.filter((name, index) => name !== asked[index])
+    await using piped = await receivePiped(inputNames)
+    const pipeCopies = piped.names.filter((name, index) => name !== inputNames[index])
     const diagnosed = await this.#diagnose(piped.names, {
       keys,
       pods,
       resultsDir: join(out, 'results'),
-      names: new Map(spooled.map((path) => [path, basename(path)])),
+      names: new Map(pipeCopies.map((path) => [path, basename(path)])),
     })
     const { diagnosis, faults } = diagnosed
     const { parseAt, resolveMember } = await import('../flags/explain-question.ts')
     const again = [
       'swimbench explain',
-      ...(piped.names !== asked || asked.length > NAMED_MAX ? ['…'] : asked.map(shellWord)),
-      ...(pods === undefined ? [] : podWords(pods)),
+      ...(piped.names !== inputNames || inputNames.length > LISTED_INPUTS_MAX
+        ? ['…']
+        : inputNames.map(shellWord)),
+      ...(pods === undefined ? [] : podArguments(pods)),
       ...(keyFile === undefined ? [] : ['--key-file', shellWord(keyFile)]),
       ...(out === '.' ? [] : ['--out', shellWord(out)]),
     ].join(' ')
@@ -107,11 +109,11 @@ export default class Explain extends ReportCommand {
     const { keepHeapTight } = await import('../../machine/tight-heap.ts')
     keepHeapTight()
     using progress = readingProgress(process.stderr)
-    const shown = this.jsonEnabled() ? undefined : progress
+    const visibleProgress = this.jsonEnabled() ? undefined : progress
     return await diagnoseInputs(inputs, {
       ...options,
-      onProgress: shown?.update,
-      onCollect: shown?.collected,
+      onProgress: visibleProgress?.update,
+      onCollect: visibleProgress?.collected,
     })
   }
 
@@ -141,7 +143,7 @@ export default class Explain extends ReportCommand {
 }
 
 /** Returns the arguments that select the same pods again. */
-function podWords({ namespace, selector, context, sinceMs, save }: PodQuery): string[] {
+function podArguments({ namespace, selector, context, sinceMs, save }: PodQuery): string[] {
   if (save !== undefined) return [shellWord(save)]
   const since = sinceMs === undefined ? undefined : writeDuration(sinceMs)
   return Object.entries({ namespace, selector, context, since }).flatMap(([name, value]) =>

@@ -2,14 +2,14 @@
 
 import { Args, Flags, type Interfaces } from '@oclif/core'
 import { withFormerHistory } from '../../../analysis/metrics/history/former-history.ts'
-import type { History as Shown } from '../../../analysis/metrics/history/history.ts'
+import type { History as HistoryResult } from '../../../analysis/metrics/history/history.ts'
 import { refuse } from '../../machine/option.ts'
 import type { HistoryOptions, SinceRequest } from '../../measurements/history/read-history.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
 
-const COMMITS = /^\d{1,6}$/
+const COMMIT_COUNT = /^\d{1,6}$/
 const DATE = /^\d{4}-\d{2}-\d{2}(?:[T ].*)?$/
 
 export const historyFlags = {
@@ -50,7 +50,7 @@ export function historyOptionsFrom(
 
 /** A number of up to six digits is a count of commits. An abbreviated commit hash is longer. */
 function sinceFrom(text: string): SinceRequest {
-  if (COMMITS.test(text)) {
+  if (COMMIT_COUNT.test(text)) {
     if (Number(text) > 0) return { kind: 'last', commits: Number(text) }
     refuse('--since must be at least 1')
   }
@@ -90,7 +90,7 @@ export default class History extends ReportCommand {
   }
   static override flags = historyFlags
 
-  override async run(): Promise<Shown> {
+  override async run(): Promise<HistoryResult> {
     const { args, flags } = await this.parse(History)
     const options = historyOptionsFrom(flags)
     const { readHistory, readSampleHistory } = await import(

@@ -1,5 +1,5 @@
 /** `swimbench overhead`: measures how much spans and tracers slow a cluster down. */
-import type { Overhead as Measured } from '../../../analysis/reports/overhead-document.ts'
+import type { Overhead as OverheadResult } from '../../../analysis/reports/overhead-document.ts'
 import { overheadOptions, performOverhead } from '../../library/overhead.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
@@ -28,12 +28,12 @@ export default class Overhead extends LibraryCommand {
   ]
   static override flags = flagsOf({ ...overheadOptions, quiet: terminalOptions.quiet })
 
-  override async run(): Promise<Measured> {
+  override async run(): Promise<OverheadResult> {
     const { input } = await this.parseOptions(overheadOptions)
-    const measured = await this.measure(input, performOverhead)
+    const result = await this.measure(input, performOverhead)
     const { overheadDocument } = await import('../../../analysis/reports/overhead-document.ts')
-    await this.show(overheadDocument(measured))
-    if (measured.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
-    return measured
+    await this.show(overheadDocument(result))
+    if (result.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
+    return result
   }
 }

@@ -56,11 +56,11 @@ export default class PerfStat extends CaptureCommand {
   override async run(): Promise<CaptureRecord | PerfStatFile> {
     const { args, flags } = await this.parse(PerfStat)
     const values = valuesOf(options, flags)
-    const named = await captureArgumentFrom(args.address, values, givenNames(options, flags))
-    if ('file' in named) return this.#readFile(named.file)
+    const source = await captureArgumentFrom(args.address, values, givenNames(options, flags))
+    if ('file' in source) return this.#readFile(source.file)
     const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
     return this.capture(false, async (signal, observer) =>
-      recordPerfStat(perfStatOptionsFrom(values, named.request, signal), observer),
+      recordPerfStat(perfStatOptionsFrom(values, source.request, signal), observer),
     )
   }
 

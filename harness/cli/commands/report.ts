@@ -11,12 +11,12 @@ import type { WrittenTable } from '../../records/write-tables.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
 
-type Drawn = {
+type ChartsResult = {
   readonly page: string
   readonly pictures: readonly string[]
   readonly measurements: readonly Pick<Visualization, 'name' | 'rtt' | 'lag' | 'notes'>[]
 }
-type Exported = {
+type ExportedRun = {
   readonly id: string
   readonly tables: readonly WrittenTable[]
   readonly sent: number
@@ -99,12 +99,12 @@ export default class Report extends ReportCommand {
     for (const problem of await recoverRuns(folders)) this.warn(problem)
     const isExport = flags.format !== undefined || flags.otlp !== undefined
     if (name === undefined && !isExport) return this.#list(folders, flags)
-    if (name === undefined || isExport) return this.#handOver(names, folders, flags)
-    const isDrawn = flags.charts || flags.to !== undefined || names.length > 1
-    if (isDrawn) return this.#draw(names, folders, flags)
+    if (name === undefined || isExport) return this.#export(names, folders, flags)
+    const needsCharts = flags.charts || flags.to !== undefined || names.length > 1
+    if (needsCharts) return this.#drawCharts(names, folders, flags)
     const { isLog } = await import('../../records/visualize-files.ts')
     const { findResult, kindOf } = await import('../stored/result-kinds.ts')
-    if (await isLog(name)) return this.#draw(names, folders, flags)
+    if (await isLog(name)) return this.#drawCharts(names, folders, flags)
     const folder = await findResult(name, folders)
     const kind = kindOf(folder)
     const request = {
@@ -137,11 +137,11 @@ export default class Report extends ReportCommand {
   }
 
   /** Draws several runs or logs on one page. */
-  async #draw(
+  async #drawCharts(
     names: readonly string[],
     { resultsDir }: OutFolders,
     { to, html, open }: ReportFlags,
-  ): Promise<Drawn> {
+  ): Promise<ChartsResult> {
     const { visualizeFiles } = await import('../../records/visualize-files.ts')
     const { visualizationDocument } = await import('../../../analysis/reports/visualization.ts')
     const drawn = await visualizeFiles(names, { resultsDir, to, page: html })
@@ -159,11 +159,11 @@ export default class Report extends ReportCommand {
   }
 
   /** Exports runs as tables, or sends their telemetry to a collector. */
-  async #handOver(
+  async #export(
     names: readonly string[],
     { resultsDir, tracesDir }: OutFolders,
     { format, otlp, to }: ReportFlags,
-  ): Promise<Exported[]> {
+  ): Promise<ExportedRun[]> {
     const { runsToExport } = await import('../../records/runs-to-export.ts')
     const { writeTables } = await import('../../records/write-tables.ts')
     const { sendTelemetry } = await import('../../records/send-telemetry.ts')
@@ -174,7 +174,7 @@ export default class Report extends ReportCommand {
         'Name one or more, as in `swimbench report latest --format csv`.',
       )
     }
-    const done: Exported[] = []
+    const exportedRuns: ExportedRun[] = []
     /** A set, because every run of a sweep may have the same problem. */
     const problems = new Set<string>()
     const exportRun = async (run: StoredRun) => {
@@ -188,12 +188,12 @@ export default class Report extends ReportCommand {
       for (const warning of sent?.warnings ?? []) problems.add(warning)
       if (sent?.collector)
         this.log(`${id}: ${plural(sent.requests, 'request')} sent to ${sent.collector}`)
-      done.push({ id, tables, sent: sent?.requests ?? 0 })
+      exportedRuns.push({ id, tables, sent: sent?.requests ?? 0 })
     }
     for (const name of names) {
       for await (const run of runsToExport(name, resultsDir)) await exportRun(run)
     }
     for (const problem of problems) this.warn(problem)
-    return done
+    return exportedRuns
   }
 }

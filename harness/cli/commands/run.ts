@@ -54,7 +54,9 @@ export default class Run extends LibraryCommand {
   override async run(): Promise<unknown> {
     const { args, input } = await this.parseOptions(runOptions)
     // Read here, because the file may also set terminal options.
-    const all = await withConfigFile({ ...runOptions, ...terminalOptions }, input)
-    return await this.perform(all, (options, session) => performRun(args[0], options, session))
+    const mergedInput = await withConfigFile({ ...runOptions, ...terminalOptions }, input)
+    return await this.performAndReport(mergedInput, (options, session) =>
+      performRun(args[0], options, session),
+    )
   }
 }

@@ -66,7 +66,7 @@ export default class Simulate extends LibraryCommand {
 
   override async run(): Promise<unknown> {
     const { args, input } = await this.parseOptions(simulateOptions)
-    return await this.perform(input, (options, session) =>
+    return await this.performAndReport(input, (options, session) =>
       performSimulate(options, session, args[0]),
     )
   }

@@ -73,11 +73,12 @@ export default class Watch extends ReportCommand {
     const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
     const { shellWord } = await import('../../../analysis/formatting/shell-word.ts')
     using interruption = listenForInterruption(() => {})
-    const time = values.duration === undefined ? [] : [AbortSignal.timeout(values.duration)]
+    const timeoutSignals =
+      values.duration === undefined ? [] : [AbortSignal.timeout(values.duration)]
     using display = new WatchDisplay(process.stderr, port)
     const note = (text: string) => display.note(text)
-    const live = { command: 'watch', hasHands: false }
-    await using page = await openLivePage(values, live, note)
+    const pageOptions = { command: 'watch', hasHands: false }
+    await using page = await openLivePage(values, pageOptions, note)
     const { diagnosis, folder, paths } = await watchPackets({
       port,
       keys,
@@ -87,7 +88,7 @@ export default class Watch extends ReportCommand {
       note,
       tracesDir: foldersOf(flags.out).tracesDir,
       spectator: page,
-      signal: AbortSignal.any([interruption.signal, ...time]),
+      signal: AbortSignal.any([interruption.signal, ...timeoutSignals]),
     })
     display[Symbol.dispose]()
     const keyFile = values.keyFile === undefined ? '' : ` --key-file ${shellWord(values.keyFile)}`

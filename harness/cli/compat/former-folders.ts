@@ -11,7 +11,7 @@ const FOLDERS: ReadonlyMap<string, string> = new Map([
   ['flamegraph:diff', 'flamegraph-diff'],
 ])
 
-type Written = {
+type WrittenFiles = {
   readonly page?: string
   readonly pictures?: readonly string[]
   readonly files?: readonly string[]
@@ -25,7 +25,7 @@ export async function copyToFormerFolder(
 ): Promise<void> {
   const folder = FOLDERS.get(id) ?? FOLDERS.get(argv[0] ?? '')
   if (folder === undefined || argv.some((word) => /^--to(?:=|$)/.test(word))) return
-  const { page = [], pictures = [], files = [] } = (result ?? {}) as Written
+  const { page = [], pictures = [], files = [] } = (result ?? {}) as WrittenFiles
   const { writeWhole } = await import('../../machine/files/write.ts')
   try {
     for (const path of [page, pictures, files].flat())

@@ -86,10 +86,10 @@ export async function captureArgumentFrom(
 
 /** Of the `given` options, a saved file takes only `open`, `out` and those in `allowed`. */
 export function refuseLiveOptions(given: readonly string[], allowed: readonly string[] = []): void {
-  const live = given.find((name) => !['open', 'out', ...allowed].includes(name))
-  if (live === undefined) return
+  const liveOption = given.find((name) => !['open', 'out', ...allowed].includes(name))
+  if (liveOption === undefined) return
   refuse(
-    `--${flagName(live)} applies only to live captures`,
+    `--${flagName(liveOption)} applies only to live captures`,
     'Omit the flag, or pass an implementation or an address instead of a file.',
   )
 }
@@ -98,30 +98,30 @@ export type ArgumentKind = 'file' | 'address' | 'subject'
 
 /** An existing file is saved output, unless it is an adapter or a program. */
 export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
-  const found = existsSync(argument) ? statSync(argument) : undefined
-  const isFile = found !== undefined && !found.isDirectory()
-  const isProgram = isFile && (ADAPTER_FILE.test(argument) || (found.mode & EXECUTABLE_BITS) !== 0)
-  const isSaved = isFile && !isProgram
-  if (argument === '-' || (isSaved && !NAME.test(argument))) return 'file'
+  const stats = existsSync(argument) ? statSync(argument) : undefined
+  const isFile = stats !== undefined && !stats.isDirectory()
+  const isProgram = isFile && (ADAPTER_FILE.test(argument) || (stats.mode & EXECUTABLE_BITS) !== 0)
+  const isSavedOutput = isFile && !isProgram
+  if (argument === '-' || (isSavedOutput && !NAME.test(argument))) return 'file'
   if (!isFile && ADDRESS.test(argument)) return 'address'
   const { implementationNamed, KNOWN } = await import('../../subjects/registry.ts')
   if (implementationNamed(argument) !== undefined) {
-    if (!isSaved) return 'subject'
+    if (!isSavedOutput) return 'subject'
     process.stderr.write(
       `Reading the file ./${argument}. To start the implementation of that name, move the file or use another folder.\n`,
     )
   }
   // Opening such a subject explains which placeholders the command lacks.
-  if (isProgram && found.isFile() && (await startsLikeProgram(argument))) return 'subject'
-  if (found !== undefined) return 'file'
+  if (isProgram && stats.isFile() && (await startsLikeProgram(argument))) return 'subject'
+  if (stats !== undefined) return 'file'
   if (COMMAND.test(argument)) return 'subject'
   const names = ['swimbench', ...KNOWN.map(({ name }) => name)]
-  const near = closest(argument, names)
+  const closestName = closest(argument, names)
   refuse(
     `${JSON.stringify(argument)} is not an implementation, an address or a file`,
-    near === undefined
+    closestName === undefined
       ? `Use ${names.join(', ')}, an adapter file, a command such as './mine --bind {address} --join {seeds}', an address such as :9000, or the path of a saved file.`
-      : `Did you mean ${near}?`,
+      : `Did you mean ${closestName}?`,
   )
 }
 
@@ -149,10 +149,10 @@ export function captureOptionsFrom(
   durationMsMax = Number.POSITIVE_INFINITY,
 ): CaptureOptions & Pick<TargetOrClusterOptions, 'join' | 'keyFile'> {
   if (duration <= 0 || duration > durationMsMax) {
-    const most = Number.isFinite(durationMsMax)
+    const upperLimitText = Number.isFinite(durationMsMax)
       ? ` and at most ${writeDuration(durationMsMax)}`
       : ''
-    refuse(`--duration must be above zero${most}`)
+    refuse(`--duration must be above zero${upperLimitText}`)
   }
   return { join, keyFile, durationMs: duration, ...foldersOf(out), signal }
 }

@@ -13,18 +13,25 @@ const TIMESTAMP =
 
 /** Accepts times as reports print them. Without a zone they are UTC; without a date, on the day that fits best. */
 export function parseAt(text: string, { clock, suspicions, history }: Diagnosis): number {
-  if (clock === 'none') throw invalid(text, 'The input has no timestamps; use --member instead.')
+  if (clock === 'none')
+    throw invalidTimestamp(text, 'The input has no timestamps; use --member instead.')
   if (clock === 'relative') {
     const duration = parseDuration(text.replace(/^-| /g, ''))
     if (!duration.ok)
-      throw invalid(text, 'In a run, count from the start of the measurement, as in 12.3s.')
+      throw invalidTimestamp(
+        text,
+        'In a run, count from the start of the measurement, as in 12.3s.',
+      )
     return duration.ms / (text.startsWith('-') ? -1000 : 1000)
   }
   const [match, date, time, zone = 'Z'] =
     TIMESTAMP.exec(/^[\d-]{10}$/.test(text) ? `${text} 00:00` : text.trim()) ?? []
   const atS = Date.parse(`${date?.replaceAll('/', '-') ?? '1970-01-01'}T${time}${zone}`) / 1000
   if (match === undefined || Number.isNaN(atS)) {
-    throw invalid(text, "Write it as the report does: '2026-01-31 03:14:15 UTC', or 03:14:15.")
+    throw invalidTimestamp(
+      text,
+      "Write it as the report does: '2026-01-31 03:14:15 UTC', or 03:14:15.",
+    )
   }
   if (date !== undefined) return atS
   const onDayOf = (nearS: number): number => atS + Math.round((nearS - atS) / DAY_S) * DAY_S
@@ -39,13 +46,13 @@ export function parseAt(text: string, { clock, suspicions, history }: Diagnosis)
 export function resolveMember(name: string, { history, members }: Diagnosis): string {
   const member = history.identities.memberOf(name)
   if (history.of(member).length > 0) return member
-  const [onHost, ...others] = members.filter((one) =>
+  const [memberOnHost, ...otherMatches] = members.filter((one) =>
     [one, ...history.identities.aliasesOf(one)].some((label) => hostOf(label) === name),
   )
-  if (onHost !== undefined && others.length === 0) return onHost
+  if (memberOnHost !== undefined && otherMatches.length === 0) return memberOnHost
   refuse(`there is no member ${name} in the input`, `Members: ${namesText(members) || 'none'}.`)
 }
 
-function invalid(text: string, suggestion: string): UserError {
+function invalidTimestamp(text: string, suggestion: string): UserError {
   return new UserError(`--at: invalid timestamp ${text}`, { suggestion, exitCode: 2 })
 }

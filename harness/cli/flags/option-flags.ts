@@ -43,9 +43,9 @@ function flagOf(option: Option): Interfaces.FlagInput[string] {
     ...(aliases && { aliases: [...aliases] }),
   }
   if (kind === 'switch') return Flags.boolean({ ...help, allowNo: option.negatable === true })
-  const shown = typeof option.default === 'function' ? undefined : option.default
+  const defaultInHelp = typeof option.default === 'function' ? undefined : option.default
   return {
-    ...Flags.string({ ...help, defaultHelp: async () => shown?.toString() }),
+    ...Flags.string({ ...help, defaultHelp: async () => defaultInHelp?.toString() }),
     ...(placeholder && { helpValue: placeholder }),
     ...(kind === 'repeatable' && { multiple: true, multipleNonGreedy: true }),
     // For help and completion only: the option also accepts the former names of its choices.

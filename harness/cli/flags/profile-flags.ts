@@ -12,7 +12,7 @@ const BACKEND_NAMES: readonly BackendName[] = ['inspector', 'perf', '0x', 'async
 const DURATION_MS_MAX = 600_000
 const DURATION_MS = 10_000
 /** The limits up to which a default capture grows to collect enough samples. They keep the command under 30 s. */
-const FOR_SAMPLES = { nodesMax: 64, durationMsMax: 13_000 } as const
+const GROWTH_LIMITS = { nodesMax: 64, durationMsMax: 13_000 } as const
 
 export const profileOptions = {
   backend: choice(BACKEND_NAMES)(
@@ -57,8 +57,8 @@ export function profileOptionsFrom(
     frequencyHz: values.frequency,
     isOffCpu: values.offCpu === true,
     hasControl: values.control,
-    ...(values.nodes === undefined && { nodesMax: FOR_SAMPLES.nodesMax }),
-    ...(values.duration === undefined && { durationMsMax: FOR_SAMPLES.durationMsMax }),
+    ...(values.nodes === undefined && { nodesMax: GROWTH_LIMITS.nodesMax }),
+    ...(values.duration === undefined && { durationMsMax: GROWTH_LIMITS.durationMsMax }),
     ...captureOptionsFrom({ ...values, duration }, signal, DURATION_MS_MAX),
     ...targetOrClusterFrom(values, request, 'flamegraph :9010'),
   }

@@ -25,7 +25,7 @@ const TOOL_CHOICES: readonly ToolChoice[] = ['auto', 'bpftrace', 'perf', 'strace
 /** Captures grow by megabytes a second. */
 const DURATION_MS_MAX = 3_600_000
 
-const FILES_ONLY = ['html', 'run']
+const FILE_ONLY_OPTIONS = ['html', 'run']
 
 export const traceArgs = {
   subject: Args.string({
@@ -75,11 +75,11 @@ export async function traceSubjectFrom(
   const kind =
     first === undefined ? 'address' : words.length > 1 ? 'file' : await kindOfTrace(first)
   if (kind !== 'file') {
-    const needless = given.find((name) => FILES_ONLY.includes(name))
-    if (needless === undefined) return { request: requestFrom(kind, first, values) }
-    refuse(`--${needless} applies only to saved traces`, 'Omit the flag, or pass a file.')
+    const fileOnlyOption = given.find((name) => FILE_ONLY_OPTIONS.includes(name))
+    if (fileOnlyOption === undefined) return { request: requestFrom(kind, first, values) }
+    refuse(`--${fileOnlyOption} applies only to saved traces`, 'Omit the flag, or pass a file.')
   }
-  refuseLiveOptions(given, FILES_ONLY)
+  refuseLiveOptions(given, FILE_ONLY_OPTIONS)
   if (values.open && values.html === undefined) {
     refuse('--open needs --html FILE', 'For example: --html report.html --open')
   }
@@ -122,10 +122,10 @@ export function callFilterFrom(text: string): CallFilter {
 }
 
 function unknownCall(name: string): UserError {
-  const near = closest(name, ['network', 'all', ...KNOWN_CALLS])
-  const meant = near === undefined ? '' : ` Did you mean ${near}?`
+  const closestName = closest(name, ['network', 'all', ...KNOWN_CALLS])
+  const hint = closestName === undefined ? '' : ` Did you mean ${closestName}?`
   return new UserError(`--filter: unknown system call ${JSON.stringify(name)}`, {
-    suggestion: `Use network, all, or a list such as --filter sendto,recvmmsg.${meant}`,
+    suggestion: `Use network, all, or a list such as --filter sendto,recvmmsg.${hint}`,
     exitCode: 2,
   })
 }

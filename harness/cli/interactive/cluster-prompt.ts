@@ -83,9 +83,9 @@ class ClusterPrompt {
     try {
       this.#prompt()
       for await (const line of readline) {
-        const command = this.#read(line)
+        const command = this.#parseLine(line)
         if (command?.kind === 'quit' || this.#signal.aborted) break
-        if (command !== undefined) await this.#attempt(command)
+        if (command !== undefined) await this.#tryExecute(command)
         this.#prompt()
       }
     } finally {
@@ -99,7 +99,7 @@ class ClusterPrompt {
   /** Shows a line without disturbing what is being typed. */
   print(text: Text): void {
     if (this.#isInteractive) this.#output.write(ERASE_LINE)
-    this.#say(wrap(paintText(text, this.#paint), columnsOf(this.#output), '', '  '))
+    this.#writeLines(wrap(paintText(text, this.#paint), columnsOf(this.#output), '', '  '))
     if (this.#isInteractive && !this.#isClosed) this.#readline.prompt(true)
   }
 
@@ -107,16 +107,16 @@ class ClusterPrompt {
     if (this.#isInteractive && !this.#isClosed && !this.#signal.aborted) this.#readline.prompt()
   }
 
-  #read(line: string): PromptCommand | undefined {
+  #parseLine(line: string): PromptCommand | undefined {
     const parsed = parsePromptLine(line)
     if (parsed.ok) return parsed.command
     this.#fail(parsed.problem)
     return undefined
   }
 
-  async #attempt(command: PromptCommand): Promise<void> {
+  async #tryExecute(command: PromptCommand): Promise<void> {
     try {
-      await this.#carryOut(command)
+      await this.#execute(command)
     } catch (error) {
       if (this.#signal.aborted) return
       if (!(error instanceof UserError)) throw error
@@ -124,28 +124,28 @@ class ClusterPrompt {
     }
   }
 
-  async #carryOut(command: PromptCommand): Promise<void> {
+  async #execute(command: PromptCommand): Promise<void> {
     const cluster = this.#cluster
     switch (command.kind) {
       case 'status':
-        return this.#say(clusterStatus(await statusOf(cluster), this.#layout))
+        return this.#writeLines(clusterStatus(await statusOf(cluster), this.#layout))
       case 'help':
-        return this.#say(promptHelp())
+        return this.#writeLines(promptHelp())
       case 'kill':
-        await cluster.kill(this.#member(command.agent))
+        await cluster.kill(this.#addressOf(command.agent))
         return
       case 'restart':
-        return cluster.restart(this.#member(command.agent))
+        return cluster.restart(this.#addressOf(command.agent))
       case 'pause':
-        return cluster.pause(this.#member(command.agent))
+        return cluster.pause(this.#addressOf(command.agent))
       case 'resume':
-        return cluster.resume(this.#member(command.agent))
+        return cluster.resume(this.#addressOf(command.agent))
       case 'leave':
-        await cluster.leave(this.#member(command.agent))
+        await cluster.leave(this.#addressOf(command.agent))
         return
       case 'join': {
         const address = await cluster.join()
-        return this.#say([`agent ${cluster.addresses.indexOf(address)} is ${address}`])
+        return this.#writeLines([`agent ${cluster.addresses.indexOf(address)} is ${address}`])
       }
       case 'wait':
         await sleep(command.durationMs, undefined, { signal: this.#signal })
@@ -157,7 +157,7 @@ class ClusterPrompt {
   }
 
   /** The address of the agent with this number. */
-  #member(index: number): string {
+  #addressOf(index: number): string {
     const { addresses } = this.#cluster
     const member = addresses[index]
     if (member !== undefined) return member
@@ -168,7 +168,7 @@ class ClusterPrompt {
     return {
       event: (_process: LaunchedProcess, event: AgentEvent) => {
         if (event.event === 'member') {
-          const line = this.#numbered(event)
+          const line = this.#withAgentNumbers(event)
           const prefix = `${clockTime()} ${line.agent}:`
           this.print([{ text: prefix, look: 'quiet' }, ' ', ...memberChange(line)])
         }
@@ -176,37 +176,37 @@ class ClusterPrompt {
           this.print({ text: `${event.agent}: ${event.message}`, tone: 'bad' })
         }
       },
-      ended: (one) => {
-        if (one.condition === 'died') {
-          const how = `${one.addresses.join(', ')} died: ${one.describeEnd()}`
-          this.print({ text: how, tone: 'bad' })
+      ended: (agentProcess) => {
+        if (agentProcess.condition === 'died') {
+          const deathText = `${agentProcess.addresses.join(', ')} died: ${agentProcess.describeEnd()}`
+          this.print({ text: deathText, tone: 'bad' })
         }
       },
     }
   }
 
   /** Replaces addresses with agent numbers, which are shorter and are what the commands take. */
-  #numbered(line: MemberLine): MemberLine {
-    const named = (address: string) => {
+  #withAgentNumbers(line: MemberLine): MemberLine {
+    const labelOf = (address: string) => {
       const index = this.#cluster.addresses.indexOf(address)
       return index === -1 ? address : `agent ${index}`
     }
     const { agent, peer, by } = line
-    const numbered = { ...line, agent: named(agent), peer: named(peer) }
-    return by === undefined ? numbered : { ...numbered, by: named(by) }
+    const numbered = { ...line, agent: labelOf(agent), peer: labelOf(peer) }
+    return by === undefined ? numbered : { ...numbered, by: labelOf(by) }
   }
 
   get #layout() {
     return { columns: columnsOf(this.#output), paint: this.#paint }
   }
 
-  #say(lines: readonly string[]): void {
+  #writeLines(lines: readonly string[]): void {
     for (const line of lines) this.#output.write(`${line}\n`)
   }
 
   #fail(problem: string): void {
     this.failures += 1
-    this.#say([paintText({ text: problem, tone: 'attention' }, this.#paint)])
+    this.#writeLines([paintText({ text: problem, tone: 'attention' }, this.#paint)])
   }
 }
 

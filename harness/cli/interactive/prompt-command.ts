@@ -41,13 +41,13 @@ const ARGUMENTS: Record<Entry['takes'], { readonly name: string; readonly exampl
 
 /** Empty lines and lines that begin with `#` do nothing. `exit` is an alias of `quit`. */
 export function parsePromptLine(line: string): ParsedPrompt {
-  const [word = '', argument, ...rest] = line.trim().split(/\s+/)
+  const [word = '', argument, ...extraArguments] = line.trim().split(/\s+/)
   if (word === '' || word.startsWith('#')) return { ok: true, command: { kind: 'nothing' } }
   const entry = PROMPT_COMMANDS.find(({ kind }) => kind === (word === 'exit' ? 'quit' : word))
-  if (entry === undefined) return { ok: false, problem: unknown(word) }
+  if (entry === undefined) return { ok: false, problem: unknownCommandText(word) }
   const { kind, takes } = entry
   const usage = `write it as ${kind}${ARGUMENTS[takes].example}`
-  if (rest.length > 0 || (takes === 'nothing' && argument !== undefined)) {
+  if (extraArguments.length > 0 || (takes === 'nothing' && argument !== undefined)) {
     return { ok: false, problem: `too many arguments: ${usage}` }
   }
   switch (kind) {
@@ -78,8 +78,8 @@ export function completePrompt(line: string, agents: readonly number[]): [string
   const words = line.trimStart().split(/\s+/)
   const [word = '', typed = ''] = words
   if (words.length === 1) {
-    const starting = PROMPT_COMMANDS.filter(({ kind }) => kind.startsWith(word))
-    return [starting.map(({ kind, takes }) => (takes === 'nothing' ? kind : `${kind} `)), word]
+    const matches = PROMPT_COMMANDS.filter(({ kind }) => kind.startsWith(word))
+    return [matches.map(({ kind, takes }) => (takes === 'nothing' ? kind : `${kind} `)), word]
   }
   const entry = PROMPT_COMMANDS.find(({ kind }) => kind === word)
   if (words.length > 2 || entry?.takes !== 'agent') return [[], typed]
@@ -87,15 +87,17 @@ export function completePrompt(line: string, agents: readonly number[]): [string
 }
 
 export function promptHelp(): string[] {
-  const lefts = PROMPT_COMMANDS.map(({ kind, takes }) => kind + ARGUMENTS[takes].name)
-  const width = Math.max(...lefts.map((left) => left.length))
-  return PROMPT_COMMANDS.map(({ summary }, index) => `  ${lefts[index]?.padEnd(width)}  ${summary}`)
+  const usages = PROMPT_COMMANDS.map(({ kind, takes }) => kind + ARGUMENTS[takes].name)
+  const width = Math.max(...usages.map((usage) => usage.length))
+  return PROMPT_COMMANDS.map(
+    ({ summary }, index) => `  ${usages[index]?.padEnd(width)}  ${summary}`,
+  )
 }
 
-function unknown(word: string): string {
-  const near = closest(
+function unknownCommandText(word: string): string {
+  const closestName = closest(
     word,
     PROMPT_COMMANDS.map(({ kind }) => kind),
   )
-  return `unknown command ${word}; ${near === undefined ? 'type help for a list' : `did you mean ${near}?`}`
+  return `unknown command ${word}; ${closestName === undefined ? 'type help for a list' : `did you mean ${closestName}?`}`
 }

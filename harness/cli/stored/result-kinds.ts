@@ -43,8 +43,8 @@ import { filesOfCapture, recordedFiles } from '../terminal/recorded-files.ts'
 
 const PAGE = 'report.html'
 
-export type Place = OutFolders & { readonly folder: string }
-type Request = Place & {
+export type ResultLocation = OutFolders & { readonly folder: string }
+type Request = ResultLocation & {
   /** Where to write the page instead of the result's folder, or a copy of it. */
   readonly html: string | undefined
   readonly warn: (text: string) => void
@@ -61,7 +61,7 @@ type Kind<T, Section extends keyof Recorded> = {
   /** Throws a `UserError` for an invalid file. */
   parse(folder: string): Promise<T>
   readonly section: Section
-  row(stored: T, place: Place): Promise<NonNullable<Recorded[Section]>[number]>
+  row(stored: T, location: ResultLocation): Promise<NonNullable<Recorded[Section]>[number]>
   report(stored: T, request: Request): Promise<Report>
 }
 export type ResultKind = Kind<unknown, keyof Recorded>
@@ -74,10 +74,14 @@ const RUN = kind({
   section: 'runs',
   row: async ({ record }) => ({ record }),
   async report(run, request) {
-    const places = placesOf(run.id, request)
+    const outputFolders = outputFoldersOf(run.id, request)
     const problems = await renderRun(run, request).catch((error) => [messageOf(error)])
     problems.forEach(request.warn)
-    return { summary: run.record, document: runDocument(run.record), files: recordedFiles(places) }
+    return {
+      summary: run.record,
+      document: runDocument(run.record),
+      files: recordedFiles(outputFolders),
+    }
   },
 })
 
@@ -90,9 +94,9 @@ const CAPTURE = kind({
     return { record, page: files.find(({ path }) => path.endsWith('.html'))?.path }
   },
   async report({ id, record }, request) {
-    const places = placesOf(id, request)
+    const outputFolders = outputFoldersOf(id, request)
     await renderCapture(record, request.folder)
-    const files = filesOfCapture(record, places)
+    const files = filesOfCapture(record, outputFolders)
     return { summary: record, document: captureDocument(record), files }
   },
 })
@@ -118,7 +122,7 @@ const RESULT_KINDS: readonly ResultKind[] = [
     section: 'fields',
     row: async (record, { folder }) => ({ id: basename(folder), record }),
     async report(field, request) {
-      const files = await pageOf(() => fieldDocument(field), request)
+      const files = await writeReportPage(() => fieldDocument(field), request)
       return { summary: field, document: fieldSummary(field), files }
     },
   }),
@@ -128,11 +132,12 @@ const RESULT_KINDS: readonly ResultKind[] = [
     section: 'checks',
     row: async (record) => ({ record }),
     async report(check, request) {
-      const linked = (page: string) => checkDocument(check, (to) => relative(dirname(page), to))
+      const documentWithLinks = (page: string) =>
+        checkDocument(check, (to) => relative(dirname(page), to))
       return {
         summary: check,
         document: checkDocument(check),
-        files: await pageOf(linked, request),
+        files: await writeReportPage(documentWithLinks, request),
       }
     },
   }),
@@ -143,7 +148,7 @@ const RESULT_KINDS: readonly ResultKind[] = [
     row: async (record) => ({ record }),
     async report(summary, request) {
       const document = await bisectionReport(summary, request.folder)
-      return { summary, document, files: await pageOf(() => document, request) }
+      return { summary, document, files: await writeReportPage(() => document, request) }
     },
   }),
   kind({
@@ -188,14 +193,14 @@ export function kindOf(folder: string): ResultKind {
   return RESULT_KINDS.find(({ file }) => existsSync(join(folder, file))) ?? RUN
 }
 
-async function pageOf(document: (page: string) => Document, { folder, html }: Request) {
+async function writeReportPage(document: (page: string) => Document, { folder, html }: Request) {
   const path = html ?? join(folder, PAGE)
   await writePage(path, document(path))
   return [{ label: 'report', path }]
 }
 
 /** The page of a run or capture links to the files beside it, and so cannot be written elsewhere. */
-function placesOf(id: string, { folder, tracesDir, html }: Request) {
+function outputFoldersOf(id: string, { folder, tracesDir, html }: Request) {
   if (html === undefined) return { results: folder, traces: join(tracesDir, id) }
   refuse(
     '--html is not available for a single run or capture',
@@ -245,27 +250,27 @@ export function listEntries(recorded: Partial<Recorded>): object[] {
 
 /** `name` is a path, an id, a unique prefix, or `latest`: the last run or capture, or else the last other result. */
 export async function findResult(name: string, { resultsDir }: OutFolders): Promise<string> {
-  const all = await resultFolders(resultsDir)
+  const candidateFolders = await resultFolders(resultsDir)
   const latest = async () => {
     const dated: [startedAt: string, folder: string][] = []
-    for (const folder of all.filter((one) => [RUN, CAPTURE].includes(kindOf(one)))) {
+    for (const folder of candidateFolders.filter((one) => [RUN, CAPTURE].includes(kindOf(one)))) {
       const stored = await kindOf(folder)
         .parse(folder)
         .catch(() => undefined)
       if (stored) dated.push([(stored as Recorded['runs'][number]).record.startedAt, folder])
     }
-    return dated.sort().at(-1)?.[1] ?? all.findLast((folder) => kindOf(folder) !== RUN)
+    return dated.sort().at(-1)?.[1] ?? candidateFolders.findLast((folder) => kindOf(folder) !== RUN)
   }
   const files = RESULT_KINDS.map(({ file }) => file).reverse()
-  return resolveFolder(name, resultsDir, { noun: 'run', files, among: all, latest })
+  return resolveFolder(name, resultsDir, { noun: 'run', files, among: candidateFolders, latest })
 }
 
 async function resultFolders(resultsDir: string): Promise<string[]> {
-  const within = async (parent: string, accepts: (folder: string) => boolean) =>
+  const foldersIn = async (parent: string, accepts: (folder: string) => boolean) =>
     (await recordedFolders(parent, accepts)).map((name) => join(parent, name))
-  const isOther = (folder: string) => kindOf(folder) !== RUN
+  const isNotRun = (folder: string) => kindOf(folder) !== RUN
   return [
-    ...(await within(join(resultsDir, COMPARISONS), isOther)),
-    ...(await within(resultsDir, () => true)),
+    ...(await foldersIn(join(resultsDir, COMPARISONS), isNotRun)),
+    ...(await foldersIn(resultsDir, () => true)),
   ]
 }

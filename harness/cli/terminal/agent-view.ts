@@ -17,7 +17,7 @@ export class AgentView {
   #rttsS: number[] = []
   #timedOut = 0
   #localHealth = 0
-  #saidPopulation = ''
+  #lastMemberCounts = ''
   #quietTicks = 0
 
   constructor(paint: Paint) {
@@ -68,17 +68,17 @@ export class AgentView {
    * counts. Returns undefined if there is nothing new.
    */
   tick(columns: number): string | undefined {
-    const population = this.#population()
+    const memberCounts = this.#memberCounts()
     this.#quietTicks += 1
     const isDue = this.#quietTicks >= QUIET_TICKS && this.#rttsS.length > 0
-    if (population === this.#saidPopulation && this.#timedOut === 0 && !isDue) return undefined
-    this.#saidPopulation = population
+    if (memberCounts === this.#lastMemberCounts && this.#timedOut === 0 && !isDue) return undefined
+    this.#lastMemberCounts = memberCounts
     this.#quietTicks = 0
     const rtts = this.#rttsS.toSorted((one, other) => one - other)
-    const middle = rtts[Math.floor((rtts.length - 1) / 2)]
+    const medianRttS = rtts[Math.floor((rtts.length - 1) / 2)]
     const parts = [
-      population,
-      middle === undefined ? '' : `RTT ${formatDuration(middle)}`,
+      memberCounts,
+      medianRttS === undefined ? '' : `RTT ${formatDuration(medianRttS)}`,
       rtts.length < 2 ? '' : `max ${formatDuration(rtts.at(-1))}, n = ${rtts.length}`,
       this.#timedOut === 0 ? '' : this.#paint('yellow', `${this.#timedOut} timed out`),
       this.#localHealth === 0 ? '' : `local health ${this.#localHealth}`,
@@ -88,13 +88,13 @@ export class AgentView {
     return joinFitting(parts, '  ', columns)
   }
 
-  #population(): string {
+  #memberCounts(): string {
     const states = [...this.#members.values()]
     const count = (state: MemberState) => states.filter((one) => one === state).length
-    const others = (['suspect', 'dead', 'left'] as const)
+    const nonAliveCounts = (['suspect', 'dead', 'left'] as const)
       .filter((state) => count(state) > 0)
       .map((state) => `, ${count(state)} ${state}`)
     // The agent itself is a member too.
-    return `${plural(count('alive') + 1, 'member')} alive${others.join('')}`
+    return `${plural(count('alive') + 1, 'member')} alive${nonAliveCounts.join('')}`
   }
 }

@@ -25,7 +25,7 @@ export function clusterStatus(statuses: readonly AgentStatus[], layout: Layout):
 
 function statusRow(status: AgentStatus): Cell[] {
   const { index, address, pid, condition, seenAliveBy, others, sees } = status
-  const seen = Object.entries(sees)
+  const stateCounts = Object.entries(sees)
     .filter(([, count]) => count > 0)
     .map(([state, count]) => `${count} ${state}`)
   return [
@@ -34,6 +34,6 @@ function statusRow(status: AgentStatus): Cell[] {
     String(pid),
     { text: condition, format: CONDITION_FORMATS[condition] ?? 'dim' },
     `${seenAliveBy} of ${others}`,
-    seen.join(', '),
+    stateCounts.join(', '),
   ]
 }

@@ -2,7 +2,7 @@
 import type { Layout } from './paint.ts'
 import { widthOf, wrap } from './text.ts'
 
-type Described = {
+type CommandInfo = {
   readonly id: string
   readonly summary?: string | undefined
   readonly description?: string | undefined
@@ -16,29 +16,38 @@ const GROUPS: readonly { readonly title?: string; readonly ids: readonly string[
   },
 ]
 /** The order of the last group. Commands that are not listed anywhere follow these. */
-const MORE = ['simulate', 'watch', 'cluster', 'agent', 'history', 'bisect', 'overhead', 'bare-rtt']
+const MORE_COMMANDS = [
+  'simulate',
+  'watch',
+  'cluster',
+  'agent',
+  'history',
+  'bisect',
+  'overhead',
+  'bare-rtt',
+]
 const ABOUT = ['Benchmarks and debugs SWIM clusters. See swimbench COMMAND --help for examples.']
 const INDENT = '  '
 
-export function commandList(commands: readonly Described[], { columns, paint }: Layout): string {
-  const known = new Map(
+export function commandList(commands: readonly CommandInfo[], { columns, paint }: Layout): string {
+  const summariesById = new Map(
     commands.flatMap(({ id, summary, description }) =>
       id.includes(':') ? [] : [[id, summary ?? description ?? '']],
     ),
   )
-  const sorted = new Set([...GROUPS.flatMap(({ ids }) => ids), ...MORE])
-  const unsorted = [...known.keys()].filter((id) => !sorted.has(id))
-  const nameColumns = Math.max(...[...known.keys()].map(widthOf)) + INDENT.length
-  const hanging = ' '.repeat(INDENT.length + nameColumns)
-  const lines = [...GROUPS, { title: 'More', ids: [...MORE, ...unsorted] }].flatMap(
+  const groupedIds = new Set([...GROUPS.flatMap(({ ids }) => ids), ...MORE_COMMANDS])
+  const ungroupedIds = [...summariesById.keys()].filter((id) => !groupedIds.has(id))
+  const nameColumns = Math.max(...[...summariesById.keys()].map(widthOf)) + INDENT.length
+  const hangingIndent = ' '.repeat(INDENT.length + nameColumns)
+  const lines = [...GROUPS, { title: 'More', ids: [...MORE_COMMANDS, ...ungroupedIds] }].flatMap(
     ({ title, ids }) => [
       // The list and the next prompt must fit in 24 lines, so there are no blank lines and no first heading.
       ...(title === undefined ? [] : [paint('bold', title)]),
       ...ids.flatMap((id) => {
-        const summary = known.get(id)
+        const summary = summariesById.get(id)
         if (summary === undefined) return []
         const name = `${INDENT}${paint('cyan', id)}${' '.repeat(nameColumns - widthOf(id))}`
-        return wrap(summary, columns, name, hanging)
+        return wrap(summary, columns, name, hangingIndent)
       }),
     ],
   )

@@ -45,8 +45,13 @@ export function doctorReport(findings: readonly Finding[], layout: Layout): stri
       const head = `${paint(mark.format, mark.text)}${GAP}${name.padEnd(nameWidth)}${GAP}`
       const lines = wrapAdvice(paintLines(detail, paint), columns, head, ' '.repeat(widthOf(head)))
       if (advice === null) return lines
-      const below = wrapAdvice(paintLines(`→ ${advice}`, paint), columns, indent, `${indent}  `)
-      return [...lines, ...below.map((text) => paint('dim', text))]
+      const adviceLines = wrapAdvice(
+        paintLines(`→ ${advice}`, paint),
+        columns,
+        indent,
+        `${indent}  `,
+      )
+      return [...lines, ...adviceLines.map((text) => paint('dim', text))]
     })
     .join('\n')
 }

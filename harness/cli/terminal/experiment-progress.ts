@@ -12,8 +12,8 @@ import { joinFitting, truncate, widthOf } from './text.ts'
 /** Where the status is not redrawn, it is printed after this long without output. */
 const SILENCE_MS_MAX = 15_000
 /** Interim metrics are redrawn no faster than they can be read, and take at most this share of the time. */
-const FIGURES_EVERY_MS = 1000
-const FIGURES_SHARE_MAX = 0.05
+const METRICS_EVERY_MS = 1000
+const METRICS_SHARE_MAX = 0.05
 
 export function experimentProgress(stream: LiveStream): ExperimentObserver & { close(): void } {
   const live = new LiveLine(stream)
@@ -44,8 +44,8 @@ export function experimentProgress(stream: LiveStream): ExperimentObserver & { c
         const nowMs = performance.now()
         if (figures !== undefined && nowMs >= interim.dueMs) {
           const blocks = figures()
-          const pauseMs = (performance.now() - nowMs) / FIGURES_SHARE_MAX
-          interim = { blocks, dueMs: nowMs + Math.max(FIGURES_EVERY_MS, pauseMs) }
+          const pauseMs = (performance.now() - nowMs) / METRICS_SHARE_MAX
+          interim = { blocks, dueMs: nowMs + Math.max(METRICS_EVERY_MS, pauseMs) }
         }
         drawStatus(live, position, interim.blocks)
       }
@@ -57,12 +57,17 @@ function drawStatus(live: LiveLine, position: Position, blocks: readonly Block[]
   const { finished, planned, leftMs } = position
   live.redraw((paint, columns, screenRows) => {
     const count = `${finished} of ${plural(planned, 'run')}`
-    const left = leftMs > 0 ? `about ${roughly(Math.max(1000, leftMs))} left` : ''
-    const line = joinFitting([count, left, progressBar(finished, planned, paint)], '  ', columns)
+    const timeLeftText = leftMs > 0 ? `about ${roughly(Math.max(1000, leftMs))} left` : ''
+    const line = joinFitting(
+      [count, timeLeftText, progressBar(finished, planned, paint)],
+      '  ',
+      columns,
+    )
     const document = { command: 'simulate', title: '', about: [], blocks } as const
-    const all = ['', ...renderDocument(document, { columns, paint }).split('\n'), '', line]
+    const statusLines = ['', ...renderDocument(document, { columns, paint }).split('\n'), '', line]
     // Lines that the terminal wraps could not be erased again.
-    const fits = all.length < screenRows && all.every((one) => widthOf(one) <= columns)
-    return blocks.length > 0 && fits ? all.join('\n') : line
+    const fits =
+      statusLines.length < screenRows && statusLines.every((one) => widthOf(one) <= columns)
+    return blocks.length > 0 && fits ? statusLines.join('\n') : line
   })
 }

@@ -19,7 +19,7 @@ export class LiveLine {
   readonly isRedrawn: boolean
   readonly #stream: LiveStream
   readonly #paint: Paint
-  #shown = ''
+  #statusText = ''
   #isClosed = false
 
   constructor(stream: LiveStream) {
@@ -33,24 +33,28 @@ export class LiveLine {
     if (this.#isClosed || !this.isRedrawn) return
     const erase = this.#erase()
     // The last column stays free: terminals wrap when it is written.
-    this.#shown = draw(this.#paint, columnsOf(this.#stream) - 1, this.#stream.rows ?? ROWS_DEFAULT)
-    this.#stream.write(erase + this.#shown)
+    this.#statusText = draw(
+      this.#paint,
+      columnsOf(this.#stream) - 1,
+      this.#stream.rows ?? ROWS_DEFAULT,
+    )
+    this.#stream.write(erase + this.#statusText)
   }
 
   note(text: Text): void {
     if (this.#isClosed) return
     const erase = this.isRedrawn ? this.#erase() : ''
-    this.#stream.write(`${erase}${paintLines(text, this.#paint)}\n${this.#shown}`)
+    this.#stream.write(`${erase}${paintLines(text, this.#paint)}\n${this.#statusText}`)
   }
 
   /** Erases the status. Nothing is shown after this. */
   close(): void {
-    if (this.#shown !== '') this.#stream.write(this.#erase())
-    this.#shown = ''
+    if (this.#statusText !== '') this.#stream.write(this.#erase())
+    this.#statusText = ''
     this.#isClosed = true
   }
 
   #erase(): string {
-    return ERASE_LINE + ERASE_LINE_ABOVE.repeat(this.#shown.split('\n').length - 1)
+    return ERASE_LINE + ERASE_LINE_ABOVE.repeat(this.#statusText.split('\n').length - 1)
   }
 }

@@ -16,14 +16,14 @@ export const FORMATS: Readonly<Record<Tone, PaintFormat>> = {
 
 /** Returns a single line. */
 export function paintText(text: Text, paint: Paint): string {
-  return painted(text, paint, printable)
+  return paintPieces(text, paint, printable)
 }
 
 /**
- * Keeps line breaks, as in a program's last output. Later lines are indented, so they cannot pass for our own messages.
+ * Keeps line breaks, as in a program's last output. Later lines are indented, so they cannot imitate swimbench's messages.
  */
 export function paintLines(text: Text, paint: Paint): string {
-  return painted(text, paint, (piece) => printableLines(piece).replaceAll('\n', '\n  '))
+  return paintPieces(text, paint, (piece) => printableLines(piece).replaceAll('\n', '\n  '))
 }
 
 export function formatOf({ tone, look }: Exclude<Piece, string>): PaintFormat | undefined {
@@ -32,13 +32,13 @@ export function formatOf({ tone, look }: Exclude<Piece, string>): PaintFormat | 
   return look === 'quiet' ? 'dim' : undefined
 }
 
-function painted(text: Text, paint: Paint, escapeText: (text: string) => string): string {
+function paintPieces(text: Text, paint: Paint, escapeText: (text: string) => string): string {
   return [text as Piece]
     .flat()
     .map((piece) => {
       const format = typeof piece === 'string' ? undefined : formatOf(piece)
-      const shown = escapeText(maskSecrets(plainText(piece)))
-      return format === undefined || shown === '' ? shown : paint(format, shown)
+      const safeText = escapeText(maskSecrets(plainText(piece)))
+      return format === undefined || safeText === '' ? safeText : paint(format, safeText)
     })
     .join('')
 }

@@ -25,7 +25,10 @@ export function columnsOf(
   stream: { readonly columns?: number },
   environment: NodeJS.ProcessEnv = process.env,
 ): number {
-  const asked = Number(environment['COLUMNS'])
-  const columns = Number.isInteger(asked) && asked > 0 ? asked : (stream.columns ?? 0)
+  const overrideColumns = Number(environment['COLUMNS'])
+  const columns =
+    Number.isInteger(overrideColumns) && overrideColumns > 0
+      ? overrideColumns
+      : (stream.columns ?? 0)
   return columns > 0 ? Math.max(COLUMNS_MIN, columns) : COLUMNS_DEFAULT
 }

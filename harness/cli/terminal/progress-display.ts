@@ -26,13 +26,13 @@ export const silentProgress = { progress() {}, busy() {}, note() {}, step() {}, 
 
 export function progressDisplay(stream: LiveStream): ProgressDisplay {
   const live = new LiveLine(stream)
-  let last: RunProgress | undefined
+  let lastLogged: RunProgress | undefined
   return {
     progress(progress) {
       live.redraw((paint, columns) => progressLine(progress, paint, columns))
-      const waitedMs = progress.elapsedMs - (last?.elapsedMs ?? 0)
-      if (progress.phase === last?.phase && waitedMs < PLAIN_LINE_EVERY_MS) return
-      last = progress
+      const waitedMs = progress.elapsedMs - (lastLogged?.elapsedMs ?? 0)
+      if (progress.phase === lastLogged?.phase && waitedMs < PLAIN_LINE_EVERY_MS) return
+      lastLogged = progress
       if (!live.isRedrawn) live.note(progressLine(progress, plain))
     },
     // Without a terminal this prints nothing, because notes report the start and the end of the task.
@@ -84,30 +84,30 @@ export function progressLine(
   const phase = progress.phase === 'bare-rtt' ? 'baseline RTT' : progress.phase.replace('-', ' ')
   const parts = [
     paint('bold', truncate(phase, columns)),
-    times(progress),
-    population(progress),
+    elapsedText(progress),
+    memberCountText(progress),
     progress.probes > 0 ? plural(progress.probes, 'probe') : '',
     progress.rttP50Ms === undefined ? '' : `p50 ${formatDuration(progress.rttP50Ms / 1000)}`,
     progress.rttP99Ms === undefined ? '' : `p99 ${formatDuration(progress.rttP99Ms / 1000)}`,
-    columns === Number.POSITIVE_INFINITY ? '' : bar(progress, paint),
+    columns === Number.POSITIVE_INFINITY ? '' : phaseBar(progress, paint),
   ]
   return joinFitting(parts, '  ', columns)
 }
 
 /** For convergence, `plannedMs` is a deadline and not the expected duration, so it is not shown. */
-function isPlanned({ phase, plannedMs }: RunProgress): boolean {
+function hasExpectedDuration({ phase, plannedMs }: RunProgress): boolean {
   return plannedMs !== undefined && plannedMs > 0 && phase !== 'converging'
 }
 
-function times(progress: RunProgress): string {
+function elapsedText(progress: RunProgress): string {
   const { elapsedMs, plannedMs = 0 } = progress
   // A phase can slightly overrun its planned time while it ends.
-  const shownMs = isPlanned(progress) ? Math.min(elapsedMs, plannedMs) : elapsedMs
+  const shownMs = hasExpectedDuration(progress) ? Math.min(elapsedMs, plannedMs) : elapsedMs
   const elapsed = `${(shownMs / 1000).toFixed(1)}s`
-  return isPlanned(progress) ? `${elapsed} of ${writeDuration(plannedMs)}` : elapsed
+  return hasExpectedDuration(progress) ? `${elapsed} of ${writeDuration(plannedMs)}` : elapsed
 }
 
-function population(progress: RunProgress): string {
+function memberCountText(progress: RunProgress): string {
   const { phase, agents, agentsRunning, membersAlive } = progress
   if (phase === 'bare-rtt') return ''
   return phase === 'starting'
@@ -115,8 +115,8 @@ function population(progress: RunProgress): string {
     : `${membersAlive}/${Math.max(agents, agentsRunning)} alive`
 }
 
-function bar(progress: RunProgress, paint: Paint): string {
-  if (!isPlanned(progress)) return ''
+function phaseBar(progress: RunProgress, paint: Paint): string {
+  if (!hasExpectedDuration(progress)) return ''
   const { elapsedMs, plannedMs = 0 } = progress
   return progressBar(elapsedMs, plannedMs, paint)
 }

@@ -24,7 +24,7 @@ import { type Column, type Cell as PaintedCell, table, wholeTable } from './tabl
 import { widthOf, wrap } from './text.ts'
 
 const MARKS: Readonly<Record<Tone, string>> = { good: '✓', attention: '!', bad: '✗' }
-const LEFT: Column = { header: '', align: 'left' }
+const LEFT_COLUMN: Column = { header: '', align: 'left' }
 const ROWS_MAX = 20
 const TIMELINES_MAX = 3
 /** A text that would get fewer columns than this beside its label is placed below the label. */
@@ -93,7 +93,7 @@ function blockLines(block: Block, layout: Layout): string[] {
     // Paths stay whole: a broken one can be neither clicked nor copied.
     case 'links':
       return table(
-        [LEFT, LEFT],
+        [LEFT_COLUMN, LEFT_COLUMN],
         block.links.map(({ label, path }) => [printable(label), printable(path)]),
         { ...layout, indent: INDENT },
       )
@@ -115,8 +115,10 @@ function blockLines(block: Block, layout: Layout): string[] {
 function partLines({ title, weight, blocks }: Part, layout: Layout): string[] {
   if (weight === 'reference') return []
   const lines = blocks.flatMap((block, index) => {
-    const own = blockLines(block, layout)
-    return block.kind === 'part' && index > 0 && own.length > 0 ? ['', ...own] : own
+    const childLines = blockLines(block, layout)
+    return block.kind === 'part' && index > 0 && childLines.length > 0
+      ? ['', ...childLines]
+      : childLines
   })
   return lines.length === 0
     ? []
@@ -125,7 +127,7 @@ function partLines({ title, weight, blocks }: Part, layout: Layout): string[] {
 
 function numberLines(numbers: readonly HeadlineNumber[], layout: Layout): string[] {
   const heads = table(
-    [LEFT, LEFT],
+    [LEFT_COLUMN, LEFT_COLUMN],
     numbers.map(({ label, value, alarming }) =>
       [label, alarming ? ({ text: value, tone: 'attention' } as const) : value].map(paintedCell),
     ),
@@ -157,8 +159,8 @@ function sideBySide(
   })
 }
 
-function tableLines(whole: Table, layout: Layout): string[] {
-  const { columns, rows, rowsShort = ROWS_MAX, more } = tellingColumns(whole)
+function tableLines(fullTable: Table, layout: Layout): string[] {
+  const { columns, rows, rowsShort = ROWS_MAX, more } = tellingColumns(fullTable)
   const heads = columns.map(
     ({ name, holds, rank, mayBeCut = false, charsWanted }, index): Column => ({
       header: index === 0 ? '' : printable(name),
@@ -168,15 +170,18 @@ function tableLines(whole: Table, layout: Layout): string[] {
       charsWanted,
     }),
   )
-  const left = rows.length - rowsShort
-  const below = [left > 0 ? `and ${left} more` : '', more === undefined ? '' : printable(more)]
+  const hiddenRows = rows.length - rowsShort
+  const footers = [
+    hiddenRows > 0 ? `and ${hiddenRows} more` : '',
+    more === undefined ? '' : printable(more),
+  ]
   return [
     ...(layout.isWhole ? wholeTable : table)(
       heads,
       rows.slice(0, rowsShort).map((row) => row.map(paintedCell)),
       { ...layout, indent: INDENT },
     ),
-    ...below
+    ...footers
       .filter((text) => text !== '')
       .flatMap((text) => wrap(layout.paint('dim', text), layout.columns, INDENT)),
   ]

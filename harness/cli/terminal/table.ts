@@ -32,16 +32,20 @@ export function table(
   layout: { readonly columns: number; readonly paint?: Paint; readonly indent?: string },
 ): string[] {
   const { paint = plain, indent = '' } = layout
-  const shown = fitting(columns, widestOf(columns, rows), layout.columns - indent.length)
+  const visibleColumns = fittingColumns(
+    columns,
+    naturalWidths(columns, rows),
+    layout.columns - indent.length,
+  )
   const line = (cells: readonly Cell[], format?: PaintFormat) =>
     (
       indent +
-      shown
+      visibleColumns
         .map(({ index, width }) => {
           const cell = cells[index]
           const text = truncate(textOf(cell), width)
           const padding = ' '.repeat(width - widthOf(text))
-          const painted = painting(paint, text, typeof cell === 'object' ? cell.format : format)
+          const painted = paintCell(paint, text, typeof cell === 'object' ? cell.format : format)
           return columns[index]?.align === 'right' ? padding + painted : painted + padding
         })
         .join(GAP)
@@ -54,58 +58,66 @@ export function table(
 /** Like `table`, but columns that do not fit go into further tables below. Each repeats the columns of rank 0. */
 export function wholeTable(...[columns, rows, layout]: Parameters<typeof table>): string[] {
   const room = layout.columns - (layout.indent ?? '').length
-  const all = [...columns.keys()]
-  const isHead = (index: number) => (columns[index]?.rank ?? 0) === 0
+  const allIndexes = [...columns.keys()]
+  const isAlwaysShown = (index: number) => (columns[index]?.rank ?? 0) === 0
   const lines: string[] = []
-  let left = all.filter((index) => !isHead(index))
+  let remaining = allIndexes.filter((index) => !isAlwaysShown(index))
   do {
-    const own = all.filter((index) => isHead(index) || left.includes(index))
-    const part = own.map((index) => columns[index] as Column)
-    const cells = rows.map((row) => own.map((index) => row[index] ?? ''))
-    const shown = new Set(fitting(part, widestOf(part, cells), room).map(({ index }) => own[index]))
-    const rest = left.filter((index) => !shown.has(index))
+    const partIndexes = allIndexes.filter(
+      (index) => isAlwaysShown(index) || remaining.includes(index),
+    )
+    const part = partIndexes.map((index) => columns[index] as Column)
+    const cells = rows.map((row) => partIndexes.map((index) => row[index] ?? ''))
+    const visibleColumns = new Set(
+      fittingColumns(part, naturalWidths(part, cells), room).map(({ index }) => partIndexes[index]),
+    )
+    const omittedIndexes = remaining.filter((index) => !visibleColumns.has(index))
     // A column that is too wide on its own fits in no table.
-    if (lines.length > 0 && rest.length === left.length) break
+    if (lines.length > 0 && omittedIndexes.length === remaining.length) break
     lines.push(...(lines.length > 0 ? [''] : []), ...table(part, cells, layout))
-    left = rest
-  } while (left.length > 0)
+    remaining = omittedIndexes
+  } while (remaining.length > 0)
   return lines
 }
 
-type Shown = { readonly index: number; readonly width: number }
+type VisibleColumn = { readonly index: number; readonly width: number }
 
 /**
  * Chooses the columns that fit, in the order of their ranks. Truncatable texts get their minimum width first, and share
  * the remaining room at the end.
  */
-function fitting(columns: readonly Column[], widest: readonly number[], room: number): Shown[] {
-  const fixed = columns.reduce(
+function fittingColumns(
+  columns: readonly Column[],
+  widest: readonly number[],
+  room: number,
+): VisibleColumn[] {
+  const fixedWidth = columns.reduce(
     (sum, { rank = 0, mayBeCut }, index) =>
       rank > 0 || mayBeCut ? sum : sum + GAP.length + (widest[index] ?? 0),
     0,
   )
   const widths = columns.map(({ rank = 0, mayBeCut = false, charsWanted = 0 }, index) => {
-    const whole = widest[index] ?? 0
-    const least = Math.max(CUT_CHARS_MIN, Math.min(charsWanted, room - fixed))
-    return { index, rank, whole, width: mayBeCut ? Math.min(whole, least) : whole }
+    const fullWidth = widest[index] ?? 0
+    const minWidth = Math.max(CUT_CHARS_MIN, Math.min(charsWanted, room - fixedWidth))
+    return { index, rank, fullWidth, width: mayBeCut ? Math.min(fullWidth, minWidth) : fullWidth }
   })
   const byRank = [...Map.groupBy(widths, ({ rank }) => rank)].sort(([one], [other]) => one - other)
-  let left = room + GAP.length
-  const fits = byRank.flatMap(([rank, together]) => {
-    const needed = together.reduce((sum, { width }) => sum + GAP.length + width, 0)
-    if (rank > 0 && needed > left) return []
-    left -= needed
-    return together
+  let remaining = room + GAP.length
+  const keptColumns = byRank.flatMap(([rank, rankColumns]) => {
+    const needed = rankColumns.reduce((sum, { width }) => sum + GAP.length + width, 0)
+    if (rank > 0 && needed > remaining) return []
+    remaining -= needed
+    return rankColumns
   })
-  const shown = fits.map(({ index, width, whole }) => {
-    const more = Math.min(whole - width, Math.max(0, left))
-    left -= more
-    return { index, width: width + more }
+  const visibleColumns = keptColumns.map(({ index, width, fullWidth }) => {
+    const extraWidth = Math.min(fullWidth - width, Math.max(0, remaining))
+    remaining -= extraWidth
+    return { index, width: width + extraWidth }
   })
-  return shown.sort((one, other) => one.index - other.index)
+  return visibleColumns.sort((one, other) => one.index - other.index)
 }
 
-function widestOf(columns: readonly Column[], rows: readonly (readonly Cell[])[]): number[] {
+function naturalWidths(columns: readonly Column[], rows: readonly (readonly Cell[])[]): number[] {
   return columns.map((column, index) =>
     Math.max(widthOf(column.header), ...rows.map((row) => widthOf(textOf(row[index])))),
   )
@@ -116,6 +128,6 @@ function textOf(cell: Cell | undefined): string {
   return typeof cell === 'string' ? cell : cell.text
 }
 
-function painting(paint: Paint, text: string, format: PaintFormat | undefined): string {
+function paintCell(paint: Paint, text: string, format: PaintFormat | undefined): string {
   return text === '' || format === undefined ? text : paint(format, text)
 }

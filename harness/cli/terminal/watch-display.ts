@@ -15,9 +15,9 @@ const LINES_A_SECOND_MAX = 10
 export class WatchDisplay implements Watcher, Disposable {
   readonly #live: LiveLine
   /** Members that are not alive. Their recovery is printed. */
-  readonly #absent = new RecentMap<string, true>(MEMBERS_MAX)
+  readonly #nonAliveMembers = new RecentMap<string, true>(MEMBERS_MAX)
   readonly #counts = { probes: 0, failed: 0, suspicions: 0 }
-  #lines = 0
+  #linesThisSecond = 0
 
   constructor(stream: LiveStream, port: number) {
     this.#live = new LiveLine(stream)
@@ -43,7 +43,7 @@ export class WatchDisplay implements Watcher, Disposable {
       `${plural(probes, 'probe')}, ${formatCount(failed)} without a direct ack`,
       plural(suspicions, 'suspicion'),
     ]
-    this.#lines = 0
+    this.#linesThisSecond = 0
     this.#live.redraw((_, columns) => parts.join(' · ').slice(0, columns))
   }
 
@@ -59,10 +59,10 @@ export class WatchDisplay implements Watcher, Disposable {
     { observer, subject, atS }: Observation,
     state: Parameters<typeof memberChange>[0]['state'],
   ): void {
-    if (state !== 'alive') this.#absent.set(subject, true)
-    else if (this.#absent.get(subject)) this.#absent.delete(subject)
+    if (state !== 'alive') this.#nonAliveMembers.set(subject, true)
+    else if (this.#nonAliveMembers.get(subject)) this.#nonAliveMembers.delete(subject)
     else return
-    if (++this.#lines > LINES_A_SECOND_MAX) return
+    if (++this.#linesThisSecond > LINES_A_SECOND_MAX) return
     const [agent, peer] = [printable(observer), printable(subject)]
     const change = memberChange({ event: 'member', agent, timeNs: 0, peer, state })
     this.#live.note([`${timeText(atS, { clock: 'utc' })}  ${agent}: `, ...change])

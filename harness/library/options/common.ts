@@ -57,8 +57,11 @@ export function readThreshold(text: string): Threshold {
   const { problem, known, meant } = parsed
   if (known.length === 0)
     refuse(problem, "Quote it: --threshold 'rtt.p95<5ms', with <, <=, >, >=, == or !=.")
-  const near = meant === undefined ? undefined : closest(meant, known)
-  return refuse(problem, `${near ? `Did you mean ${near}? ` : ''}Metrics: ${known.join(', ')}.`)
+  const closestName = meant === undefined ? undefined : closest(meant, known)
+  return refuse(
+    problem,
+    `${closestName ? `Did you mean ${closestName}? ` : ''}Metrics: ${known.join(', ')}.`,
+  )
 }
 
 /** `20ms`, `20ms±5ms` or `20ms+-5ms`. */
@@ -94,14 +97,14 @@ export function hostsFrom({
   launcher,
 }: Values<typeof hostsOptions>): HostsChoice | undefined {
   if (launcher !== undefined) {
-    const named = hosts === undefined ? hosts : hostsIn(hosts)
-    return { by: 'template', hosts: named, template: launcher }
+    const hostList = hosts === undefined ? hosts : hostsIn(hosts)
+    return { by: 'template', hosts: hostList, template: launcher }
   }
   if (hosts === undefined) return undefined
-  const [, by, named = ''] = /^(ssh|slurm)(?::(.*))?$/.exec(hosts) ?? []
-  const asked = named === '' ? undefined : hostsIn(named)
-  if (by === 'ssh' && typeof asked === 'object') return { by, hosts: asked }
-  if (by === 'slurm' && typeof asked !== 'object') return { by, hosts: asked }
+  const [, by, hostList = ''] = /^(ssh|slurm)(?::(.*))?$/.exec(hosts) ?? []
+  const parsedHosts = hostList === '' ? undefined : hostsIn(hostList)
+  if (by === 'ssh' && typeof parsedHosts === 'object') return { by, hosts: parsedHosts }
+  if (by === 'slurm' && typeof parsedHosts !== 'object') return { by, hosts: parsedHosts }
   return refuse(
     `invalid --hosts ${hosts}: expected ssh host names or a Slurm node count`,
     'Use --hosts ssh:a,b,c or --hosts slurm:16. For other systems, add --launcher.',

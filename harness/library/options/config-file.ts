@@ -17,7 +17,7 @@ import {
 import { withScenario } from './scenario.ts'
 
 /** These options apply to a single call, so a file cannot set them. */
-const NOT_IN_FILES = ['config', 'name', 'open', 'threshold']
+const PER_CALL_OPTIONS = ['config', 'name', 'open', 'threshold']
 /** A file that is shared with the command line may have these. The library skips them. */
 const TERMINAL_KEYS = ['quiet', 'ui', 'ui-at']
 const EXAMPLE =
@@ -39,11 +39,11 @@ export async function withConfigFile(
   const base = await withScenario(table, given['scenario'])
   try {
     const { options, thresholds } = await readConfig(path)
-    const all = 'scenario' in given ? base : await withScenario(table, options['scenario'])
+    const fullTable = 'scenario' in given ? base : await withScenario(table, options['scenario'])
     const fromFile = Object.fromEntries(
-      Object.entries(options).flatMap((entry) => optionFor(all, ...entry)),
+      Object.entries(options).flatMap((entry) => optionFor(fullTable, ...entry)),
     )
-    readOptions(all, fromFile)
+    readOptions(fullTable, fromFile)
     const { threshold = [] } = given
     return { ...fromFile, ...given, threshold: [thresholds, threshold].flat() }
   } catch (error) {
@@ -62,17 +62,20 @@ async function readConfig(path: string): Promise<z.infer<typeof configFile>> {
 
 /** Numbers become text, because in a file they have no implied unit. */
 function optionFor(table: OptionTable, key: string, value: unknown): [string, unknown][] {
-  const names = Object.keys(table).filter((name) => !NOT_IN_FILES.includes(name))
+  const names = Object.keys(table).filter((name) => !PER_CALL_OPTIONS.includes(name))
   const name = names.find((one) => flagName(one) === key || table[one]?.aliases?.includes(key))
   if (name === undefined) {
     if (TERMINAL_KEYS.includes(key)) return []
-    const near = closest(key.replace(/^--/, ''), names.map(flagName))
+    const closestName = closest(key.replace(/^--/, ''), names.map(flagName))
     const rule = 'Options have the same names as the flags in swimbench run --help.'
-    refuse(`there is no option ${JSON.stringify(key)}`, near ? `Did you mean ${near}?` : rule)
+    refuse(
+      `there is no option ${JSON.stringify(key)}`,
+      closestName ? `Did you mean ${closestName}?` : rule,
+    )
   }
   const isSwitch = table[name]?.kind === 'switch'
   const types = isSwitch ? ['boolean'] : ['string', 'number']
   if (types.includes(typeof value)) return [[name, isSwitch ? value : String(value)]]
-  const wanted = isSwitch ? 'true or false' : 'a value'
-  return refuse(`${key} takes ${wanted}, not ${JSON.stringify(value)}`, EXAMPLE)
+  const expectedType = isSwitch ? 'true or false' : 'a value'
+  return refuse(`${key} takes ${expectedType}, not ${JSON.stringify(value)}`, EXAMPLE)
 }

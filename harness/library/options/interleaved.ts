@@ -61,7 +61,7 @@ export const methodOptions = {
 }
 
 export const interleavedOptions = {
-  // Neither 0 nor 100 % makes sense.
+  // A margin of 0 or 100 % is meaningless, so the bounds exclude both.
   margin: share('The smallest change that matters.', {
     default: '5%',
     min: Number.MIN_VALUE,
@@ -90,13 +90,13 @@ export function sizingFrom(
 ): Sizing | undefined {
   if (scenario !== 'steady' || hosts !== undefined) return undefined
   const hasBaseline = given.bareRtt ?? needs.baseline === true
-  const open = {
+  const isAdjustable = {
     durationMs: given.duration === undefined,
     nodes: given.nodes === undefined,
     bareRtt: !hasBaseline,
     isDuet: !given.serial && !hasBaseline && !needs.page,
   }
-  return (Object.keys(open) as Sizing[number][]).filter((key) => open[key])
+  return (Object.keys(isAdjustable) as Sizing[number][]).filter((key) => isAdjustable[key])
 }
 
 export async function interleavedRuns(

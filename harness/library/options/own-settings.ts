@@ -1,4 +1,4 @@
-/** `--set NAME=VALUE`: a library's settings by their own names. Its simulator knows the names and their types. */
+/** `--set NAME=VALUE`: a library's settings by their own names. The library's simulator knows the names and their types. */
 import { refuse, repeatable, text } from '../../machine/option.ts'
 
 export const ownSettings = repeatable(
@@ -9,14 +9,14 @@ export const ownSettings = repeatable(
 )
 
 export function readOwnSettings(texts: readonly string[]): Record<string, string> {
-  const own = new Map<string, string>()
-  for (const one of texts) {
-    const [, name, value] = /^\s*([\w.-]+)\s*=(.+)$/.exec(one) ?? []
+  const settings = new Map<string, string>()
+  for (const assignment of texts) {
+    const [, name, value] = /^\s*([\w.-]+)\s*=(.+)$/.exec(assignment) ?? []
     if (name === undefined || value === undefined) {
-      refuse(`invalid --set ${one}: expected NAME=VALUE`, 'Example: --set SuspicionMult=6')
+      refuse(`invalid --set ${assignment}: expected NAME=VALUE`, 'Example: --set SuspicionMult=6')
     }
-    if (own.has(name)) refuse(`${name} is given twice`, 'Set or sweep it once.')
-    own.set(name, value)
+    if (settings.has(name)) refuse(`${name} is given twice`, 'Set or sweep it once.')
+    settings.set(name, value)
   }
-  return Object.fromEntries(own)
+  return Object.fromEntries(settings)
 }

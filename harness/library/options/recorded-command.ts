@@ -31,12 +31,12 @@ export function refuseChangedOptions(
   table: OptionTable,
   { seed, rounds }: Pick<SurveyPlan, 'seed' | 'rounds'>,
   stored: Invocation,
-  now: Invocation,
+  current: Invocation,
   changeable: readonly string[],
 ): void {
   const defaulted = withDefaults(table, readOptions(table, stored.input))
   const before: Input = storable({ ...defaulted, sides: stored.args, seed, blocks: rounds })
-  const after: Input = storable({ sides: now.args, ...readOptions(table, now.input) })
+  const after: Input = storable({ sides: current.args, ...readOptions(table, current.input) })
   const changed = Object.keys(after).find(
     (name) => !changeable.includes(name) && !isDeepStrictEqual(after[name], before[name]),
   )
@@ -76,23 +76,23 @@ export function parseCommandLine(table: OptionTable, args: readonly string[]): I
   const words = [...args]
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     if (word === '--') sides.push(...words.splice(0))
-    const [, dashed = word, rest] = /^(--[^=]*|-.)(?:=?(.+))?$/s.exec(word) ?? []
+    const [, flagWord = word, attachedValue] = /^(--[^=]*|-.)(?:=?(.+))?$/s.exec(word) ?? []
     const [name, option] =
       Object.entries(table).find(([name, { char, aliases = [], negatable }]) =>
         [flagName(name), ...aliases].some(
           (flag) =>
-            dashed === `--${flag}` ||
-            dashed === `-${char}` ||
-            (negatable && dashed === `--no-${flag}`),
+            flagWord === `--${flag}` ||
+            flagWord === `-${char}` ||
+            (negatable && flagWord === `--no-${flag}`),
         ),
       ) ?? []
     if (!word.startsWith('-')) sides.push(word)
-    else if (option?.kind === 'switch' || OUTPUT_FLAGS.test(dashed)) {
-      if (name !== undefined) input[name] = !(option?.negatable && dashed.startsWith('--no-'))
+    else if (option?.kind === 'switch' || OUTPUT_FLAGS.test(flagWord)) {
+      if (name !== undefined) input[name] = !(option?.negatable && flagWord.startsWith('--no-'))
       // Short switches can be combined, as in -qm.
-      if (rest !== undefined) words.unshift(`-${rest}`)
+      if (attachedValue !== undefined) words.unshift(`-${attachedValue}`)
     } else {
-      const text = rest ?? words.shift()
+      const text = attachedValue ?? words.shift()
       if (name !== undefined)
         input[name] = option?.kind === 'repeatable' ? [input[name] ?? [], text].flat() : text
     }

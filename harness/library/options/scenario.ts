@@ -22,7 +22,7 @@ import type { conditionOptions } from './common.ts'
 const TYPES = { duration, share, count: integer }
 
 /** The options of all built-in scenarios. Scenarios that use the same name share one option. */
-const builtIn = optionsOf(Object.entries(SCENARIOS))
+const builtInOptions = optionsOf(Object.entries(SCENARIOS))
 
 export const scenarioOptions = {
   scenario: text(
@@ -35,7 +35,7 @@ export const scenarioOptions = {
       placeholder: '<name|file.ts>',
     },
   ),
-  ...builtIn,
+  ...builtInOptions,
 }
 
 /** Adds the options of a user's scenario to `table`. */
@@ -44,11 +44,13 @@ export async function withScenario<Table extends OptionTable>(
   scenario: unknown,
 ): Promise<Table> {
   if (typeof scenario !== 'string' || Object.hasOwn(SCENARIOS, scenario)) return table
-  const own = optionsOf([[scenarioName(scenario), await findScenario(scenario)]])
-  const taken = Object.keys(own).find((name) => name in table && !(name in builtIn))
-  if (taken === undefined) return { ...table, ...own }
+  const declaredOptions = optionsOf([[scenarioName(scenario), await findScenario(scenario)]])
+  const conflictingName = Object.keys(declaredOptions).find(
+    (name) => name in table && !(name in builtInOptions),
+  )
+  if (conflictingName === undefined) return { ...table, ...declaredOptions }
   return refuse(
-    `scenario ${scenario}: --${flagName(taken)} is already a built-in flag`,
+    `scenario ${scenario}: --${flagName(conflictingName)} is already a built-in flag`,
     'Give that option another name.',
   )
 }
@@ -71,7 +73,7 @@ type WorkloadValues = Values<typeof conditionOptions> &
 export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
   const { scenario, nodes, duration, warmup, loss, delay, out } = values
   if (duration <= 0) refuse('--duration must be above zero')
-  const isClean = loss === undefined && delay === undefined
+  const hasNoNetworkFaults = loss === undefined && delay === undefined
   return {
     scenario,
     nodes,
@@ -79,20 +81,22 @@ export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
     warmupMs: warmup,
     ...foldersOf(out),
     scenarioOptions: await scenarioValues(scenario, values),
-    weather: isClean ? undefined : { ...(loss !== undefined && { loss }), ...delay },
+    weather: hasNoNetworkFaults ? undefined : { ...(loss !== undefined && { loss }), ...delay },
   }
 }
 
 async function scenarioValues(scenario: string, values: Input): Promise<Record<string, number>> {
   const { options = {} } = await findScenario(scenario)
-  const foreign = Object.keys(builtIn).find(
+  const inapplicableOption = Object.keys(builtInOptions).find(
     (name) => values[name] !== undefined && !(name in options),
   )
-  if (foreign !== undefined) {
-    const others = Object.keys(SCENARIOS).filter((name) => SCENARIOS[name]?.options?.[foreign])
+  if (inapplicableOption !== undefined) {
+    const scenariosWithOption = Object.keys(SCENARIOS).filter(
+      (name) => SCENARIOS[name]?.options?.[inapplicableOption],
+    )
     refuse(
-      `--${flagName(foreign)} does not apply to scenario ${scenario}`,
-      `Add --scenario ${others.join(' or ')}.`,
+      `--${flagName(inapplicableOption)} does not apply to scenario ${scenario}`,
+      `Add --scenario ${scenariosWithOption.join(' or ')}.`,
     )
   }
   const entries = Object.entries(options).flatMap(([name, shape]) => {
@@ -110,9 +114,9 @@ function optionsOf(scenarios: readonly (readonly [string, Scenario])[]): OptionT
   const table: Record<string, Option> = {}
   for (const [scenario, { options = {} }] of scenarios) {
     for (const [name, shape] of Object.entries(options)) {
-      const usual = Number.isFinite(shape.default) ? ` (${format(shape.default, shape)})` : ''
-      const own = `${scenario}: ${shape.summary.replace(/\.$/, '')}${usual}.`
-      const summary = [table[name]?.summary ?? [], own].flat().join(' ')
+      const defaultText = Number.isFinite(shape.default) ? ` (${format(shape.default, shape)})` : ''
+      const scenarioSummary = `${scenario}: ${shape.summary.replace(/\.$/, '')}${defaultText}.`
+      const summary = [table[name]?.summary ?? [], scenarioSummary].flat().join(' ')
       table[name] = TYPES[shape.unit](summary, { group: 'scenario' })
     }
   }

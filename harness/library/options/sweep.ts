@@ -41,28 +41,28 @@ export function variationsOf<Given extends Input & { readonly sweep?: readonly s
   table: OptionTable,
   given: Given,
 ): Variation<Given>[] {
-  const swept = new Set<string>()
+  const sweptNames = new Set<string>()
   let variations: Variation<Given>[] = [{ settings: {}, given }]
   for (const sweep of given.sweep ?? []) {
     const { flag, texts } = parseSweep(sweep, table)
     const name = optionName(flag)
-    if (swept.has(name)) refuseSweep(`--sweep ${flag} is given twice`)
-    swept.add(name)
+    if (sweptNames.has(name)) refuseSweep(`--sweep ${flag} is given twice`)
+    sweptNames.add(name)
     if (given[name] !== undefined) refuseSweep(`--${flag} cannot be both set and swept`)
     if (variations.length * texts.length > POINTS_MAX) {
       refuseSweep(`--sweep produces more than ${plural(POINTS_MAX, 'combination')}`)
     }
-    const read = (text: string, { set = [] }: Input): Input => {
+    const optionsForValue = (text: string, { set = [] }: Input): Input => {
       if (text === DEFAULT_SETTING) return {}
       if (isOwnSetting(flag)) return { set: [set, `${flag}=${text}`].flat() }
       if (table[name]?.kind !== 'switch') return readOptions(table, { [name]: text })
       if (text === 'yes' || text === 'no') return readOptions(table, { [name]: text === 'yes' })
       return refuseSweep(`--sweep ${flag} takes yes, no and default, not ${text}`)
     }
-    variations = variations.flatMap((one) =>
+    variations = variations.flatMap((variation) =>
       texts.map((text) => ({
-        settings: { ...one.settings, [flag]: text },
-        given: { ...one.given, ...read(text, one.given) },
+        settings: { ...variation.settings, [flag]: text },
+        given: { ...variation.given, ...optionsForValue(text, variation.given) },
       })),
     )
   }
@@ -74,13 +74,13 @@ function parseSweep(sweep: string, table: OptionTable): { flag: string; texts: s
   if (flag === '') refuseSweep(`invalid --sweep ${sweep}: expected FLAG=VALUE,VALUE`)
   const flags = Object.keys(table)
     .map(flagName)
-    .filter((one) => one !== 'set')
+    .filter((name) => name !== 'set')
   if (!flags.includes(flag) && !('set' in table && isOwnSetting(flag))) {
-    const near = closest(flag, flags)
+    const closestName = closest(flag, flags)
     refuse(
       `--sweep ${flag}: this flag is unknown or cannot be swept`,
-      near
-        ? `Did you mean ${near}?`
+      closestName
+        ? `Did you mean ${closestName}?`
         : 'You can sweep cluster, network, scenario and protocol flags.',
     )
   }

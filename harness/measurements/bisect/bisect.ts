@@ -105,9 +105,9 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
   const { bisection, folder } = search
   const { commits, steps, looks, seed, id } = bisection
   for (const step of steps) observer.note(stepLine(step, bisection))
-  const most = 1 + Math.ceil(Math.log2(commits.length))
+  const expectedSteps = 1 + Math.ceil(Math.log2(commits.length))
   observer.note(
-    `Bisecting ${plural(commits.length, 'commit')} in about ${plural(most, 'step')} of ${looks[0]} to ${looks.at(-1)} blocks; seed ${seed}; ${id}`,
+    `Bisecting ${plural(commits.length, 'commit')} in about ${plural(expectedSteps, 'step')} of ${looks[0]} to ${looks.at(-1)} blocks; seed ${seed}; ${id}`,
   )
   while (
     steps.length === 0 ||
@@ -191,71 +191,77 @@ export async function readBisection(folder: string): Promise<Bisection> {
 }
 
 /** Checks the plan against the stored one, if any, then builds GOOD and saves the plan. */
-async function openSearch(asked: BisectRequest): Promise<Search> {
-  const { repositoryFolder = process.cwd(), resumeFrom, signal, observer } = asked
-  const { resultsDir, project } = asked.runOptions
+async function openSearch(request: BisectRequest): Promise<Search> {
+  const { repositoryFolder = process.cwd(), resumeFrom, signal, observer } = request
+  const { resultsDir, project } = request.runOptions
   const note = (text: string): void => observer.note(text)
   const repository = await repositoryAt(repositoryFolder)
-  const good = await resolveRevision(repository, asked.good)
-  const bad = await resolveRevision(repository, asked.bad)
+  const good = await resolveRevision(repository, request.good)
+  const bad = await resolveRevision(repository, request.bad)
   const commits = await commitsBetween(repository, good, bad)
-  const found = resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
-  const stored = found ? await readBisection(found) : undefined
-  const sizing = stored && !stored.options['isSized'] ? undefined : asked.sizing
-  const settings = sizing ? withFastProbes(asked.settings) : asked.settings
-  const open = sizing ? beforeSizing(asked.runOptions, sizing, settings) : asked.runOptions
+  const resumedFolder =
+    resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
+  const stored = resumedFolder ? await readBisection(resumedFolder) : undefined
+  const sizing = stored && !stored.options['isSized'] ? undefined : request.sizing
+  const settings = sizing ? withFastProbes(request.settings) : request.settings
+  const unsizedOptions = sizing
+    ? beforeSizing(request.runOptions, sizing, settings)
+    : request.runOptions
   const options = stored
-    ? asSizedBefore(withStoredWarmup(open, stored.options), sizing ?? [], stored.options)
-    : open
-  const fresh: Bisection = {
+    ? asSizedBefore(withStoredWarmup(unsizedOptions, stored.options), sizing ?? [], stored.options)
+    : unsizedOptions
+  const newBisection: Bisection = {
     schemaVersion: 1,
     id: newId('bisect'),
     startedAt: new Date().toISOString(),
     good: { name: good.name, sha: good.checkout, subject: good.subject },
     bad: { name: bad.name, sha: bad.checkout, subject: bad.subject },
     commits,
-    metric: asked.metric.id,
-    margin: asked.margin,
-    looks: lookSchedule(BLOCKS_MIN, asked.blocks),
-    seed: asked.seed ?? stored?.seed ?? randomInt(2 ** 32),
+    metric: request.metric.id,
+    margin: request.margin,
+    looks: lookSchedule(BLOCKS_MIN, request.blocks),
+    seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
     options: storedOptions(options),
     steps: [],
     ...conclude({ commits, steps: [] }),
   }
-  const { reason: _, ...bisection } = stored ? { ...stored, ...conclude(stored) } : fresh
-  refuseChanges(bisection.id, differences(decisive(bisection), decisive(fresh)))
+  const { reason: _, ...bisection } = stored ? { ...stored, ...conclude(stored) } : newBisection
+  refuseChanges(
+    bisection.id,
+    differences(resumeConditions(bisection), resumeConditions(newBisection)),
+  )
   const building = { signal, observer, project }
   const base = await buildSide(repositoryFolder, good, building, settings)
   let runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
   if (sizing && !stored) {
     const sides = { builds: { base, candidate: base }, runOptions }
-    runOptions = (await sizeRuns(sides, sizing, [asked.metric.id], asked)).runOptions
+    runOptions = (await sizeRuns(sides, sizing, [request.metric.id], request)).runOptions
   }
   bisection.options = storedOptions(runOptions)
-  const folder = found || join(resultsDir, bisection.id)
+  const folder = resumedFolder || join(resultsDir, bisection.id)
   const programs = { [project?.start ?? 'GOOD']: base.fingerprint }
   await pinConditions(
     folder,
     { programs, settings: { ...base.settings }, scenarios: [runOptions.scenario] },
-    asked,
+    request,
   )
   await writeStored(folder, BISECTION_FILE, bisection)
-  const { isDefaultWarmup } = asked.runOptions
+  const { isDefaultWarmup } = request.runOptions
   return {
-    request: { ...asked, settings, runOptions: { ...runOptions, isDefaultWarmup } },
+    request: { ...request, settings, runOptions: { ...runOptions, isDefaultWarmup } },
     folder,
     base,
     bisection,
   }
 }
 
-function decisive({ good, bad, metric, margin, looks, seed, options }: Bisection) {
+function resumeConditions({ good, bad, metric, margin, looks, seed, options }: Bisection) {
   const blocks = looks.at(-1)
   return { good: good.sha, bad: bad.sha, metric, margin, blocks, seed, ...decisiveOptions(options) }
 }
 
-/** Undefined if it was interrupted. */
+/** Builds a commit and measures it against GOOD. Returns undefined if interrupted. */
 async function measureCommit(
   { request, base, bisection, folder: parent }: Search,
   revision: Revision,
@@ -325,26 +331,26 @@ function judgeCommit(
   const [ends] = steps
   const complete = blocks.filter(isComplete).slice(0, look.blocks)
   const isBlamed = blamedSide(failures) === 'candidate'
-  const sought = ends === undefined && isBlamed ? failures.candidate : soughtFailure(steps)
-  if (sought !== undefined || isBlamed) {
-    const { verdict, confidence } = sought
-      ? decideByFailures(failures, sought, look.blocks === looks.at(-1))
+  const targetFailure = ends === undefined && isBlamed ? failures.candidate : soughtFailure(steps)
+  if (targetFailure !== undefined || isBlamed) {
+    const { verdict, confidence } = targetFailure
+      ? decideByFailures(failures, targetFailure, look.blocks === looks.at(-1))
       : ({ verdict: 'skipped', confidence: null } as const)
     const reason = verdict === 'skipped' ? describeFailures(failures.candidate, 'the commit') : null
     const sha = candidate.checkout
     return { sha, verdict, blocks: blocks.length, change: null, interval: null, confidence, reason }
   }
-  const logs = blockDifferences(complete, metric)
+  const logRatios = blockDifferences(complete, metric)
   const decision =
     ends === undefined
-      ? decideEnds(logs, Math.log1p(margin), look)
-      : decideCommit(logs, Math.log1p(ends.change ?? 0), look)
+      ? decideEnds(logRatios, Math.log1p(margin), look)
+      : decideCommit(logRatios, Math.log1p(ends.change ?? 0), look)
   // The ends are not called equal while only BAD has failed.
   const isOpen = ends === undefined && decision.verdict === 'not-moved' && isSuspected(failures)
   return stepOf(
     candidate.checkout,
     isOpen ? { ...decision, verdict: 'undecided' } : decision,
-    logs.length,
+    logRatios.length,
   )
 }
 
@@ -364,9 +370,9 @@ function stepOf(sha: string, decision: Decision, blocks: number): BisectionStep 
 function stepLine(step: BisectionStep, bisection: Bisection): Text {
   const subject = bisection.commits.find(({ sha }) => sha === step.sha)?.subject ?? ''
   const isOpen = bisection.outcome === 'interrupted' && step === bisection.steps.at(-1)
-  const left = isOpen ? `; ${plural(standingOf(bisection).stepsLeft, 'commit')} to go` : ''
+  const remainingText = isOpen ? `; ${plural(standingOf(bisection).stepsLeft, 'commit')} to go` : ''
   const name = { text: `${step.sha.slice(0, 8)} ${subject}`, look: 'strong' } as const
-  return [name, ': ', ...[stepText(step)].flat(), left]
+  return [name, ': ', ...[stepText(step)].flat(), remainingText]
 }
 
 /** The logarithm of commit ÷ GOOD for each complete block that has the metric. Throws if half of them lack it. */
@@ -375,10 +381,10 @@ export function blockDifferences(blocks: readonly MeasuredBlock[], metric: Metri
     base && candidate ? [[base, candidate]] : [],
   )
   const isMissing = (record: RunRecord): boolean => metric.of(record) === null
-  const lacking = pairs.flatMap((pair) => pair.find(isMissing) ?? [])
-  if (lacking[0] !== undefined && 2 * lacking.length >= pairs.length) {
-    throw new UserError(`${metric.id} was not measured in ${lacking[0].id}`, {
-      suggestion: `The run has only ${lacking[0].rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
+  const runsWithoutMetric = pairs.flatMap((pair) => pair.find(isMissing) ?? [])
+  if (runsWithoutMetric[0] !== undefined && 2 * runsWithoutMetric.length >= pairs.length) {
+    throw new UserError(`${metric.id} was not measured in ${runsWithoutMetric[0].id}`, {
+      suggestion: `The run has only ${runsWithoutMetric[0].rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
     })
   }
   return pairs

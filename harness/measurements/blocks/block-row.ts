@@ -20,11 +20,14 @@ export function blockRow(
 ): StepView {
   const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
   const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetrics(hasCrashes)
-  const row = (number: string, side: string, cells: string[], ...rest: string[]): string =>
-    [number.padEnd(7), side.padEnd(9), ...cells.map((cell) => cell.padStart(12)), ...rest].join(
-      '  ',
-    )
-  const left = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
+  const row = (number: string, side: string, cells: string[], ...trailingCells: string[]): string =>
+    [
+      number.padEnd(7),
+      side.padEnd(9),
+      ...cells.map((cell) => cell.padStart(12)),
+      ...trailingCells,
+    ].join('  ')
+  const timeLeftCells = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
   return {
     line(columns) {
       const metrics = METRICS.filter(({ id }) => ids.includes(id)).slice(
@@ -39,7 +42,7 @@ export function blockRow(
       const heading = row('block', 'first', titles, 'left')
       const number = `${block}/${planned}`
       if (!base || !candidate)
-        return { heading, row: row(number, first, [], 'incomplete', ...left) }
+        return { heading, row: row(number, first, [], 'incomplete', ...timeLeftCells) }
       const cells = metrics.flatMap(({ of }) => {
         const [before, after] = [of(base), of(candidate)]
         const change = before && after ? 100 * (after / before - 1) : undefined
@@ -49,7 +52,7 @@ export function blockRow(
             : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
         return [formatDuration(before), formatDuration(after), text]
       })
-      return { heading, row: row(number, first, cells, ...left) }
+      return { heading, row: row(number, first, cells, ...timeLeftCells) }
     },
   }
 }

@@ -86,7 +86,7 @@ type Question = {
   readonly hasLivePage?: boolean
 }
 
-const DISTORTED = "clusters that run at once distort each other's RTT and CPU use"
+const DISTORTION_REASON = "clusters that run at once distort each other's RTT and CPU use"
 
 /** Refuses `--jobs` for questions that parallel runs cannot answer, before anything is built. */
 export async function refuseParallel(
@@ -96,16 +96,16 @@ export async function refuseParallel(
   if (!isParallel(options)) return
   if (options.hosts) refuse('--hosts: it cannot measure CPU shortage on other machines')
   if (hasLivePage) refuse('--ui: the live page shows one cluster')
-  if (isNormalized) refuse(`--normalize: ${DISTORTED}`)
+  if (isNormalized) refuse(`--normalize: ${DISTORTION_REASON}`)
   if (options.scenario === 'steady') {
     const suggestion = 'Add --scenario crash to compare failure detection, or remove --jobs.'
-    refuse(`the steady scenario: ${DISTORTED}`, suggestion)
+    refuse(`the steady scenario: ${DISTORTION_REASON}`, suggestion)
   }
   const { crashMs } = await findScenario(options.scenario)
-  const serial = (metrics ?? usualMetrics(crashMs !== undefined)).find(needsSerialRuns)
-  if (serial === undefined) return
+  const serialOnlyMetric = (metrics ?? usualMetrics(crashMs !== undefined)).find(needsSerialRuns)
+  if (serialOnlyMetric === undefined) return
   refuse(
-    `the metric ${serial}: ${DISTORTED}`,
+    `the metric ${serialOnlyMetric}: ${DISTORTION_REASON}`,
     'Remove --jobs, or choose a metric such as detection.all or falsePositives.deaths with --primary (bisect: --metric).',
   )
 }

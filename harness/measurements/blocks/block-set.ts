@@ -1,4 +1,7 @@
-/** An interleaved measurement on disk. `blocks.json` has its plan and finished blocks, and each run has a folder beside it. */
+/**
+ * An interleaved measurement on disk. `blocks.json` has its plan and finished blocks, and each run has a folder beside
+ * it.
+ */
 
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -82,7 +85,10 @@ const blockSet = z.object({
       z.looseObject({ protocol: z.record(z.string(), z.unknown()), turned: z.array(z.string()) }),
     )
     .optional(),
-  /** Absent if the user fixed the number of blocks. `alpha` is the level of each look, if there are several. */
+  /**
+   * Absent if the user fixed the number of blocks. With several looks (interim analyses), `alpha` is the significance
+   * level of each.
+   */
   sequential: z
     .object({
       looks: z.array(z.number().int().positive()).readonly(),
@@ -95,7 +101,7 @@ const blockSet = z.object({
   blocks: z.array(blockEntry),
   /** The discarded warm-up runs, if any of them failed. Their records are not in the measurement's folder. */
   warmUps: z.array(warmUpRun).readonly().optional(),
-  /** Why it was last stopped early: the runs of a side stayed invalid. */
+  /** Why the measurement was last stopped early: the runs of a side stayed invalid. */
   abandoned: z.string().optional(),
 })
 
@@ -147,7 +153,7 @@ export async function storedPlan(name: string, resultsDir: string): Promise<Stor
 /** Earlier releases accepted invalid runs into blocks. Those are left out here. */
 export async function readBlocks({ folder, set }: StoredBlocks): Promise<MeasuredBlocks> {
   const runs = await attemptsIn({ folder, set })
-  const usable = async (
+  const readUsableRun = async (
     name: string | null,
     acceptsShortage = false,
   ): Promise<RunRecord | undefined> => {
@@ -158,15 +164,17 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   const blocks: MeasuredBlock[] = []
   for (const one of set.blocks) {
     const [base, candidate] = await Promise.all(
-      SIDES.map((side) => usable(one[side], one.isShortOfCpu)),
+      SIDES.map((side) => readUsableRun(one[side], one.isShortOfCpu)),
     )
     blocks.push({ ...one, base, candidate })
   }
   const { id, seed, planned, base, candidate, abandoned, sequential, stopped, options } = set
   const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
-  const used = new Set(blocks.flatMap((block) => SIDES.map((side) => block[side]?.id)))
+  const usedRunIds = new Set(blocks.flatMap((block) => SIDES.map((side) => block[side]?.id)))
   const invalidRuns = countInvalid(
-    [...runs.values()].map((record) => (used.has(record.id) ? undefined : runProblem(record))),
+    [...runs.values()].map((record) =>
+      usedRunIds.has(record.id) ? undefined : runProblem(record),
+    ),
   )
   const primary = primaryMetrics(set, blocks)
   const failuresOf = (side: SideName): FailureCount => {
@@ -199,16 +207,16 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
 }
 
 /** A measurement is judged after every block, so each record is read only once. */
-const knownAttempts = new WeakMap<BlockSet, Map<string, RunRecord>>()
+const attemptCache = new WeakMap<BlockSet, Map<string, RunRecord>>()
 
 /** Every readable attempt, by its folder name and in that order. */
 async function attemptsIn({ folder, set }: StoredBlocks): Promise<Map<string, RunRecord>> {
   const attempts = new Map<string, RunRecord>()
   for (const name of await runFolders(folder)) {
-    const record = knownAttempts.get(set)?.get(name) ?? (await readAttempt(folder, name))
+    const record = attemptCache.get(set)?.get(name) ?? (await readAttempt(folder, name))
     if (record !== undefined) attempts.set(name, record)
   }
-  knownAttempts.set(set, attempts)
+  attemptCache.set(set, attempts)
   return attempts
 }
 
@@ -235,9 +243,9 @@ function unmeasuredRuns(
 ): RunRecord[] {
   if (blocks.some((block) => hasAnyMetric(block[side], primary))) return []
   return blocks.flatMap(({ base, candidate }) => {
-    const [own, other] = side === 'base' ? [base, candidate] : [candidate, base]
-    const isSame = own?.implementation.name === other?.implementation.name
-    return own && isSame && hasAnyMetric(other, primary) ? own : []
+    const [sideRun, oppositeRun] = side === 'base' ? [base, candidate] : [candidate, base]
+    const isSameImplementation = sideRun?.implementation.name === oppositeRun?.implementation.name
+    return sideRun && isSameImplementation && hasAnyMetric(oppositeRun, primary) ? sideRun : []
   })
 }
 
@@ -248,7 +256,7 @@ export async function findMeasuredBlocks(
   isAlike: (set: BlockSet) => boolean = () => true,
 ): Promise<MeasuredBlocks | undefined> {
   for (const name of (await recordedFolders(resultsDir, holdsBlocks)).toReversed()) {
-    // A broken plan is reported only when it is named.
+    // A broken plan is reported only when the user names that measurement.
     const stored = await storedPlan(join(resultsDir, name), resultsDir).catch(() => undefined)
     if (stored === undefined) continue
     const { set, folder } = stored

@@ -18,10 +18,10 @@ export function blockTrials(
   seed: number,
 ): BlockTrial[][] {
   const programs = SIDES.map((side) => builds[side].program)
-  // Other programs need a host each, and then our agent must not have a shorter path.
+  // Other programs need a virtual host each. The built-in agent uses the same network, so it has no shorter path.
   const needsHosts = programs.some(({ isOurs }) => !isOurs)
   return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
-    order.map((arm, place) => ({
+    order.map((arm, position) => ({
       name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
       label: `block ${index + 1}, ${arm}`,
       block: index + 1,
@@ -32,7 +32,7 @@ export function blockTrials(
         ...(needsHosts && { network: 'virtual' }),
         program: withCommonRttSource(builds[arm].program, programs),
         seed: seedOf(seed, index + 1),
-        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && place === 1 ? 1 : 0 }),
+        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && position === 1 ? 1 : 0 }),
       },
     })),
   )

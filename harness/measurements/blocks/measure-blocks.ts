@@ -111,7 +111,7 @@ async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
   const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
   const isSized = sizing !== undefined
   const { builds, settings } = await buildSides(request, isSized)
-  const asked = withWarmup(
+  const requestedOptions = withWarmup(
     sizing && !request.runOptions.isSized
       ? beforeSizing(request.runOptions, sizing, settings)
       : request.runOptions,
@@ -119,21 +119,21 @@ async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
     (text) => observer.note(text),
   )
   if (resumed === undefined) {
-    const sides = { builds, runOptions: asked }
+    const sides = { builds, runOptions: requestedOptions }
     await checkContracts(sides, signal)
     const sized = sizing && (await sizeRuns(sides, sizing, criteria?.primary ?? [], request))
     if (sized) return { ...sized, builds, isSized, isWarm: true }
   }
-  const runOptions = asSizedBefore(asked, sizing ?? [], resumed?.set.options ?? {})
+  const runOptions = asSizedBefore(requestedOptions, sizing ?? [], resumed?.set.options ?? {})
   return { builds, runOptions, blockMs: blockMsOf({ builds, runOptions }), isSized, isWarm: false }
 }
 
-function isSelf({ builds }: Sides): boolean {
+function isSelfComparison({ builds }: Sides): boolean {
   return builds.base.revision.checkout === builds.candidate.revision.checkout
 }
 
 async function checkContracts(sides: Sides, signal: AbortSignal): Promise<void> {
-  for (const side of isSelf(sides) ? SIDES.slice(0, 1) : SIDES)
+  for (const side of isSelfComparison(sides) ? SIDES.slice(0, 1) : SIDES)
     await checkContract(sides.builds[side], sides.runOptions, signal)
 }
 
@@ -162,7 +162,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
   })
 }
 
-/** Faster probes have shorter RTTs, so the sides get them only if both can. */
+/** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
 async function buildSides(
   request: MeasureRequest,
   prefersFastProbes: boolean,
@@ -173,9 +173,9 @@ async function buildSides(
   const build = async (side: SideName): Promise<Build> =>
     buildSide(repositoryFolder, await revisionOf(side, request), building, settings)
   const builds = { base: await build('base'), candidate: await build('candidate') }
-  const common = beforeSizing(runOptions, [], settings)
+  const commonOptions = beforeSizing(runOptions, [], settings)
   const [one, other] = SIDES.map(
-    (side) => (builds[side].settings ?? common).protocol.probeIntervalMs,
+    (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,
   )
   return prefersFastProbes && one !== other ? buildSides(request, false) : { builds, settings }
 }
@@ -189,7 +189,7 @@ function planOf(
   { blocks, budget, resumed }: MeasureRequest,
   sides: PreparedSides,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
-  // A resumed measurement keeps the level of its earlier looks, even with --blocks.
+  // A resumed measurement keeps the significance level of its earlier looks, even with --blocks.
   if (budget === undefined) return { planned: blocks, sequential: resumed?.set.sequential }
   if (resumed !== undefined) {
     const { planned, sequential } = resumed.set
@@ -201,7 +201,7 @@ function planOf(
     )
   }
   if (sides.isSized || budget.ms !== undefined)
-    return planWithin(budget.ms, sides.blockMs, isSelf(sides))
+    return planWithin(budget.ms, sides.blockMs, isSelfComparison(sides))
   return { planned: blocks, sequential: { looks: [blocks] } }
 }
 
@@ -210,24 +210,24 @@ export function isAsRequested(request: MeasureRequest, set: BlockSet): boolean {
   const { options, sequential, planned } = set
   const { budget, blocks, settings } = request
   const sizing = options['isSized'] ? request.sizing : undefined
-  const asked = sizing
+  const requestedOptions = sizing
     ? asSizedBefore(
         beforeSizing(request.runOptions, sizing, withFastProbes(settings)),
         sizing,
         options,
       )
     : request.runOptions
-  const wanted = { ...decisiveOptions(storedOptions(asked)) }
-  if (asked.isDefaultWarmup)
-    wanted['warmupMs'] = Math.max(asked.warmupMs, Number(options['warmupMs']))
+  const expectedOptions = { ...decisiveOptions(storedOptions(requestedOptions)) }
+  if (requestedOptions.isDefaultWarmup)
+    expectedOptions['warmupMs'] = Math.max(requestedOptions.warmupMs, Number(options['warmupMs']))
   const isEnough =
     budget?.ms === undefined
       ? planned >= blocks && (budget !== undefined || sequential?.alpha === undefined)
       : (sequential?.budgetMs ?? 0) >= budget.ms
-  return isEnough && differences(decisiveOptions(options), wanted).length === 0
+  return isEnough && differences(decisiveOptions(options), expectedOptions).length === 0
 }
 
-/** Fills in the choices that the first call made. For an earlier release, these are all the options that it stored. */
+/** Restores the options that the original call chose. If an earlier release made that call, restores all stored options. */
 export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: StoredBlocks): R {
   const { set } = resumed
   const { base, isParticular } = request
@@ -245,8 +245,8 @@ export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: St
   if (isParticular === true) {
     return { ...request, resumed, runOptions: withStoredWarmup(runOptions, set.options) }
   }
-  const hasOthers = set.options['project'] || !set.base.commit || !set.candidate.commit
-  if (base === undefined && set.settings === undefined && hasOthers) {
+  const hasExternalSubjects = set.options['project'] || !set.base.commit || !set.candidate.commit
+  if (base === undefined && set.settings === undefined && hasExternalSubjects) {
     refuse(
       `${set.id} does not record the settings of its sides`,
       `Repeat the original command and add --resume ${set.id}.`,
@@ -285,7 +285,7 @@ async function revisionOf(side: SideName, request: MeasureRequest): Promise<Revi
 }
 
 function changesTo(before: BlockSet, now: BlockSet): string[] {
-  const decisive = ({ planned, seed, options }: BlockSet) => ({
+  const resumeConditions = ({ planned, seed, options }: BlockSet) => ({
     blocks: planned,
     seed,
     ...decisiveOptions(options),
@@ -295,21 +295,21 @@ function changesTo(before: BlockSet, now: BlockSet): string[] {
       (side) =>
         `the ${side} changed from ${describeRevision(before[side])} to ${describeRevision(now[side])}`,
     ),
-    ...differences(decisive(before), decisive(now)),
+    ...differences(resumeConditions(before), resumeConditions(now)),
   ]
 }
 
 function describePlan(pairing: Pairing, blockMs: number): string {
   const { planned, blocks, seed, base, candidate, id, sequential } = pairing.set
-  const most = sequential?.alpha === undefined ? '' : 'at most '
+  const limitPrefix = sequential?.alpha === undefined ? '' : 'at most '
   const names = [describeRevision(base), describeRevision(candidate)]
-  const what = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
+  const sidesText = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
   const progress = blocks.length === 0 ? '' : `${blocks.length} of `
   const time = roughly(blockMs * (planned - blocks.length))
-  const each = formatDurationShort(pairing.runOptions.durationMs / 1000)
+  const runDuration = formatDurationShort(pairing.runOptions.durationMs / 1000)
   const pace = isParallel(pairing.runOptions)
     ? `in parallel (about ${time} if serial)`
-    : `${most || 'about '}${time}`
-  const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${each}`
-  return `${what}: ${progress}${most}${plural(planned, 'block')} of ${runs}, ${pace}; seed ${seed}; ${id}`
+    : `${limitPrefix || 'about '}${time}`
+  const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${runDuration}`
+  return `${sidesText}: ${progress}${limitPrefix}${plural(planned, 'block')} of ${runs}, ${pace}; seed ${seed}; ${id}`
 }

@@ -31,7 +31,7 @@ export type Pairing = Sides & {
 
 type Results = readonly TrialResult<BlockTrial>[]
 
-const NO_RTT =
+const NO_RTT_NOTE =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
 /**
@@ -45,8 +45,8 @@ export async function runBlocks(pairing: Pairing, count: number, context: Contex
   await writeStored(folder, BLOCKS_FILE, set)
   await using executor = context.executor ?? clusterExecutor(runOptions.jobs)
   const runner = new BlockRunner(pairing, { ...context, executor })
-  const missing = (): number => count - set.blocks.filter(isComplete).length
-  if (!pairing.isWarm && missing() > 0 && set.stopped === undefined) {
+  const missingBlocks = (): number => count - set.blocks.filter(isComplete).length
+  if (!pairing.isWarm && missingBlocks() > 0 && set.stopped === undefined) {
     // Only RTT and CPU use depend on a warm machine.
     if (!isParallel(runOptions)) {
       context.observer.note(WARMING_UP)
@@ -60,7 +60,7 @@ export async function runBlocks(pairing: Pairing, count: number, context: Contex
   if (set.sequential !== undefined || count < BLOCKS_MIN) return
   for (let next = count; next < 2 * count && !runner.isOver; next++) {
     const { failures } = await readBlocks(pairing)
-    if (missing() <= 0 && !(isSuspected(failures) && failures.candidate.failed > 1)) return
+    if (missingBlocks() <= 0 && !(isSuspected(failures) && failures.candidate.failed > 1)) return
     await runner.run(next, next + 1)
   }
 }
@@ -74,7 +74,7 @@ class BlockRunner {
   readonly #storedCount: number
   #startedAtMs: number | undefined
   #lostInARow = 0
-  #hasSeenBlock = false
+  #hasCompleteBlock = false
 
   constructor(pairing: Pairing, context: Context & { readonly executor: Executor }) {
     this.#pairing = pairing
@@ -119,8 +119,12 @@ class BlockRunner {
     if ((!isStored || position.finished >= this.#storedCount) && !this.#stop.signal.aborted)
       await this.#stopIfDone(lost)
     if (isStored && !this.#showsStored) return undefined
-    const left = this.#stop.signal.aborted ? { leftMs: 0 } : {}
-    return blockRow(block, { ...position, ...left }, set.sequential?.alpha !== undefined)
+    const timeLeftOverride = this.#stop.signal.aborted ? { leftMs: 0 } : {}
+    return blockRow(
+      block,
+      { ...position, ...timeLeftOverride },
+      set.sequential?.alpha !== undefined,
+    )
   }
 
   async #stopIfDone(lost: Results): Promise<void> {
@@ -131,7 +135,7 @@ class BlockRunner {
     const error = lost.find(
       ({ problem, record }) => problem?.kind === 'failed' && !(record && failureOf(record)),
     )
-    if (error !== undefined && this.#lostInARow >= 2) throw givenUp(error, id)
+    if (error !== undefined && this.#lostInARow >= 2) throw repeatedFailureError(error, id)
     const progress = { blocks, failures, elapsedMs, blockMs }
     const stopped = reasonToStop(set, progress)
     const [first] = lost
@@ -148,9 +152,9 @@ class BlockRunner {
     const hasNoRtt = SIDES.map((side) => block[side]).every(
       (record) => record?.rtt === null && !record.parallel && record.detection.length === 0,
     )
-    if (hasNoRtt && !this.#hasSeenBlock)
-      this.#context.observer.note({ text: NO_RTT, tone: 'attention' })
-    this.#hasSeenBlock = true
+    if (hasNoRtt && !this.#hasCompleteBlock)
+      this.#context.observer.note({ text: NO_RTT_NOTE, tone: 'attention' })
+    this.#hasCompleteBlock = true
   }
 }
 
@@ -159,28 +163,28 @@ async function saveBlock({ set, folder }: Pairing, results: Results): Promise<Me
   const [base, candidate] = SIDES.map(
     (side) => results.find(({ trial, problem }) => trial.arm === side && !problem)?.record,
   )
-  const before = set.blocks.find((one) => one.block === block)
+  const storedEntry = set.blocks.find((one) => one.block === block)
   const failures = results.flatMap(({ trial, rejected }) =>
     rejected.flatMap(({ kind, message }) =>
       kind === 'failed' ? `${trial.label}: ${message}` : [],
     ),
   )
   const isShort = [base, candidate].some((record) => record?.cpuDelay?.isShort)
-  const problems = [...(before?.problems ?? []), ...failures]
+  const problems = [...(storedEntry?.problems ?? []), ...failures]
   const common = { block, first, problems, ...(isShort && { isShortOfCpu: true as const }) }
   const entry = { ...common, base: base?.id ?? null, candidate: candidate?.id ?? null }
-  set.blocks = [...set.blocks.filter((one) => one !== before), entry].sort(
+  set.blocks = [...set.blocks.filter((one) => one !== storedEntry), entry].sort(
     (a, b) => a.block - b.block,
   )
   await writeStored(folder, BLOCKS_FILE, set)
   return { ...common, base, candidate }
 }
 
-function givenUp(lost: TrialResult<BlockTrial>, id: string): UserError {
+function repeatedFailureError(lost: TrialResult<BlockTrial>, id: string): UserError {
   const { trial, problem } = lost
   const suggestion =
     `${adviceFor(lost) ?? ''} Finished blocks are saved. Continue with --resume ${id}.`.trim()
-  // A bisection skips a commit that is at fault itself.
+  // `UnmeasurableError` makes a bisection skip the commit, which is right only if the candidate failed.
   const Failure = trial.arm === 'candidate' ? UnmeasurableError : UserError
   return new Failure(`2 blocks in a row failed: ${trial.label}: ${problem?.message}`, {
     suggestion,

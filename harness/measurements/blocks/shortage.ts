@@ -6,19 +6,21 @@ import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type BlockSet, SIDES, type SideName } from './block-set.ts'
 
-/** Delays of the whole machine. Simultaneous runs suffer them alike, even if only one reading exceeds its limit. */
+/** Delays of the whole machine. These affect simultaneous runs equally, even if only one reading exceeds its limit. */
 const MACHINE_SOURCES: readonly string[] = ['steal', 'throttling', 'harness']
 
 export class Shortages {
-  readonly #latest = new Map<SideName, RunRecord>()
-  readonly #accepted: Set<string | null>
-  /** The names of the trials that have had a short attempt. */
-  readonly #wereShort = new Set<string>()
+  readonly #latestRunBySide = new Map<SideName, RunRecord>()
+  readonly #acceptedRunIds: Set<string | null>
+  /** The names of the trials that have had an attempt that was short of CPU. */
+  readonly #trialsShortOfCpu = new Set<string>()
 
   /** The runs that stored blocks accepted stay accepted. */
   constructor({ blocks }: Pick<BlockSet, 'blocks'>) {
-    const short = blocks.filter(({ isShortOfCpu }) => isShortOfCpu)
-    this.#accepted = new Set(short.flatMap((block) => SIDES.map((side) => block[side])))
+    const blocksShortOfCpu = blocks.filter(({ isShortOfCpu }) => isShortOfCpu)
+    this.#acceptedRunIds = new Set(
+      blocksShortOfCpu.flatMap((block) => SIDES.map((side) => block[side])),
+    )
   }
 
   /** Takes attempts that were made at the same time. */
@@ -28,26 +30,29 @@ export class Shortages {
       readonly record?: RunRecord | undefined
     }[],
   ): void {
-    for (const { trial, record } of attempts) if (record) this.#latest.set(trial.arm, record)
+    for (const { trial, record } of attempts)
+      if (record) this.#latestRunBySide.set(trial.arm, record)
     for (const { trial, record } of attempts) {
       if (!record?.cpuDelay?.isShort) continue
-      const isRepeat = this.#wereShort.has(trial.name)
-      this.#wereShort.add(trial.name)
+      const isRepeat = this.#trialsShortOfCpu.has(trial.name)
+      this.#trialsShortOfCpu.add(trial.name)
       // A pool repeats the run among fewer clusters, which usually ends the shortage.
       if (record.parallel && !isRepeat) continue
-      const other = this.#latest.get(trial.arm === 'base' ? 'candidate' : 'base')
-      const isShared = other?.cpuDelay?.isShort || (attempts.length > 1 && isOfMachine(record))
-      // A side that keeps starving itself is slow, and discarding its runs would hide that.
-      if (isShared || (isRepeat && record.cpuDelay.isOwnLoad)) this.#accepted.add(record.id)
+      const oppositeRun = this.#latestRunBySide.get(trial.arm === 'base' ? 'candidate' : 'base')
+      const isShared =
+        oppositeRun?.cpuDelay?.isShort || (attempts.length > 1 && isMachineWideShortage(record))
+      // A side whose own load keeps causing a CPU shortage is slow, and discarding its runs would hide that.
+      if (isShared || (isRepeat && record.cpuDelay.isOwnLoad)) this.#acceptedRunIds.add(record.id)
     }
   }
 
   accepts(record: RunRecord | undefined): boolean {
-    return record !== undefined && this.#accepted.has(record.id)
+    return record !== undefined && this.#acceptedRunIds.has(record.id)
   }
 }
 
-function isOfMachine({ cpuDelay }: RunRecord): boolean {
-  const ofMachine = cpuDelay?.delays.filter(({ source }) => MACHINE_SOURCES.includes(source)) ?? []
-  return cpuDelay !== undefined && judgeCpuDelay(ofMachine, cpuDelay.limits).isShort
+function isMachineWideShortage({ cpuDelay }: RunRecord): boolean {
+  const machineDelays =
+    cpuDelay?.delays.filter(({ source }) => MACHINE_SOURCES.includes(source)) ?? []
+  return cpuDelay !== undefined && judgeCpuDelay(machineDelays, cpuDelay.limits).isShort
 }

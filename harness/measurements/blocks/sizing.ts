@@ -17,7 +17,7 @@ import type { BlockRunOptions } from './block-run-options.ts'
 import type { Sides } from './block-trials.ts'
 import { WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
 
-/** The run options that the user left open. */
+/** The run options that the user did not set, and that sizing may therefore choose. */
 export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
 export type Sized = Pick<WarmUpResult, 'warmUps'> & {
@@ -25,11 +25,14 @@ export type Sized = Pick<WarmUpResult, 'warmUps'> & {
   readonly blockMs: number
 }
 
-/** Four members then give a p99 in five seconds. */
+/** At this interval, four members collect enough samples for a p99 in five seconds. */
 const PROBE_INTERVAL_MS = 50
 const WARMUP_MS = 1000
 const DURATION_MS_MIN = 5000
-/** Unless a metric that the user named needs more. Beyond this, more blocks reduce the noise better than longer ones. */
+/**
+ * The longest run, unless a metric that the user named needs more samples. Beyond this duration, more blocks reduce the
+ * noise better than longer blocks.
+ */
 const DURATION_MS_MAX = 10_000
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
@@ -37,7 +40,10 @@ const SAMPLES_SPARE = 1.25
 const LARGER_NODES = 16
 const SLOW_SAMPLES_PER_S = 20
 const QUICK_SETUP_MS = 5000
-/** A share of all cores. Busier clusters would take CPU from each other. */
+/**
+ * The largest share of all cores that two simultaneous clusters may use. Busier clusters would take CPU from each
+ * other.
+ */
 const DUET_CPU_SHARE_MAX = 0.25
 
 export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest {
@@ -47,24 +53,24 @@ export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest 
   }
 }
 
-/** The options before the subjects have been tried. `settings` are those for both sides. */
+/** The options before any trial run. `settings` apply to both sides. */
 export function beforeSizing(
   options: BlockRunOptions,
   sizing: Sizing,
   { preferred, ...settings }: SettingsRequest = {},
 ): BlockRunOptions {
-  const fast = { ...settings, preferred: { probeIntervalMs: PROBE_INTERVAL_MS } }
+  const fastSettings = { ...settings, preferred: { probeIntervalMs: PROBE_INTERVAL_MS } }
   return {
     ...options,
     isSized: true,
-    ...(preferred !== undefined && { protocol: chooseSettings(swimbench, fast).protocol }),
+    ...(preferred !== undefined && { protocol: chooseSettings(swimbench, fastSettings).protocol }),
     ...(options.isDefaultWarmup === true && { warmupMs: WARMUP_MS }),
     ...(sizing.includes('bareRtt') && { bareRtt: false }),
     ...(sizing.includes('isDuet') && { isDuet: true }),
   }
 }
 
-/** The choices of a stored measurement, for resuming or reusing it. */
+/** Applies the options that sizing chose for a stored measurement, in order to resume or reuse that measurement. */
 export function asSizedBefore(
   options: BlockRunOptions,
   sizing: Sizing,
@@ -73,7 +79,10 @@ export function asSizedBefore(
   return { ...options, ...Object.fromEntries(sizing.map((key) => [key, stored[key]])) }
 }
 
-/** `metrics`: those that the user named, which must have their samples. */
+/**
+ * Chooses the adjustable options from trial runs. Each run must give enough samples for the `metrics` that the user
+ * named.
+ */
 export async function sizeRuns(
   sides: Sides,
   sizing: Sizing,
@@ -81,24 +90,24 @@ export async function sizeRuns(
   context: Context,
 ): Promise<Sized> {
   context.observer.note(WARMING_UP)
-  let choice = await chooseDuet(sides, context)
-  const isSlow = rateOf(choice) < SLOW_SAMPLES_PER_S && choice.setupMs < QUICK_SETUP_MS
-  if (sizing.includes('nodes') && isSlow && choice.warmUps.length === 0 && !context.signal.aborted)
-    choice = await chooseNodes(sides, choice, context)
+  let tested = await chooseDuet(sides, context)
+  const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
+  if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
+    tested = await chooseNodes(sides, tested, context)
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
-  const { setupMs, warmUps } = choice
+  const { setupMs, warmUps } = tested
   const runOptions = sizing.includes('durationMs')
-    ? { ...choice.runOptions, durationMs: durationFor(rateOf(choice), metrics) }
-    : choice.runOptions
+    ? { ...tested.runOptions, durationMs: durationFor(sampleRateOf(tested), metrics) }
+    : tested.runOptions
   const runMs = runOptions.warmupMs + runOptions.durationMs
   return { runOptions, blockMs: setupMs + (runOptions.isDuet ? 1 : 2) * runMs, warmUps }
 }
 
 /** Options with the trial run that was made with them. */
-type Choice = WarmUpResult & Pick<Sides, 'runOptions'>
+type TestedOptions = WarmUpResult & Pick<Sides, 'runOptions'>
 
-/** Undefined if the run ended with an error. */
-async function attempt(sides: Sides, context: Context): Promise<Choice | undefined> {
+/** Makes a trial run with these options. Returns undefined if the run ended with an error. */
+async function tryWarmUp(sides: Sides, context: Context): Promise<TestedOptions | undefined> {
   try {
     return { ...(await warmUp(sides, context)), runOptions: sides.runOptions }
   } catch (error) {
@@ -107,37 +116,44 @@ async function attempt(sides: Sides, context: Context): Promise<Choice | undefin
   }
 }
 
-async function chooseDuet(sides: Sides, context: Context): Promise<Choice> {
-  const hasRun = (choice: Choice | undefined): choice is Choice =>
-    choice?.records.every(({ outcome }) => outcome !== 'failed') === true
-  const duet = sides.runOptions.isDuet ? await attempt(sides, context) : undefined
+async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions> {
+  const hasRun = (tested: TestedOptions | undefined): tested is TestedOptions =>
+    tested?.records.every(({ outcome }) => outcome !== 'failed') === true
+  const duet = sides.runOptions.isDuet ? await tryWarmUp(sides, context) : undefined
   const hasDuetRun: boolean = hasRun(duet)
   if (hasRun(duet) && !isTooBusy(duet)) return duet
   const runOptions = { ...sides.runOptions, isDuet: undefined }
   const serial = await warmUp({ ...sides, runOptions }, context)
-  const earlier = duet?.warmUps ?? []
-  const choice = { ...serial, runOptions, warmUps: [...earlier, ...serial.warmUps] }
-  if (!sides.runOptions.isDuet || context.signal.aborted) return choice
-  const takeTurns = (reason: string): void =>
+  const duetWarmUps = duet?.warmUps ?? []
+  const tested = { ...serial, runOptions, warmUps: [...duetWarmUps, ...serial.warmUps] }
+  if (!sides.runOptions.isDuet || context.signal.aborted) return tested
+  const noteSerialRuns = (reason: string): void =>
     context.observer.note(`The two clusters ${reason}, so they take turns.`)
-  if (hasDuetRun) takeTurns('use too much CPU to run at once')
-  if (hasDuetRun || serial.warmUps.length > 0) return choice
+  if (hasDuetRun) noteSerialRuns('use too much CPU to run at once')
+  if (hasDuetRun || serial.warmUps.length > 0) return tested
   // The subject may fail at random, so the two clusters conflict only if they fail together again.
-  const again = await attempt(sides, context)
-  if (hasRun(again))
-    return isTooBusy(again) ? choice : { ...again, warmUps: [...earlier, ...again.warmUps] }
-  takeTurns('failed when they ran at once')
-  return { ...choice, warmUps: earlier.map((run) => ({ ...run, isConflict: true })) }
+  const secondDuet = await tryWarmUp(sides, context)
+  if (hasRun(secondDuet))
+    return isTooBusy(secondDuet)
+      ? tested
+      : { ...secondDuet, warmUps: [...duetWarmUps, ...secondDuet.warmUps] }
+  noteSerialRuns('failed when they ran at once')
+  return { ...tested, warmUps: duetWarmUps.map((run) => ({ ...run, isConflict: true })) }
 }
 
-async function chooseNodes(sides: Sides, small: Choice, context: Context): Promise<Choice> {
+async function chooseNodes(
+  sides: Sides,
+  small: TestedOptions,
+  context: Context,
+): Promise<TestedOptions> {
   const runOptions = { ...small.runOptions, nodes: LARGER_NODES }
-  const large = await attempt({ ...sides, runOptions }, context)
+  const large = await tryWarmUp({ ...sides, runOptions }, context)
   // The user did not ask for this size, so a failure to converge is not reported. An unexpected exit is.
   if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
     return { ...small, warmUps: large.warmUps }
   const hasFormed = large?.records.every(({ convergenceS }) => convergenceS !== null)
-  if (!large || !hasFormed || rateOf(large) <= 2 * rateOf(small) || isTooBusy(large)) return small
+  if (!large || !hasFormed || sampleRateOf(large) <= 2 * sampleRateOf(small) || isTooBusy(large))
+    return small
   context.observer.note(
     `Members probe slowly, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
   )
@@ -145,7 +161,7 @@ async function chooseNodes(sides: Sides, small: Choice, context: Context): Promi
 }
 
 /** RTT samples per second of the side that has fewer, unless it failed. */
-function rateOf({ records }: WarmUpResult): number {
+function sampleRateOf({ records }: WarmUpResult): number {
   const rates = records
     .filter((record) => !failureOf(record))
     .map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
@@ -161,6 +177,10 @@ function isTooBusy({ records }: WarmUpResult): boolean {
 export function durationFor(samplesPerS: number, metrics: readonly string[]): number {
   if (samplesPerS === 0) return DURATION_MS_MAX
   const timeFor = (samples: number): number => 1000 * Math.ceil(samples / samplesPerS)
-  const named = metrics.map((id) => timeFor(samplesFor(id) * SAMPLES_SPARE))
-  return Math.max(DURATION_MS_MIN, Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)), ...named)
+  const metricDurationsMs = metrics.map((id) => timeFor(samplesFor(id) * SAMPLES_SPARE))
+  return Math.max(
+    DURATION_MS_MIN,
+    Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)),
+    ...metricDurationsMs,
+  )
 }

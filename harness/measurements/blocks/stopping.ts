@@ -28,10 +28,10 @@ const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 const BLOCKS_MAX = 1000
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
 const ONE_SIDED_BLOCKS_MAX = 3
-/** How many blocks in a row may be lost: if none was ever complete, otherwise, and while blame is pending. */
+/** Limits on consecutive lost blocks: before the first complete block, after it, and while one side may be at fault. */
 const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
 
-/** The tail is too noisy to be shown equivalent in minutes. Unless the user names it, it only has to be no worse. */
+/** The p99 is too noisy to prove equivalent in minutes. Unless the user names this metric, it only has to be no worse. */
 const BOUNDED_BY_DEFAULT = ['rtt.p99']
 
 /** An A/A test has a single look, because a noise floor must not depend on where the test happened to stop. */
@@ -40,16 +40,16 @@ export function planWithin(
   blockMs: number,
   isSelf: boolean,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
-  const fitting = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
-  const least = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
-  const planned = Math.min(BLOCKS_MAX, Math.max(least, fitting))
+  const blocksInBudget = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
+  const minBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
+  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget))
   const { looks, alpha } = isSelf
     ? { looks: [planned], alpha: undefined }
     : sequentialDesign(planned)
   return { planned, sequential: { looks, alpha, budgetMs } }
 }
 
-/** What the design of a measurement adds to the options of its judgement. */
+/** Returns the comparison options that follow from the measurement's design, such as its significance level. */
 export function designOptions(
   { sequential, options }: Partial<Pick<BlockSet, 'sequential' | 'options'>>,
   primary: readonly string[] | undefined,
@@ -66,12 +66,12 @@ export function designOptions(
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
   readonly failures: FailureCounts
-  /** Spent on this measurement since it was started or resumed, and the mean for one block. */
+  /** The time since the measurement was started or resumed. `blockMs` is the mean duration of a block. */
   readonly elapsedMs: number
   readonly blockMs: number
 }
 
-/** Undefined while more blocks are needed. */
+/** Returns why the measurement should stop, or undefined while more blocks are needed. */
 export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopped'] {
   const { sequential, criteria, seed } = set
   const { blocks, failures, elapsedMs, blockMs } = progress
@@ -80,11 +80,14 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   const complete = blocks.filter(isComplete)
   const records = complete.flatMap((block) => SIDES.flatMap((side) => block[side] ?? []))
   const primary = primaryMetrics(set, complete)
-  const has = (run: RunRecord | undefined): boolean => hasAnyMetric(run, primary)
-  const isMeasured = complete.some(({ base, candidate }) => has(base) && has(candidate))
+  const hasPrimaryMetric = (run: RunRecord | undefined): boolean => hasAnyMetric(run, primary)
+  const isMeasured = complete.some(
+    ({ base, candidate }) => hasPrimaryMetric(base) && hasPrimaryMetric(candidate),
+  )
   // RTTs that are inferred from packets can be missing from a single run.
-  const patience = records.some(has) ? ONE_SIDED_BLOCKS_MAX : 1
-  if (complete.length >= patience && !isMeasured && !isSuspected(failures)) return 'unmeasurable'
+  const blocksBeforeGivingUp = records.some(hasPrimaryMetric) ? ONE_SIDED_BLOCKS_MAX : 1
+  if (complete.length >= blocksBeforeGivingUp && !isMeasured && !isSuspected(failures))
+    return 'unmeasurable'
   if (sequential.looks.includes(complete.length)) {
     const base = sideOf('base', complete, primary)
     const { verdict } = compareSides(base, sideOf('candidate', complete, primary), {
@@ -95,12 +98,13 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
       design: 'interleaved',
       ...designOptions(set, criteria?.primary),
     })
-    const isOpen = verdict === 'inconclusive' || (verdict !== 'regression' && isSuspected(failures))
-    if (!isOpen) return 'decided'
+    const isUndecided =
+      verdict === 'inconclusive' || (verdict !== 'regression' && isSuspected(failures))
+    if (!isUndecided) return 'decided'
   }
-  const isSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
+  const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
-  return blocks.length >= set.planned || (isSpent && hasEnough) ? 'budget' : undefined
+  return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }
 
 /** While one side seems to be at fault, the measurement goes on until that side can be blamed. */
@@ -113,7 +117,7 @@ export function shouldAbandon({ blocks, failures }: Progress, lostInARow: number
   return lostInARow >= (blocks.some(isComplete) ? later : atFirst)
 }
 
-/** Has only the primary metrics, since judging the others would delay the next block. */
+/** Returns a side with only the primary metrics, because judging the other metrics would delay the next block. */
 function sideOf(
   label: SideName,
   blocks: readonly MeasuredBlock[],

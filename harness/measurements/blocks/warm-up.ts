@@ -16,7 +16,7 @@ export type WarmUpResult = {
   readonly records: readonly RunRecord[]
   /** The time that the block spent on starting and stopping. */
   readonly setupMs: number
-  /** Both runs if either failed, and otherwise none. */
+  /** Both warm-up runs if either of them failed. Empty if both succeeded. */
   readonly warmUps: readonly WarmUpRun[]
 }
 
@@ -31,9 +31,9 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
   const records: RunRecord[] = []
   const runs: WarmUpRun[] = []
   const hasFailed = (): boolean => runs.some(({ failure }) => failure !== null)
-  await using opened = new AsyncDisposableStack()
-  opened.defer(async () => void (hasFailed() || (await removeFolder(folder))))
-  const executor = context.executor ?? opened.use(clusterExecutor())
+  await using resources = new AsyncDisposableStack()
+  resources.defer(async () => void (hasFailed() || (await removeFolder(folder))))
+  const executor = context.executor ?? resources.use(clusterExecutor())
   const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
   const startedAtMs = performance.now()
   const trials = blockTrials(sides, 1, 0)

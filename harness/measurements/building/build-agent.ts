@@ -27,11 +27,11 @@ export async function buildAgent(
   revision: Revision,
   options: BuildOptions,
 ): Promise<MeasuredProgram & { readonly build: string }> {
-  const tree = await buildCheckout(repository, revision, BY_NPM, options)
+  const tree = await buildCheckout(repository, revision, NPM_RECIPE, options)
   return { ...ownAgent(join(tree, AGENT_ENTRY)), build: tree, commit: revision.commit }
 }
 
-const BY_NPM: Recipe = {
+const NPM_RECIPE: Recipe = {
   id: '',
   isWhole: (tree) => existsSync(join(tree, AGENT_ENTRY)),
   async make(steps, tree, name, cache) {
@@ -72,10 +72,10 @@ async function install(
     })
   }
   const installed = await installDigest(tree, manifest)
-  const same = (await listBuilds(cache)).find(({ mark }) => mark.installed === installed)
+  const matchingBuild = (await listBuilds(cache)).find(({ mark }) => mark.installed === installed)
   const doing = `installing the packages of ${name}`
-  const modules = join(same?.tree ?? '', 'node_modules')
-  if (same !== undefined && isCopyable(manifest) && existsSync(modules)) {
+  const modules = join(matchingBuild?.tree ?? '', 'node_modules')
+  if (matchingBuild !== undefined && isCopyable(manifest) && existsSync(modules)) {
     // Copied, not linked: a build that writes into it must not reach other builds.
     await steps.run({ doing, failure: `the packages of ${name} could not be copied` }, 'cp', [
       '-a',
@@ -108,8 +108,8 @@ function isCopyable(manifest: string): boolean {
       readonly scripts?: Readonly<Record<string, unknown>>
       readonly workspaces?: unknown
     }
-    const isInert = (script: string) => !(script in scripts) || scripts[script] === OWN_PREPARE
-    return workspaces === undefined && INSTALL_SCRIPTS.every(isInert)
+    const hasNoEffect = (script: string) => !(script in scripts) || scripts[script] === OWN_PREPARE
+    return workspaces === undefined && INSTALL_SCRIPTS.every(hasNoEffect)
   } catch {
     return false
   }

@@ -21,7 +21,7 @@ const MARK_FILE = 'build.json'
 const KEPT_MAX = 8
 const KEPT_DAYS = 14
 const DAY_MS = 86_400_000
-const MEASURING_MS_MAX = 10_000
+const DISK_USAGE_TIMEOUT_MS = 10_000
 
 const mark = z.object({
   /** The checked-out commit. */
@@ -48,7 +48,7 @@ export function foldersOfBuild(cache: string, checkout: string): BuildFolders {
   return { folder, tree: join(folder, 'tree') }
 }
 
-/** Undefined if the build is missing or incomplete. */
+/** Reads `build.json`. Returns undefined if the build is missing or incomplete. */
 export function readMark(folder: string): Promise<BuildMark | undefined> {
   return readPlan(join(folder, MARK_FILE), mark).catch(() => undefined)
 }
@@ -62,11 +62,11 @@ export async function listBuilds(cache: string): Promise<(BuildFolders & { mark:
   const names = await readdir(cache).catch(() => [])
   const builds = names.map(async (name) => {
     const folders = foldersOfBuild(cache, name)
-    const found = await readMark(folders.folder)
-    return found === undefined ? [] : [{ ...folders, mark: found }]
+    const buildMark = await readMark(folders.folder)
+    return buildMark === undefined ? [] : [{ ...folders, mark: buildMark }]
   })
-  const whole = (await Promise.all(builds)).flat()
-  return whole.sort((a, b) => (a.mark.usedAt < b.mark.usedAt ? 1 : -1))
+  const completeBuilds = (await Promise.all(builds)).flat()
+  return completeBuilds.sort((a, b) => (a.mark.usedAt < b.mark.usedAt ? 1 : -1))
 }
 
 /** Builds of earlier releases are registered as worktrees of the repository, so that entry is removed too. */
@@ -81,16 +81,16 @@ export async function removeBuild(
 /** Removes old and least recently used builds. Those used within a day stay, because a bisection needs many. */
 export async function evictBuilds(cache: string, now: Date): Promise<void> {
   const daysAgo = (days: number) => new Date(now.getTime() - days * DAY_MS).toISOString()
-  const [yesterday, longAgo] = [daysAgo(1), daysAgo(KEPT_DAYS)]
+  const [yesterday, expiryDate] = [daysAgo(1), daysAgo(KEPT_DAYS)]
   for (const [index, build] of (await listBuilds(cache)).entries()) {
     const { usedAt, repository } = build.mark
-    const isKept = usedAt >= (index < KEPT_MAX ? longAgo : yesterday)
+    const isKept = usedAt >= (index < KEPT_MAX ? expiryDate : yesterday)
     if (!isKept) await removeBuild(build, repository)
   }
 }
 
 export async function describeCache(cache: string): Promise<string> {
-  const { stdout } = await runCommand('du', ['-sk', cache], { timeoutMs: MEASURING_MS_MAX })
+  const { stdout } = await runCommand('du', ['-sk', cache], { timeoutMs: DISK_USAGE_TIMEOUT_MS })
   const kibibytes = Number.parseInt(stdout, 10)
   const size = Number.isNaN(kibibytes) ? '' : ` (${formatBytes(kibibytes * 1024)})`
   return `Builds are cached in ${cache}${size} and removed when unused for ${KEPT_DAYS} days.`
@@ -104,11 +104,11 @@ const LOCKERS = [
 /** Backup tools skip folders with this file. */
 const TAG_FILE = 'CACHEDIR.TAG'
 const TAG = 'Signature: 8a477f597d28d172789f06886806bc55\n# Builds of swimbench; safe to delete.\n'
-const FREE_AT_ONCE_MS = 300
+const WAIT_NOTICE_AFTER_MS = 300
 
 /**
  * Keeps other processes from changing the cache until the lock is disposed of. The kernel releases it when
- * this process ends, in whatever way. Where no program can lock files, there is no lock.
+ * this process ends, in whatever way. If neither flock nor lockf is installed, the cache is not locked.
  */
 export async function lockCache(
   cache: string,
@@ -122,7 +122,7 @@ export async function lockCache(
   // `cat` echoes the line once the lock is held, and exits when we close its stdin.
   const holder = await startCommand(locker.program, args, { stdin: 'pipe', bound: true })
   try {
-    using _waiting = setTimeout(onWaiting, FREE_AT_ONCE_MS)
+    using _waiting = setTimeout(onWaiting, WAIT_NOTICE_AFTER_MS)
     using _abort = onAbort(signal, () => holder.stop())
     holder.stdin?.write('locked\n')
     const { done } = await holder.lines().next()

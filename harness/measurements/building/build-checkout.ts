@@ -29,15 +29,15 @@ export type BuildOptions = {
 }
 
 export type Recipe = {
-  /** Distinguishes its builds from others of the same commit; empty for our agent. */
+  /** Distinguishes this recipe's builds from other builds of the same commit; empty for our agent. */
   readonly id: string
-  /** Whether its outputs exist. */
+  /** Whether the build outputs exist in `tree`. */
   isWhole(tree: string): boolean
   /** `name` describes the commit. Returns a digest of the packages that npm installed, if any. */
   make(steps: BuildSteps, tree: string, name: string, cache: string): Promise<string>
 }
 
-/** Returns the folder of the build. `UnmeasurableError` when that commit cannot be built. */
+/** Returns the folder of the build. Throws `UnmeasurableError` if that commit cannot be built. */
 export async function buildCheckout(
   repository: string,
   revision: Revision,
@@ -49,10 +49,10 @@ export async function buildCheckout(
       observer.note('Another swimbench is building; waiting for it.'),
     )
     const folders = foldersOfBuild(cache, `${revision.checkout}${recipe.id}`)
-    const found = await readMark(folders.folder)
+    const cachedMark = await readMark(folders.folder)
     // Native packages that were compiled for another Node may not run on this one.
-    if (found?.node === process.version && recipe.isWhole(folders.tree)) {
-      await writeMark(folders.folder, { ...found, usedAt: new Date().toISOString() })
+    if (cachedMark?.node === process.version && recipe.isWhole(folders.tree)) {
+      await writeMark(folders.folder, { ...cachedMark, usedAt: new Date().toISOString() })
     } else {
       await make(repository, revision, recipe, folders, { signal, observer, cache })
     }
@@ -84,16 +84,16 @@ async function make(
     const installed = await recipe.make(steps, tree, name, cache)
     await writeWhole(folder, 'build.log', steps.log)
     const usedAt = new Date().toISOString()
-    const made = { checkout: revision.checkout, repository, installed, node: process.version }
-    await writeMark(folder, { ...made, usedAt })
+    const buildInfo = { checkout: revision.checkout, repository, installed, node: process.version }
+    await writeMark(folder, { ...buildInfo, usedAt })
   } catch (error) {
     // Only the log is kept.
     await removeBuild(folders, repository)
     await writeWhole(folder, 'build.log', steps.log)
     throw error
   }
-  const took = formatDurationShort((performance.now() - beganAtMs) / 1000)
-  observer.note(`Built ${name} in ${took}. ${await describeCache(cache)}`)
+  const durationText = formatDurationShort((performance.now() - beganAtMs) / 1000)
+  observer.note(`Built ${name} in ${durationText}. ${await describeCache(cache)}`)
 }
 
 const LAST_LINES = 12
@@ -147,16 +147,16 @@ export class BuildSteps {
       step.stdout.setEncoding('utf8').on('data', (text: string) => {
         output = (output + text).slice(-LOG_CHARS_MAX)
       })
-      // Processes that it leaves running are not waited for.
+      // Waits only for the program itself, not for processes that it leaves running.
       const exit = await step.exited
       const stderr = await step.lastWords()
       output += stderr
       this.#write(output)
       signal.throwIfAborted()
       if (exit.code === 0) return
-      const how = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal
-      const last = output.trimEnd().split('\n').slice(-LAST_LINES).join('\n')
-      throw new UnmeasurableError(`${failure} (${how})\n${last}`, {
+      const exitText = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal
+      const lastLines = output.trimEnd().split('\n').slice(-LAST_LINES).join('\n')
+      throw new UnmeasurableError(`${failure} (${exitText})\n${lastLines}`, {
         suggestion: `The full build log is in ${join(this.#folders.folder, 'build.log')}`,
       })
     } finally {

@@ -13,7 +13,7 @@ import type { Build } from './side.ts'
 
 const HOST = '127.0.0.1'
 const FLUSH_MS = 1000
-/** How our agent refuses an argument or a setting. */
+/** The exit code with which the built-in agent refuses an argument or a setting. */
 const USAGE_EXIT_CODE = 2
 
 export async function checkContract(
@@ -26,12 +26,12 @@ export async function checkContract(
   const name = describeRevision(revision)
   const [port] = await takePorts(HOST, 0, 1)
   // An agent of another version may write lines that are not valid events, so its version is read from the text.
-  const otherVersion = new AbortController()
+  const versionMismatch = new AbortController()
   const line = (_: unknown, text: string): void => {
     const version = versionIn(text)
-    if (version !== undefined && version !== CONTRACT_VERSION) otherVersion.abort(version)
+    if (version !== undefined && version !== CONTRACT_VERSION) versionMismatch.abort(version)
   }
-  const stop = AbortSignal.any([signal, otherVersion.signal])
+  const stop = AbortSignal.any([signal, versionMismatch.signal])
   const spec = { program, protocol, transport, address: `${HOST}:${port}`, seed: 0, signal: stop }
   let exitCode: number | undefined
   const ended = ({ exit }: LaunchedProcess): void => {
@@ -42,20 +42,20 @@ export async function checkContract(
   } catch (error) {
     if (signal.aborted)
       throw interrupted('interrupted while building, before anything was measured', error)
-    // A crash or a hang is left for the runs, which can tell which side is at fault.
-    if (!otherVersion.signal.aborted && exitCode === USAGE_EXIT_CODE) {
+    // A crash or a hang is left for the runs, which can determine which side is at fault.
+    if (!versionMismatch.signal.aborted && exitCode === USAGE_EXIT_CODE) {
       throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {
         suggestion: 'It may not support every setting. Use only flags that both commits support.',
         cause: error,
       })
     }
   }
-  if (!otherVersion.signal.aborted) return
-  const version: number = otherVersion.signal.reason
-  const which = version < CONTRACT_VERSION ? 'an older' : 'a newer'
+  if (!versionMismatch.signal.aborted) return
+  const version: number = versionMismatch.signal.reason
+  const olderOrNewer = version < CONTRACT_VERSION ? 'an older' : 'a newer'
   throw new UnmeasurableError(
     `${name} uses version ${version} of the agent contract, but this swimbench uses version ${CONTRACT_VERSION}`,
-    { suggestion: `Measure it with ${which} swimbench that uses version ${version}.` },
+    { suggestion: `Measure it with ${olderOrNewer} swimbench that uses version ${version}.` },
   )
 }
 

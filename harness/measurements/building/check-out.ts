@@ -14,20 +14,20 @@ import { git } from './revision.ts'
 /** Creates the folders `tree` and `tree.git`. */
 export async function checkOut(repository: string, commit: string, tree: string): Promise<void> {
   await git(repository, ['worktree', 'add', '--detach', '--force', '--no-checkout', tree, commit])
-  const registered = await git(tree, ['rev-parse', '--absolute-git-dir'])
+  const worktreeGitDir = await git(tree, ['rev-parse', '--absolute-git-dir'])
   const gitDir = `${resolve(tree)}.git`
   try {
     const commonDir = resolve(tree, await git(tree, ['rev-parse', '--git-common-dir']))
-    const entries = await readdir(registered, { recursive: true, withFileTypes: true })
+    const entries = await readdir(worktreeGitDir, { recursive: true, withFileTypes: true })
     const files = entries
       .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => relative(registered, join(parentPath, name)))
-    await copyFiles(registered, gitDir, files)
+      .map(({ parentPath, name }) => relative(worktreeGitDir, join(parentPath, name)))
+    await copyFiles(worktreeGitDir, gitDir, files)
     await writeWhole(gitDir, 'commondir', `${commonDir}\n`)
     await writeWhole(tree, '.git', `gitdir: ${gitDir}\n`)
   } finally {
-    await removeFolder(registered)
+    await removeFolder(worktreeGitDir)
   }
-  const place = [`--git-dir=${gitDir}`, `--work-tree=${resolve(tree)}`]
-  await git(tree, [...place, 'reset', '--hard', '--quiet', '--no-recurse-submodules'])
+  const locationFlags = [`--git-dir=${gitDir}`, `--work-tree=${resolve(tree)}`]
+  await git(tree, [...locationFlags, 'reset', '--hard', '--quiet', '--no-recurse-submodules'])
 }

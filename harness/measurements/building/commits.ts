@@ -7,7 +7,7 @@ import { askGit, describeRevision, git, type Revision, shaOf } from './revision.
 /** HEAD and its ancestors in the repository around `folder`, oldest first. */
 export type CommitLine = { readonly folder: string; readonly commits: readonly LineCommit[] }
 
-/** Undefined without a repository, a commit or git. */
+/** Returns undefined if `folder` is not in a repository, the repository has no commit, or git is missing. */
 export async function readCommitLine(folder: string): Promise<CommitLine | undefined> {
   const commits = await listCommits(folder, 'HEAD').catch(() => [])
   return commits.length === 0 ? undefined : { folder, commits }
@@ -28,7 +28,7 @@ export async function commitOnLine(line: CommitLine, ref: string): Promise<strin
   )
 }
 
-/** From the first commit after `good` up to `bad`. Never empty. */
+/** Returns the commits after `good`, up to and including `bad`. The list is never empty. */
 export async function commitsBetween(
   repository: string,
   good: Revision,

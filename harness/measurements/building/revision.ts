@@ -23,7 +23,7 @@ export type Revision = {
 
 export type CommitRevision = Revision & { readonly commit: NonNullable<Revision['commit']> }
 
-/** Has a space, which no git ref can have. */
+/** The name of the working tree as a side. It contains a space, so it cannot collide with a git ref. */
 export const WORKING_TREE = 'working tree'
 
 /** A fixed author and date give the same content the same hash. */
@@ -73,8 +73,8 @@ async function workingTree(repository: string): Promise<CommitRevision> {
     return { ...head, name: WORKING_TREE }
   }
   const message = 'the working tree, as swimbench measured it'
-  const making = ['commit-tree', tree, '-p', head.commit.sha, '-m', message]
-  const checkout = await git(repository, making, FIXED_AUTHOR)
+  const commitArgs = ['commit-tree', tree, '-p', head.commit.sha, '-m', message]
+  const checkout = await git(repository, commitArgs, FIXED_AUTHOR)
   return {
     name: WORKING_TREE,
     commit: { ...head.commit, dirty: true },

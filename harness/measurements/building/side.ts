@@ -94,9 +94,14 @@ export async function buildSide(
   if (project !== undefined && project.start !== 'swimbench') {
     // Refuses unsupported settings before anything is built.
     chooseSettings(findImplementation(project.start), settings)
-    const place = await placeInTree(folder)
-    const tree = await buildCheckout(repository, revision, projectRecipe(project, place), building)
-    return open(await subjectAtCommit(project.start, tree, place), join(tree, place))
+    const subfolder = await placeInTree(folder)
+    const tree = await buildCheckout(
+      repository,
+      revision,
+      projectRecipe(project, subfolder),
+      building,
+    )
+    return open(await subjectAtCommit(project.start, tree, subfolder), join(tree, subfolder))
   }
   const library = await implementationIn(repository)
   if (library?.at === undefined) {
@@ -110,13 +115,17 @@ export async function buildSide(
 }
 
 /** A built-in name must refer to something in the checkout, or every commit would run the same program. */
-async function subjectAtCommit(start: string, tree: string, place: string): Promise<SubjectSpec> {
+async function subjectAtCommit(
+  start: string,
+  tree: string,
+  subfolder: string,
+): Promise<SubjectSpec> {
   const [, name, at] = /^([a-z]+)(?:@(.+))?$/.exec(start) ?? []
-  const known = KNOWN.find((one) => one.name === name)
-  if (known === undefined) return start
-  if (at?.startsWith('.')) return findImplementation(`${name}@${resolve(tree, place, at)}`)
-  for (const root of at === undefined ? [join(tree, place), tree] : []) {
-    if (await known.isIn?.(root)) return findImplementation(`${name}@${root}`)
+  const builtIn = KNOWN.find((one) => one.name === name)
+  if (builtIn === undefined) return start
+  if (at?.startsWith('.')) return findImplementation(`${name}@${resolve(tree, subfolder, at)}`)
+  for (const root of at === undefined ? [join(tree, subfolder), tree] : []) {
+    if (await builtIn.isIn?.(root)) return findImplementation(`${name}@${root}`)
   }
   refuse(
     `--start ${start} would run the same program for every commit`,
@@ -124,14 +133,14 @@ async function subjectAtCommit(start: string, tree: string, place: string): Prom
   )
 }
 
-function projectRecipe({ build }: ProjectCommands, place: string): Recipe {
-  const digest = createHash('sha256').update(JSON.stringify([build, place]))
+function projectRecipe({ build }: ProjectCommands, subfolder: string): Recipe {
+  const digest = createHash('sha256').update(JSON.stringify([build, subfolder]))
   return {
     id: `-${digest.digest('hex').slice(0, 12)}`,
     isWhole: existsSync,
     async make(steps, tree, name) {
-      const folder = join(tree, place)
-      if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${place}`)
+      const folder = join(tree, subfolder)
+      if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
       const building = { doing: `building ${name}`, failure: `${name} does not build` }
       if (build !== undefined) await steps.run(building, 'sh', ['-c', build], folder)
       return ''

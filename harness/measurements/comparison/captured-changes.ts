@@ -11,18 +11,22 @@ type Changes = Pick<ComparisonFindings, 'syscalls' | 'captures'>
 type Captures = readonly StoredCapture[]
 
 /** The report's links are relative to `folder`. */
-type Places = { readonly resultsDir: string; readonly tracesDir: string; readonly folder: string }
+type ReportFolders = {
+  readonly resultsDir: string
+  readonly tracesDir: string
+  readonly folder: string
+}
 
 export async function capturedChanges(
   base: readonly StoredRun[],
   candidate: readonly StoredRun[],
-  places: Places,
+  folders: ReportFolders,
 ): Promise<Changes> {
-  const { captures } = await listCaptures(places.resultsDir)
+  const { captures } = await listCaptures(folders.resultsDir)
   const [before, after] = [capturesOf(captures, base), capturesOf(captures, candidate)]
   if (before.length === 0 || after.length === 0) return { syscalls: undefined, captures: [] }
-  const links = [...linksOf('base', before, places), ...linksOf('candidate', after, places)]
-  const flamegraph = await flamegraphChange(before, after, places)
+  const links = [...linksOf('base', before, folders), ...linksOf('candidate', after, folders)]
+  const flamegraph = await flamegraphChange(before, after, folders)
   return { syscalls: syscallChange(before, after), captures: [...flamegraph, ...links] }
 }
 
@@ -51,7 +55,7 @@ function syscallChange(before: Captures, after: Captures): Changes['syscalls'] {
 async function flamegraphChange(
   before: Captures,
   after: Captures,
-  places: Places,
+  folders: ReportFolders,
 ): Promise<Changes['captures']> {
   const [a, b] = [before, after].map((all) =>
     all.find(({ record }) => record.kind === 'flamegraph'),
@@ -59,8 +63,8 @@ async function flamegraphChange(
   if (a === undefined || b === undefined) return []
   try {
     const { diffs } = await diffStored(a.id, b.id, {
-      ...places,
-      to: places.folder,
+      ...folders,
+      to: folders.folder,
       isPerSecond: false,
     })
     return diffs
@@ -73,7 +77,7 @@ async function flamegraphChange(
 }
 
 /** The page of the newest capture of each kind. */
-function linksOf(side: string, captures: Captures, { folder }: Places): Changes['captures'] {
+function linksOf(side: string, captures: Captures, { folder }: ReportFolders): Changes['captures'] {
   return [...Map.groupBy(captures, ({ record }) => record.kind)].flatMap(([kind, [newest]]) => {
     const pages = ['report.html', 'flamegraph.html'].map((name) => join(newest?.folder ?? '', name))
     const page = pages.find(existsSync)

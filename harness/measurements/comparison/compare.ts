@@ -91,7 +91,7 @@ export type ComparisonResult = WrittenReport & {
 }
 
 /** `folder` is set if the runs were measured just now, and the report belongs beside them. */
-type Found = {
+type LocatedSides = {
   readonly sides: ComparedSides
   readonly folder?: string
   readonly blocks?: MeasuredBlocks
@@ -100,28 +100,30 @@ type Found = {
 }
 
 export async function compare(
-  asked: CompareRequest,
-  askedCriteria: Criteria,
+  requested: CompareRequest,
+  requestedCriteria: Criteria,
   destinations: Destinations,
 ): Promise<ComparisonResult> {
-  const { resultsDir, tracesDir } = asked.runOptions
+  const { resultsDir, tracesDir } = requested.runOptions
   const resumed =
-    asked.resumeFrom === undefined ? undefined : await storedPlan(asked.resumeFrom, resultsDir)
-  const request = resumed === undefined ? asked : withStoredPlan(asked, resumed)
-  const criteria = criteriaFrom(askedCriteria, resumed?.set)
+    requested.resumeFrom === undefined
+      ? undefined
+      : await storedPlan(requested.resumeFrom, resultsDir)
+  const request = resumed === undefined ? requested : withStoredPlan(requested, resumed)
+  const criteria = criteriaFrom(requestedCriteria, resumed?.set)
   await refuseParallel(request.runOptions, {
     metrics: criteria.primary,
     isNormalized: criteria.normalizeBy !== 'none',
     hasLivePage: request.observer.spectator !== undefined,
   })
   const runOptions = ableToMeasure(request.runOptions, criteria.primary)
-  const { sides, blocks, ...found } = await findSides({ ...request, runOptions, criteria })
+  const { sides, blocks, ...located } = await findSides({ ...request, runOptions, criteria })
   const labels = [sides.base.side.label, sides.candidate.side.label]
-  const folder = found.folder ?? comparisonFolder(resultsDir, labels)
+  const folder = located.folder ?? comparisonFolder(resultsDir, labels)
   const seed = request.seed ?? blocks?.seed ?? randomInt(2 ** 32)
-  const explanation = found.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
-  const judging = { ...criteria, seed, resultsDir, tracesDir, explanation }
-  const findings = await judgeSides(sides, folder, judging)
+  const explanation = located.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
+  const judgeOptions = { ...criteria, seed, resultsDir, tracesDir, explanation }
+  const findings = await judgeSides(sides, folder, judgeOptions)
   const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted
   const noise =
     sides.isSelf && !isInterrupted && !findings.comparison.failures?.blamed
@@ -156,8 +158,8 @@ export async function reportBlocks(
   }
   const sides = measuredSides(await readBlocks({ folder, set }))
   const explanation = await storedExplanation(folder)
-  const judging = { ...folders, ...criteriaFrom({}, set), seed: set.seed, explanation }
-  const findings = await judgeSides(sides, folder, judging)
+  const judgeOptions = { ...folders, ...criteriaFrom({}, set), seed: set.seed, explanation }
+  const findings = await judgeSides(sides, folder, judgeOptions)
   const written = await writeComparison(findings, undefined, folder, { html })
   return { ...written, summary: findings.comparison }
 }
@@ -171,7 +173,7 @@ function criteriaFrom({ margin, primary, normalizeBy }: Criteria, stored: BlockS
 }
 
 /** Prefers an earlier measurement, then recorded runs, and measures last. */
-async function findSides(request: CompareRequest & MeasureRequest): Promise<Found> {
+async function findSides(request: CompareRequest & MeasureRequest): Promise<LocatedSides> {
   const { base, candidate, measure, observer, runOptions } = request
   const { resultsDir } = runOptions
   if (request.resumed !== undefined) return measureNow(request)
@@ -184,8 +186,10 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Foun
     return { sides: measuredSides(blocks), blocks }
   }
   const places = { resultsDir, repository: process.cwd() }
-  const named = [await sideNamed(base, places), await sideNamed(candidate, places)] as const
-  const [one, other] = named.map((side) => (side.kind === 'samples' ? undefined : side.revision))
+  const namedSides = [await sideNamed(base, places), await sideNamed(candidate, places)] as const
+  const [one, other] = namedSides.map((side) =>
+    side.kind === 'samples' ? undefined : side.revision,
+  )
   const commits = one && other && ([one, other] as const)
   const isParticular = request.isParticular === true && measure !== 'never'
   const isAlike = (set: BlockSet): boolean => !isParticular || isAsRequested(request, set)
@@ -194,11 +198,14 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Foun
     observer.note(`Reusing the measurement ${blocks.id}; use --measure to measure again.`)
     return { sides: measuredSides(blocks), blocks }
   }
-  refuseSame(...named)
-  const empty = named.find((side) => side.kind !== 'samples' && side.runs.length === 0)
-  if (empty === undefined && !(commits && isParticular)) return { sides: recordedSides(...named) }
+  refuseSame(...namedSides)
+  const sideWithoutRuns = namedSides.find(
+    (side) => side.kind !== 'samples' && side.runs.length === 0,
+  )
+  if (sideWithoutRuns === undefined && !(commits && isParticular))
+    return { sides: recordedSides(...namedSides) }
   if (commits === undefined || measure === 'never') {
-    throw new UserError(`there are no recorded runs of ${empty?.label}`, {
+    throw new UserError(`there are no recorded runs of ${sideWithoutRuns?.label}`, {
       suggestion:
         measure === 'never'
           ? 'Omit --no-measure to measure both sides now.'
@@ -206,14 +213,14 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Foun
     })
   }
   observer.note(
-    empty === undefined
+    sideWithoutRuns === undefined
       ? 'Measuring with the given flags; use --no-measure to compare recorded runs.'
-      : `No runs of ${empty.label} are recorded in ${resultsDir}: measuring.`,
+      : `No runs of ${sideWithoutRuns.label} are recorded in ${resultsDir}: measuring.`,
   )
   return measureNow(request)
 }
 
-async function measureNow(request: CompareRequest & MeasureRequest): Promise<Found> {
+async function measureNow(request: CompareRequest & MeasureRequest): Promise<LocatedSides> {
   const { base, candidate, repositoryFolder = process.cwd() } = request
   // The same name twice asks for an A/A test. Two names for one commit are a mistake.
   if (base !== candidate && request.resumed === undefined) {
@@ -272,28 +279,42 @@ export type JudgeOptions = {
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
-const SYMPTOMS = ['primary-not-measured', 'too-few-runs', 'before-the-end', 'unpaired-runs']
+const SYMPTOM_WARNING_CODES = [
+  'primary-not-measured',
+  'too-few-runs',
+  'before-the-end',
+  'unpaired-runs',
+]
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
 export async function judgeSides(
   sides: ComparedSides,
   folder: string,
-  judging: JudgeOptions,
+  judgeOptions: JudgeOptions,
 ): Promise<ComparisonFindings> {
   const { base, candidate } = sides
-  const options = await compareOptionsFor(sides, judging)
-  const { explanation } = judging
-  const timed = withChanges(compareSides(base.side, candidate.side, options), explanation)
+  const options = await compareOptionsFor(sides, judgeOptions)
+  const { explanation } = judgeOptions
+  const timingComparison = withChanges(
+    compareSides(base.side, candidate.side, options),
+    explanation,
+  )
   const { invalidRuns, shortfall } = sides
   const failures = withTrialExits(sides.failures, explanation?.trials)
-  const reason = timed.verdict === 'inconclusive' ? shortfall : undefined
-  const judged = withFailures({ ...timed, ...(reason && { reason }) }, failures, !!shortfall)
+  const reason = timingComparison.verdict === 'inconclusive' ? shortfall : undefined
+  const judged = withFailures(
+    { ...timingComparison, ...(reason && { reason }) },
+    failures,
+    !!shortfall,
+  )
   const isExplained = reason !== undefined || judged.failures?.blamed === 'candidate'
-  const warnings = judged.warnings.filter(({ code }) => !(isExplained && SYMPTOMS.includes(code)))
-  const settled = options.primary.filter((id) => !options.bounded?.includes(id))
+  const warnings = judged.warnings.filter(
+    ({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)),
+  )
+  const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
-    : await unusedNoiseFloorWarnings(judging.resultsDir, base.side, settled)
+    : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
   const comparison: Comparison = {
     schemaVersion: 1,
     ...judged,
@@ -310,7 +331,7 @@ export async function judgeSides(
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
-  const changes = await capturedChanges(base.stored, candidate.stored, { ...judging, folder })
+  const changes = await capturedChanges(base.stored, candidate.stored, { ...judgeOptions, folder })
   const recordsOf = ({ stored }: ComparedSide) => stored.map(({ record }) => record)
   const aboutOf = ({ side, about }: ComparedSide) => ({ label: side.label, about })
   return {
@@ -319,7 +340,7 @@ export async function judgeSides(
     about: { base: aboutOf(base), candidate: aboutOf(candidate) },
     facts: [...sides.facts, ...factsOf(options)],
     rtts,
-    shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judging.seed }),
+    shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
     segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
     profiles: explanation && profileDiffOf(explanation),
     ...changes,
@@ -329,22 +350,22 @@ export async function judgeSides(
 /** Refuses questions that cannot be answered, such as a margin below the machine's noise floor. */
 async function compareOptionsFor(
   sides: ComparedSides,
-  { margin, normalizeBy, seed, resultsDir, ...asked }: JudgeOptions,
+  { margin, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
 ): Promise<CompareOptions> {
   const { metrics, plannedBlocks, design } = sides
-  const primary = asked.primary ?? defaultPrimary(sides)
-  // An A/A test measures the noise floor, and so is not bound by it.
+  const primary = requested.primary ?? defaultPrimary(sides)
+  // An A/A test measures the noise floor, so the stored floor does not limit its margin.
   const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
-  const designed = sides.plan && designOptions(sides.plan, asked.primary)
-  const settled = primary.filter((id) => !designed?.bounded?.includes(id))
-  const noiseFloor = noiseOf(noise, settled)
+  const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
+  const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
+  const noiseFloor = noiseOf(noise, unboundedMetrics)
   const options: CompareOptions = {
     margin,
     primary,
     normalizeBy,
     design,
     seed,
-    ...designed,
+    ...designOverrides,
     ...(noiseFloor !== undefined && { noiseFloor }),
     ...(metrics !== undefined && { metrics }),
     ...(plannedBlocks !== undefined && { plannedBlocks }),
@@ -359,8 +380,8 @@ function defaultPrimary({ metrics, base, candidate }: ComparedSides): readonly s
     ({ record }) => record.detection.length > 0,
   )
   if (metrics === undefined) return usualMetrics(hasCrashes)
-  const known = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
-  return known.length > 0 ? known : metrics.slice(0, 1).map(({ id }) => id)
+  const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
+  return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
 }
 
 function refuseUnanswerable(

@@ -32,33 +32,36 @@ export type SampleSide = {
 
 export type NamedSide = SampleSide | RecordedSide
 
-export type Places = {
+export type SideLocations = {
   readonly resultsDir: string
   /** Any folder in the repository. */
   readonly repository: string
 }
 
-/** Undefined is the working tree. */
-export async function sideNamed(argument: string | undefined, places: Places): Promise<NamedSide> {
-  if (argument === undefined) return commitNamed(undefined, places)
+/** Resolves one argument of `compare`. An undefined argument stands for the working tree. */
+export async function sideNamed(
+  argument: string | undefined,
+  locations: SideLocations,
+): Promise<NamedSide> {
+  if (argument === undefined) return commitNamed(undefined, locations)
   if (isPlainSamples(argument)) {
     const samples = await readPlainSamples(argument)
     return { kind: 'samples', label: samples.side.label, samples }
   }
-  const recorded = await recordedAt(argument, places.resultsDir)
+  const recorded = await recordedAt(argument, locations.resultsDir)
   if (recorded !== undefined) return recorded
   try {
-    return await commitNamed(argument, places)
+    return await commitNamed(argument, locations)
   } catch (error) {
     if (!(error instanceof UserError)) throw error
     // An id prefix is tried last, because an abbreviated commit looks the same.
-    const alike = (await listRuns(places.resultsDir)).runs.filter(({ id }) =>
+    const prefixMatches = (await listRuns(locations.resultsDir)).runs.filter(({ id }) =>
       id.startsWith(argument),
     )
-    if (alike.length > 0) return records(argument, alike)
+    if (prefixMatches.length > 0) return records(argument, prefixMatches)
     const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
     return refuse(
-      `${argument} is neither recorded in ${places.resultsDir} nor a commit`,
+      `${argument} is neither recorded in ${locations.resultsDir} nor a commit`,
       suggestion,
     )
   }
@@ -94,11 +97,11 @@ async function runsAt(argument: string, paths: readonly string[]): Promise<Recor
         `To compare samples from another tool, add a label: base=${argument}`,
       )
     }
-    const found = existsSync(join(folder, RUN_FILE))
+    const listing = existsSync(join(folder, RUN_FILE))
       ? { runs: [await resolveRun(folder, dirname(folder))], broken: [] }
       : await listRuns(folder)
-    runs.push(...found.runs)
-    broken.push(...found.broken.filter((one) => existsSync(join(one.folder, RUN_FILE))))
+    runs.push(...listing.runs)
+    broken.push(...listing.broken.filter((one) => existsSync(join(one.folder, RUN_FILE))))
   }
   if (runs.length > 0) return records(argument, runs, broken)
   refuse(
@@ -118,13 +121,15 @@ function records(
 /** Runs with uncommitted changes match only a working tree that has changes. */
 async function commitNamed(
   ref: string | undefined,
-  { resultsDir, repository }: Places,
+  { resultsDir, repository }: SideLocations,
 ): Promise<RecordedSide> {
   const revision = await resolveRevision(repository, ref)
   const { runs, broken } = await listRuns(resultsDir)
   const { sha, dirty } = revision.commit
-  const own = runs.filter(({ record: { commit } }) => commit?.sha === sha && commit.dirty === dirty)
-  return { kind: 'revision', label: describeRevision(revision), runs: own, broken, revision }
+  const commitRuns = runs.filter(
+    ({ record: { commit } }) => commit?.sha === sha && commit.dirty === dirty,
+  )
+  return { kind: 'revision', label: describeRevision(revision), runs: commitRuns, broken, revision }
 }
 
 /** Refuses two names for one commit or for the same runs: a page of zeros would look like an answer. */
@@ -134,8 +139,8 @@ export function refuseSame(base: NamedSide, candidate: NamedSide): void {
   const folders = [base, candidate].map(({ runs }) => runs.map(({ folder }) => folder).sort())
   const [one, other] = folders.map(String)
   if (one !== '' && one === other) {
-    const what = base.runs.length === 1 ? `run ${base.runs[0]?.id}` : 'the same runs'
-    throw nothingToCompare(`${base.label} and ${candidate.label} are both ${what}`)
+    const runsText = base.runs.length === 1 ? `run ${base.runs[0]?.id}` : 'the same runs'
+    throw nothingToCompare(`${base.label} and ${candidate.label} are both ${runsText}`)
   }
 }
 

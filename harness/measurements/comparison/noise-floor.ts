@@ -33,7 +33,10 @@ const noiseFloor = z.object({
 
 const SCHEMA_VERSION = 2
 
-const stored = z.object({ schemaVersion: z.literal(SCHEMA_VERSION), noise: z.array(noiseFloor) })
+const noiseFileSchema = z.object({
+  schemaVersion: z.literal(SCHEMA_VERSION),
+  noise: z.array(noiseFloor),
+})
 
 export type NoiseFloor = z.infer<typeof noiseFloor>
 
@@ -44,7 +47,9 @@ export async function readNoiseFloor(
 ): Promise<NoiseFloor | undefined> {
   const circumstances = side.runs[0]?.circumstances
   if (circumstances === undefined) return undefined
-  return (await readStored(resultsDir)).find((one) => isSame(one.circumstances, circumstances))
+  return (await readStored(resultsDir)).find((one) =>
+    haveSameConditions(one.circumstances, circumstances),
+  )
 }
 
 /** Says why no stored noise floor limits the margin of this comparison. Empty if one does, or if none is stored. */
@@ -61,11 +66,11 @@ export async function unusedNoiseFloorWarnings(
   if (closest === undefined) return []
   const { noise, differences } = closest
   if (differences.length === 0 && noiseOf(noise, metrics) !== undefined) return []
-  const named = differences.map(({ key, here, there }) => {
+  const differenceTexts = differences.map(({ key, here, there }) => {
     const [now, then] = [here, there].map((value) => circumstanceText(key, value ?? ''))
     return `${circumstanceName(key)} was ${then} and is now ${now}`
   })
-  const reason = named.join('; ') || `it has no value for ${metrics.join(' or ')}`
+  const reason = differenceTexts.join('; ') || `it has no value for ${metrics.join(' or ')}`
   return [
     {
       code: 'noise-floor-unused',
@@ -85,19 +90,19 @@ export async function keepNoiseFloor(
   const floors = Object.fromEntries(noiseFloors(comparison))
   const circumstances = side.runs[0]?.circumstances
   if (circumstances === undefined || Object.keys(floors).length === 0) return undefined
-  const kept: NoiseFloor = {
+  const newFloor: NoiseFloor = {
     circumstances,
     measuredAt: measuredAt.toISOString(),
     build: side.label,
     blocks: new Set(side.runs.map(({ block }) => block)).size,
     floors,
   }
-  const others = (await readStored(resultsDir)).filter(
-    (one) => !isSame(one.circumstances, circumstances),
+  const otherFloors = (await readStored(resultsDir)).filter(
+    (one) => !haveSameConditions(one.circumstances, circumstances),
   )
-  const noise = [...others, kept]
+  const noise = [...otherFloors, newFloor]
   await writeStored(resultsDir, NOISE_FILE, { schemaVersion: SCHEMA_VERSION, noise })
-  return kept
+  return newFloor
 }
 
 /** The largest noise floor of these metrics. */
@@ -110,14 +115,15 @@ export function noiseOf(
 }
 
 /** A condition that an older release did not record does not count as a difference. */
-function isSame(one: Circumstances, other: Circumstances): boolean {
+function haveSameConditions(one: Circumstances, other: Circumstances): boolean {
   return contradictions(one, other).length === 0
 }
 
 async function readStored(resultsDir: string): Promise<readonly NoiseFloor[]> {
   const path = join(resultsDir, NOISE_FILE)
   if (!existsSync(path)) return []
-  const parse = (text: string) => parseStored(text, stored, SCHEMA_VERSION, { 1: VERSION_1 })
+  const parse = (text: string) =>
+    parseStored(text, noiseFileSchema, SCHEMA_VERSION, { 1: VERSION_1 })
   const suggestion = 'Remove it, and measure it again: swimbench compare HEAD --aa'
   return (await readJson(path, parse, 'noise floor', { suggestion })).value.noise
 }

@@ -26,7 +26,7 @@ export type PlainSamples = {
   readonly quantities: readonly Quantity[]
   /** Unreadable values, each with file and line. */
   readonly problems: readonly string[]
-  /** What was treated as a run. */
+  /** Describes which part of the input was treated as one run. */
   readonly about: string
 }
 
@@ -58,9 +58,9 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
   const problems = files.flatMap(problemLines)
   const isFlat = files.every(({ shape }) => shape === 'values')
   const shape = isFlat && !isPattern ? 'values' : 'runs'
-  const lists = files.flatMap(({ path, lists: of }) =>
-    of.map((samples, index) => ({
-      name: of.length === 1 ? basename(path) : `${basename(path)}[${index}]`,
+  const lists = files.flatMap(({ path, lists: fileLists }) =>
+    fileLists.map((samples, index) => ({
+      name: fileLists.length === 1 ? basename(path) : `${basename(path)}[${index}]`,
       samples,
     })),
   )
@@ -83,7 +83,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
   return { side: { label, runs }, quantities, problems, about }
 }
 
-/** In numeric order: run-2 before run-10. */
+/** Returns the paths that match a glob pattern, in numeric order: run-2 before run-10. */
 export async function matching(pattern: string): Promise<string[]> {
   const paths: string[] = []
   for await (const path of glob(pattern)) paths.push(path)
@@ -102,9 +102,9 @@ async function readSamples(path: string): Promise<SampleFile> {
 
 function problemLines({ path, bad, problems, lists }: SampleFile): string[] {
   if (bad === 0 && lists.every(({ length }) => length === 0)) return [`${path}: it is empty`]
-  const left = bad - problems.length
+  const unlistedCount = bad - problems.length
   return [
     ...problems.map((problem) => `${path}: ${problem}`),
-    ...(left === 0 ? [] : [`${path}: ${left} more like these`]),
+    ...(unlistedCount === 0 ? [] : [`${path}: ${unlistedCount} more like these`]),
   ]
 }

@@ -62,13 +62,13 @@ export type ComparedSides = {
   readonly invalidRuns?: InvalidRuns
   /** Absent for plain samples. */
   readonly failures?: FailureCounts
-  /** If there are too few valid runs or no primary metrics: the reason. */
+  /** Explains why there are too few valid runs or no primary metrics, if that is the case. */
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]
   readonly plannedBlocks?: number
   readonly plan?: Pick<MeasuredBlocks, 'sequential' | 'options'>
-  /** An A/A test. */
+  /** Both sides are the same build, as in an A/A test. */
   readonly isSelf: boolean
 }
 
@@ -83,7 +83,7 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
     )
   }
   const chosen = comparableRuns(preferValid(base), preferValid(candidate))
-  const lost = [base, candidate].find(({ runs }) => !runs.some(isValid))
+  const invalidSide = [base, candidate].find(({ runs }) => !runs.some(isValid))
   return {
     base: runSide(base, chosen.base),
     candidate: runSide(candidate, chosen.candidate),
@@ -98,8 +98,8 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
       candidate: failuresIn(candidate, chosen.candidate),
     },
     shortfall:
-      lost?.runs[0] &&
-      `every run of ${lost.label} is invalid (${runProblem(lost.runs[0].record)?.message})`,
+      invalidSide?.runs[0] &&
+      `every run of ${invalidSide.label} is invalid (${runProblem(invalidSide.runs[0].record)?.message})`,
     isSelf: false,
   }
 }
@@ -113,10 +113,10 @@ function isValid({ record }: StoredRun): boolean {
 /** Counts failures only in runs with the compared settings, because a subject may fail under other settings. */
 function failuresIn({ runs }: RecordedSide, chosen: readonly StoredRun[]): FailureCount {
   const [sample] = chosen.map(({ record }) => circumstancesOf(record))
-  const alike = runs
+  const comparableRecords = runs
     .map(({ record }) => record)
     .filter((record) => contradictions(sample ?? {}, circumstancesOf(record)).length === 0)
-  return countFailures(outcomesOf(alike))
+  return countFailures(outcomesOf(comparableRecords))
 }
 
 function preferValid(side: RecordedSide): RecordedSide {
@@ -135,8 +135,8 @@ export function describeRuns(runs: readonly StoredRun[]): string {
     commit ? `commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with changes' : ''}` : 'no commit',
   )
   const commits = [...new Set(names)]
-  const of = commits.length <= 3 ? commits.join(', ') : plural(commits.length, 'commit')
-  return `${plural(runs.length, 'run')} of ${of}`
+  const commitsText = commits.length <= 3 ? commits.join(', ') : plural(commits.length, 'commit')
+  return `${plural(runs.length, 'run')} of ${commitsText}`
 }
 
 function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
@@ -229,11 +229,11 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warnin
 export function passiveMemberWarnings(sides: ComparedSides): Warning[] {
   return SIDES.flatMap((side) => {
     const { stored } = sides[side]
-    const found = stored.flatMap(({ record }) =>
+    const probeWarnings = stored.flatMap(({ record }) =>
       record.warnings.filter(({ code }) => code === MEMBERS_NOT_PROBING),
     )
-    const where = `in ${found.length} of the ${side}'s ${plural(stored.length, 'run')}`
-    return found
+    const where = `in ${probeWarnings.length} of the ${side}'s ${plural(stored.length, 'run')}`
+    return probeWarnings
       .slice(0, 1)
       .map((warning) => ({ ...warning, message: `${where}, ${warning.message}` }))
   })
@@ -254,13 +254,15 @@ export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Wa
 
 function unmeasurable({ blocks }: MeasuredBlocks): string {
   const recordsOf = (side: SideName) => blocks.flatMap((block) => block[side] ?? [])
-  const none = 'the first block measured none of the primary metrics on both sides'
+  const noMetricsText = 'the first block measured none of the primary metrics on both sides'
   if (recordsOf('base').some(({ detection }) => detection.length > 0))
-    return `${none}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
-  const [silent, ...others] = SIDES.filter((side) => recordsOf(side).every(({ rtt }) => !rtt))
-  if (silent !== undefined && others.length === 0)
-    return `only the ${silent} had no RTT samples in ${plural(blocks.length, 'block')}. Check with swimbench doctor that its probes are answered and reported`
-  return `${none}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
+    return `${noMetricsText}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
+  const [sideWithoutRtt, ...others] = SIDES.filter((side) =>
+    recordsOf(side).every(({ rtt }) => !rtt),
+  )
+  if (sideWithoutRtt !== undefined && others.length === 0)
+    return `only the ${sideWithoutRtt} had no RTT samples in ${plural(blocks.length, 'block')}. Check with swimbench doctor that its probes are answered and reported`
+  return `${noMetricsText}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
 }
 
 function describeBlocks({ blocks, planned, options, sequential, stopped }: MeasuredBlocks): string {
@@ -285,11 +287,11 @@ function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined
 }
 
 function sideOf(name: SideName, measured: MeasuredBlocks, about: string): ComparedSide {
-  const found = runsOf(measured.blocks, name)
+  const sideRuns = runsOf(measured.blocks, name)
   return {
-    side: { label: describeRevision(measured[name]), runs: found.map(({ values }) => values) },
+    side: { label: describeRevision(measured[name]), runs: sideRuns.map(({ values }) => values) },
     about,
-    stored: found.map(({ record }) => {
+    stored: sideRuns.map(({ record }) => {
       return { id: record.id, folder: join(measured.folder, record.id), record }
     }),
   }
@@ -304,19 +306,19 @@ function transportsOf({ blocks }: MeasuredBlocks): string[] {
   return before === after || !before || !after ? [] : [`transport ${before} → ${after}`]
 }
 
-type Chosen = Readonly<Record<'base' | 'candidate', readonly StoredRun[]>>
+type ChosenRuns = Readonly<Record<'base' | 'candidate', readonly StoredRun[]>>
 
 /**
  * Chooses the runs of two sides that were measured under the same conditions. If there are none, commits are refused.
- * Runs that the user named are compared anyway, with a warning, because the conditions may be the question.
+ * Runs that the user named are compared anyway, with a warning, because the user may want to compare those conditions.
  */
 export function comparableRuns(
   base: RecordedSide,
   candidate: RecordedSide,
-): Chosen & { readonly warnings: readonly Warning[] } {
-  const others = groupsOf(candidate)
+): ChosenRuns & { readonly warnings: readonly Warning[] } {
+  const candidateGroups = groupsOf(candidate)
   const pairs = groupsOf(base).flatMap((one) =>
-    others.map((other) => ({
+    candidateGroups.map((other) => ({
       chosen: { base: one.runs, candidate: other.runs },
       count: Math.min(one.runs.length, other.runs.length),
       differing: contradictions(one.circumstances, other.circumstances),
@@ -353,8 +355,8 @@ function groupsOf({ runs }: RecordedSide) {
 }
 
 function exclusionWarnings({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Warning[] {
-  const rest = runs.length - chosen.length
-  const message = `${plural(rest, 'run')} of ${label} ${rest === 1 ? 'was' : 'were'} excluded because of different settings`
+  const excludedCount = runs.length - chosen.length
+  const message = `${plural(excludedCount, 'run')} of ${label} ${excludedCount === 1 ? 'was' : 'were'} excluded because of different settings`
   const advice = 'To choose other runs, name them by folder or glob pattern.'
-  return rest === 0 ? [] : [{ code: 'runs-left-out', message, advice }]
+  return excludedCount === 0 ? [] : [{ code: 'runs-left-out', message, advice }]
 }

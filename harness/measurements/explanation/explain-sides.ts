@@ -42,8 +42,8 @@ import { startTrialCluster, type TrialCluster, type TrialMember } from './trial-
 
 const EXPLANATION_FILE = 'explanation.json'
 const NOT_EXPLAINED = 'not-explained'
-const EVERYTHING = 'functions, system calls, messages and memory growth'
-const TO_REPEAT = 'To repeat the untimed trials, resume the measurement with --resume.'
+const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
+const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
 /**
@@ -51,7 +51,10 @@ const ROUNDS = [0, 1] as const
  * the memory of Go members is sampled in further clusters.
  */
 const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
-/** Fewer members give too few values, and more would crowd the machine. Subjects with a warm-up, such as JVMs, are large. */
+/**
+ * Fewer members give too few values, and more would crowd the machine. Subjects with a warm-up, such as JVMs, are
+ * large.
+ */
 const NODES = { min: 4, max: 8 } as const
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
@@ -62,7 +65,7 @@ type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 
 /**
  * Stores the result beside the runs, unless an earlier call stored a complete one. A failure leaves a result with only
- * a warning, which is not stored. Undefined if it was interrupted.
+ * a warning, which is not stored. Returns undefined if interrupted.
  */
 export async function explainSides(
   sides: Sides,
@@ -95,25 +98,27 @@ export async function storedExplanation(folder: string): Promise<Explanation | u
   if (!existsSync(path)) return undefined
   const parsed = parseExplanation(await readText(path).catch(() => ''))
   if (parsed.ok) return parsed.value
-  return unexplained(`${path} is not valid (${parsed.problem})`, TO_REPEAT)
+  return unexplained(`${path} is not valid (${parsed.problem})`, REPEAT_ADVICE)
 }
 
 function unexplained(reason: string, advice: string | null): Explanation {
-  const warnings = [missing(EVERYTHING, reason, advice)]
+  const warnings = [notComparedWarning(ALL_INSTRUMENTS, reason, advice)]
   return { schemaVersion: 1, base: [], candidate: [], frames: [], stacks: [], warnings }
 }
 
-function missing(what: string, reason: string, advice: string | null): Warning {
+function notComparedWarning(what: string, reason: string, advice: string | null): Warning {
   return { code: NOT_EXPLAINED, message: `${what} were not compared: ${reason}`, advice }
 }
 
-type Started = Pick<Trial, 'side' | 'name' | 'nodes'> & {
+type StartedTrial = Pick<Trial, 'side' | 'name' | 'nodes'> & {
   readonly round: number
   readonly cluster: TrialCluster
 }
 
 /** One side in one round. `members` is undefined if the trial failed. */
-type Measured = Pick<Started, 'side' | 'round'> & { readonly members: MemberTrial[] | undefined }
+type RoundResult = Pick<StartedTrial, 'side' | 'round'> & {
+  readonly members: MemberTrial[] | undefined
+}
 
 /** What all rounds share. */
 type Session = Pick<Context, 'signal' | 'observer'> & {
@@ -136,14 +141,14 @@ async function runTrials(
     new Set(measured.flatMap(({ round, members }) => (members ? [] : [round])))
   // One failed round is replaced. If both have failed, the cause would probably recur.
   if (failedRounds().size === 1) measured.push(...(await measureRounds(session, [ROUNDS.length])))
-  const whole = measured.filter(({ round }) => !failedRounds().has(round))
-  const isReplicated = whole.length >= ROUNDS.length * SIDES.length
+  const completeResults = measured.filter(({ round }) => !failedRounds().has(round))
+  const isReplicated = completeResults.length >= ROUNDS.length * SIDES.length
   if (!isReplicated) {
     const reason = 'too few untimed trials ran to their end'
-    session.warnings.push(missing(EVERYTHING, reason, TO_REPEAT))
+    session.warnings.push(notComparedWarning(ALL_INSTRUMENTS, reason, REPEAT_ADVICE))
   }
   const clustersOf = (name: SideName): MemberTrial[][] =>
-    (isReplicated ? whole : measured).flatMap(({ side, members }) =>
+    (isReplicated ? completeResults : measured).flatMap(({ side, members }) =>
       side === name && members ? [members] : [],
     )
   const warnings = new Map(session.warnings.map((warning) => [warning.message, warning]))
@@ -159,39 +164,39 @@ async function runTrials(
 }
 
 /** Runs a cluster of each side for each round, all at the same time. */
-async function measureRounds(session: Session, rounds: readonly number[]): Promise<Measured[]> {
+async function measureRounds(session: Session, rounds: readonly number[]): Promise<RoundResult[]> {
   await using scratch = await temporaryFolder()
-  await using opened = new AsyncDisposableStack()
-  const started = await startClusters(session, rounds, perf.launch(scratch.path), opened)
+  await using resources = new AsyncDisposableStack()
+  const started = await startClusters(session, rounds, perf.launch(scratch.path), resources)
   const members = started.flatMap(({ cluster }) => cluster.members)
   const hasGo = members.some(({ pid }) => runtimeOf(pid) === 'go')
-  const twins = hasGo ? await startClusters(session, rounds, SMALL_GO_HEAP, opened) : []
-  const all = [...started, ...twins]
+  const memoryClusters = hasGo ? await startClusters(session, rounds, SMALL_GO_HEAP, resources) : []
+  const allClusters = [...started, ...memoryClusters]
   const { readings, memory } =
     members.length === 0
       ? { readings: [], memory: () => ({}) }
-      : await readInstruments(session, started, hasGo ? twins : started)
-  await allEnded(all.map(({ cluster }) => cluster.finish()))
-  const failed = all.filter((one) => !noteOutcome(session, one))
+      : await readInstruments(session, started, hasGo ? memoryClusters : started)
+  await allEnded(allClusters.map(({ cluster }) => cluster.finish()))
+  const failed = allClusters.filter((one) => !noteOutcome(session, one))
   return started.map((one, index) => {
-    const twin = twins[index] ?? one
-    const readingsOf = (member: TrialMember, place: number): MemberTrial =>
+    const memoryCluster = memoryClusters[index] ?? one
+    const readingsOf = (member: TrialMember, memberIndex: number): MemberTrial =>
       Object.assign(
-        memory(twin.cluster.members[place] ?? member),
-        ...readings.map((of) => of(member)),
+        memory(memoryCluster.cluster.members[memberIndex] ?? member),
+        ...readings.map((reading) => reading(member)),
       )
-    const hasFailed = failed.includes(one) || failed.includes(twin)
+    const hasFailed = failed.includes(one) || failed.includes(memoryCluster)
     return { ...one, members: hasFailed ? undefined : one.cluster.members.map(readingsOf) }
   })
 }
 
-/** The clusters are in the same order in every call, and end with `opened`. */
+/** The clusters are in the same order in every call, and end with `resources`. */
 function startClusters(
   { sides, signal }: Session,
   rounds: readonly number[],
   launch: ToolLaunch,
-  opened: AsyncDisposableStack,
-): Promise<Started[]> {
+  resources: AsyncDisposableStack,
+): Promise<StartedTrial[]> {
   const { builds, runOptions, set } = sides
   const programs = SIDES.map((side) => builds[side].program)
   const nodesMax = programs.some(({ warmupMs }) => warmupMs) ? NODES.min : NODES.max
@@ -213,7 +218,7 @@ function startClusters(
         isVirtual: programs.some(({ isOurs }) => !isOurs),
         outputPath: join(outputFolder(sides, name), OUTPUT_FILE),
       })
-      return { side, round, name, nodes, cluster: opened.use(cluster) }
+      return { side, round, name, nodes, cluster: resources.use(cluster) }
     }),
   )
   return allEnded(starting)
@@ -224,7 +229,7 @@ function outputFolder({ runOptions, folder }: Sides, name: string): string {
 }
 
 /** Records a trial that has ended, with a warning if it failed. Returns whether its readings can be used. */
-function noteOutcome({ sides, trials, warnings }: Session, started: Started): boolean {
+function noteOutcome({ sides, trials, warnings }: Session, started: StartedTrial): boolean {
   const { side, name, nodes, cluster } = started
   const exits = cluster.exits()
   trials.push({ side, name, nodes, exits })
@@ -244,15 +249,21 @@ function noteOutcome({ sides, trials, warnings }: Session, started: Started): bo
 /** After a warm-up, traces and then profiles `started`. Meanwhile it samples the memory of `sampled`. */
 async function readInstruments(
   { sides, phases, table, warnings, signal, observer }: Session,
-  started: readonly Started[],
-  sampled: readonly Started[],
+  started: readonly StartedTrial[],
+  sampled: readonly StartedTrial[],
 ): Promise<{ readonly readings: Reading[]; readonly memory: Reading }> {
   const { tracingMs, profilingMs } = phases
   const members = started.flatMap(({ cluster }) => cluster.members)
-  const attempt = (what: string, reading: Promise<Reading>): Promise<Reading> =>
+  const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
       if (signal.aborted || !(error instanceof UserError)) throw error
-      warnings.push(missing(what, error.message, `${error.suggestion ?? ''} ${TO_REPEAT}`.trim()))
+      warnings.push(
+        notComparedWarning(
+          what,
+          error.message,
+          `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim(),
+        ),
+      )
       return () => ({})
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
@@ -261,24 +272,24 @@ async function readInstruments(
   const { warmupMs } = sides.runOptions
   await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
   const profiling = { cores: meter.cores ?? 0, table, warn: (one: Warning) => warnings.push(one) }
-  const inTurn = async (): Promise<Reading[]> => {
+  const traceThenProfile = async (): Promise<Reading[]> => {
     // The wait keeps the schedule when there is no tracer.
     const [syscalls] = await Promise.all([
-      attempt('system calls', countSyscalls(during(tracingMs))),
+      readOrWarn('system calls', countSyscalls(during(tracingMs))),
       waitFor(tracingMs, signal),
     ])
-    const others = await allEnded([
-      attempt('functions', profile(during(profilingMs), profilers, profiling)),
-      attempt('instructions', countInstructions(during(profilingMs))),
+    const laterReadings = await allEnded([
+      readOrWarn('functions', profile(during(profilingMs), profilers, profiling)),
+      readOrWarn('instructions', countInstructions(during(profilingMs))),
       ...started.map(({ cluster }) => countMessages(cluster, profilingMs, signal)),
     ])
-    return [syscalls, ...others]
+    return [syscalls, ...laterReadings]
   }
   const memory = sampleMemory({
     ...during(tracingMs + profilingMs),
     members: sampled.flatMap(({ cluster }) => cluster.members),
   })
-  const readings = inTurn()
+  const readings = traceThenProfile()
   await Promise.allSettled([memory, readings])
   return { readings: await readings, memory: await memory }
 }

@@ -1,4 +1,4 @@
-/** The instruments of an untimed trial. Each watches all members of both sides at once, and has a reading per member. */
+/** The instruments of an untimed trial. Each observes all members of both sides at once, with a result per member. */
 import { basename, isAbsolute, join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/readers/profiles/code-origin.ts'
@@ -33,7 +33,7 @@ export type Watching = {
   readonly signal: AbortSignal
 }
 
-/** Call it when the clusters have reported all their probe cycles. */
+/** Returns an instrument's results for a member. Call it after the clusters have reported all their probe cycles. */
 export type Reading = (member: TrialMember) => MemberTrial
 
 const MEMORY_EVERY_MS = 250
@@ -41,11 +41,11 @@ const MEMORY_EVERY_MS = 250
 const CAPTURES = 4
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named. */
-const UNNAMED = /stripped|-unnamed$/
+const UNNAMED_FUNCTION_CODES = /stripped|-unnamed$/
 
 export async function countSyscalls(watching: Watching): Promise<Reading> {
   requireAvailable(await strace.availability(thisMachine()))
-  const outputs = await watchEach(watching, attachStraceCounts)
+  const outputs = await attachToEach(watching, attachStraceCounts)
   return (member) => {
     const output = outputs.get(member)
     if (output === undefined) return {}
@@ -61,11 +61,11 @@ export async function countSyscalls(watching: Watching): Promise<Reading> {
 export async function countInstructions(watching: Watching): Promise<Reading> {
   const machine = thisMachine()
   const events = ['instructions:u']
-  const tried = (await perfAvailability(machine)).ok
+  const counterTest = (await perfAvailability(machine)).ok
     ? await machine.run('perf', ['stat', '-x', ',', '-e', ...events, 'true'])
     : undefined
-  if (!instructionsIn(tried?.text ?? '')) return () => ({})
-  const outputs = await watchEach(watching, (options) =>
+  if (!instructionsIn(counterTest?.text ?? '')) return () => ({})
+  const outputs = await attachToEach(watching, (options) =>
     attachPerfStat({ ...options, events, isPerThread: false }),
   )
   return (member) => {
@@ -83,7 +83,7 @@ export function instructionsIn(perfStat: string): number | undefined {
 type Output = { readonly text: string; readonly window: TimeWindow }
 
 /** Attaches one process of a tool to each member, and returns what they wrote. */
-async function watchEach(
+async function attachToEach(
   { members, durationMs, signal }: Watching,
   attach: (options: Parameters<typeof attachStraceCounts>[0]) => Promise<Attachment>,
 ): Promise<Map<TrialMember, Output>> {
@@ -99,10 +99,10 @@ async function watchEach(
     if (problem !== undefined) throw new UserError(problem)
     return [[member, { text: readText(capturePath), window }] as const]
   }
-  const watched = members.map((member, index) =>
+  const outputPromises = members.map((member, index) =>
     watch(member, index).catch(unlessExited([member], [])),
   )
-  return new Map((await allEnded(watched)).flat())
+  return new Map((await allEnded(outputPromises)).flat())
 }
 
 /** Ignores the failure of a tool whose members have exited, so that the readings of the others are kept. */
@@ -149,10 +149,10 @@ export async function chooseProfilers(
   note: (text: string) => void,
 ): Promise<Map<readonly TrialMember[], Backend>> {
   const groups = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid)).values()]
-  const chosen = groups.map(
+  const groupProfilers = groups.map(
     async (group) => [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)] as const,
   )
-  return new Map(await Promise.all(chosen))
+  return new Map(await Promise.all(groupProfilers))
 }
 
 export async function profile(
@@ -186,7 +186,7 @@ export async function profile(
     const { seen, window } = await attached.detach()
     const [sampled] = seen.profiles
     if (!sampled?.threads.length) throw new UserError(`${backend.name} collected no samples`)
-    seen.warnings.filter(({ code }) => UNNAMED.test(code)).forEach(warn)
+    seen.warnings.filter(({ code }) => UNNAMED_FUNCTION_CODES.test(code)).forEach(warn)
     const samplesOf = table.add(sampled)
     group.forEach((member, index) => {
       const samples = (tids[index] ?? []).flatMap(({ tid }) => samplesOf.get(tid) ?? [])
@@ -232,7 +232,7 @@ export class StackTable {
         const stack: number[] = []
         for (let at = node; at > 0; at = tree.parents[at] ?? 0)
           stack.unshift(ids[tree.frames[at] ?? 0] ?? 0)
-        const id = numbered(this.#stacks, stack.join(), this.stacks, stack)
+        const id = internValue(this.#stacks, stack.join(), this.stacks, stack)
         samples.push([id, count, Number((tree.self[node] ?? 0).toPrecision(6))])
       })
     }
@@ -240,16 +240,16 @@ export class StackTable {
   }
 
   /** Each commit is built in its own folder, so a script is identified by its base name. */
-  #frame({ name, file: path, layer: given }: Frame): number {
+  #frame({ name, file: path, layer: originalLayer }: Frame): number {
     const file = isAbsolute(path) ? basename(path) : path
     const repository = goPackage(name)?.split('/')[2] ?? ''
     const isSubject = this.#subjects.some((subject) => isNamedAfter(subject, repository))
-    const layer = given === 'library' && isSubject ? 'own' : given
-    return numbered(this.#frames, `${file}\n${name}`, this.frames, { name, file, layer })
+    const layer = originalLayer === 'library' && isSubject ? 'own' : originalLayer
+    return internValue(this.#frames, `${file}\n${name}`, this.frames, { name, file, layer })
   }
 }
 
-function numbered<T>(ids: Map<string, number>, key: string, values: T[], value: T): number {
+function internValue<T>(ids: Map<string, number>, key: string, values: T[], value: T): number {
   const id = ids.get(key) ?? values.push(value) - 1
   ids.set(key, id)
   return id

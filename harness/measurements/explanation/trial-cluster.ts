@@ -11,25 +11,28 @@ import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 
 /** Cumulative counts, and the time for which they hold. */
-type Sent = { readonly atNs: number; readonly totals: NonNullable<MemberTrial['messages']>['sent'] }
+type SentTotals = {
+  readonly atNs: number
+  readonly totals: NonNullable<MemberTrial['messages']>['sent']
+}
 
 export type TrialMember = {
   readonly address: string
   /** The process that holds the gossip port. */
   readonly pid: number
-  /** Its process tree, with the root first. */
+  /** The member's process tree, with the root first. */
   pids(): readonly number[]
   isAlive(): boolean
-  /** Current after the cluster's `report`. */
-  sent(): Sent | undefined
-  /** Complete after the cluster's `finish`. */
+  /** The member's message totals. Call the cluster's `report` first to bring them up to date. */
+  sent(): SentTotals | undefined
+  /** The duration and probe cycles of a time window. The count is complete after the cluster's `finish`. */
   period(window: TimeWindow): Period
 }
 
 export interface TrialCluster extends AsyncDisposable {
   /** Empty if the cluster has a `problem`. */
   readonly members: readonly TrialMember[]
-  /** Why it cannot be measured: it did not converge, or its members are out of reach. */
+  /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Warning | undefined
   exits(): MemberExit[]
   /** Updates the message counters. */
@@ -43,8 +46,8 @@ const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 /** Members outside a virtual network must report their own messages. */
 export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster> {
   const { isVirtual, signal } = spec
-  const sent = new Map<string, Sent>()
-  await using opened = new AsyncDisposableStack()
+  const sent = new Map<string, SentTotals>()
+  await using resources = new AsyncDisposableStack()
   const started = await startCluster(
     {
       ...spec,
@@ -62,7 +65,7 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
       },
     },
   )
-  const { cluster, probes, warnings, exits } = opened.use(started)
+  const { cluster, probes, warnings, exits } = resources.use(started)
   signal.throwIfAborted()
   probes.isWarm = true
   const [problem] = warnings
@@ -83,7 +86,7 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
       }
     }),
   )
-  const kept = opened.move()
+  const ownedResources = resources.move()
   return {
     members,
     problem,
@@ -97,7 +100,7 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
     async finish() {
       await Promise.all(cluster.running.map((address) => probes.settle(address, signal)))
     },
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
   }
 }
 
@@ -105,7 +108,7 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
 async function trafficOf({
   cluster,
   packetObserver,
-}: StartedCluster): Promise<[string, Sent['totals']][]> {
+}: StartedCluster): Promise<[string, SentTotals['totals']][]> {
   return ((await cluster.traffic?.()) ?? []).map(({ member, udp, tcp }) => {
     const payload = ({ packets, bytes }: typeof udp, header: number) => ({
       count: packets,

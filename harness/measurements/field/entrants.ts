@@ -34,13 +34,16 @@ export async function openEntrants(
   note: Note,
   signal: AbortSignal,
 ): Promise<Pick<Field, 'unavailable'> & { readonly entrants: Entrant[] }> {
-  const found = [...new Set(sides)].map(findSide)
+  const resolvedSides = [...new Set(sides)].map(findSide)
   const entrants: Entrant[] = []
   const unavailable: Field['unavailable'] = []
-  for (const side of found) {
+  for (const side of resolvedSides) {
     if (signal.aborted) break
-    const namesakes = found.filter((one) => one.name === side.name)
-    const name = namesakes.length > 1 ? `${side.name} #${namesakes.indexOf(side) + 1}` : side.name
+    const sidesWithSameName = resolvedSides.filter((one) => one.name === side.name)
+    const name =
+      sidesWithSameName.length > 1
+        ? `${side.name} #${sidesWithSameName.indexOf(side) + 1}`
+        : side.name
     try {
       entrants.push(await openEntrant({ ...side, name }, design, note))
     } catch (error) {
@@ -52,7 +55,7 @@ export async function openEntrants(
   return { entrants, unavailable }
 }
 
-type Named = {
+type ResolvedSide = {
   readonly side: string
   readonly name: string
   readonly implementation: Implementation
@@ -62,8 +65,8 @@ type Named = {
 /** A built-in name with a preset: `swimbench:resilient`, `memberlist@v0.7.0:wan`. */
 const WITH_PRESET = /^([a-z]+(?:@[\w.-]+)?):([a-z]+)$/
 
-function findSide(asked: string): Named {
-  const [, side = asked, presetName] = WITH_PRESET.exec(asked) ?? []
+function findSide(argument: string): ResolvedSide {
+  const [, side = argument, presetName] = WITH_PRESET.exec(argument) ?? []
   const implementation = findImplementation(side)
   const { name, presets } = implementation
   const preset = presets.find((one) => one === presetName)
@@ -77,14 +80,14 @@ function findSide(asked: string): Named {
 }
 
 async function openEntrant(
-  { side, name, implementation, preset: asked }: Named,
+  { side, name, implementation, preset: requestedPreset }: ResolvedSide,
   design: Design,
   note: Note,
 ): Promise<Entrant> {
   const { knobs, configure = configFrom } = implementation
-  const subject = await openSubject(implementation, { preset: asked, note })
-  const { program, preset: own } = subject
-  const preset = own ?? 'lan'
+  const subject = await openSubject(implementation, { preset: requestedPreset, note })
+  const { program, preset: subjectPreset } = subject
+  const preset = subjectPreset ?? 'lan'
   const warmupS = Math.max(design.settleS, subject.warmupMs / 1000)
   const predictS = (changes: Changes): [number, number] | null => {
     const range = program.predictDetection?.(
@@ -98,13 +101,17 @@ async function openEntrant(
   }
   const setups = new Map<Variant, Setup>()
   const setUp = async (variant: Variant, changes: Changes) => {
-    const { protocol, program: opened } =
+    const { protocol, program: openedProgram } =
       variant === 'defaults'
         ? subject
         : await openSubject(implementation, { changed: changes, note })
-    // Decoding packets costs CPU, and only some implementations could be judged by it.
-    const { decoder: _, ...undecoded } = opened
-    setups.set(variant, { preset: own, protocol, program: { ...undecoded, commit: null } })
+    // Decoding packets costs CPU, and only some implementations have a decoder.
+    const { decoder: _, ...programWithoutDecoder } = openedProgram
+    setups.set(variant, {
+      preset: subjectPreset,
+      protocol,
+      program: { ...programWithoutDecoder, commit: null },
+    })
     const settings = Object.fromEntries(
       [...program.settings, ...knobs].flatMap((key) =>
         protocol[key] === undefined ? [] : [[key, protocol[key]] as const],
@@ -112,7 +119,7 @@ async function openEntrant(
     )
     return { settings, predictedS: predictS(changes) }
   }
-  const tuning = asked === undefined ? tune(knobs, predictS, design.targetS) : 'preset'
+  const tuning = requestedPreset === undefined ? tune(knobs, predictS, design.targetS) : 'preset'
   const entry: Entry = {
     name,
     version: versionOf(program),
@@ -146,7 +153,7 @@ async function fingerprintOf(side: string): Promise<string | null> {
 export type Changes = Partial<ProtocolConfig>
 
 /** In order of preference. The suspicion timeout comes first because it usually leaves traffic unchanged. */
-const SETTINGS = ['suspicionMs', 'probeIntervalMs', 'gossipIntervalMs'] as const
+const TUNABLE_SETTINGS = ['suspicionMs', 'probeIntervalMs', 'gossipIntervalMs'] as const
 const STEP_MS = 50
 
 /** Finds the value of one setting at which the middle of the predicted detection times is the target. */
@@ -167,7 +174,7 @@ export function tune(
   }
   const toleranceS = targetRange(targetS)[1] - targetS
   if (errorS({}) <= toleranceS) return 'on-target'
-  for (const setting of SETTINGS.filter((one) => available.includes(one))) {
+  for (const setting of TUNABLE_SETTINGS.filter((one) => available.includes(one))) {
     let best: Changes = {}
     for (let valueMs = STEP_MS; valueMs <= 1000 * targetS; valueMs += STEP_MS) {
       if (errorS({ [setting]: valueMs }) < errorS(best)) best = { [setting]: valueMs }

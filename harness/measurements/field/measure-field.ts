@@ -1,4 +1,7 @@
-/** The trials of a field comparison. `field.json` is saved after each, and `--resume` or running the command again continues it. */
+/**
+ * The trials of a field comparison. `field.json` is saved after each, and `--resume` or running the command again
+ * continues it.
+ */
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -52,8 +55,8 @@ export type FieldOptions = Context & {
   readonly tracesDir: string
 }
 
-type Key = Omit<FieldRun, keyof Outcome>
-type FieldTrial = Trial & { readonly key: Key }
+type RunKey = Omit<FieldRun, keyof Outcome>
+type FieldTrial = Trial & { readonly key: RunKey }
 
 /** How much longer than the first round of serial runs a later one may take. */
 const SERIAL_MARGIN = 1.1
@@ -66,14 +69,16 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   const { observer, timeLimitMs, resultsDir, tracesDir } = options
   const startedMs = performance.now()
   const { field, entrants } = await openField(options)
-  const done = new Set(field.runs.filter(hasValues).map(labelOf))
+  const finishedLabels = new Set(field.runs.filter(hasValues).map(labelOf))
   using scenarios = new DisposableStack()
-  const pending = trialsOf(entrants, options, scenarios).filter(({ label }) => !done.has(label))
+  const pending = trialsOf(entrants, options, scenarios).filter(
+    ({ label }) => !finishedLabels.has(label),
+  )
   const serial = pending.filter(({ key }) => key.kind === 'cost')
   const parallel = pending.filter(({ key }) => key.kind !== 'cost')
   field.plannedRuns = new Set([...field.runs, ...pending.map(({ key }) => key)].map(labelOf)).size
   observer.note(
-    `${serial.length} serial and ${parallel.length} parallel runs to go; ${done.size} already finished.`,
+    `${serial.length} serial and ${parallel.length} parallel runs to go; ${finishedLabels.size} already finished.`,
   )
   for (const { entry } of entrants) {
     const sizes = moreSizesOf(entry, options)
@@ -110,8 +115,8 @@ export async function measureField(options: FieldOptions): Promise<Field> {
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
       // If all attempts were rejected, one of them may still have given values.
       const isKept = problem !== undefined && hasValues(run)
-      const kept = isKept ? rejected.findIndex(({ kind }) => kind === 'cpuShortage') : -1
-      const discarded = rejected.filter((_, index) => index !== kept)
+      const keptIndex = isKept ? rejected.findIndex(({ kind }) => kind === 'cpuShortage') : -1
+      const discarded = rejected.filter((_, index) => index !== keptIndex)
       field.invalidRuns = countInvalid(discarded, field.invalidRuns)
       const position = { finished: field.runs.length, planned: field.plannedRuns }
       await save()
@@ -133,15 +138,16 @@ export async function measureField(options: FieldOptions): Promise<Field> {
     )
   }
 
-  const first = serial.filter(({ key }) => key.round === serial[0]?.key.round)
-  const rest = serial.slice(first.length)
+  const firstSerialRound = serial.filter(({ key }) => key.round === serial[0]?.key.round)
+  const laterSerialTrials = serial.slice(firstSerialRound.length)
   const firstStartedMs = performance.now()
-  await run(first, 1)
-  const restMs =
-    (SERIAL_MARGIN * (performance.now() - firstStartedMs) * rest.length) / Math.max(1, first.length)
+  await run(firstSerialRound, 1)
+  const laterSerialMs =
+    (SERIAL_MARGIN * (performance.now() - firstStartedMs) * laterSerialTrials.length) /
+    Math.max(1, firstSerialRound.length)
   // Under a time limit, the parallel runs leave time for the remaining serial runs, up to 40 % of the limit.
-  await run(parallel, options.jobs, Math.min(restMs, 0.4 * (timeLimitMs ?? 0)))
-  await run(rest, 1)
+  await run(parallel, options.jobs, Math.min(laterSerialMs, 0.4 * (timeLimitMs ?? 0)))
+  await run(laterSerialTrials, 1)
   return field
 }
 
@@ -158,7 +164,7 @@ async function openField({ sides, design, observer, signal, resultsDir, owner }:
     )
   }
   const { cpuModel, cores, kernel, node, swimbench } = await readEnvironment()
-  const fresh: Field = {
+  const newField: Field = {
     schemaVersion: FIELD_VERSION,
     startedAt: new Date().toISOString(),
     machine: { cpuModel, cores, kernel, node, swimbench },
@@ -168,17 +174,17 @@ async function openField({ sides, design, observer, signal, resultsDir, owner }:
     unavailable,
     runs: [],
   }
-  const field = stored?.runs.some(hasValues) ? resumeField(stored, fresh) : fresh
+  const field = stored?.runs.some(hasValues) ? resumeField(stored, newField) : newField
   const programs = Object.fromEntries(entrants.map(({ entry, files }) => [entry.name, files]))
   await pinConditions(
     resultsDir,
-    { programs, settings: {}, isRestart: field === fresh },
+    { programs, settings: {}, isRestart: field === newField },
     { observer, owner },
   )
   return { entrants, field }
 }
 
-function labelOf({ name, variant, kind, nodes, round }: Key): string {
+function labelOf({ name, variant, kind, nodes, round }: RunKey): string {
   return `${name} ${variant} ${kind} n${nodes} ${round}`
 }
 
@@ -195,8 +201,8 @@ function trialsOf(
     .toSorted((a, b) => waitS(b) - waitS(a))
     .flatMap(({ entry, setups }) =>
       [...setups].flatMap(([variant, setup]) => {
-        const more = variant === 'defaults' ? moreSizesOf(entry, options) : []
-        const sizes = new Set([design.nodes, ...more])
+        const extraSizes = variant === 'defaults' ? moreSizesOf(entry, options) : []
+        const sizes = new Set([design.nodes, ...extraSizes])
         return variants.includes(variant)
           ? [...sizes].map((nodes) => ({ entry, variant, setup, nodes }))
           : []
@@ -205,12 +211,12 @@ function trialsOf(
   const trials = kinds.flatMap((kind) =>
     clusters.flatMap(({ entry: { name, warmupS }, variant, setup, nodes }) => {
       if (kind === 'cost' && (variant === 'tuned' || nodes !== design.nodes)) return []
-      const sized = { ...design, nodes }
+      const sizedDesign = { ...design, nodes }
       return Array.from({ length: roundsOf(kind, rounds) }, (_, index): FieldTrial => {
         const key = { name, variant, kind, nodes, round: index + 1 }
-        const script = fieldScenario(kind, sized, warmupS, key.round)
+        const script = fieldScenario(kind, sizedDesign, warmupS, key.round)
         const scenario = scenarios.use(registerScenario(script, `field-${kind}`)).key
-        const cluster = initialCluster(kind, sized, warmupS)
+        const cluster = initialCluster(kind, sizedDesign, warmupS)
         return {
           key,
           label: labelOf(key),
@@ -249,38 +255,38 @@ function saveField(folder: string, field: Field): Promise<void> {
 }
 
 /** Adds the stored runs to a new plan. Implementations may be added or left out, but none may have changed. */
-export function resumeField(stored: Field, fresh: Field): Field {
-  if (stored.schemaVersion !== fresh.schemaVersion) {
+export function resumeField(stored: Field, newField: Field): Field {
+  if (stored.schemaVersion !== newField.schemaVersion) {
     refuse(
       'the stored field comparison cannot be resumed: an earlier release measured it by another method',
       'Measure under another --name. The stored results still open with --from or swimbench report.',
     )
   }
   // A newer swimbench may word notes and predictions differently, and still continue the measurement.
-  const decisive = ({ version, fingerprint, warmupS, defaults, tuned }: Entry) => {
+  const resumeConditions = ({ version, fingerprint, warmupS, defaults, tuned }: Entry) => {
     const settings = {
       defaults: defaults.settings,
       tuned: typeof tuned === 'string' ? tuned : tuned.settings,
     }
     return { version, fingerprint, warmupS, ...settings }
   }
-  const storedAs = (entry: Entry): Entry =>
+  const storedEntryOf = (entry: Entry): Entry =>
     stored.entries.find(({ name }) => name === entry.name) ?? entry
   // Our version is the checkout's commit, which --publish alone makes dirty. `pinConditions` covers the agent's files.
-  const planned = fresh.entries.map((entry) =>
-    entry.isOurs ? { ...entry, version: storedAs(entry).version } : entry,
+  const planned = newField.entries.map((entry) =>
+    entry.isOurs ? { ...entry, version: storedEntryOf(entry).version } : entry,
   )
   refuseChanges('the stored field comparison', [
-    ...differences({ ...stored.machine, swimbench: fresh.machine.swimbench }, fresh.machine),
-    ...differences(stored.design, fresh.design),
+    ...differences({ ...stored.machine, swimbench: newField.machine.swimbench }, newField.machine),
+    ...differences(stored.design, newField.design),
     ...planned.flatMap((entry) =>
-      differences(decisive(storedAs(entry)), decisive(entry)).map(
+      differences(resumeConditions(storedEntryOf(entry)), resumeConditions(entry)).map(
         (text) => `${entry.name} ${text}`,
       ),
     ),
   ])
   const entries = lastByName([...stored.entries, ...planned])
-  const unavailable = lastByName([...stored.unavailable, ...fresh.unavailable]).filter(
+  const unavailable = lastByName([...stored.unavailable, ...newField.unavailable]).filter(
     ({ name }) => !entries.some((entry) => entry.name === name),
   )
   return { ...stored, entries, unavailable }
@@ -292,7 +298,10 @@ function lastByName<T extends { readonly name: string }>(items: readonly T[]): T
 
 const PAGE_FILE = 'field-results.md'
 
-/** Writes an HTML report, and a Markdown page with its charts. With `publishDir`, the page goes there, together with a copy of the data. */
+/**
+ * Writes an HTML report, and a Markdown page with its charts. With `publishDir`, the page goes there, together with a
+ * copy of the data.
+ */
 export async function writeField(
   field: Field,
   folder: string,

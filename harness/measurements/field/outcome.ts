@@ -23,8 +23,8 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
     exit?.startedAtS ?? Number.POSITIVE_INFINITY,
     shortage === undefined ? Number.POSITIVE_INFINITY : (cpuDelay?.validUntilS ?? 0),
   )
-  const before = marks.filter(({ atS }) => atS < validUntilS)
-  const values = fieldValues(timeline, before)
+  const validMarks = marks.filter(({ atS }) => atS < validUntilS)
+  const values = fieldValues(timeline, validMarks)
   if (shortage !== undefined) return { values, problem: shortage }
   if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
   if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
@@ -46,7 +46,7 @@ export function reasonToRepeat(
   return { kind: (record && runProblem(record)?.kind) ?? 'failed', message }
 }
 
-/** A repeat can be spoiled sooner than the attempt before it. */
+/** Returns the later outcome, unless it had a problem and gave fewer values than the earlier attempt. */
 export function betterOf(earlier: Outcome | undefined, later: Outcome): Outcome {
   const count = ({ values }: Outcome): number => Object.keys(values).length
   return earlier && later.problem !== undefined && count(earlier) > count(later) ? earlier : later

@@ -42,7 +42,7 @@ const FAULT_SHARE = 0.8
 const LOSS_LEAD_MS = 10_000
 /** How long a cluster may take to repair itself before its missing members are restarted. */
 const REPAIR_MS = 30_000
-/** Its multiples are spread evenly over [0, 1), however many are taken. */
+/** The fractional parts of this number's multiples are spread evenly over [0, 1), however many are taken. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2
 
 type Run = {
@@ -150,7 +150,7 @@ async function timeDetection({ stage, design }: Run, failure: Failure): Promise<
     ends.push(await stage.disturb({ loss: design.detectionLoss }))
     await stage.wait(LOSS_LEAD_MS)
   }
-  // A member that loss has already removed somewhere would seem to be detected early. The first is the seed.
+  // A member that loss has already removed somewhere would seem to be detected early. The first member is the seed.
   const missing = new Set(missingPairs(stage).map(({ member }) => member))
   const candidates = stage.members.slice(1).filter((member) => !missing.has(member))
   const [victim] = stage.pick(candidates, 1)
@@ -164,7 +164,7 @@ async function timeDetection({ stage, design }: Run, failure: Failure): Promise<
   if (failure === 'hung') {
     const resume = await stage.pause(victim)
     await phase(stage, failure, [victim], detected)
-    // Once resumed, it would act on everything that it has missed. Resuming its successor only ends the fault.
+    // A resumed victim would act on every message that it missed, so it is restarted. `resume` then only ends the fault.
     return await endAll([await stage.crash(victim), resume])
   }
   if (failure !== 'crash') ends.push(await cut(stage, [victim], survivors))
@@ -241,12 +241,12 @@ async function settle(run: Run, quietS: number, after: string): Promise<void> {
   if (await converged(run, Math.max(0, REPAIR_MS - 1000 * quietS))) return
   for (let pairs = missingPairs(stage); pairs.length > 0; ) {
     const involved = pairs.flatMap(({ agent, member }) => [member, agent])
-    const [[worst] = []] = [...Map.groupBy(involved, (member) => member).values()].sort(
+    const [[mostAffected] = []] = [...Map.groupBy(involved, (member) => member).values()].sort(
       (a, b) => b.length - a.length,
     )
-    if (worst === undefined) break
-    await (await stage.crash(worst))()
-    pairs = pairs.filter(({ agent, member }) => agent !== worst && member !== worst)
+    if (mostAffected === undefined) break
+    await (await stage.crash(mostAffected))()
+    pairs = pairs.filter(({ agent, member }) => agent !== mostAffected && member !== mostAffected)
   }
   await stage.wait(1000 * warmupS)
   await requireConverged(run, after)

@@ -58,21 +58,23 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
   const recorded = await recordedRuns(resultsDir)
   const problems = recorded.broken.map(({ folder, problem }) => `${folder}: ${problem}`)
   const complete = recorded.runs.filter(({ record }) => runProblem(record) === undefined)
-  const left = recorded.runs.length - complete.length
-  if (left > 0)
+  const excludedCount = recorded.runs.length - complete.length
+  if (excludedCount > 0)
     problems.push(
-      `${plural(left, 'run')} excluded: interrupted, failed, short of CPU or not converged`,
+      `${plural(excludedCount, 'run')} excluded: interrupted, failed, short of CPU or not converged`,
     )
-  const wanted = complete.filter(
+  const selectedRuns = complete.filter(
     ({ record: { config } }) => scenario === undefined || config.scenario === scenario,
   )
-  if (wanted.length === 0) throw await nothingRecorded(options)
+  if (selectedRuns.length === 0) throw await nothingRecorded(options)
   const like =
-    options.like === undefined ? undefined : idNamed(options.like, { ...recorded, runs: wanted })
-  const shas = new Set(wanted.flatMap(({ record }) => record.commit?.sha ?? []))
-  const line = await lineOf(shas, options.folder)
+    options.like === undefined
+      ? undefined
+      : idNamed(options.like, { ...recorded, runs: selectedRuns })
+  const shas = new Set(selectedRuns.flatMap(({ record }) => record.commit?.sha ?? []))
+  const line = await commitLineFor(shas, options.folder)
   const history = buildHistory({
-    runs: wanted.map(({ id, record }) => ({ ...historyRun(record), id })),
+    runs: selectedRuns.map(({ id, record }) => ({ ...historyRun(record), id })),
     metrics,
     commits: line?.commits,
     since: await sinceOf(since, line),
@@ -102,10 +104,13 @@ export async function readSampleHistory(
 }
 
 /** The history of the repository around `folder`, or else of swimbench's own: the first that has one of these commits. */
-async function lineOf(shas: ReadonlySet<string>, folder: string): Promise<CommitLine | undefined> {
+async function commitLineFor(
+  shas: ReadonlySet<string>,
+  folder: string,
+): Promise<CommitLine | undefined> {
   let first: CommitLine | undefined
-  for (const place of [folder, dirname(fileURLToPath(import.meta.url))]) {
-    const line = await readCommitLine(place)
+  for (const repositoryFolder of [folder, dirname(fileURLToPath(import.meta.url))]) {
+    const line = await readCommitLine(repositoryFolder)
     if (line?.commits.some(({ sha }) => shas.has(sha))) return line
     first ??= line
   }
@@ -124,25 +129,31 @@ async function sinceOf(
   )
 }
 
-function metricsNamed(names: readonly string[], known: readonly Quantity[]): Quantity[] {
-  const ids = known.map(({ id }) => id)
+function metricsNamed(names: readonly string[], availableMetrics: readonly Quantity[]): Quantity[] {
+  const ids = availableMetrics.map(({ id }) => id)
   return [...new Set(names.map(currentName))].map((name) => {
-    const found = known.find(({ id }) => id === name)
-    if (found !== undefined) return found
-    const near = closest(name, ids)
+    const metric = availableMetrics.find(({ id }) => id === name)
+    if (metric !== undefined) return metric
+    const closestName = closest(name, ids)
     return refuse(
       `unknown metric ${name}`,
-      near === undefined ? `Available metrics: ${ids.join(', ')}.` : `Did you mean ${near}?`,
+      closestName === undefined
+        ? `Available metrics: ${ids.join(', ')}.`
+        : `Did you mean ${closestName}?`,
     )
   })
 }
 
 async function nothingRecorded(options: HistoryOptions): Promise<UserError> {
   const { resultsDir, scenario, folder } = options
-  const what = scenario === undefined ? 'complete runs' : `complete runs of scenario ${scenario}`
-  const theirs = await implementationIn(folder)
-  const run = theirs === undefined ? 'swimbench run' : `swimbench run ${theirs.name}@.`
-  return new UserError(`there are no ${what} in ${resultsDir}`, {
+  const runsText =
+    scenario === undefined ? 'complete runs' : `complete runs of scenario ${scenario}`
+  const localImplementation = await implementationIn(folder)
+  const run =
+    localImplementation === undefined
+      ? 'swimbench run'
+      : `swimbench run ${localImplementation.name}@.`
+  return new UserError(`there are no ${runsText} in ${resultsDir}`, {
     suggestion:
       scenario === undefined
         ? `Record a run: ${run} --duration 30s`
@@ -186,11 +197,14 @@ export function idNamed(argument: string, { runs }: RecordedRuns): string {
   const path = resolve(argument.replace(new RegExp(`/${RUN_FILE}$`), ''))
   const exact = runs.find(({ id, folder }) => id === argument || resolve(folder) === path)
   const matching = exact === undefined ? runs.filter(({ id }) => id.startsWith(argument)) : [exact]
-  const [only] = matching
-  if (only === undefined) {
+  const [firstMatch] = matching
+  if (firstMatch === undefined) {
     refuse(`no matching complete run is named ${argument}`, 'See `swimbench report`.')
   }
-  if (matching.length === 1) return only.id
-  const some = matching.slice(0, 5).map(({ id }) => id)
-  refuse(`${argument} matches ${matching.length} runs`, `Use a longer prefix: ${some.join(', ')}`)
+  if (matching.length === 1) return firstMatch.id
+  const exampleIds = matching.slice(0, 5).map(({ id }) => id)
+  refuse(
+    `${argument} matches ${matching.length} runs`,
+    `Use a longer prefix: ${exampleIds.join(', ')}`,
+  )
 }

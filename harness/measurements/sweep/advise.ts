@@ -53,23 +53,27 @@ const REAL_MEMBERS_MAX = 32
 const SEARCH_FLAGS = /^--(?:advise|false-deaths|runs|seed|out|nodes|duration|scenario|crashes)$/
 
 /** Ends the search when its runs are interrupted or fail. */
-class Stopped extends Error {}
+class SearchStopped extends Error {}
 
 export async function adviseSubject(
-  asked: AdviceRequest,
+  adviceRequest: AdviceRequest,
   request: SweepRequest,
 ): Promise<MeasuredSweep> {
-  const search = await searchOf(asked)
+  const search = await searchOf(adviceRequest)
   const { wish, options } = search
   const pointOf = (batch: Batch): Point => plannedPoint(batch, search, request.args)
-  const first = pointOf({ candidate: undefined, stage: 'search', runs: 1 })
-  const own = {
+  const firstPoint = pointOf({ candidate: undefined, stage: 'search', runs: 1 })
+  const searchPlan = {
     command: 'simulate' as const,
     wish,
-    points: request.resumed?.plan.points ?? [first],
+    points: request.resumed?.plan.points ?? [firstPoint],
   }
-  const state = { isOver: false, runs: asked.runs ?? request.resumed?.plan.search?.runs }
-  const survey = await openSweep({ ...own, search: state }, request, await conditionsOf([options]))
+  const state = { isOver: false, runs: adviceRequest.runs ?? request.resumed?.plan.search?.runs }
+  const survey = await openSweep(
+    { ...searchPlan, search: state },
+    request,
+    await conditionsOf([options]),
+  )
   request.observer.note(`${SEARCH_METHOD}.`)
   await using executor = request.executor ?? (await simulationExecutor())
   const { points } = survey.plan
@@ -79,20 +83,20 @@ export async function adviseSubject(
     const indexes = batches.map((batch) => addPoint(pointOf(batch), points))
     await writeSurveyPlan(survey)
     const runs: (RunOptions | undefined)[] = points.map(() => undefined)
-    for (const [at, batch] of batches.entries())
-      runs[indexes[at] ?? 0] ??= await runOf(batch, search)
+    for (const [position, batch] of batches.entries())
+      runs[indexes[position] ?? 0] ??= await runOf(batch, search)
     const stored = async (): Promise<readonly RunRecord[][]> => {
-      const all = (await surveyedPoints(survey)).points
-      return indexes.map((index) => [...(all[index]?.records ?? [])])
+      const allPoints = (await surveyedPoints(survey)).points
+      return indexes.map((index) => [...(allPoints[index]?.records ?? [])])
     }
     const before = await stored()
-    if (batches.some((batch, at) => (before[at]?.length ?? 0) < batch.runs)) {
+    if (batches.some((batch, position) => (before[position]?.length ?? 0) < batch.runs)) {
       request.observer.note(progressText(batches, search))
       problems = await runSweep(survey, runs, { ...request, executor }, ({ isStored }) =>
         isStored ? undefined : {},
       )
     }
-    if (problems.length > 0 || request.signal.aborted) throw new Stopped()
+    if (problems.length > 0 || request.signal.aborted) throw new SearchStopped()
     return (await stored())[0]?.slice(0, batches[0]?.runs) ?? []
   }
 
@@ -101,25 +105,30 @@ export async function adviseSubject(
     survey.plan.search = { ...state, isOver: true, advised: advised && labelOf(advised, search) }
     await writeSurveyPlan(survey)
   } catch (error) {
-    if (!(error instanceof Stopped)) throw error
+    if (!(error instanceof SearchStopped)) throw error
   }
   return { survey, problems }
 }
 
-async function searchOf(asked: AdviceRequest): Promise<Search> {
-  const { program, nodes, weather = {} } = asked.options
+async function searchOf(adviceRequest: AdviceRequest): Promise<Search> {
+  const { program, nodes, weather = {} } = adviceRequest.options
   const library = program.name
   if (!isAdvisable(library)) {
     refuse(`--advise does not know the settings of ${library}`, 'Compare settings with --sweep.')
   }
-  if (asked.wish.withinS === 0) refuse('--advise must be above zero', 'Example: --advise 15s')
-  const { name, crashMs } = await plannedScenario(asked.options)
+  if (adviceRequest.wish.withinS === 0)
+    refuse('--advise must be above zero', 'Example: --advise 15s')
+  const { name, crashMs } = await plannedScenario(adviceRequest.options)
   if (crashMs === undefined) {
     refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')
   }
   const { loss = 0, delayMs = 0, jitterMs = 0 } = weather
   if (loss === 1) refuse('no settings can work at --loss 100%', 'Lower --loss.')
-  return { ...asked, library, cluster: { members: nodes, loss, delayMs: delayMs + jitterMs } }
+  return {
+    ...adviceRequest,
+    library,
+    cluster: { members: nodes, loss, delayMs: delayMs + jitterMs },
+  }
 }
 
 /** Adds the point to the plan or, if it is already there, raises its number of runs. Returns its index. */
@@ -127,18 +136,18 @@ function addPoint(point: Point, points: Point[]): number {
   const index = points.findIndex(
     ({ role }) => role?.label === point.role?.label && role?.stage === point.role?.stage,
   )
-  const known = points[index]
-  if (known === undefined) {
+  const existingPoint = points[index]
+  if (existingPoint === undefined) {
     const seedOffset = point.role?.stage === 'confirmation' ? points.length * SEEDS_PER_STAGE : 0
     return points.push({ ...point, seedOffset }) - 1
   }
-  if (JSON.stringify(known.settings) !== JSON.stringify(point.settings)) {
+  if (JSON.stringify(existingPoint.settings) !== JSON.stringify(point.settings)) {
     refuse(
       'this search was started by another version of swimbench, which tried different settings',
       'Start again without --resume.',
     )
   }
-  known.rounds = Math.max(known.rounds ?? 0, point.rounds ?? 0)
+  existingPoint.rounds = Math.max(existingPoint.rounds ?? 0, point.rounds ?? 0)
   return index
 }
 
@@ -154,7 +163,10 @@ function plannedPoint(
   if (candidate === undefined || stage !== 'confirmation') return point
   const swimbench = [realCommand(settings, search, args)]
   const lines = Object.entries({ ...candidate.configurations, swimbench })
-  return { ...point, inOtherWords: Object.fromEntries(lines.map(([key, own]) => [key, [...own]])) }
+  return {
+    ...point,
+    inOtherWords: Object.fromEntries(lines.map(([key, texts]) => [key, [...texts]])),
+  }
 }
 
 /** A checkout may have other defaults than the releases. */
@@ -187,7 +199,7 @@ function realCommand(
     ...(Object.hasOwn(SCENARIOS, scenario) ? ['--crashes', '10'] : ['--duration', '2m']),
     ...['--nodes', String(Math.min(cluster.members, REAL_MEMBERS_MAX))],
     ...flags.filter(
-      (word, at) => ![word, flags[at - 1] ?? ''].some((one) => SEARCH_FLAGS.test(one)),
+      (word, position) => ![word, flags[position - 1] ?? ''].some((one) => SEARCH_FLAGS.test(one)),
     ),
     ...Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]),
   ]

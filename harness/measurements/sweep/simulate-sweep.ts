@@ -65,15 +65,15 @@ export async function advise(
     const message = `no settings let all ${options.nodes} members detect a crash within the target time`
     refuse(message, 'Allow more time, as in --advise 5s.')
   }
-  const begun = request.resumed?.plan.points ?? [pointOf(first.candidate, first.runs)]
-  const own = { command: 'simulate' as const, wish, points: begun }
-  const survey = await openSweep(own, request, await conditionsOf([options]))
+  const initialPoints = request.resumed?.plan.points ?? [pointOf(first.candidate, first.runs)]
+  const searchPlan = { command: 'simulate' as const, wish, points: initialPoints }
+  const survey = await openSweep(searchPlan, request, await conditionsOf([options]))
   observer.note(`${ADVICE_RULE}.`)
   await using executor = request.executor ?? (await simulationExecutor())
   for (const { points } = survey.plan; ; await writeSurveyPlan(survey)) {
     const runs = points.map((point) => {
       const { preset, protocol } =
-        candidates.find((candidate) => isSame(candidate, point)) ??
+        candidates.find((candidate) => haveSameSettings(candidate, point)) ??
         refuse(
           'this search was started by another version of swimbench, which tried different settings',
           'Start again without --resume.',
@@ -84,12 +84,13 @@ export async function advise(
     if (sweep.problems.length > 0 || signal.aborted) return sweep
     const measured = measuredPoints((await surveyedPoints(survey)).points)
     const recordsOf = (candidate: AdvisableSettings) =>
-      measured.find((point) => isSame(candidate, point))?.records ?? []
+      measured.find((point) => haveSameSettings(candidate, point))?.records ?? []
     const next = nextTrial(candidates, recordsOf, wish, rounds)
     const last = measured.at(-1)
-    if (last && !(next && isSame(next.candidate, last))) observer.note(standingText(last, wish))
+    if (last && !(next && haveSameSettings(next.candidate, last)))
+      observer.note(standingText(last, wish))
     if (next === undefined) return sweep
-    const index = points.findIndex((point) => isSame(point, next.candidate))
+    const index = points.findIndex((point) => haveSameSettings(point, next.candidate))
     points[index === -1 ? points.length : index] = pointOf(next.candidate, next.runs)
   }
 }
@@ -100,8 +101,8 @@ async function simulate(
   request: SweepRequest & { readonly executor: Executor },
 ): Promise<MeasuredSweep> {
   // A search compares its points only at the end.
-  const shown = survey.plan.wish ? [] : survey.plan.points
-  const interim = shown.map((point) => ({ ...point, records: [] as RunRecord[] }))
+  const displayedPoints = survey.plan.wish ? [] : survey.plan.points
+  const interim = displayedPoints.map((point) => ({ ...point, records: [] as RunRecord[] }))
   const figures = () => (interim.some(({ records }) => records[0]) ? surveyFigures(interim) : [])
   const problems = await runSweep(
     survey,
@@ -135,7 +136,7 @@ export async function conditionsOf(options: readonly RunOptions[]): Promise<Cond
   }
 }
 
-function isSame(one: Pick<Point, 'settings'>, other: Pick<Point, 'settings'>): boolean {
+function haveSameSettings(one: Pick<Point, 'settings'>, other: Pick<Point, 'settings'>): boolean {
   return isDeepStrictEqual(one.settings, other.settings)
 }
 
@@ -155,7 +156,7 @@ type AdvisableSettings = Candidate & {
 const PROFILES = ['wan', 'lan', 'local'] as const
 const PROBE_INTERVALS_MS = [5000, 2000, 1000, 500, 200, 100]
 /** Multiples of the probe interval. */
-const SUSPICIONS = [12, 8, 6, 5, 4, 3, 2]
+const SUSPICION_MULTIPLES = [12, 8, 6, 5, 4, 3, 2]
 
 /**
  * The settings that `--advise` tries, in order: first the presets of memberlist and Serf, then by increasing traffic,
@@ -164,12 +165,12 @@ const SUSPICIONS = [12, 8, 6, 5, 4, 3, 2]
  */
 export function candidatesFor(members: number, withinMs: number): AdvisableSettings[] {
   const profiles = PROFILES.map(profile)
-  const others = PROBE_INTERVALS_MS.flatMap(suspicionsAt).filter(
+  const customCandidates = PROBE_INTERVALS_MS.flatMap(suspicionsAt).filter(
     ({ protocol }) => !profiles.some((one) => isDeepStrictEqual(one.protocol, protocol)),
   )
-  return [...profiles, ...others].filter(
+  return [...profiles, ...customCandidates].filter(
     ({ protocol }) =>
-      configProblems(protocol).length === 0 && soonestMs(protocol, members) < withinMs,
+      configProblems(protocol).length === 0 && bestCaseDetectionMs(protocol, members) < withinMs,
   )
 }
 
@@ -179,7 +180,7 @@ function profile(preset: (typeof PROFILES)[number]): AdvisableSettings {
 
 function suspicionsAt(probeIntervalMs: number): AdvisableSettings[] {
   const interval = writeDuration(probeIntervalMs)
-  return SUSPICIONS.map((multiple) => {
+  return SUSPICION_MULTIPLES.map((multiple) => {
     const suspicionMs = multiple * probeIntervalMs
     const protocol = configure('lan', { probeIntervalMs, suspicionMs })
     const changed = { 'probe-interval': interval, suspicion: writeDuration(suspicionMs) }
@@ -188,11 +189,15 @@ function suspicionsAt(probeIntervalMs: number): AdvisableSettings[] {
 }
 
 /** The best-case detection time: one failed probe, and then the suspicion timeout with all confirmations. */
-function soonestMs(protocol: ProtocolConfig, members: number): number {
+function bestCaseDetectionMs(protocol: ProtocolConfig, members: number): number {
   return protocol.probeIntervalMs + suspicionTimeoutMs(protocol, members, members)
 }
 
-const DEFAULTS = { wan: 'DefaultWANConfig', lan: 'DefaultLANConfig', local: 'DefaultLocalConfig' }
+const GO_CONFIG_FUNCTIONS = {
+  wan: 'DefaultWANConfig',
+  lan: 'DefaultLANConfig',
+  local: 'DefaultLocalConfig',
+}
 
 /** The same settings as lines of configuration for swimbench, memberlist and Serf. */
 export function inOtherWords(advisable: AdvisableSettings): Record<string, string[]> {
@@ -206,7 +211,7 @@ export function inOtherWords(advisable: AdvisableSettings): Record<string, strin
   return {
     swimbench: [`swimbench run ${flags.join(' ')}`],
     memberlist: [
-      `config := memberlist.${DEFAULTS[preset]}()`,
+      `config := memberlist.${GO_CONFIG_FUNCTIONS[preset]}()`,
       ...changed.map((option) => `config.${option}`),
     ],
     // The Serf agent only has profiles; the library has memberlist's options.

@@ -120,7 +120,7 @@ export async function measureSweep(
   const programs = builds.flatMap(({ build }) => build?.program ?? [])
   const trialOptions = options.map((common, index) => {
     const { program, settings } = builds[index]?.build ?? {}
-    // Other programs need a host each, and then our agent must not have a shorter path.
+    // Other programs need a virtual host each. The built-in agent uses the same network, so it has no shorter path.
     return (
       program && {
         ...common,
@@ -137,8 +137,8 @@ export async function measureSweep(
     { ...request, executor },
     (result, position) => {
       const { trial, record, problem, isStored } = result
-      const found = problem?.message ?? (record && detectionText(record))
-      const line = `${position.finished} of ${position.planned}  ${trial.label}: ${found}${timeLeft(position)}`
+      const resultText = problem?.message ?? (record && detectionText(record))
+      const line = `${position.finished} of ${position.planned}  ${trial.label}: ${resultText}${timeLeft(position)}`
       return isStored ? undefined : { line }
     },
   )
@@ -148,11 +148,11 @@ export async function measureSweep(
 
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
-  own: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search'>,
+  planFields: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search'>,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {
-  const id = resumed?.plan.id ?? newId(own.command === 'simulate' ? 'simulate' : 'survey')
+  const id = resumed?.plan.id ?? newId(planFields.command === 'simulate' ? 'simulate' : 'survey')
   const plan: SurveyPlan = storable({
     schemaVersion: 1,
     id,
@@ -163,7 +163,7 @@ export async function openSweep(
       : owner && { sides: owner.invocation.args, input: owner.invocation.input },
     seed: seed ?? resumed?.plan.seed ?? randomInt(2 ** 32),
     rounds,
-    ...own,
+    ...planFields,
   })
   if (resumed !== undefined) refuseChanges(id, changesTo(resumed.plan, plan))
   const survey = { folder: resumed?.folder ?? join(resultsDir, id), plan }
@@ -179,16 +179,23 @@ export async function runSweep(
   request: SweepRequest & { readonly executor: Executor },
   view: (result: TrialResult<SweepTrial>, position: Position) => StepView | undefined,
 ): Promise<string[]> {
-  const most = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
-  const order = shuffledRounds([...plan.points.entries()], most, plan.seed)
+  const maxRounds = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
+  const order = shuffledRounds([...plan.points.entries()], maxRounds, plan.seed)
   const groups = order.flatMap(
     ({ item: [point, { side, settings, seedOffset = 0, role }], round }): SweepTrial[][] => {
-      const own = options[point]
-      if (own === undefined || round > roundsOf(plan, point)) return []
+      const pointOptions = options[point]
+      if (pointOptions === undefined || round > roundsOf(plan, point)) return []
       const label =
         role?.label ?? [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
       const trial = { name: surveyRunName(point + 1, round), label, arm: `${point}`, point }
-      return [[{ ...trial, options: { ...own, seed: seedOf(plan.seed, seedOffset + round - 1) } }]]
+      return [
+        [
+          {
+            ...trial,
+            options: { ...pointOptions, seed: seedOf(plan.seed, seedOffset + round - 1) },
+          },
+        ],
+      ]
     },
   )
   const problems: string[] = []
@@ -204,14 +211,14 @@ export async function runSweep(
 /** A simulation may be extended with more runs, and a search for settings may also be cut short. */
 function changesTo(before: SurveyPlan, now: SurveyPlan): string[] {
   const mayChange = now.command === 'simulate' && (now.wish || now.rounds >= before.rounds)
-  const decisive = ({ seed, rounds, wish, points }: SurveyPlan) => ({
+  const resumeConditions = ({ seed, rounds, wish, points }: SurveyPlan) => ({
     seed,
     wish,
     runs: mayChange ? undefined : rounds,
     points: points.map(({ side, settings }) => ({ side, ...settings })),
   })
   return [
-    ...differences(decisive(before), decisive(now)),
+    ...differences(resumeConditions(before), resumeConditions(now)),
     ...before.points.flatMap(({ side, checkout }, index) => {
       const current = now.points[index]?.checkout
       return !checkout || checkout === current
@@ -248,16 +255,18 @@ async function buildPoints(
 }
 
 function detectionText(record: RunRecord): string {
-  const known = record.detection.flatMap(({ allDeadS }) => allDeadS ?? [])
-  const longest =
-    known.length === 0 ? '' : `, full detection within ${formatDuration(Math.max(...known))}`
+  const detectionTimesS = record.detection.flatMap(({ allDeadS }) => allDeadS ?? [])
+  const longestText =
+    detectionTimesS.length === 0
+      ? ''
+      : `, full detection within ${formatDuration(Math.max(...detectionTimesS))}`
   const deaths = healthyDeaths(record)
-  const wrong = deaths === null ? '' : `, ${deaths} healthy declared dead`
-  return `${known.length} of ${record.detection.length} crashes${longest}${wrong}`
+  const falseDeathsText = deaths === null ? '' : `, ${deaths} healthy declared dead`
+  return `${detectionTimesS.length} of ${record.detection.length} crashes${longestText}${falseDeathsText}`
 }
 
 export type WrittenSurvey = WrittenReport & {
-  /** Runs that missed a threshold. */
+  /** The number of runs that missed a threshold. */
   readonly missed: number
   /** The value of `--json`. */
   readonly summary: SurveySummary
@@ -275,7 +284,7 @@ export type SurveySummary = {
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   readonly invalidRuns?: InvalidRuns
-  /** The points of which a member exited or hung. */
+  /** The points in whose runs a member exited or hung. */
   readonly failures?: readonly (Pick<SurveyPoint, 'side' | 'settings'> & FailureCount)[]
   /** Only with `--advise`; null if no settings meet the goal. */
   readonly advice?: Advised | null | undefined
@@ -292,16 +301,16 @@ type Advised = Pick<SurveyPoint, 'settings' | 'inOtherWords'> & {
 
 export async function finishSweep(
   { survey, problems }: MeasuredSweep,
-  wanted: Parameters<typeof writeSurvey>[2],
+  reportOptions: Parameters<typeof writeSurvey>[2],
 ): Promise<WrittenSurvey & MeasuredSweep & { readonly result: SurveySummary }> {
-  const written = await writeSurvey(survey, problems, wanted)
+  const written = await writeSurvey(survey, problems, reportOptions)
   return { ...written, result: written.summary, survey, problems }
 }
 
 export async function writeSurvey(
   { folder, plan }: StoredSurvey,
   problems: readonly string[],
-  wanted: Destinations & { readonly isInterrupted?: boolean } = {},
+  reportOptions: Destinations & { readonly isInterrupted?: boolean } = {},
 ): Promise<WrittenSurvey> {
   const { points, invalidRuns } = await surveyedPoints({ folder, plan })
   const failing = points.flatMap(({ side, settings, failures }) =>
@@ -313,26 +322,28 @@ export async function writeSurvey(
     if (invalidRunWarnings(invalidRuns).length === 0)
       throw interrupted('interrupted before a run was finished')
   }
-  const planned = wanted.isInterrupted === true ? plannedRuns(plan) : undefined
+  const planned = reportOptions.isInterrupted === true ? plannedRuns(plan) : undefined
   const reasons = new Map(plan.points.map(({ side, unavailable }) => [side, unavailable]))
   const skipped = [...reasons].flatMap(([side, reason]) => (reason ? [{ side, reason }] : []))
   const document = surveyDocument({ ...plan, points, planned, skipped, invalidRuns })
-  const written = await writeReport(document, folder, wanted)
+  const written = await writeReport(document, folder, reportOptions)
   await writeCharts(folder, allCharts(document.blocks), 'charts/')
   const files = [...written.files, { label: 'runs', path: folder }]
   const records = points.flatMap((point) => point.records)
   const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
   const summary = {
     id: plan.id,
-    points: measuredPoints(points).map(({ side, settings, figures, records: own, role }) => {
-      return {
-        side,
-        settings,
-        runs: own.map(({ id }) => id),
-        figures,
-        ...(role && { stage: role.stage }),
-      }
-    }),
+    points: measuredPoints(points).map(
+      ({ side, settings, figures, records: pointRecords, role }) => {
+        return {
+          side,
+          settings,
+          runs: pointRecords.map(({ id }) => id),
+          figures,
+          ...(role && { stage: role.stage }),
+        }
+      },
+    ),
     invalidRuns,
     ...(failing.length > 0 && { failures: failing }),
     ...(skipped.length > 0 && { skipped }),
@@ -348,9 +359,9 @@ function adviceIn(
 ): Advised | null {
   const implementation = points[0]?.side ?? ''
   if (search !== undefined) {
-    const { advised: found, defaults } = libraryAdvice(points, wish, search)
-    if (found === undefined) return null
-    const { settings, standing, inOtherWords, metrics } = found
+    const { advised: advice, defaults } = libraryAdvice(points, wish, search)
+    if (advice === undefined) return null
+    const { settings, standing, inOtherWords, metrics } = advice
     return {
       settings,
       standing,

@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { storable } from '../../../harness/experiment/storage.ts'
-import { Measurement } from '../../../harness/library/measurement.ts'
+import { MeasurementHandle } from '../../../harness/library/measurement.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const MASKED = storable('member --token=hunter2hunter2')
@@ -15,7 +15,10 @@ async function resumed(stored: object, args: string[] = [], input = {}, hasOwnPl
   writeFileSync(join(folder.path, 'experiment.json'), JSON.stringify(manifest))
   const kind = { command: 'compare', options: {}, find: async () => folder.path, hasOwnPlan }
   try {
-    await using measurement = await Measurement.open(kind, args, { resume: 'latest', ...input })
+    await using measurement = await MeasurementHandle.open(kind, args, {
+      resume: 'latest',
+      ...input,
+    })
     assert.equal(readdirSync(folder.path).length, 2)
     return measurement.invocation
   } finally {
@@ -69,8 +72,12 @@ test('every argument and option with credentials must be given again', async () 
 
 test('a new measurement stores pinned values, and locks its folder against other calls only', async () => {
   await using folder = await temporaryFolder()
-  await using first = await Measurement.open({} as never, ['a'], { seed: 1, nodes: 4, out: '.' })
-  await using second = await Measurement.open({} as never, [], {})
+  await using first = await MeasurementHandle.open({} as never, ['a'], {
+    seed: 1,
+    nodes: 4,
+    out: '.',
+  })
+  await using second = await MeasurementHandle.open({} as never, [], {})
   first.pin({ seed: 7 })
   assert.deepEqual(first.invocation, { args: ['a'], input: { seed: 7, nodes: 4 } })
   await first.lock(folder.path)

@@ -5,7 +5,7 @@ import { foldersOf } from '../../../records/store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'
 
-type Diffed = {
+type DiffResult = {
   readonly files: readonly string[]
   readonly diffs: readonly Pick<
     ProfileDiff,
@@ -13,7 +13,7 @@ type Diffed = {
   >[]
 }
 
-const CAPTURE =
+const BASELINE_HELP =
   'The baseline: a capture id or id prefix, "latest", a capture directory, or a profile file.'
 
 export default class FlamegraphDiff extends ReportCommand {
@@ -28,7 +28,7 @@ export default class FlamegraphDiff extends ReportCommand {
     },
   ]
   static override args = {
-    before: Args.string({ description: CAPTURE, required: true, ignoreStdin: true }),
+    before: Args.string({ description: BASELINE_HELP, required: true, ignoreStdin: true }),
     after: Args.string({
       description: 'The capture or file to compare with the baseline.',
       required: true,
@@ -47,7 +47,7 @@ export default class FlamegraphDiff extends ReportCommand {
     out: outFlag,
   }
 
-  override async run(): Promise<Diffed> {
+  override async run(): Promise<DiffResult> {
     const { args, flags } = await this.parse(FlamegraphDiff)
     const { diffStored } = await import('../../../inspect/profiling/diff-stored.ts')
     const { profileDiffDocument } = await import(
@@ -61,9 +61,9 @@ export default class FlamegraphDiff extends ReportCommand {
     const pages = files.map((path) => ({ label: 'file', path }))
     for (const diff of diffs) await this.show(profileDiffDocument(diff), pages)
     if (flags.open && files[0] !== undefined) await this.openPage(files[0])
-    const kept = diffs.map(({ title, kind, measure, before, after, functions }) => {
+    const summaries = diffs.map(({ title, kind, measure, before, after, functions }) => {
       return { title, kind, measure, before, after, functions }
     })
-    return { files, diffs: kept }
+    return { files, diffs: summaries }
   }
 }

@@ -38,11 +38,15 @@ export default class Flamegraph extends CaptureCommand {
   override async run(): Promise<CaptureRecord | FileResult> {
     const { args, flags } = await this.parse(Flamegraph)
     const values = valuesOf(profileOptions, flags)
-    const named = await captureArgumentFrom(args.address, values, givenNames(profileOptions, flags))
-    if ('file' in named) return this.#drawFile(named.file, values)
+    const source = await captureArgumentFrom(
+      args.address,
+      values,
+      givenNames(profileOptions, flags),
+    )
+    if ('file' in source) return this.#drawFile(source.file, values)
     const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
     return this.capture(values.open, async (signal, observer) =>
-      recordProfile(profileOptionsFrom(values, named.request, signal), observer),
+      recordProfile(profileOptionsFrom(values, source.request, signal), observer),
     )
   }
 

@@ -5,7 +5,7 @@ import { foldersOf } from '../../../records/store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'
 
-const CAPTURE =
+const BASELINE_HELP =
   'The baseline: a capture id or id prefix, "latest", a capture directory, or an strace file.'
 
 export default class TraceSyscallsDiff extends ReportCommand {
@@ -21,7 +21,7 @@ export default class TraceSyscallsDiff extends ReportCommand {
     },
   ]
   static override args = {
-    a: Args.string({ description: CAPTURE, required: true, ignoreStdin: true }),
+    a: Args.string({ description: BASELINE_HELP, required: true, ignoreStdin: true }),
     b: Args.string({
       description: 'The capture or file to compare with the baseline.',
       required: true,

@@ -26,7 +26,7 @@ async function exitCodeOf(type: { prototype: object }, call: (command) => Promis
 
 const performed = (outcome: object, isAborted = false) =>
   exitCodeOf(LibraryCommand, (command) =>
-    command.perform({ quiet: true }, async (_, session) => {
+    command.performAndReport({ quiet: true }, async (_, session) => {
       if (isAborted) Object.defineProperty(session, 'signal', { value: AbortSignal.abort() })
       return outcome
     }),
