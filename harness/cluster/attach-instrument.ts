@@ -4,19 +4,19 @@ import { nowNs } from '../machine/now-ns.ts'
 import type { TimeWindow } from './packets/probe-log.ts'
 
 /** A tool that is watching processes. Disposing of it releases them. */
-export interface Watch<Seen> extends AsyncDisposable {
+export interface Watch<Result> extends AsyncDisposable {
   /** Set when the target is the tool itself, which has started the process that it watches. */
   readonly childPid?: number
   /** Set when the tool or the target has ended by itself, so that there is nothing more to wait for. */
   readonly ended?: 'tool' | 'target' | undefined
-  /** Releases the processes and returns what the tool saw. */
-  stop(): Promise<Seen>
+  /** Releases the processes and returns the tool's result. */
+  stop(): Promise<Result>
 }
 
-export interface Attached<Seen> extends AsyncDisposable {
-  readonly watch: Omit<Watch<Seen>, 'stop'>
+export interface Attached<Result> extends AsyncDisposable {
+  readonly watch: Omit<Watch<Result>, 'stop'>
   /** The window lasts from when the tool had attached until this call. */
-  detach(): Promise<{ readonly seen: Seen; readonly window: TimeWindow }>
+  detach(): Promise<{ readonly seen: Result; readonly window: TimeWindow }>
 }
 
 /** One member, or several that one tool watches together. */
@@ -27,10 +27,10 @@ export type Instrumented = {
 }
 
 /** If the member has exited, the error says so instead of blaming the tool. */
-export async function attachInstrument<Seen>(
+export async function attachInstrument<Result>(
   member: Instrumented,
-  instrument: (pids: readonly number[]) => Promise<Watch<Seen>>,
-): Promise<Attached<Seen>> {
+  instrument: (pids: readonly number[]) => Promise<Watch<Result>>,
+): Promise<Attached<Result>> {
   const pids = member.pids()
   const requireAlive = (): void => {
     if (!member.isAlive()) throw endedMeanwhile(pids[0] ?? 0)

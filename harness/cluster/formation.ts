@@ -51,12 +51,13 @@ export async function awaitFormation(
     return atNs !== undefined || cluster.brokenBy !== undefined
   }
   await cluster.until(isDecided, deadlineMs, AbortSignal.any([signal, networkLost]))
-  if (networkLost.aborted) return broken(networkLost.reason.message, networkLost.reason.suggestion)
+  if (networkLost.aborted)
+    return brokenFormation(networkLost.reason.message, networkLost.reason.suggestion)
   if (cluster.brokenBy !== undefined && !signal.aborted) {
     // A member that reported a fatal error is about to exit. Stopping it now would hide its exit code.
     const hasEnded = (): boolean => cluster.failure?.process.condition !== 'running'
     await cluster.until(hasEnded, EXIT_MS_MAX, signal)
-    return explainBreak(cluster, forming)
+    return explainFailure(cluster, forming)
   }
   if (atNs !== undefined) return { kind: 'converged', atNs }
   const { description, advice = null } = describeViews(cluster.views, cluster.running)
@@ -82,22 +83,22 @@ export function formationError({ message, advice }: Warning, files: string): Use
   return new UserError(message, { suggestion: parts.trim() })
 }
 
-function explainBreak(cluster: ProcessCluster, { program, protocol, cpu }: Forming): Formation {
+function explainFailure(cluster: ProcessCluster, { program, protocol, cpu }: Forming): Formation {
   const { failure, brokenBy = '', startError } = cluster
   if (failure?.code !== 'join-failed' || !program.isOurs) {
-    return broken(brokenBy, startError?.suggestion)
+    return brokenFormation(brokenBy, startError?.suggestion)
   }
   // The agent's own message suggests a wrong name or key, but all agents of a cluster get the same ones.
   const timeout = `agent ${failure.agent} could not join within ${protocol.joinTimeoutMs / 1000} s`
   if (cpu.saturation === undefined) {
     const advice = 'Raise --join-timeout, and check that members reach each other over TCP and UDP.'
-    return broken(timeout, advice)
+    return brokenFormation(timeout, advice)
   }
   const load = describeLoad(cpu.saturation)
-  return broken(`${timeout}, probably because of CPU saturation (${load})`, REDUCE_LOAD)
+  return brokenFormation(`${timeout}, probably because of CPU saturation (${load})`, REDUCE_LOAD)
 }
 
-function broken(reason: string, advice: string | null = null): Formation {
+function brokenFormation(reason: string, advice: string | null = null): Formation {
   const message = `the cluster did not form: ${reason}`
   return { kind: 'broken', problem: { code: NOT_FORMED, message, advice } }
 }

@@ -29,11 +29,11 @@ import { unreachedMembers } from './processes/member-pid.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
 
-type Needed = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
-type Derived = 'place' | 'addresses' | 'keyFile' | 'packetObserver' | 'environment'
+type RequiredOption = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
+type DerivedOption = 'place' | 'addresses' | 'keyFile' | 'packetObserver' | 'environment'
 
-export type ClusterSpec = Pick<ClusterOptions, Needed> &
-  Partial<Omit<ClusterOptions, Needed | Derived>> & {
+export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
+  Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
     /** Gives each member a host in a virtual network. By default only our agents do without one. */
     readonly isVirtual?: boolean
     /** Default: this machine. */
@@ -87,19 +87,19 @@ export async function startCluster(
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
   const { program, hosts, launch = {} } = spec
-  await using opened = new AsyncDisposableStack()
+  await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
   )
-  const { place, network, packetObserver } = await openNetwork(spec, probes, opened)
+  const { place, network, packetObserver } = await openNetwork(spec, probes, resources)
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = { ...(await spec.environment?.(place.reach)), ...launch.environment }
-  const keyFile = await openKey(spec, opened)
+  const keyFile = await openKey(spec, resources)
   if (program.build !== undefined) await hosts?.copyBuild(program.build)
   await hosts?.copyFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
-  const output = spec.outputPath && opened.use(new Capture(spec.outputPath))
+  const output = spec.outputPath && resources.use(new Capture(spec.outputPath))
   const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
 
   using cpu = new CpuDemand()
@@ -128,7 +128,7 @@ export async function startCluster(
     observer,
     output ? outputObserver(output) : {},
   )
-  opened.defer(() => stopMembers(cluster, launch))
+  resources.defer(() => stopMembers(cluster, launch))
 
   const deadlineMs = spec.convergenceMs ?? convergenceDeadlineMs(spec)
   if (cluster.startError === undefined) observer.started?.(cluster, deadlineMs, network)
@@ -140,7 +140,7 @@ export async function startCluster(
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
-  const kept = opened.move()
+  const ownedResources = resources.move()
   return {
     cluster,
     formation,
@@ -153,7 +153,7 @@ export async function startCluster(
       cluster.processes
         .toSorted((a, b) => (a.exit?.atNs ?? 0) - (b.exit?.atNs ?? 0))
         .flatMap(({ unexpectedExit }) => unexpectedExit ?? []),
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
   }
 }
 
@@ -167,14 +167,14 @@ type Network = {
 async function openNetwork(
   spec: ClusterSpec,
   probes: ProbeLog,
-  opened: AsyncDisposableStack,
+  resources: AsyncDisposableStack,
 ): Promise<Network> {
   const { program, hosts, packets, basePort, lastAddress, isVirtual = !program.isOurs } = spec
   const memberPort = basePort || undefined
   if (!isVirtual) {
     if (hosts !== undefined) return { place: hosts.place(memberPort) }
     if (lastAddress !== undefined) return { place: loopbackEndingAt(lastAddress) }
-    return { place: loopback(opened.use(await reserveDefaultPorts(basePort)).basePort) }
+    return { place: loopback(resources.use(await reserveDefaultPorts(basePort)).basePort) }
   }
   const decoder = packets && program.decoder?.()
   const { isOurs } = program
@@ -190,7 +190,7 @@ async function openNetwork(
         }
       : undefined,
   }
-  const network = opened.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
+  const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
   const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
   return { place, network, packetObserver }
 }
@@ -198,10 +198,10 @@ async function openNetwork(
 /** Only our agents read a key file. */
 async function openKey(
   { program, key, hosts }: ClusterSpec,
-  opened: AsyncDisposableStack,
+  resources: AsyncDisposableStack,
 ): Promise<string | undefined> {
   if (!program.isOurs || (key === false && hosts === undefined)) return undefined
-  return key || opened.use(await makeKeyFile()).path
+  return key || resources.use(await makeKeyFile()).path
 }
 
 async function stopMembers(cluster: ProcessCluster, { leftovers }: ToolLaunch): Promise<void> {

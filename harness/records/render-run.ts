@@ -64,12 +64,12 @@ export async function writeReport(
   const tables = { probes, changes, unanswered, accusers, evidence }
   const document = runDocument(record, { ...tables, syscalls })
   await writeWhole(folder, 'report.md', renderMarkdown(document))
-  const page = withFiles(document, filesBeside(folder, tracesFolder))
+  const page = withFiles(document, dataFileLinks(folder, tracesFolder))
   await writeWhole(folder, 'report.html', pageOf(page))
   await writeCharts(folder, runCharts(record, probes, changes), 'charts/')
 }
 
-function filesBeside(folder: string, tracesFolder: string): Link[] {
+function dataFileLinks(folder: string, tracesFolder: string): Link[] {
   const results = DATA_FILES.map(([name, label]) => ({ path: name, label }))
   const captures = CAPTURE_FILES.map(([name, label]) => {
     return { path: relative(folder, join(tracesFolder, name)), label }

@@ -84,8 +84,8 @@ export async function readMeasurements(
 }
 
 export async function isLog(name: string): Promise<boolean> {
-  const found = await stat(name).catch(() => undefined)
-  return found?.isFile() === true && extname(name) !== '.json'
+  const stats = await stat(name).catch(() => undefined)
+  return stats?.isFile() === true && extname(name) !== '.json'
 }
 
 async function runMeasurements(name: string, resultsDir: string): Promise<Measurements> {

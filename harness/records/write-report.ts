@@ -34,20 +34,24 @@ export async function writePage(path: string, document: Document): Promise<void>
   await writeWhole(dirname(path), basename(path), pageOf(document))
 }
 
-/** Each of `more` is written to `name` in the folder, and copied to its `path`. */
+/** Each of `extraFiles` is written to `name` in the folder, and copied to its `path`. */
 export async function writeReport(
   document: Document,
   folder: string,
   { html, markdown }: Destinations,
-  more: readonly (Output & { readonly name: string })[] = [],
+  extraFiles: readonly (Output & { readonly name: string })[] = [],
 ): Promise<WrittenReport> {
-  const all = [
+  const outputs = [
     { label: 'report', name: 'report.html', content: pageOf(document), path: html },
     { label: 'Markdown', name: 'report.md', content: renderMarkdown(document), path: markdown },
-    ...more,
+    ...extraFiles,
   ]
-  const own = all.map((file) => ({ ...file, path: join(folder, file.name) }))
-  return { ...(await writeOutputs([...own, ...all])), document, page: join(folder, 'report.html') }
+  const inFolder = outputs.map((file) => ({ ...file, path: join(folder, file.name) }))
+  return {
+    ...(await writeOutputs([...inFolder, ...outputs])),
+    document,
+    page: join(folder, 'report.html'),
+  }
 }
 
 export async function writeOutputs(

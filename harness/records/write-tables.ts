@@ -30,7 +30,7 @@ export async function writeTables(
     return { written: [{ path: join(to, 'metrics.txt'), about, rows }], problems: [] }
   }
   const { probes, views, problems } = await readRunData(folder)
-  const { rows: pings = [], problems: others } = await readUnanswered(folder)
+  const { rows: pings = [], problems: pingProblems } = await readUnanswered(folder)
   const written: WrittenTable[] = []
   for (const table of runTables({ record, probes, views, unanswered: pings })) {
     const name = `${table.name}.${format}`
@@ -42,7 +42,7 @@ export async function writeTables(
   if (record.world === 'simulated' && !hasDetails) return { written, problems: [ONLY_RECORDS] }
   const leftOut = record.warnings.filter(({ code }) => code === 'details-left-out')
   const samplingNotes = leftOut.map(({ message }) => `${record.id}: ${message}`)
-  return { written, problems: [...samplingNotes, ...problems, ...others] }
+  return { written, problems: [...samplingNotes, ...problems, ...pingProblems] }
 }
 
 async function parquetOf({ columns }: RunTable): Promise<Uint8Array> {

@@ -2,12 +2,12 @@
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { LaunchedProcess } from '../cluster/processes/launched-process.ts'
 
-type Adapted = Pick<LaunchedProcess, 'name'> &
+type AdaptedProcess = Pick<LaunchedProcess, 'name'> &
   Partial<Pick<LaunchedProcess, 'unmatchedDeadPattern' | 'adapterFailure'>>
 
 export function adapterWarnings(
   { detection }: Pick<RunRecord, 'detection'>,
-  processes: readonly Adapted[],
+  processes: readonly AdaptedProcess[],
 ): Warning[] {
   const failed = processes.find(({ adapterFailure }) => adapterFailure !== undefined)
   if (failed !== undefined) {

@@ -21,8 +21,8 @@ import { NETWORK_CALLS } from '../machine/tools/call-filter.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
 import { NEVER } from '../machine/wait.ts'
 import type { NetworkUsage } from '../network/messages.ts'
+import { openLiveStage } from './live/live-stage.ts'
 import { LiveView } from './live/live-view.ts'
-import { visit } from './live/visit.ts'
 import { awaitOpenCycles, awaitSamples } from './open-cycles.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
@@ -36,7 +36,7 @@ import { oldNewsS } from './recording/view-log.ts'
 import { type Witnessed, witnessedBy } from './recording/witnessed.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import type { RunPhases, RunState } from './run-phases.ts'
-import { perform } from './scenarios/perform.ts'
+import { executeScenario } from './scenarios/execute-scenario.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'
 import { stageOn } from './scenarios/stage.ts'
 
@@ -85,16 +85,16 @@ export class MeasuredRun {
   #isSampling = false
   readonly #faults = new FaultLog()
   /** The descriptions of the unexpected exits so far. */
-  readonly #ends = new Set<string>()
-  readonly #live: LiveView
+  readonly #exitDescriptions = new Set<string>()
+  readonly #liveView: LiveView
   readonly #cpuWaits = new CpuWaits(() => this.pids)
   /** Aborted when no member is left, the network has failed, or raw data cannot be written. */
-  readonly #broken = new AbortController()
+  readonly #abortOnFailure = new AbortController()
 
   constructor(options: RunOptions, monitor?: RunMonitor) {
     this.monitor = monitor
-    this.stop = AbortSignal.any([options.signal, this.#broken.signal])
-    const truth = {
+    this.stop = AbortSignal.any([options.signal, this.#abortOnFailure.signal])
+    const groundTruth = {
       outages: () => {
         const faults = this.faults()
         return [...outagesOf(faults), ...isolationsOf(faults, this.#cluster?.addresses ?? [])]
@@ -103,8 +103,8 @@ export class MeasuredRun {
       oldNewsS: oldNewsS(options),
     }
     const cpuWaitOf = (pid: number) => this.#cpuWaits.of(pid)
-    this.measurement = new Measurement({ ...truth, cpuWaitOf })
-    this.#live = new LiveView(options, truth)
+    this.measurement = new Measurement({ ...groundTruth, cpuWaitOf })
+    this.#liveView = new LiveView(options, groundTruth)
   }
 
   /** For live display. */
@@ -140,7 +140,7 @@ export class MeasuredRun {
     const { timeline } = this.measurement
     const note = (text: string) => observer?.note(text)
     timeline.isDetailed = scenario.scenario.needs?.includes('timeline') === true
-    captures.failed.catch(() => this.#broken.abort())
+    captures.failed.catch(() => this.#abortOnFailure.abort())
     return {
       note,
       report: (_process, line) => timeline.take(line),
@@ -148,25 +148,25 @@ export class MeasuredRun {
       event: (process, event) => {
         this.listener?.(process, event)
         this.measurement.take(process, event)
-        if (observer?.spectator && event.event === 'member') this.#live.hear(event)
+        if (observer?.spectator && event.event === 'member') this.#liveView.takeMemberEvent(event)
       },
       started: (cluster, deadlineMs, network) => {
-        this.#follow(cluster)
+        this.#trackCluster(cluster)
         this.monitor?.watch(() => (hosts === undefined ? this.pids : []), network?.pids)
         phases.enter('converging', deadlineMs)
       },
-      ended: (process) => this.#ended(process, note),
+      ended: (process) => this.#onProcessExit(process, note),
     }
   }
 
   /** From now on, progress and recovery times come from this cluster. */
-  #follow(cluster: Cluster): void {
+  #trackCluster(cluster: Cluster): void {
     this.#cluster = cluster
     cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
   }
 
   /** Measures a cluster of processes, unless it broke while forming. */
-  async perform(started: StartedCluster, parts: MeasuredRunParts) {
+  async measureIfFormed(started: StartedCluster, parts: MeasuredRunParts) {
     const { cluster, formation, network, packetObserver } = started
     this.warnings.push(...started.warnings)
     if (formation.kind === 'broken') return this.#result('failed', cluster)
@@ -175,7 +175,7 @@ export class MeasuredRun {
     }
     network?.failed.catch((error) => {
       this.warnings.push({ code: 'network-lost', message: messageOf(error), advice: null })
-      this.#broken.abort()
+      this.#abortOnFailure.abort()
     })
     return await this.measure(cluster, { ...parts, network, packetObserver })
   }
@@ -183,7 +183,7 @@ export class MeasuredRun {
   /** When this returns, all members are gone and their output has been read. */
   async measure(cluster: Cluster, parts: Parts) {
     const { options, phases } = parts
-    this.#follow(cluster)
+    this.#trackCluster(cluster)
     this.#isFormed = true
     await this.#applyConditions(cluster, options)
     await options.partner?.meet('formed')
@@ -193,15 +193,15 @@ export class MeasuredRun {
     await using tracer = await this.#attachTracer(cluster, parts)
     if (this.convergenceS !== null) this.monitor?.reset()
 
-    await this.#begin(cluster, parts)
+    await this.#beginMeasurement(cluster, parts)
     // Once an interactive run is measuring, Ctrl-C is a normal way to end it, like the Finish button.
     const isInteractive = parts.observer?.spectator?.finished !== undefined && !this.stop.aborted
-    const failure = isInteractive ? this.#broken.signal : this.stop
+    const failure = isInteractive ? this.#abortOnFailure.signal : this.stop
     const isComplete = await this.#runScenario(cluster, parts, failure)
-    await this.#end(cluster, parts, tracer)
+    await this.#endMeasurement(cluster, parts, tracer)
     if (isComplete) {
-      const waiting = { ...options, signal: failure }
-      this.unaccounted = await awaitOpenCycles(cluster, this.measurement, waiting)
+      const waitOptions = { ...options, signal: failure }
+      this.unaccounted = await awaitOpenCycles(cluster, this.measurement, waitOptions)
     }
 
     phases.enter('stopping')
@@ -218,11 +218,11 @@ export class MeasuredRun {
   }
 
   /** Applies the network conditions that hold for all packets until the end of the run. */
-  async #applyConditions(cluster: Cluster, { weather }: RunOptions): Promise<void> {
-    if (weather === undefined) return
-    const disturbance = await cluster.disturb?.(weather)
+  async #applyConditions(cluster: Cluster, { weather: conditions }: RunOptions): Promise<void> {
+    if (conditions === undefined) return
+    const disturbance = await cluster.disturb?.(conditions)
     const startedAtNs = disturbance?.atNs ?? cluster.nowNs()
-    for (const fault of packetFaults(weather))
+    for (const fault of packetFaults(conditions))
       this.#faults.add({ ...fault, startedAtNs }, disturbance)
   }
 
@@ -247,8 +247,8 @@ export class MeasuredRun {
     }
   }
 
-  /** Reads the members' counters and starts everything that measures. */
-  async #begin(cluster: Cluster, parts: Parts): Promise<void> {
+  /** Reads the members' counters, opens the measurement window, and starts the samplers. */
+  async #beginMeasurement(cluster: Cluster, parts: Parts): Promise<void> {
     const { network, packetObserver, hosts, sampler } = parts
     await this.#readCounters(cluster, 'began')
     this.measurement.begin(cluster.nowNs())
@@ -261,7 +261,7 @@ export class MeasuredRun {
     this.#isSampling = cluster.pids.length > 0
     if (!this.#isSampling) return
     await sampler.start()
-    // The pids of members on other hosts mean nothing here.
+    // Members on other hosts cannot be sampled through this machine's process table.
     if (hosts === undefined && !this.monitor?.isParallel) this.#cpuWaits.start()
   }
 
@@ -282,14 +282,27 @@ export class MeasuredRun {
       warn: (warning: Warning) => this.warnings.push(warning),
       note: (text: string) => observer?.note(text),
     }
-    const over = new AbortController()
-    const visited = visit({ ...stage, signal: AbortSignal.any([stop, over.signal]) })
+    const scenarioEnded = new AbortController()
+    const liveStage = openLiveStage({
+      ...stage,
+      signal: AbortSignal.any([stop, scenarioEnded.signal]),
+    })
     const packetStatistics = packetObserver?.statistics
-    const seen = { cluster, measurement, sampler, packetStatistics, faults: () => this.faults() }
-    observer?.spectator?.enter(this.#live.source(seen, durationMs), over.signal, visited.stage)
+    const liveParts = {
+      cluster,
+      measurement,
+      sampler,
+      packetStatistics,
+      faults: () => this.faults(),
+    }
+    observer?.spectator?.enter(
+      this.#liveView.source(liveParts, durationMs),
+      scenarioEnded.signal,
+      liveStage.stage,
+    )
     const end = AbortSignal.any([stop, observer?.spectator?.finished ?? stop])
     try {
-      await perform(
+      await executeScenario(
         scenario.scenario,
         scenario.options,
         (act, signal) => stageOn({ ...stage, signal }, act),
@@ -305,13 +318,13 @@ export class MeasuredRun {
       this.warnings.push({ code: 'scenario-failed', message, advice: advice ?? null })
       return false
     } finally {
-      over.abort()
-      await visited.left()
+      scenarioEnded.abort()
+      await liveStage.settle()
     }
   }
 
-  /** Stops everything that measures, and reads the members' counters again. */
-  async #end(cluster: Cluster, parts: Parts, tracer: Tracer | undefined): Promise<void> {
+  /** Closes the measurement window, stops the samplers and the tracer, and reads the members' counters again. */
+  async #endMeasurement(cluster: Cluster, parts: Parts, tracer: Tracer | undefined): Promise<void> {
     const { options, network, packetObserver, hosts, sampler } = parts
     const { measurement } = this
     measurement.end(cluster.nowNs())
@@ -334,12 +347,12 @@ export class MeasuredRun {
     measurement.freeze()
   }
 
-  /** Asks all members for their counters, and warns of those that do not answer. An interruption does not skip it. */
+  /** Asks all members for their counters, even after an interruption, and warns about members that do not answer. */
   async #readCounters(cluster: Cluster, when: 'began' | 'ended'): Promise<void> {
     this.warnings.push(...silentAgents(await cluster.report(REPORT_MS_MAX, NEVER), when))
   }
 
-  #ended(process: MeasuredProcess, note: (text: string) => void): void {
+  #onProcessExit(process: MeasuredProcess, note: (text: string) => void): void {
     const exit = process.unexpectedExit ?? process.crashOnStop
     if (exit !== undefined) this.measurement.exits.push(exit)
     if (process.condition !== 'died') return
@@ -349,12 +362,12 @@ export class MeasuredRun {
     }
     const description = process.describeEnd()
     // If a host is lost, all of its members end for the same reason.
-    const isNew = !this.#ends.has(description)
+    const isNew = !this.#exitDescriptions.has(description)
     // Before the measurement, the error or the record's warnings give the reason.
     if (isNew && this.measurement.beganAtNs !== undefined) {
       note(`${process.name} exited unexpectedly: ${description}`)
     }
-    this.#ends.add(description)
-    if (this.#isFormed && this.#cluster?.running.length === 0) this.#broken.abort()
+    this.#exitDescriptions.add(description)
+    if (this.#isFormed && this.#cluster?.running.length === 0) this.#abortOnFailure.abort()
   }
 }

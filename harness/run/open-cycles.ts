@@ -5,9 +5,12 @@ import type { Measurement } from './recording/measurement.ts'
 import type { RunOptions } from './run-options.ts'
 
 const OPEN_CYCLES_MS_MAX = 10_000
-const ASK_AGAIN_MS_MIN = 500
+const POLL_MS_MIN = 500
 
-/** The planned duration is an estimate. A subject without any sample is not waited for. */
+/**
+ * Extends the measurement until the thresholds have enough RTT samples, because the planned duration is only an
+ * estimate. Returns at once if the members have produced no sample at all.
+ */
 export async function awaitSamples(
   cluster: Cluster,
   { cycles, beganAtNs = 0 }: Measurement,
@@ -24,7 +27,7 @@ export async function awaitSamples(
   }
 }
 
-/** Returns the number of cycles whose outcome was never reported. */
+/** Waits for the probe cycles that were in flight at the end. Returns how many never reported an outcome. */
 export async function awaitOpenCycles(
   cluster: Cluster,
   measurement: Measurement,
@@ -34,10 +37,10 @@ export async function awaitOpenCycles(
   const healthMax = Math.max(...measurement.lives.map((life) => life.localHealthMax))
   const longestMs = protocol.probeIntervalMs * (healthMax + 1) + REPORT_MS_MAX
   // Agents report rarely by themselves, and most cycles are over after one interval.
-  const askEveryMs = Math.max(protocol.probeIntervalMs, ASK_AGAIN_MS_MIN)
+  const pollMs = Math.max(protocol.probeIntervalMs, POLL_MS_MIN)
   const endMs = nowMs() + Math.min(longestMs, OPEN_CYCLES_MS_MAX)
   while (nowMs() < endMs && !signal.aborted) {
-    const waitMs = Math.min(askEveryMs, endMs - nowMs())
+    const waitMs = Math.min(pollMs, endMs - nowMs())
     await cluster.until(() => measurement.isSettled, waitMs, signal)
     if (measurement.isSettled) return 0
     await cluster.report(REPORT_MS_MAX, signal)

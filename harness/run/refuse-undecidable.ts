@@ -15,19 +15,20 @@ export async function extendedForThresholds(
   options: RunOptions,
   observer: Pick<RunObserver, 'note'>,
 ): Promise<RunOptions> {
-  const { thresholds = [], nodes, protocol, weather } = options
-  const most = mostDemanding(thresholds)
-  if (most === undefined || most.samples === 0) return options
+  const { thresholds = [], nodes, protocol, weather: conditions } = options
+  const strictest = mostDemanding(thresholds)
+  if (strictest === undefined || strictest.samples === 0) return options
   const planned = await plannedScenario(options)
   // Both the ping and its ack must arrive.
-  const answered = answeredMin(nodes, planned) * (1 - (weather?.loss ?? 0)) ** 2
-  if (planned.endsRun || answered <= 0) return options
-  const durationMs = 1000 * secondsFor(most.samples, (1000 * answered) / protocol.probeIntervalMs)
+  const answersPerInterval = answeredMin(nodes, planned) * (1 - (conditions?.loss ?? 0)) ** 2
+  if (planned.endsRun || answersPerInterval <= 0) return options
+  const durationMs =
+    1000 * secondsFor(strictest.samples, (1000 * answersPerInterval) / protocol.probeIntervalMs)
   const maxMs = OVERRUN_MAX * Math.max(durationMs, options.durationMs)
-  const untilSamples = { samples: most.samples, maxMs }
+  const untilSamples = { samples: strictest.samples, maxMs }
   if (durationMs <= options.durationMs) return { ...options, untilSamples }
   observer.note(
-    `Measuring for ${writeDuration(durationMs)}, because ${most.text} needs ${plural(most.samples, 'sample')}. A shorter --probe-interval is quicker.`,
+    `Measuring for ${writeDuration(durationMs)}, because ${strictest.text} needs ${plural(strictest.samples, 'sample')}. A shorter --probe-interval is quicker.`,
   )
   return { ...options, durationMs, untilSamples }
 }
@@ -50,7 +51,7 @@ export function refuseUndecidable(
   const crashS = planned.crashMs === undefined ? undefined : planned.crashMs / 1000
   const crashes = planned.endsRun ? planned.options['crashes'] : undefined
   const undecidable = findUndecidable(thresholds, {
-    durationS: longestS(durationMs / 1000, crashes, crashS),
+    durationS: longestDurationS(durationMs / 1000, crashes, crashS),
     probeIntervalS: protocol.probeIntervalMs / 1000,
     members: nodes,
     answeredMin: answeredMin(nodes, planned),
@@ -89,7 +90,11 @@ function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedSc
 }
 
 /** A crash that has begun is followed to its end, even beyond the planned duration. */
-function longestS(durationS: number, crashes: number | undefined, crashS: number | undefined) {
+function longestDurationS(
+  durationS: number,
+  crashes: number | undefined,
+  crashS: number | undefined,
+) {
   if (crashS === undefined) return durationS
   return crashes === undefined ? durationS + crashS : crashes * crashS
 }

@@ -1,22 +1,22 @@
 /** Lets runs that share the machine measure at the same time, so that none starts or stops while another measures. */
 
-type Stage = 'formed' | 'measured'
+type Milestone = 'formed' | 'measured'
 
-/** One run's part. Disposing of it frees the others from waiting for a run that has ended. */
+/** One run's handle on the rendezvous. Dispose of it when the run ends, so that the other runs stop waiting for it. */
 export interface Partner extends Disposable {
-  /** Resolves when every run has reached this stage or has ended. */
-  meet(stage: Stage): Promise<void>
+  /** Resolves when every run has reached this milestone or has ended. */
+  meet(milestone: Milestone): Promise<void>
 }
 
 export function rendezvous(count: number): Partner[] {
-  const stages = {
+  const milestones = {
     formed: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
     measured: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
   }
   return Array.from({ length: count }, () => {
     const partner: Partner = {
       meet(name) {
-        const { missing, resolve, promise } = stages[name]
+        const { missing, resolve, promise } = milestones[name]
         missing.delete(partner)
         if (missing.size === 0) resolve()
         return promise
@@ -26,7 +26,7 @@ export function rendezvous(count: number): Partner[] {
         void partner.meet('measured')
       },
     }
-    for (const { missing } of Object.values(stages)) missing.add(partner)
+    for (const { missing } of Object.values(milestones)) missing.add(partner)
     return partner
   })
 }

@@ -18,7 +18,7 @@ import type { Partner } from './rendezvous.ts'
 /** The program that a run measures, and its commit. */
 export type MeasuredProgram = MemberProgram & {
   readonly commit: RunRecord['commit']
-  /** It is this build's agent and is compared with nothing, so it may use features that older builds lack. */
+  /** The program is this build's agent and is not being compared, so it may use features that older builds lack. */
   readonly isSoleAgent?: true
 }
 
@@ -91,8 +91,8 @@ export const directOptions = {
   }),
 }
 
-type Direct = Values<typeof directOptions>
-type Always =
+type DirectOptionValues = Values<typeof directOptions>
+type RequiredOption =
   | 'nodes'
   | 'basePort'
   | 'seed'
@@ -102,10 +102,12 @@ type Always =
   | 'bareRtt'
   | 'name'
 
-export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, Always>> {
+export interface RunOptions
+  extends Pick<DirectOptionValues, RequiredOption>,
+    Partial<Omit<DirectOptionValues, RequiredOption>> {
   /** A built-in scenario, or a scenario file. */
   readonly scenario: string
-  /** The scenario's defaults apply to those that are absent. */
+  /** Options that are absent get the scenario's defaults. */
   readonly scenarioOptions: Readonly<Record<string, number>>
   /** Members exist on virtual time only. */
   readonly isSimulated?: boolean
@@ -119,7 +121,7 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   /** Measure beyond `durationMs` until this many probes were answered, for at most `maxMs` in total. */
   readonly untilSamples?: { readonly samples: number; readonly maxMs: number }
   readonly warmupMs: number
-  /** Our agents skip their JIT warm-up, which is most of their start-up. For runs that time nothing below a second. */
+  /** Our agents skip their JIT warm-up, which is most of their start-up. Only for runs without sub-second timings. */
   readonly isCold?: boolean
   /** The scenario multiplies the members' CPU use, so a pool must keep room for that. */
   readonly isBursty?: boolean

@@ -50,13 +50,13 @@ export async function recordRun(
   if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) stopYoungGenerationGrowth()
   refuseUndecidable(options, scenario, observer.spectator !== undefined)
   const startedAt = new Date()
-  const what = { scenario: scenario.name, nodes: options.nodes }
-  const id = options.name ?? newRunId(what, startedAt, Math.random)
+  const runLabel = { scenario: scenario.name, nodes: options.nodes }
+  const id = options.name ?? newRunId(runLabel, startedAt, Math.random)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
   const run = new MeasuredRun(options, monitor)
   let recorded: RunRecord
   try {
-    recorded = await record(run, { options, observer, scenario, folders, startedAt })
+    recorded = await measureAndStore(run, { options, observer, scenario, folders, startedAt })
   } catch (error) {
     await abandonRun(folders)
     if (!options.signal.aborted || run.measurement.beganAtNs !== undefined) throw error
@@ -76,7 +76,7 @@ type RunPlan = {
   readonly startedAt: Date
 }
 
-async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
+async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   const { options, folders, startedAt } = plan
   const { measurement, monitor } = run
   const isParallel = monitor?.isParallel === true
@@ -102,7 +102,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     hosts?.ends,
   )
   const environment = hosts?.all[0]?.introduction.environment ?? machine
-  const outcome = await undisturbed(isParallel, async () => {
+  const outcome = await withLowPriority(isParallel, async () => {
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     await using _journal = monitor
       ? undefined
@@ -162,13 +162,16 @@ function readMachineOnce() {
   return sharedMachine
 }
 
-/** Lowering this process's priority protects RTTs. Parallel runs have none, and need prompt timestamps instead. */
-async function undisturbed<T>(isParallel: boolean, measure: () => Promise<T>): Promise<T> {
+/**
+ * Lowers this process's priority during `measure`, so that it does not delay the members and inflate their RTTs.
+ * Parallel runs record no RTTs and need prompt timestamps instead, so they keep the priority.
+ */
+async function withLowPriority<T>(isParallel: boolean, measure: () => Promise<T>): Promise<T> {
   using _bystanders = isParallel ? undefined : deprioritizeBystanders()
   return await measure()
 }
 
-type Surroundings = {
+type RunServices = {
   readonly phases: RunPhases
   readonly sampler: CostSampler
   /** Undefined if the members run on this machine. */
@@ -176,48 +179,48 @@ type Surroundings = {
 }
 
 /** Starts the cluster and measures it. When this returns, the members are gone and all raw data is on disk. */
-async function measure(run: MeasuredRun, plan: RunPlan, surroundings: Surroundings) {
+async function measure(run: MeasuredRun, plan: RunPlan, services: RunServices) {
   const { options, folders, scenario, observer } = plan
   const hasSpans = options.spans || options.spansOfPackets === true
-  const room = CaptureBudget.of(options, !scenario.endsRun)
+  const budget = CaptureBudget.of(options, !scenario.endsRun)
   await using captures = await RunCaptures.open(
     folders,
     hasSpans && usesReceiver(process.env),
-    room,
+    budget,
   )
   const { receiver, spansPath } = captures
-  const spec = clusterSpec(run, plan, surroundings, receiver)
-  const parts = { ...surroundings, id: folders.id, options, scenario, captures, observer }
+  const spec = clusterSpec(run, plan, services, receiver)
+  const parts = { ...services, id: folders.id, options, scenario, captures, observer }
   const measured = await withCaptures(captures, run, async () => {
     if (scenario.world === 'simulated') {
       await using cluster = await startSimulation(options, run.observe(parts))
       return await run.measure(cluster, parts)
     }
     await using started = await startCluster(spec, run.observe(parts))
-    const performed = await run.perform(started, parts)
+    const result = await run.measureIfFormed(started, parts)
     const source = concludeSource(run, started.packetObserver, spec.program)
     const problem = await spec.packets?.exporter?.end()
     if (problem !== undefined) {
       const message = `spans were lost: ${problem}`
       run.warnings.push({ code: 'spans-lost', message, advice: null })
     }
-    return { ...performed, ...source }
+    return { ...result, ...source }
   })
-  const { spansReceived = 0, strangersRefused = 0 } = receiver ?? {}
-  const capturesLeftOut = room.leftOutShare
-  return { ...measured, spansPath, spansReceived, strangersRefused, capturesLeftOut }
+  const { spansReceived = 0, unauthorizedRequests = 0 } = receiver ?? {}
+  const capturesLeftOut = budget.leftOutShare
+  return { ...measured, spansPath, spansReceived, unauthorizedRequests, capturesLeftOut }
 }
 
 function clusterSpec(
   run: MeasuredRun,
   { options, folders, scenario }: RunPlan,
-  { hosts }: Surroundings,
+  { hosts }: RunServices,
   receiver: Receiver | undefined,
 ): ClusterSpec {
   const { name, rttSource, commit, isSoleAgent } = options.program
   return {
     ...options,
-    // Older builds of our agent have no key and no report interval, so neither side of a comparison gets them.
+    // Older builds of our agent support neither a key nor a report interval, so no side of a comparison uses them.
     ...(isSoleAgent
       ? { reportMs: reportIntervalMs(options), startsWithSeed: true }
       : { key: false }),
@@ -244,18 +247,21 @@ function clusterSpec(
 
 /** Each report wakes an idle agent's telemetry thread, so reports are rare unless the run is short. */
 function reportIntervalMs({ warmupMs, durationMs, protocol }: RunOptions): number {
-  const rarestMs = Math.min(REPORTS.intervalMsMax, REPORTS.cyclesMax * protocol.probeIntervalMs)
-  const wantedMs = (warmupMs + durationMs) / REPORTS.perRun
-  return Math.max(REPORTS.intervalMsMin, Math.min(rarestMs, wantedMs))
+  const longestIntervalMs = Math.min(
+    REPORTS.intervalMsMax,
+    REPORTS.cyclesMax * protocol.probeIntervalMs,
+  )
+  const preferredMs = (warmupMs + durationMs) / REPORTS.perRun
+  return Math.max(REPORTS.intervalMsMin, Math.min(longestIntervalMs, preferredMs))
 }
 
-/** A file of raw data that cannot be written ends the run early. The measurements so far are kept, with a warning. */
+/** Runs `work`, then closes the raw captures. After a write error, the measurements so far are kept with a warning. */
 async function withCaptures<T>(
   captures: RunCaptures,
   run: MeasuredRun,
-  perform: () => Promise<T>,
+  work: () => Promise<T>,
 ): Promise<T> {
-  const [outcome] = await Promise.allSettled([perform()])
+  const [outcome] = await Promise.allSettled([work()])
   await captures[Symbol.asyncDispose]()
   const { failure } = captures
   // A write failure is the likely cause of any other error.
@@ -269,6 +275,6 @@ async function withCaptures<T>(
 
 /** Local members inherit these variables, but members on other hosts do not. */
 function telemetrySettings(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const set = Object.entries(environment).filter(([name]) => name.startsWith('OTEL_'))
-  return Object.fromEntries(set) as Readonly<Record<string, string>>
+  const variables = Object.entries(environment).filter(([name]) => name.startsWith('OTEL_'))
+  return Object.fromEntries(variables) as Readonly<Record<string, string>>
 }

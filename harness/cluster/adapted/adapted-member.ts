@@ -32,7 +32,7 @@ export class AdaptedMember implements AsyncDisposable {
   readonly #ended = new AbortController()
   #pollNow = new AbortController()
   /** Reports wait here until the member is ready, because `ready` is the first event. */
-  #early: Report[] | undefined = []
+  #pendingReports: Report[] | undefined = []
   #id: string | undefined
   #hasJoined = false
   #acks = 0
@@ -55,7 +55,7 @@ export class AdaptedMember implements AsyncDisposable {
 
   read(line: string, timeNs: number): void {
     const { ready, patterns, poll } = this.#adapter
-    const isReady = this.#early && ready?.exec(line)
+    const isReady = this.#pendingReports && ready?.exec(line)
     if (isReady) {
       this.#id = isReady.groups?.['id'] ?? this.#id
       this.#becomeReady(timeNs)
@@ -65,7 +65,7 @@ export class AdaptedMember implements AsyncDisposable {
     const peer = peerIn(line, patterns)
     for (const report of this.#resolve(peer ? [peer] : [])) this.#report(report, timeNs)
     const rtt = rttIn(line, patterns?.rtt)
-    if (rtt !== undefined && this.#early === undefined) this.#reportRtt(rtt, timeNs)
+    if (rtt !== undefined && this.#pendingReports === undefined) this.#reportRtt(rtt, timeNs)
   }
 
   /** Runs the adapter's join step until it succeeds. */
@@ -100,10 +100,10 @@ export class AdaptedMember implements AsyncDisposable {
     }
   }
 
-  async #attempt(step: string, perform: () => Promise<unknown>): Promise<boolean> {
+  async #attempt(step: string, action: () => Promise<unknown>): Promise<boolean> {
     const watch = this.watchdog.watch(step, () => 'it did not return')
     try {
-      await perform()
+      await action()
       this.watchdog.clear(step)
       return true
     } catch (error) {
@@ -123,9 +123,9 @@ export class AdaptedMember implements AsyncDisposable {
   }
 
   #becomeReady(timeNs: number): void {
-    const early = this.#early
-    if (early === undefined) return
-    this.#early = undefined
+    const pendingReports = this.#pendingReports
+    if (pendingReports === undefined) return
+    this.#pendingReports = undefined
     const { address: agent, name, version, seeds } = this.#access.member
     const { patterns } = this.#adapter
     const groups = patterns?.alive ? groupNames(patterns.alive) : []
@@ -138,7 +138,7 @@ export class AdaptedMember implements AsyncDisposable {
       implementation,
       ...(this.#id && { id: this.#id }),
     })
-    for (const report of early) this.#report(report, timeNs)
+    for (const report of pendingReports) this.#report(report, timeNs)
     if (seeds.length === 0) return
     // A single member may be cut off. If no member ever sees a peer, the adapter is at fault.
     this.watchdog.watch(patterns?.alive ? 'patterns.alive' : 'poll', () =>
@@ -172,13 +172,13 @@ export class AdaptedMember implements AsyncDisposable {
   #report(report: Report, timeNs: number): void {
     const { address: agent } = this.#access.member
     const { peer, state, id } = report
-    // A member lists itself before it learns of an earlier life at its address.
+    // A member lists itself before it learns of an earlier life at its address, so this id is its current one.
     if (peer === agent && state === 'alive' && id !== undefined && this.#id === undefined) {
       this.#id = id
       this.#directory.identify(agent, id)
     }
-    if (this.#early !== undefined) {
-      this.#early.push(report)
+    if (this.#pendingReports !== undefined) {
+      this.#pendingReports.push(report)
       return
     }
     this.#listener.event({ event: 'member', agent, timeNs, ...report })

@@ -31,8 +31,9 @@ export class MemberAccess implements AsyncDisposable {
     this.member = {
       ...member,
       exec: (command) => this.#exec(command),
-      get: (target, path) => this.#through(target, (socket) => httpGet(socket, path, signal)),
-      request: (target, text) => this.#through(target, (socket) => exchange(socket, text, signal)),
+      get: (target, path) => this.#requestVia(target, (socket) => httpGet(socket, path, signal)),
+      request: (target, text) =>
+        this.#requestVia(target, (socket) => exchange(socket, text, signal)),
     }
   }
 
@@ -44,24 +45,24 @@ export class MemberAccess implements AsyncDisposable {
 
   async #exec(command: readonly string[]): Promise<string> {
     if (!Array.isArray(command)) throw new Error('exec takes an array: [executable, ...arguments]')
-    const started = await this.#spawn(command)
-    started.endInput()
+    const child = await this.#spawn(command)
+    child.endInput()
     const lines: string[] = []
-    for await (const { text } of started.lines()) lines.push(text)
-    const { code, signal } = await started.exited
+    for await (const { text } of child.lines()) lines.push(text)
+    const { code, signal } = await child.exited
     if (code === 0) return lines.join('\n')
-    const output = started.stderrTail.trim() || (lines.at(-1) ?? '')
+    const output = child.stderrTail.trim() || (lines.at(-1) ?? '')
     throw new Error(`${basename(command[0] ?? '')} exited with ${code ?? signal}: ${output}`)
   }
 
-  async #through(
+  async #requestVia(
     target: number | string,
-    ask: (socket: string) => Promise<string>,
+    send: (socket: string) => Promise<string>,
   ): Promise<string> {
-    if (typeof target === 'string') return ask(target)
+    if (typeof target === 'string') return send(target)
     const relay = this.#relays.get(target) ?? this.#openRelay(target)
     this.#relays.set(target, relay)
-    return ask(await relay).catch((error: unknown) => {
+    return send(await relay).catch((error: unknown) => {
       const isClosed = ['ECONNRESET', 'EPIPE'].includes(systemCode(error) ?? '')
       throw isClosed ? new Error(`port ${target} refused or closed the connection`) : error
     })
@@ -77,11 +78,11 @@ export class MemberAccess implements AsyncDisposable {
 
   async #spawn(command: readonly string[]): Promise<MemberProcess> {
     this.#closed.signal.throwIfAborted()
-    const started = await this.#start(command)
-    if (this.#closed.signal.aborted) started.signal('SIGKILL')
-    this.#processes.add(started)
-    void started.exited.then(() => this.#processes.delete(started))
-    return started
+    const child = await this.#start(command)
+    if (this.#closed.signal.aborted) child.signal('SIGKILL')
+    this.#processes.add(child)
+    void child.exited.then(() => this.#processes.delete(child))
+    return child
   }
 }
 

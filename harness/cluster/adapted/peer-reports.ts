@@ -8,11 +8,11 @@ export type Report = Pick<MemberLine, 'peer' | 'state' | 'id'>
 
 export class PeerReports {
   readonly #directory: MemberDirectory
-  /** By id or name: where this member last saw it. */
+  /** By a peer's id or name: the address at which this member last saw the peer. */
   readonly #addresses = new Map<string, string>()
   /** By address: the latest report of a live peer under each of its names. */
-  readonly #arrivals = new Map<string, readonly Peer[]>()
-  #listed = new Map<string, Report>()
+  readonly #aliveReports = new Map<string, readonly Peer[]>()
+  #lastList = new Map<string, Report>()
 
   constructor(directory: MemberDirectory) {
     this.#directory = directory
@@ -21,38 +21,46 @@ export class PeerReports {
   /** Undefined if the peer is not a member of the cluster. */
   resolve(reported: Peer): Report | undefined {
     const { state, address, name, id = name } = reported
-    const stated = address ? this.#directory.memberAt(address) : undefined
-    if (id === undefined) return stated === undefined ? undefined : { peer: stated, state }
-    const [seen, latest] = [this.#addresses.get(id), this.#directory.addressOf(name ?? id)]
+    const statedAddress = address ? this.#directory.memberAt(address) : undefined
+    if (id === undefined)
+      return statedAddress === undefined ? undefined : { peer: statedAddress, state }
+    const [lastSeenAddress, currentAddress] = [
+      this.#addresses.get(id),
+      this.#directory.addressOf(name ?? id),
+    ]
     // A name that comes alive may have moved. Any other report is about the address that this member knows.
-    const peer = stated ?? (state === 'alive' ? (latest ?? seen) : (seen ?? latest))
+    const peer =
+      statedAddress ??
+      (state === 'alive'
+        ? (currentAddress ?? lastSeenAddress)
+        : (lastSeenAddress ?? currentAddress))
     if (peer === undefined) return undefined
     this.#addresses.set(id, peer)
-    if (state !== 'alive') return { peer, state, id: this.#arrivedAs(peer, reported) ?? id }
+    if (state !== 'alive') return { peer, state, id: this.#idWhenAlive(peer, reported) ?? id }
     if (name !== undefined) this.#addresses.set(name, peer)
-    const others = (this.#arrivals.get(peer) ?? []).filter((one) => one.name !== name)
-    this.#arrivals.set(peer, [...others, reported])
+    const otherNames = (this.#aliveReports.get(peer) ?? []).filter((one) => one.name !== name)
+    this.#aliveReports.set(peer, [...otherNames, reported])
     return { peer, state, id }
   }
 
   /** A program may print an id in only some of its lines. Those with and without it are about the same life. */
-  #arrivedAs(address: string, { name, id }: Peer): string | undefined {
-    const arrival = this.#arrivals
+  #idWhenAlive(address: string, { name, id }: Peer): string | undefined {
+    const aliveReport = this.#aliveReports
       .get(address)
       ?.findLast((one) => name === undefined || one.name === undefined || one.name === name)
-    return arrival?.id === undefined ? arrival?.name : (id ?? arrival.id)
+    return aliveReport?.id === undefined ? aliveReport?.name : (id ?? aliveReport.id)
   }
 
   /** The differences from the previous list. */
   changes(list: readonly Report[]): Report[] {
-    const before = this.#listed
-    this.#listed = new Map(list.map((report) => [`${report.peer} ${report.id}`, report]))
+    const before = this.#lastList
+    this.#lastList = new Map(list.map((report) => [`${report.peer} ${report.id}`, report]))
     const changes: Report[] = []
-    for (const [key, report] of this.#listed) {
+    for (const [key, report] of this.#lastList) {
       if (before.get(key)?.state !== report.state) changes.push(report)
     }
     for (const [key, report] of before) {
-      if (this.#listed.has(key)) continue
+      if (this.#lastList.has(key)) continue
       changes.push({ ...report, state: isLiving(report.state) ? 'dead' : 'reaped' })
     }
     return changes

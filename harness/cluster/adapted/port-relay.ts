@@ -7,13 +7,13 @@ import { connect, createServer, type Socket } from 'node:net'
 const [path = '', port = '', memberHost = ''] = process.argv.slice(2)
 
 /** The member may listen on its own address or on loopback. */
-function relay(client: Socket, [host, ...others]: readonly string[]): void {
+function relay(client: Socket, [host, ...fallbackHosts]: readonly string[]): void {
   if (host === undefined || client.destroyed) {
     client.destroy()
     return
   }
   const member = connect({ host, port: Number(port), noDelay: true })
-  const tryNext = () => relay(client, others)
+  const tryNext = () => relay(client, fallbackHosts)
   client.on('close', () => member.destroy())
   member.once('error', tryNext).once('connect', () => {
     member.off('error', tryNext).on('error', () => client.destroy())

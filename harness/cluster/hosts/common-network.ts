@@ -12,14 +12,18 @@ export function commonAddresses(
   const allAddresses = [...hosts.values()].flat()
   const isUnique = ({ address }: HostAddress) =>
     allAddresses.filter((other) => other.address === address).length === 1
-  const own = new Map([...hosts].map(([host, addresses]) => [host, addresses.filter(isUnique)]))
+  const uniqueAddresses = new Map(
+    [...hosts].map(([host, addresses]) => [host, addresses.filter(isUnique)]),
+  )
   const networks = new Set(allAddresses.map(({ network }) => network))
-  const common = [...networks].find((network) =>
-    [...own.values()].every((addresses) => addresses.some((one) => one.network === network)),
+  const sharedNetwork = [...networks].find((network) =>
+    [...uniqueAddresses.values()].every((addresses) =>
+      addresses.some((one) => one.network === network),
+    ),
   )
   return new Map(
-    [...own].map(([host, addresses]) => {
-      const chosen = addresses.find(({ network }) => network === common) ?? addresses[0]
+    [...uniqueAddresses].map(([host, addresses]) => {
+      const chosen = addresses.find(({ network }) => network === sharedNetwork) ?? addresses[0]
       if (chosen !== undefined) return [host, chosen.address]
       throw new UserError(`host ${host} has no IPv4 address that other hosts could reach`, {
         suggestion: 'List each host once. Every host needs its own address.',

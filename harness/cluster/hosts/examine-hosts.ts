@@ -16,25 +16,30 @@ export async function examineHosts(
   await using launcher = await openLauncher(choice, signal)
   await using connector = new HostConnector(launcher, signal)
   await using stack = new AsyncDisposableStack()
-  const reached: Host[] = []
+  const reachedHosts: Host[] = []
   const examine = async (name: string): Promise<readonly Finding[]> => {
     try {
       const host = stack.use(await connector.connect(name))
-      const found = await host.call('examine')
-      reached.push(host)
+      const hostFindings = await host.call('examine')
+      reachedHosts.push(host)
       return [
         finding('clock', 'ok', `offset known to within ${Math.ceil(host.clock.boundNs / 1000)} µs`),
-        ...found,
+        ...hostFindings,
       ]
     } catch (error) {
       signal.throwIfAborted()
       return [requiredFailure('reached', error)]
     }
   }
-  const all = launcher.hosts.map(async (name) => [name, await examine(name)] as const)
-  const findings = await Promise.all(all)
-  const between = await examineConnectivity(reached)
-  return new Map(findings.map(([name, found]) => [name, [...found, ...(between.get(name) ?? [])]]))
+  const examinations = launcher.hosts.map(async (name) => [name, await examine(name)] as const)
+  const findings = await Promise.all(examinations)
+  const connectivity = await examineConnectivity(reachedHosts)
+  return new Map(
+    findings.map(([name, hostFindings]) => [
+      name,
+      [...hostFindings, ...(connectivity.get(name) ?? [])],
+    ]),
+  )
 }
 
 /** Checks UDP connectivity between the hosts, which members need in order to form a cluster. */

@@ -50,7 +50,7 @@ export class ForwardedPorts {
 
 /** The harness's end. */
 export class ForwardedConnections implements Disposable {
-  readonly #allowed = new Set<number>()
+  readonly #allowedPorts = new Set<number>()
   readonly #sockets = new Map<number, Socket>()
   readonly #answer: (connection: number, data: string | null) => void
 
@@ -60,14 +60,14 @@ export class ForwardedConnections implements Disposable {
 
   /** Allows the host to connect to this port. All ports are refused by default. */
   allow(port: number): void {
-    this.#allowed.add(port)
+    this.#allowedPorts.add(port)
   }
 
   take({ connection, port, data }: Extract<HostNotification, { connection: number }>): void {
-    const known = this.#sockets.get(connection)
-    if (data === null) known?.end()
-    else if (this.#allowed.has(port)) {
-      const socket = known ?? this.#open(connection, port)
+    const openSocket = this.#sockets.get(connection)
+    if (data === null) openSocket?.end()
+    else if (this.#allowedPorts.has(port)) {
+      const socket = openSocket ?? this.#open(connection, port)
       socket.write(Buffer.from(data, 'base64'))
     }
   }

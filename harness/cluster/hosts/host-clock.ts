@@ -9,9 +9,9 @@ const DRIFT_MAX = 50e-6
 const EXCHANGES_KEPT = 60
 const ADJUSTMENTS_KEPT = 600
 
-type Exchange = { readonly theirsNs: number; readonly aheadNs: number; readonly boundNs: number }
-/** At `fromNs` on the host's clock, it is `aheadNs` ahead of ours. The offset then grows by `slope` per nanosecond. */
-type Adjustment = { readonly fromNs: number; readonly aheadNs: number; readonly slope: number }
+type Exchange = { readonly hostNs: number; readonly offsetNs: number; readonly boundNs: number }
+/** At `fromNs` on the host's clock, that clock is `offsetNs` ahead of ours. The offset grows by `slope` per nanosecond. */
+type Adjustment = { readonly fromNs: number; readonly offsetNs: number; readonly slope: number }
 
 export class HostClock {
   /** An upper bound on the error of all times converted so far. */
@@ -19,39 +19,39 @@ export class HostClock {
   #exchanges: Exchange[] = []
   #adjustments: Adjustment[] = []
 
-  /** Records an exchange: the request left at `requestNs`, and the reply with `theirsNs` arrived at `replyNs`. */
-  take(requestNs: number, theirsNs: number, replyNs: number): void {
+  /** Records an exchange: the request left at `requestNs`, and the reply with `hostNs` arrived at `replyNs`. */
+  take(requestNs: number, hostNs: number, replyNs: number): void {
     const boundNs = (replyNs - requestNs) / 2
-    this.#exchanges.push({ theirsNs, aheadNs: theirsNs - (requestNs + replyNs) / 2, boundNs })
+    this.#exchanges.push({ hostNs, offsetNs: hostNs - (requestNs + replyNs) / 2, boundNs })
     if (this.#exchanges.length > EXCHANGES_KEPT) this.#exchanges.shift()
   }
 
   /** Starts slewing towards the best current estimate. `nextNs` is the time until the next adjustment. */
   adjust(nextNs: number): void {
-    const nowNs = this.#exchanges.at(-1)?.theirsNs
+    const nowNs = this.#exchanges.at(-1)?.hostNs
     if (nowNs === undefined) return
-    const errorOf = ({ theirsNs, boundNs }: Exchange) => boundNs + (nowNs - theirsNs) * DRIFT_MAX
+    const errorOf = ({ hostNs, boundNs }: Exchange) => boundNs + (nowNs - hostNs) * DRIFT_MAX
     const best = this.#exchanges.reduce((one, other) =>
       errorOf(other) <= errorOf(one) ? other : one,
     )
     const last = this.#adjustments.at(-1)
-    const aheadNs = last === undefined ? best.aheadNs : aheadAt(last, nowNs)
-    const wanted = (best.aheadNs - aheadNs) / nextNs
-    const slope = Math.max(-DRIFT_MAX, Math.min(DRIFT_MAX, wanted))
-    this.#adjustments.push({ fromNs: nowNs, aheadNs, slope })
+    const offsetNs = last === undefined ? best.offsetNs : offsetAt(last, nowNs)
+    const idealSlope = (best.offsetNs - offsetNs) / nextNs
+    const slope = Math.max(-DRIFT_MAX, Math.min(DRIFT_MAX, idealSlope))
+    this.#adjustments.push({ fromNs: nowNs, offsetNs, slope })
     if (this.#adjustments.length > ADJUSTMENTS_KEPT) this.#adjustments.shift()
-    const errorNs = errorOf(best) + Math.abs(best.aheadNs - aheadNs) + nextNs * DRIFT_MAX
+    const errorNs = errorOf(best) + Math.abs(best.offsetNs - offsetNs) + nextNs * DRIFT_MAX
     this.boundNs = Math.max(this.boundNs, errorNs)
   }
 
-  /** The local time at which the host's clock showed `theirsNs`. */
-  toHarnessClock(theirsNs: number): number {
+  /** The local time at which the host's clock showed `hostNs`. */
+  toHarnessClock(hostNs: number): number {
     const adjust =
-      this.#adjustments.findLast(({ fromNs }) => fromNs <= theirsNs) ?? this.#adjustments[0]
-    return adjust === undefined ? theirsNs : Math.round(theirsNs - aheadAt(adjust, theirsNs))
+      this.#adjustments.findLast(({ fromNs }) => fromNs <= hostNs) ?? this.#adjustments[0]
+    return adjust === undefined ? hostNs : Math.round(hostNs - offsetAt(adjust, hostNs))
   }
 }
 
-function aheadAt({ fromNs, aheadNs, slope }: Adjustment, theirsNs: number): number {
-  return aheadNs + Math.max(0, theirsNs - fromNs) * slope
+function offsetAt({ fromNs, offsetNs, slope }: Adjustment, hostNs: number): number {
+  return offsetNs + Math.max(0, hostNs - fromNs) * slope
 }

@@ -18,7 +18,7 @@ const CONNECT_MS_MAX = 30_000
 const INSTALL_MS_MAX = 600_000
 
 /** A started command, with its greeting (or its last line, if it sent none) and its further output. */
-type Greeted = {
+type StartedRunner = {
   readonly command: RunningCommand
   readonly lines: AsyncGenerator<string>
   readonly greeting: string
@@ -42,15 +42,17 @@ export class HostConnector implements AsyncDisposable {
 
   /** Resolves when the runner has started on the host and its clock offset is known. */
   async connect(name: string): Promise<Host> {
-    let greeted = await this.#run(name)
-    if (greeted.greeting.startsWith(MISSING)) {
-      requireSamePlatform(name, greeted.greeting.slice(MISSING.length + 1))
-      greeted = await this.#installAndRun(name)
+    let attempt = await this.#startRunner(name)
+    if (attempt.greeting.startsWith(MISSING)) {
+      requireSamePlatform(name, attempt.greeting.slice(MISSING.length + 1))
+      attempt = await this.#installAndRun(name)
     }
-    const { command, lines, greeting } = greeted
+    const { command, lines, greeting } = attempt
     try {
       if (greeting === GREETING) {
-        return await this.#within(CONNECT_MS_MAX, command, () => Host.open(name, command, lines))
+        return await this.#withTimeout(CONNECT_MS_MAX, command, () =>
+          Host.open(name, command, lines),
+        )
       }
     } catch (error) {
       await command.stop()
@@ -78,7 +80,7 @@ export class HostConnector implements AsyncDisposable {
     const archive = await packed
     const command = await this.#start(host, ['sh', '-c', UNPACK, 'sh', digest])
     command.stdout.resume()
-    const { code } = await this.#within(INSTALL_MS_MAX, command, async () => {
+    const { code } = await this.#withTimeout(INSTALL_MS_MAX, command, async () => {
       const stdin = command.stdin as Writable
       // If the remote command fails, its stderr gives the reason.
       await pipeline(createReadStream(archive), stdin).catch(() => {})
@@ -93,25 +95,25 @@ export class HostConnector implements AsyncDisposable {
   }
 
   /** Installs on one host first, because the others may share its home directory and need no copy. */
-  async #installAndRun(name: string): Promise<Greeted> {
+  async #installAndRun(name: string): Promise<StartedRunner> {
     if (this.#firstInstall === undefined) {
       this.#firstInstall = this.install(name, this.#program)
       await this.#firstInstall
-      return this.#run(name)
+      return this.#startRunner(name)
     }
     await this.#firstInstall.catch(() => {})
-    const greeted = await this.#run(name)
-    if (!greeted.greeting.startsWith(MISSING)) return greeted
+    const attempt = await this.#startRunner(name)
+    if (!attempt.greeting.startsWith(MISSING)) return attempt
     await this.install(name, this.#program)
-    return this.#run(name)
+    return this.#startRunner(name)
   }
 
   /** Starts the runner, and waits for its greeting or for the message that swimbench is missing. */
-  async #run(host: string): Promise<Greeted> {
+  async #startRunner(host: string): Promise<StartedRunner> {
     const { digest, runner } = this.#program
     const command = await this.#start(host, ['sh', '-c', RUN, 'sh', digest, runner])
     const lines = command.lines()
-    const greeting = await this.#within(CONNECT_MS_MAX, command, async () => {
+    const greeting = await this.#withTimeout(CONNECT_MS_MAX, command, async () => {
       // Some hosts print a login banner first.
       for (let last = ''; ; ) {
         const { value, done } = await lines.next()
@@ -124,7 +126,7 @@ export class HostConnector implements AsyncDisposable {
   }
 
   /** Kills the command on timeout or interruption, which also ends the work that is waiting for it. */
-  async #within<T>(ms: number, command: RunningCommand, work: () => Promise<T>): Promise<T> {
+  async #withTimeout<T>(ms: number, command: RunningCommand, work: () => Promise<T>): Promise<T> {
     const giveUp = () => void command.signal('SIGKILL')
     using _timer = setTimeout(giveUp, ms)
     using _abort = onAbort(this.#signal, giveUp)

@@ -4,19 +4,26 @@ import { machine, type } from 'node:os'
 import { UserError } from '../../machine/errors.ts'
 
 /** Platforms are written as `Linux x86_64 glibc`; the libc is left out where it is unknown. */
-export function requireSamePlatform(host: string, theirs: string, ours = ownPlatform()): void {
-  const expected = ours.split(' ')
+export function requireSamePlatform(
+  host: string,
+  hostPlatform: string,
+  localPlatform = ownPlatform(),
+): void {
+  const expected = localPlatform.split(' ')
   if (
-    theirs
+    hostPlatform
       .trim()
       .split(' ')
       .every((word, index) => word === (expected[index] ?? word))
   )
     return
-  throw new UserError(`host ${host} is ${theirs.trim()}, but this machine is ${ours}`, {
-    suggestion:
-      'swimbench copies its own Node binary to the hosts. Start it on a machine with the same system, architecture and C library, such as one of the hosts.',
-  })
+  throw new UserError(
+    `host ${host} is ${hostPlatform.trim()}, but this machine is ${localPlatform}`,
+    {
+      suggestion:
+        'swimbench copies its own Node binary to the hosts. Start it on a machine with the same system, architecture and C library, such as one of the hosts.',
+    },
+  )
 }
 
 function ownPlatform(): string {

@@ -18,7 +18,7 @@ import type {
   ServiceName,
 } from './messages.ts'
 
-/** These take some tens of milliseconds in total. The fastest one gives the initial clock offset. */
+/** The number of time exchanges at the start, which take tens of milliseconds. The fastest gives the initial offset. */
 const FIRST_EXCHANGES = 100
 const EXCHANGE_EVERY_MS = 500
 /** After the first of these silences a host counts as unreachable, and after the second as lost. */
@@ -41,7 +41,7 @@ type PendingCall = { resolve(value: never): void; reject(error: Error): void }
 export class Host implements AsyncDisposable {
   readonly name: string
   readonly clock = new HostClock()
-  /** The periods in which it was unreachable and then came back. */
+  /** The periods in which the host was unreachable and then came back. */
   readonly gaps: Gap[] = []
   readonly #command: RunningCommand
   readonly #pendingCalls = new Map<number, PendingCall>()
@@ -74,7 +74,7 @@ export class Host implements AsyncDisposable {
     const { program, node } = host.#introduction
     host.alias(dirname(findPackageJSON(import.meta.url) ?? ''), program)
     host.alias(process.execPath, node)
-    for (let count = 0; count < FIRST_EXCHANGES; count++) await host.#exchange()
+    for (let count = 0; count < FIRST_EXCHANGES; count++) await host.#exchangeTime()
     host.clock.adjust(EXCHANGE_EVERY_MS * 1e6)
     host.#syncTimer = setInterval(() => void host.#checkAndSync(), EXCHANGE_EVERY_MS)
     return host
@@ -111,17 +111,17 @@ export class Host implements AsyncDisposable {
     return number
   }
 
-  /** Registers `there` as the host's equivalent of the local path or address `here`. */
-  alias(here: string, there: string): void {
-    this.#aliases.set(here, there)
+  /** Registers `remote` as the host's equivalent of the local path or address `local`. */
+  alias(local: string, remote: string): void {
+    this.#aliases.set(local, remote)
   }
 
   /** Replaces local paths and addresses in the text with their equivalents on the host. */
   localized(text: string): string {
     const longestFirst = [...this.#aliases].sort(([one], [other]) => other.length - one.length)
     return longestFirst.reduce(
-      (sum, [here, there]) =>
-        sum.replaceAll(new RegExp(`${escapeRegExp(here)}(?![\\w.-])`, 'g'), () => there),
+      (result, [local, remote]) =>
+        result.replaceAll(new RegExp(`${escapeRegExp(local)}(?![\\w.-])`, 'g'), () => remote),
       text,
     )
   }
@@ -135,10 +135,10 @@ export class Host implements AsyncDisposable {
     await this.#command.endWithin(2000)
   }
 
-  async #exchange(): Promise<void> {
+  async #exchangeTime(): Promise<void> {
     const requestNs = nowNs()
-    const theirsNs = await this.call('nowNs')
-    this.clock.take(requestNs, theirsNs, nowNs())
+    const hostNs = await this.call('nowNs')
+    this.clock.take(requestNs, hostNs, nowNs())
   }
 
   async #checkAndSync(): Promise<void> {
@@ -151,7 +151,7 @@ export class Host implements AsyncDisposable {
       this.#isSilent ||= silentMs > SILENCE_MS
       if (silentMs > SILENCE_MS_MAX) this.#command.signal('SIGKILL')
     }
-    await this.#exchange().catch(() => {})
+    await this.#exchangeTime().catch(() => {})
     this.clock.adjust(EXCHANGE_EVERY_MS * 1e6)
   }
 
@@ -184,12 +184,12 @@ export class Host implements AsyncDisposable {
       this.#connections.take(message)
       return undefined
     }
-    const answer = this.#pendingCalls.get(message.call)
+    const pendingCall = this.#pendingCalls.get(message.call)
     this.#pendingCalls.delete(message.call)
-    if ('value' in message) answer?.resolve(message.value as never)
+    if ('value' in message) pendingCall?.resolve(message.value as never)
     else {
       const { problem, suggestion } = message
-      answer?.reject(new UserError(`${this.name}: ${problem}`, { suggestion }))
+      pendingCall?.reject(new UserError(`${this.name}: ${problem}`, { suggestion }))
     }
     return undefined
   }

@@ -89,19 +89,19 @@ export function programIn(
 
 /** The version of each package that is needed at run time, by folder. */
 function packagesOf(root: string, extra: readonly string[]): ReadonlyMap<string, string> {
-  const found = new Map<string, string>()
+  const versions = new Map<string, string>()
   const visit = (folder: string) => {
     const manifest = readManifest(folder)
-    if (folder !== root) found.set(folder, manifest.version ?? '')
-    const place = realpathSync(folder)
+    if (folder !== root) versions.set(folder, manifest.version ?? '')
+    const realFolder = realpathSync(folder)
     const names = { ...manifest.dependencies, ...manifest.optionalDependencies }
     for (const name of [...Object.keys(names), ...(folder === root ? extra : [])]) {
-      const dependency = folderOf(name, place)
-      if (dependency !== undefined && !found.has(dependency)) visit(dependency)
+      const dependency = folderOf(name, realFolder)
+      if (dependency !== undefined && !versions.has(dependency)) visit(dependency)
     }
   }
   visit(root)
-  return found
+  return versions
 }
 
 /** Resolves a package as Node does. Undefined if it is not installed, as with packages for other platforms. */
@@ -114,6 +114,6 @@ function folderOf(name: string, from: string): string | undefined {
 /** The tar arguments that put a package under `node_modules`. A nested package is packed with its parent. */
 function tarArguments(folder: string, _: number, all: readonly string[]): string[] {
   if (all.some((other) => folder.startsWith(`${other}${sep}`))) return []
-  const place = folder.lastIndexOf(`${sep}node_modules${sep}`)
-  return ['-C', folder.slice(0, place), folder.slice(place + 1)]
+  const splitAt = folder.lastIndexOf(`${sep}node_modules${sep}`)
+  return ['-C', folder.slice(0, splitAt), folder.slice(splitAt + 1)]
 }

@@ -19,8 +19,8 @@ export class RemoteProcess implements MemberProcess {
   readonly #host: Host
   readonly #number: number
   readonly #output: Readable
-  #end: (exit: Exit) => void
-  #room = Promise.withResolvers<void>()
+  #resolveExit: (exit: Exit) => void
+  #bufferHasRoom = Promise.withResolvers<void>()
 
   static async start(
     host: Host,
@@ -42,11 +42,11 @@ export class RemoteProcess implements MemberProcess {
     this.#output = new Readable({
       objectMode: true,
       highWaterMark: UNREAD_MAX,
-      read: () => this.#room.resolve(),
+      read: () => this.#bufferHasRoom.resolve(),
     })
     const { promise, resolve } = Promise.withResolvers<Exit>()
     this.exited = promise
-    this.#end = resolve
+    this.#resolveExit = resolve
     this.#number = host.adopt(this)
   }
 
@@ -83,13 +83,13 @@ export class RemoteProcess implements MemberProcess {
     if (this.#output.destroyed || this.exit !== undefined) return undefined
     const text =
       'line' in message
-        ? this.#onOurClock(message.line)
+        ? this.#translateLine(message.line)
         : `${message.leftOut} lines were dropped because the connection to the host was too slow`
     if (text === undefined) return undefined
     const atNs = 'line' in message ? this.#host.clock.toHarnessClock(message.atNs) : 0
     if (this.#output.push({ text, atNs } satisfies OutputLine)) return undefined
-    this.#room = Promise.withResolvers()
-    return this.#room.promise
+    this.#bufferHasRoom = Promise.withResolvers()
+    return this.#bufferHasRoom.promise
   }
 
   lose(reason: string, atNs: number): void {
@@ -101,11 +101,11 @@ export class RemoteProcess implements MemberProcess {
   #finish(exit: Exit): void {
     this.exit = exit
     this.#output.push(null)
-    this.#end(exit)
+    this.#resolveExit(exit)
   }
 
   /** Lines that are not events pass through unchanged, so that the parser can report the problem. */
-  #onOurClock(line: string): string | undefined {
+  #translateLine(line: string): string | undefined {
     if (!line.startsWith('{')) return line
     try {
       const event = JSON.parse(line) as AgentEvent

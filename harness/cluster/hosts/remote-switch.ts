@@ -58,13 +58,13 @@ export class HostSwitch {
 /** The harness's end. */
 export class RemoteSwitch implements VirtualSwitch, HostedProcess {
   readonly failed: Promise<never>
-  readonly packets = new Readable({ read: () => this.#room.resolve() })
+  readonly packets = new Readable({ read: () => this.#bufferHasRoom.resolve() })
   readonly isHere = false
   isLost = false
   readonly #host: Host
   readonly #number: number
   readonly #fail: (error: Error) => void
-  #room = Promise.withResolvers<void>()
+  #bufferHasRoom = Promise.withResolvers<void>()
 
   static async start(host: Host, options: SwitchProcessOptions): Promise<RemoteSwitch> {
     const virtualSwitch = new RemoteSwitch(host)
@@ -86,10 +86,10 @@ export class RemoteSwitch implements VirtualSwitch, HostedProcess {
   }
 
   async forward(port: number, network: string): Promise<string> {
-    const here = `127.0.0.1:${port}`
-    const there = await this.#host.forward(port)
-    this.#host.alias(here, await this.#host.call('forwardToSwitch', there, network))
-    return here
+    const localAddress = `127.0.0.1:${port}`
+    const hostPort = await this.#host.forward(port)
+    this.#host.alias(localAddress, await this.#host.call('forwardToSwitch', hostPort, network))
+    return localAddress
   }
 
   toHarnessClock(timeNs: number): number {
@@ -104,8 +104,8 @@ export class RemoteSwitch implements VirtualSwitch, HostedProcess {
     if ('broken' in message) this.#fail(new UserError(`${this.#host.name}: ${message.broken}`))
     if (!('packets' in message) || this.packets.destroyed) return undefined
     if (this.packets.push(Buffer.from(message.packets, 'base64'))) return undefined
-    this.#room = Promise.withResolvers()
-    return this.#room.promise
+    this.#bufferHasRoom = Promise.withResolvers()
+    return this.#bufferHasRoom.promise
   }
 
   /** The switches on the other hosts keep running. */

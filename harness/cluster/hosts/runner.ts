@@ -15,25 +15,25 @@ const SILENCE_MS_MAX = 20_000
 const HEARTBEAT_MS = 500
 
 const outbox = new Outbox(process.stdout)
-const work = new HostServiceHandler(outbox)
-const silence = setTimeout(end, SILENCE_MS_MAX)
-process.stdout.on('error', end)
+const services = new HostServiceHandler(outbox)
+const silenceTimer = setTimeout(shutDown, SILENCE_MS_MAX)
+process.stdout.on('error', shutDown)
 process.stdout.write(`${GREETING}\n`)
 setInterval(() => outbox.send({ isHere: true }), HEARTBEAT_MS)
 const calls = createInterface({ input: process.stdin, terminal: false })
-calls.on('close', end)
-process.stdin.on('data', () => silence.refresh())
+calls.on('close', shutDown)
+process.stdin.on('data', () => silenceTimer.refresh())
 calls.on('line', (line) => {
   const call = jsonObject<Call>(line)
-  if (call === undefined) end()
+  if (call === undefined) shutDown()
   else void answer(call)
 })
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, end)
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, shutDown)
 
 async function answer({ call, service, parameters }: Call): Promise<void> {
   try {
-    const serve = work[service] as (...parameters: unknown[]) => unknown
-    const result = serve.apply(work, [...parameters])
+    const serve = services[service] as (...parameters: unknown[]) => unknown
+    const result = serve.apply(services, [...parameters])
     // A synchronous result is sent without awaiting, because any delay makes a clock reading less accurate.
     const value = result instanceof Promise ? await result : result
     outbox.send({ call, value: value ?? null })
@@ -43,6 +43,6 @@ async function answer({ call, service, parameters }: Call): Promise<void> {
   }
 }
 
-function end(): void {
-  void work[Symbol.asyncDispose]().finally(() => process.exit())
+function shutDown(): void {
+  void services[Symbol.asyncDispose]().finally(() => process.exit())
 }

@@ -17,26 +17,27 @@ export function describeViews(
   views: Pick<MemberViews, 'of'>,
   members: readonly string[],
 ): PartialViews {
-  const [seed = '', ...others] = members
-  const seenBy = (observer: string): string[] =>
+  const [seed = '', ...nonSeeds] = members
+  const alivePeersOf = (observer: string): string[] =>
     members.filter((peer) => peer !== observer && views.of(observer, peer)?.state === 'alive')
-  const seen = new Map(members.map((observer) => [observer, seenBy(observer)]))
-  if ([...seen.values()].every((peers) => peers.length === 0)) {
+  const alivePeers = new Map(members.map((observer) => [observer, alivePeersOf(observer)]))
+  if ([...alivePeers.values()].every((peers) => peers.length === 0)) {
     return { description: 'no member sees another', advice: undefined }
   }
   const describePeers = (observer: string): string => {
-    const peers = seen.get(observer) ?? []
-    if (peers.length === others.length) return 'all others'
-    return peers.length === 0 ? 'no peer' : `only ${listed(peers)}`
+    const peers = alivePeers.get(observer) ?? []
+    if (peers.length === nonSeeds.length) return 'all others'
+    return peers.length === 0 ? 'no peer' : `only ${formatMembers(peers)}`
   }
   const groups = [...Map.groupBy(members, describePeers)].map(
     ([peers, observers]) =>
-      `${listed(observers)} ${observers.length === 1 ? 'sees' : 'see'} ${peers}`,
+      `${formatMembers(observers)} ${observers.length === 1 ? 'sees' : 'see'} ${peers}`,
   )
   const omitted = groups.length > NAMED_MAX ? ['and so on'] : []
   const description = [...groups.slice(0, NAMED_MAX), ...omitted].join('; ')
   const isStar =
-    others.length > 1 && others.every((one) => seen.get(one)?.every((peer) => peer === seed))
+    nonSeeds.length > 1 &&
+    nonSeeds.every((one) => alivePeers.get(one)?.every((peer) => peer === seed))
   return isStar
     ? {
         description: `the members form a star around their seed: ${description}`,
@@ -45,7 +46,7 @@ export function describeViews(
     : { description, advice: `Check how the program learns of members. ${PASS_PEERS}` }
 }
 
-function listed(members: readonly string[]): string {
+function formatMembers(members: readonly string[]): string {
   if (members.length <= NAMED_MAX) return members.join(', ')
   const more = members.length - NAMED_MAX + 1
   return `${members.slice(0, NAMED_MAX - 1).join(', ')} and ${plural(more, 'other')}`

@@ -5,8 +5,8 @@
 import type { MemberLine } from '../../../agent/contract.ts'
 import { isLiving } from './peer-lives.ts'
 
-/** What all members have reported about one address. */
-type Address = {
+/** The identities that have been announced or reported for one address. */
+type AddressHistory = {
   starts: number
   /** The identities that its members have announced. */
   readonly announced: Set<string>
@@ -17,33 +17,33 @@ type Address = {
 
 const IDS_MAX = 256
 
-/** One for each cluster. */
+/** Tracks the ids that all members of one cluster have announced and reported. */
 export class ClusterIds {
-  readonly #addresses = new Map<string, Address>()
+  readonly #addresses = new Map<string, AddressHistory>()
 
   started(address: string): void {
-    this.#at(address).starts += 1
+    this.#historyOf(address).starts += 1
   }
 
   announced(address: string, id: string): void {
-    remember(this.#at(address).announced, id)
+    remember(this.#historyOf(address).announced, id)
   }
 
   wasAnnounced(address: string, id: string): boolean {
-    return this.#at(address).announced.has(id)
+    return this.#historyOf(address).announced.has(id)
   }
 
   reportedAlive(observer: string, peer: string, id: string): void {
-    const { starts, seenAlive, firstIds } = this.#at(peer)
+    const { starts, seenAlive, firstIds } = this.#historyOf(peer)
     remember(seenAlive, id)
     if (starts <= 1 && !firstIds.has(observer)) firstIds.set(observer, id)
   }
 
-  /** Whether `id` can be a life at `peer` that an observer has missed. `known`: the ids that it has reported alive. */
-  isOtherLife(peer: string, id: string, known: ReadonlySet<string>): boolean {
-    const { announced, seenAlive } = this.#at(peer)
+  /** Whether `id` can be a life at `peer` that an observer has missed. `reportedIds`: the ids that it has reported alive. */
+  isOtherLife(peer: string, id: string, reportedIds: ReadonlySet<string>): boolean {
+    const { announced, seenAlive } = this.#historyOf(peer)
     if (announced.has(id)) return true
-    const knowsAnnounced = [...known].some((one) => announced.has(one))
+    const knowsAnnounced = [...reportedIds].some((one) => announced.has(one))
     return (seenAlive.has(id) || knowsAnnounced) && this.#observersAgree()
   }
 
@@ -55,24 +55,27 @@ export class ClusterIds {
     )
   }
 
-  #at(address: string): Address {
-    const found = this.#addresses.get(address) ?? {
+  #historyOf(address: string): AddressHistory {
+    const history = this.#addresses.get(address) ?? {
       starts: 0,
       announced: new Set(),
       seenAlive: new Set(),
       firstIds: new Map(),
     }
-    this.#addresses.set(address, found)
-    return found
+    this.#addresses.set(address, history)
+    return history
   }
 }
 
-/** One for each member process. */
+/** Tracks the ids that one member process has reported for its peers. */
 export class ObserverIds {
   readonly #cluster: ClusterIds
   /** By peer: the lives that this member has reported alive, and those that it still lists. */
-  readonly #peers = new Map<string, { readonly known: Set<string>; readonly listed: Set<string> }>()
-  /** Set by the first report that cannot be about a life of its own. */
+  readonly #peers = new Map<
+    string,
+    { readonly reportedIds: Set<string>; readonly listedIds: Set<string> }
+  >()
+  /** Set by the first report whose id cannot be an identity. From then on, new ids in `alive` reports are checked too. */
   #isUnrelated = false
 
   constructor(cluster: ClusterIds) {
@@ -83,20 +86,23 @@ export class ObserverIds {
   resolve(line: MemberLine): MemberLine[] {
     const { agent, peer, id, state, replaces } = line
     if (id === undefined) return [line]
-    const { known, listed } = this.#peers.get(peer) ?? { known: new Set(), listed: new Set() }
-    this.#peers.set(peer, { known, listed })
-    const isNew = listed.size > 0 && !known.has(id) && replaces === undefined
+    const { reportedIds, listedIds } = this.#peers.get(peer) ?? {
+      reportedIds: new Set(),
+      listedIds: new Set(),
+    }
+    this.#peers.set(peer, { reportedIds, listedIds })
+    const isNew = listedIds.size > 0 && !reportedIds.has(id) && replaces === undefined
     const isUnrelated =
       isNew &&
       (state !== 'alive' || this.#isUnrelated) &&
-      !this.#cluster.isOtherLife(peer, id, known)
+      !this.#cluster.isOtherLife(peer, id, reportedIds)
     this.#isUnrelated ||= isUnrelated
-    const ids = isUnrelated ? [...listed] : [id]
-    if (replaces !== undefined) listed.delete(replaces)
+    const ids = isUnrelated ? [...listedIds] : [id]
+    if (replaces !== undefined) listedIds.delete(replaces)
     if (state === 'alive' && !isUnrelated) this.#cluster.reportedAlive(agent, peer, id)
     for (const life of ids) {
-      if (isLiving(state)) for (const lives of [known, listed]) remember(lives, life)
-      else listed.delete(life)
+      if (isLiving(state)) for (const lives of [reportedIds, listedIds]) remember(lives, life)
+      else listedIds.delete(life)
     }
     return isUnrelated ? ids.map((life) => ({ ...line, id: life })) : [line]
   }

@@ -11,11 +11,11 @@ export class MemberDirectory implements AsyncDisposable {
   /** The states that patterns or polling have yielded for any peer. */
   readonly reportedStates = new Set<MemberState>()
   readonly ids = new ClusterIds()
-  readonly #ids = new Map<string, string | undefined>()
-  readonly #byId = new Map<string, string>()
-  readonly #indexes = new Map<string, number>()
-  readonly #byName = new Map<string, string>()
-  readonly #byHost = new Map<string, Set<string>>()
+  readonly #idByAddress = new Map<string, string | undefined>()
+  readonly #addressById = new Map<string, string>()
+  readonly #folderIndexes = new Map<string, number>()
+  readonly #addressByName = new Map<string, string>()
+  readonly #addressesByHost = new Map<string, Set<string>>()
   #root: ReturnType<typeof temporaryFolder> | undefined
 
   /** Registers a member that is about to start. A known name gets its earlier folder. */
@@ -24,16 +24,19 @@ export class MemberDirectory implements AsyncDisposable {
   ): Promise<NonNullable<MemberOptions['home']>> {
     const { address, advertise, name } = identityOf(member)
     // A member that is misconfigured with another's name takes over neither its entry nor its folder.
-    const isImpostor = member.overrides?.name !== undefined
-    if (!isImpostor) this.#byName.set(name, advertise)
+    const hasDuplicateName = member.overrides?.name !== undefined
+    if (!hasDuplicateName) this.#addressByName.set(name, advertise)
     // Peers may report the new life before it announces itself.
-    this.#ids.delete(address)
+    this.#idByAddress.delete(address)
     this.ids.started(address)
     const host = hostOf(advertise)
-    this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<string>()).add(advertise))
-    const owner = isImpostor ? `${name} at ${address}` : name
-    const index = this.#indexes.get(owner) ?? this.#indexes.size
-    this.#indexes.set(owner, index)
+    this.#addressesByHost.set(
+      host,
+      (this.#addressesByHost.get(host) ?? new Set<string>()).add(advertise),
+    )
+    const owner = hasDuplicateName ? `${name} at ${address}` : name
+    const index = this.#folderIndexes.get(owner) ?? this.#folderIndexes.size
+    this.#folderIndexes.set(owner, index)
     this.#root ??= temporaryFolder()
     const dataDir = join((await this.#root).path, String(index))
     await makeFolder(dataDir)
@@ -42,24 +45,25 @@ export class MemberDirectory implements AsyncDisposable {
 
   /** Notes the identity that the member at this address has announced. */
   identify(address: string, id: string | undefined): void {
-    this.#ids.set(address, id)
+    this.#idByAddress.set(address, id)
     if (id === undefined) return
-    this.#byId.set(id, address)
+    this.#addressById.set(id, address)
     this.ids.announced(address, id)
   }
 
   idAt(address: string): string | undefined {
-    return this.#ids.get(address)
+    return this.#idByAddress.get(address)
   }
 
   /** The latest address of the member with this name or identity. */
   addressOf(nameOrId: string): string | undefined {
-    return this.#byName.get(nameOrId) ?? this.#byId.get(nameOrId)
+    return this.#addressByName.get(nameOrId) ?? this.#addressById.get(nameOrId)
   }
 
   /** The member at `host:port`, or else the only one on that host: programs may report another of their ports. */
   memberAt(addressOrHost: string): string | undefined {
-    const onHost = this.#byHost.get(addressOrHost) ?? this.#byHost.get(hostOf(addressOrHost))
+    const onHost =
+      this.#addressesByHost.get(addressOrHost) ?? this.#addressesByHost.get(hostOf(addressOrHost))
     if (onHost?.has(addressOrHost)) return addressOrHost
     return onHost?.size === 1 ? [...onHost][0] : undefined
   }

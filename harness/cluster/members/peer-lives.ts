@@ -4,10 +4,10 @@ import type { MemberState } from '../../../agent/protocol/event.ts'
 
 type Lives = {
   readonly states: Map<string, MemberState>
-  shown?: MemberState
+  lastState?: MemberState
   /** For this observer, `id` has succeeded these identities, among them the one that the peer announced last. */
   renewal?: { readonly succeeded: readonly string[]; readonly id: string } | undefined
-  /** `id` appeared beside the current life, `after`, and the peer has yet to announce it. It takes over if that life ends. */
+  /** `id` appeared while the life `after` was current, and is not announced yet. It becomes current if `after` ends. */
   unannounced?: { readonly after: string; readonly id: string }
 }
 
@@ -42,7 +42,7 @@ export class PeerLives {
     const key = keyOf(line.agent, line.peer)
     const lives: Lives = this.#byPeer.get(key) ?? { states: new Map() }
     this.#byPeer.set(key, lives)
-    const { states, shown } = lives
+    const { states, lastState } = lives
     const currentId = currentIdOf(lives, line, announcedId, this.#wasAnnounced)
     if (line.replaces !== undefined) states.set(line.replaces, 'reaped')
     // Programs written before identities existed may number their events with `id`. Their deaths must still count.
@@ -52,13 +52,13 @@ export class PeerLives {
     states.set(line.id, line.state)
     for (const oldest of [...states.keys()].slice(0, -LIVES_MAX)) states.delete(oldest)
     const current = currentId === undefined ? undefined : states.get(currentId)
-    const all = [...states.values()]
-    const state = current ?? LIVING.find((living) => all.includes(living)) ?? line.state
-    lives.shown = state
-    const isDecisive = current === undefined ? state === line.state : line.id === currentId
-    if (isDecisive) return line
+    const allStates = [...states.values()]
+    const state = current ?? LIVING.find((living) => allStates.includes(living)) ?? line.state
+    lives.lastState = state
+    const determinesState = current === undefined ? state === line.state : line.id === currentId
+    if (determinesState) return line
     const { event, agent, timeNs, peer } = line
-    return state === shown ? undefined : { event, agent, timeNs, peer, state }
+    return state === lastState ? undefined : { event, agent, timeNs, peer, state }
   }
 
   /** Whether the agent lists more than one living identity at this address. */
@@ -77,8 +77,8 @@ function currentIdOf(
 ): string | undefined {
   if (announced === undefined) return undefined
   // The announced identity has refuted its death, so its apparent successor was stale gossip.
-  const isBack = id === announced && isLiving(state) && lives.states.get(id) === 'dead'
-  if (isBack || !lives.renewal?.succeeded.includes(announced)) lives.renewal = undefined
+  const hasRefuted = id === announced && isLiving(state) && lives.states.get(id) === 'dead'
+  if (hasRefuted || !lives.renewal?.succeeded.includes(announced)) lives.renewal = undefined
   const current = lives.renewal?.id ?? announced
   const { states, unannounced } = lives
   if (id === current && !isLiving(state) && unannounced?.after === current) {

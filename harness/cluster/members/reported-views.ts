@@ -1,6 +1,6 @@
 /**
- * What members have reported to their application, by address and identity. `MemberViews` differs: it keeps one state
- * per address, and includes what the packet observer inferred.
+ * The peer states that members have reported to their application, by address and identity. In contrast, `MemberViews`
+ * keeps one state per address, and includes the states that the packet observer inferred.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
 
@@ -24,11 +24,11 @@ export class ReportedViews {
     const view = this.#views.get(agent) ?? new Map<string, readonly PeerView[]>()
     this.#views.set(agent, view)
     // A report without an identity is about whichever member has the address.
-    const others = (view.get(peer) ?? []).filter(
+    const otherIdentities = (view.get(peer) ?? []).filter(
       ({ identity }) => id !== undefined && ![null, id, replaces].includes(identity),
     )
     const entry = { member: peer, identity: id ?? null, status: state }
-    view.set(peer, [...others, entry].slice(-IDENTITIES_MAX))
+    view.set(peer, [...otherIdentities, entry].slice(-IDENTITIES_MAX))
   }
 
   of(observer: string): PeerView[] {

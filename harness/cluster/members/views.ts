@@ -16,14 +16,14 @@ export type MemberView = {
 export class MemberViews {
   /** Called whenever all running agents have come to see each other alive. */
   whenAgreed: (atNs: number) => void = () => {}
-  /** By agent, then by member. Without an entry, an agent in `#firstLives` has `#firstView` of a member in `#roster`. */
+  /** By agent, then by member. Without an entry, an agent in `#firstLives` has `#startingView` of a member in `#roster`. */
   readonly #views = new Map<string, Map<string, MemberView>>()
   readonly #running = new Set<string>()
   /** The members that started as a converged cluster, and those of them that are still in their first life. */
   #roster: ReadonlySet<string> = new Set()
   #firstLives: Set<string> = new Set()
   #rosterRunning = 0
-  #firstView: MemberView | undefined
+  #startingView: MemberView | undefined
   /**
    * By member: how many other running agents see it in each state. Initial views are not counted here, so an agent
    * that has changed its initial view subtracts one from the alive count.
@@ -34,7 +34,7 @@ export class MemberViews {
   /** The number of ordered pairs of running agents in which the first sees the second alive, counted the same way. */
   #pairsAlive = 0
   /** Like `#pairsAlive`, but the second of a pair need not be running. */
-  #seenAlive = 0
+  #aliveViews = 0
   /** When a view last changed. Agents' lines do not arrive in the order of their times. */
   #changedAtNs = 0
   #agreedSinceNs: number | undefined
@@ -48,7 +48,7 @@ export class MemberViews {
   begin(agents: readonly string[], atNs: number): void {
     this.#roster = new Set(agents)
     this.#firstLives = new Set(agents)
-    this.#firstView = { state: 'alive', incarnation: 0, sinceNs: atNs }
+    this.#startingView = { state: 'alive', incarnation: 0, sinceNs: atNs }
     for (const agent of agents) this.add(agent, atNs)
   }
 
@@ -65,10 +65,10 @@ export class MemberViews {
   take({ agent, peer, state, incarnation, timeNs }: MemberLine): void {
     const view = this.#views.get(agent) ?? new Map<string, MemberView>()
     this.#views.set(agent, view)
-    const known = view.get(peer) ?? this.#initialView(agent, peer)
+    const previous = view.get(peer) ?? this.#initialView(agent, peer)
     // Events derived from packets arrive later than the members' own, and may be older than the current view.
-    if (known !== undefined && timeNs < known.sinceNs) return
-    const before = known?.state
+    if (previous !== undefined && timeNs < previous.sinceNs) return
+    const before = previous?.state
     view.set(peer, { state, incarnation, sinceNs: timeNs })
     if (agent === peer || !this.#running.has(agent)) return
     this.#count(peer, before, -1)
@@ -95,8 +95,8 @@ export class MemberViews {
 
   /** Every peer that `agent` has a state for. */
   peersOf(agent: string): PeerView[] {
-    const known = new Set([...this.#roster, ...(this.#views.get(agent)?.keys() ?? [])])
-    return [...known].flatMap((member) => {
+    const peers = new Set([...this.#roster, ...(this.#views.get(agent)?.keys() ?? [])])
+    return [...peers].flatMap((member) => {
       const status = this.of(agent, member)?.state
       return status === undefined || member === agent ? [] : { member, identity: null, status }
     })
@@ -117,45 +117,45 @@ export class MemberViews {
 
   /** How many running agents other than itself see `member` alive. */
   aliveBy(member: string): number {
-    const first = this.#roster.has(member)
+    const initialAliveCount = this.#roster.has(member)
       ? this.#firstLives.size - (this.#firstLives.has(member) ? 1 : 0)
       : 0
-    return first + (this.#aliveBy.get(member) ?? 0)
+    return initialAliveCount + (this.#aliveBy.get(member) ?? 0)
   }
 
   /** Whether every other running agent that has ever listed `member` has declared it dead. */
   isGoneForAll(member: string): boolean {
-    const others = this.#running.size - (this.#running.has(member) ? 1 : 0)
+    const otherAgents = this.#running.size - (this.#running.has(member) ? 1 : 0)
     const undecided = this.aliveBy(member) + (this.#suspectOrLeftBy.get(member) ?? 0)
-    return others === 0 || (undecided === 0 && (this.#goneBy.get(member) ?? 0) > 0)
+    return otherAgents === 0 || (undecided === 0 && (this.#goneBy.get(member) ?? 0) > 0)
   }
 
-  /** How many running agents at least half of the others see alive. Not all, because a new agent sees no peers yet. */
+  /** The number of running agents that at least half of the others see alive. A new agent sees no peers yet, hence half. */
   get membersAlive(): number {
-    const others = this.#running.size - 1
+    const otherAgents = this.#running.size - 1
     let members = 0
-    for (const agent of this.#running) if (2 * this.aliveBy(agent) >= others) members++
+    for (const agent of this.#running) if (2 * this.aliveBy(agent) >= otherAgents) members++
     return members
   }
 
   /** Whether all running agents see each other alive. */
   get isAgreed(): boolean {
     const agents = this.#running.size
-    const first = this.#firstLives.size * (this.#rosterRunning - 1)
-    return first + this.#pairsAlive === agents * (agents - 1)
+    const initialAliveCount = this.#firstLives.size * (this.#rosterRunning - 1)
+    return initialAliveCount + this.#pairsAlive === agents * (agents - 1)
   }
 
   /** Whether all running agents see each other alive, and see no other member alive. */
   get isTrue(): boolean {
     const agents = this.#running.size
-    const first = this.#firstLives.size * (this.#roster.size - 1)
-    return this.isAgreed && first + this.#seenAlive === agents * (agents - 1)
+    const initialAliveCount = this.#firstLives.size * (this.#roster.size - 1)
+    return this.isAgreed && initialAliveCount + this.#aliveViews === agents * (agents - 1)
   }
 
   /** The agent's initial view of the member, which applies until it reports a change. */
   #initialView(agent: string, member: string): MemberView | undefined {
     const isFirst = this.#firstLives.has(agent) && this.#roster.has(member) && agent !== member
-    return isFirst ? this.#firstView : undefined
+    return isFirst ? this.#startingView : undefined
   }
 
   #updateAgreement(atNs: number): void {
@@ -165,24 +165,24 @@ export class MemberViews {
     this.#agreedSinceNs = isAgreed ? (this.#agreedSinceNs ?? this.#changedAtNs) : undefined
   }
 
-  #countViewsOf(agent: string, by: 1 | -1): void {
+  #countViewsOf(agent: string, delta: 1 | -1): void {
     for (const [member, { state }] of this.#views.get(agent) ?? []) {
       if (member === agent) continue
-      this.#count(member, state, by)
-      this.#count(member, this.#initialView(agent, member)?.state, by === 1 ? -1 : 1)
+      this.#count(member, state, delta)
+      this.#count(member, this.#initialView(agent, member)?.state, delta === 1 ? -1 : 1)
     }
   }
 
-  #count(member: string, state: MemberView['state'] | undefined, by: 1 | -1): void {
+  #count(member: string, state: MemberView['state'] | undefined, delta: 1 | -1): void {
     if (state === 'dead' || state === 'reaped') {
-      this.#goneBy.set(member, (this.#goneBy.get(member) ?? 0) + by)
+      this.#goneBy.set(member, (this.#goneBy.get(member) ?? 0) + delta)
     }
     if (state === 'suspect' || state === 'left') {
-      this.#suspectOrLeftBy.set(member, (this.#suspectOrLeftBy.get(member) ?? 0) + by)
+      this.#suspectOrLeftBy.set(member, (this.#suspectOrLeftBy.get(member) ?? 0) + delta)
     }
     if (state !== 'alive') return
-    this.#aliveBy.set(member, (this.#aliveBy.get(member) ?? 0) + by)
-    this.#seenAlive += by
-    if (this.#running.has(member)) this.#pairsAlive += by
+    this.#aliveBy.set(member, (this.#aliveBy.get(member) ?? 0) + delta)
+    this.#aliveViews += delta
+    if (this.#running.has(member)) this.#pairsAlive += delta
   }
 }

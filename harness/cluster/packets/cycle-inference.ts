@@ -31,14 +31,14 @@ export class CycleInference {
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
-  #analyzed: { readonly atNs: number; readonly count: number } | undefined
+  #lastAnalysis: { readonly atNs: number; readonly count: number } | undefined
   #firstNs = Number.POSITIVE_INFINITY
   /** The time for which cycles are known, and its end. */
   #covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
-    const spanNs = (this.#analyzed?.atNs ?? 0) - this.#firstNs
+    const spanNs = (this.#lastAnalysis?.atNs ?? 0) - this.#firstNs
     if (spanNs > 0) return this.#covered.ns / spanNs
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
   }
@@ -54,21 +54,21 @@ export class CycleInference {
     this.#log.add(packet)
     if (this.#log.count === 0) return false
     if (!Number.isFinite(this.#firstNs)) this.#firstNs = packet.sentNs
-    const { atNs, count } = this.#analyzed ?? { atNs: this.#firstNs, count: 0 }
+    const { atNs, count } = this.#lastAnalysis ?? { atNs: this.#firstNs, count: 0 }
     return packet.sentNs - atNs >= EVERY_NS || this.#log.count - count >= EVERY_MESSAGES
   }
 
   /** The cycles that have ended by `nowNs` and were not returned before. */
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
-    this.#analyzed = { atNs: nowNs, count: this.#log.count }
+    this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     let transfers = this.#log.transfers.filter(({ from, to }) => memberAt(from) && memberAt(to))
     let inference = inferCycles(transfers)
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
-      const half = transfers.slice(transfers.length >> 1)
-      const warm = half.filter(({ sentNs }) => sentNs >= this.#firstNs)
-      transfers = warm.length >= WARM_MESSAGES_MIN ? warm : half
+      const newerHalf = transfers.slice(transfers.length >> 1)
+      const afterWarmUp = newerHalf.filter(({ sentNs }) => sentNs >= this.#firstNs)
+      transfers = afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
       inference = inferCycles(transfers)
     }
     if ('withheld' in inference) {
@@ -78,7 +78,9 @@ export class CycleInference {
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, transfers[0]?.sentNs ?? nowNs)
     this.#covered = { ns: this.#covered.ns + Math.max(0, nowNs - fromNs), untilNs: nowNs }
     const { cycles, periodNs } =
-      inference.periodNs === null ? (this.#timedSinceWarmUp(transfers) ?? inference) : inference
+      inference.periodNs === null
+        ? (this.#inferWithTimerAfterWarmUp(transfers) ?? inference)
+        : inference
     return cycles.flatMap((cycle) => {
       const last = this.#reported.get(cycle.prober) ?? {
         count: 0,
@@ -95,10 +97,10 @@ export class CycleInference {
   }
 
   /** Acknowledged gossip while the cluster forms can hide the probe timer, without which timeouts are unknown. */
-  #timedSinceWarmUp(transfers: readonly Transfer[]) {
-    const warm = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
-    if (warm.length === transfers.length) return undefined
-    const inference = inferCycles(warm)
+  #inferWithTimerAfterWarmUp(transfers: readonly Transfer[]) {
+    const afterWarmUp = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
+    if (afterWarmUp.length === transfers.length) return undefined
+    const inference = inferCycles(afterWarmUp)
     return 'cycles' in inference && inference.periodNs !== null ? inference : undefined
   }
 }
@@ -111,12 +113,12 @@ function closedCycle(
   memberAt: (host: string) => string,
 ): ClosedCycle | undefined {
   const target = memberAt(targetHost)
-  const dueNs = Math.round(request.sentNs + (periodNs ?? Number.POSITIVE_INFINITY))
+  const periodEndNs = Math.round(request.sentNs + (periodNs ?? Number.POSITIVE_INFINITY))
   const never = Number.POSITIVE_INFINITY
   const directNs = reply?.arrivesNs ?? never
   const atNs = Math.min(directNs, ...relays.map(({ forwarded }) => forwarded?.arrivesNs ?? never))
   // A direct ack is an RTT sample however late, because a long path may take longer than a short period.
-  const isAnswered = atNs === directNs ? atNs < never : atNs <= dueNs
+  const isAnswered = atNs === directNs ? atNs < never : atNs <= periodEndNs
   if (!isAnswered && periodNs === null) return undefined
   return {
     prober: memberAt(prober),
@@ -132,7 +134,7 @@ function closedCycle(
       ping: { target, transit: ping, ack },
       answer: forwarded && { kind: 'ack', transit: forwarded },
     })),
-    endedNs: isAnswered ? atNs : dueNs,
+    endedNs: isAnswered ? atNs : periodEndNs,
     isAnsweredOnly: periodNs === null,
   }
 }

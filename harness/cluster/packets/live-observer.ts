@@ -61,8 +61,8 @@ export class LiveObserver {
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
-        // Builds of our agent from other commits export no spans in a run, and get those of their packets.
-        if (this.#choose('decoder') || isOurs) this.#export('decoder', ping, endedNs)
+        // Builds of our agent from other commits export no spans in a run, so their spans are derived from packets.
+        if (this.#acceptSource('decoder') || isOurs) this.#export('decoder', ping, endedNs)
       })
   }
 
@@ -80,7 +80,7 @@ export class LiveObserver {
     return this.#observer?.hasDecoded === true
   }
 
-  /** The best source so far. Cycles that were passed on from another one no longer count. */
+  /** The best source so far. Cycles that were forwarded from an earlier source no longer count. */
   get source(): RttSource | undefined {
     return this.#source === 'inferred' && this.coverage < COVERAGE_MIN ? undefined : this.#source
   }
@@ -105,7 +105,7 @@ export class LiveObserver {
     if (event.event !== 'probes') return true
     const { source = 'events' } = event
     if (event.rows.length === 0) return source === this.#source
-    if (!this.#choose(source)) return false
+    if (!this.#acceptSource(source)) return false
     if (this.#options.isOurs) return true
     for (const cycle of reportedCycles(event)) {
       this.#export(source, cycle, cycle.answer?.atNs ?? cycle.transit.sentNs)
@@ -115,7 +115,7 @@ export class LiveObserver {
 
   see(packet: SeenPacket): void {
     this.#countMessage(packet)
-    this.#pass(this.#observer?.take(packet))
+    this.#forward(this.#observer?.take(packet))
     if (this.#inference?.add(packet)) this.#infer(packet.sentNs)
   }
 
@@ -125,7 +125,7 @@ export class LiveObserver {
     if (!this.readsPackets) return
     const atNs = nowNs()
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
-    this.#pass(this.#observer?.report(atNs))
+    this.#forward(this.#observer?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     this.#hasCaughtUp = true
@@ -144,7 +144,7 @@ export class LiveObserver {
     this.#rhythms.set(host, withBatch(this.#rhythms.get(host) ?? NO_RHYTHM, [sentNs]))
   }
 
-  #pass(events: readonly ReceivedEvent[] = []): void {
+  #forward(events: readonly ReceivedEvent[] = []): void {
     for (const event of events) {
       if (event.event !== 'probes') {
         if (!this.#options.isOurs) this.#listener(event)
@@ -161,8 +161,8 @@ export class LiveObserver {
     }
   }
 
-  /** Whether cycles from this source count. */
-  #choose(source: RttSource): boolean {
+  /** Switches to this source if it is better than the current one. Returns whether its cycles count. */
+  #acceptSource(source: RttSource): boolean {
     if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
     if (isBetterSource(source, this.#source)) this.#source = source
     this.#inference = undefined

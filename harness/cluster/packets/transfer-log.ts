@@ -6,16 +6,16 @@ import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import { hostOf } from '../../subjects/identity.ts'
 
-type Growing = { -readonly [Field in keyof Transfer]: Transfer[Field] }
+type MutableTransfer = { -readonly [Field in keyof Transfer]: Transfer[Field] }
 
 /** One direction of a TCP connection. */
 type Flow = {
   /** The sequence number after the last byte sent. */
   next: number
   /** The write whose last segment has not been sent yet. */
-  open: Growing | undefined
+  open: MutableTransfer | undefined
   /** Segments that were dropped and have not been retransmitted yet. */
-  lost: { readonly sequence: number; readonly write: Growing }[]
+  lost: { readonly sequence: number; readonly write: MutableTransfer }[]
 }
 
 const FLOWS_MAX = 65_536
@@ -53,13 +53,14 @@ export class TransferLog {
     this.#transfers = { udp: recent(this.#transfers.udp), tcp: recent(this.#transfers.tcp) }
   }
 
-  #addSegment({ from, to, sequence, length, flags }: Packet, segment: Growing): void {
+  #addSegment({ from, to, sequence, length, flags }: Packet, segment: MutableTransfer): void {
     const key = `${from} ${to}`
-    const known = this.#flows.get(key)
+    const existingFlow = this.#flows.get(key)
     // A sequence number far from the expected one means a new connection between the same ports.
-    const isKnown = known !== undefined && Math.abs((sequence - known.next) | 0) < 2 ** 20
-    const flow = isKnown
-      ? known
+    const isSameConnection =
+      existingFlow !== undefined && Math.abs((sequence - existingFlow.next) | 0) < 2 ** 20
+    const flow = isSameConnection
+      ? existingFlow
       : this.#flows.set(key, { next: sequence, open: undefined, lost: [] })
     if (((sequence + length - flow.next) | 0) <= 0) {
       retransmit(flow, sequence, length, segment.arrivesNs)

@@ -48,7 +48,7 @@ export function takesProbeInterval({ program }: ClusterOptions): boolean {
 
 export function launchOptions(
   options: ClusterOptions,
-  own: Pick<
+  perProcess: Pick<
     LaunchOptions,
     'number' | 'name' | 'directory' | 'addresses' | 'join' | 'peers' | 'run' | 'overrides'
   >,
@@ -56,14 +56,14 @@ export function launchOptions(
   const { name = 'swimbench', seed, phasePosition, ...shared } = options
   return {
     ...shared,
-    ...own,
+    ...perProcess,
     ...(phasePosition !== undefined &&
       takesProbeInterval(options) && {
-        protocol: withOwnInterval(shared.protocol, own.number, shared.nodes, phasePosition),
+        protocol: withOwnInterval(shared.protocol, perProcess.number, shared.nodes, phasePosition),
       }),
     clusterName: name,
     // Hashed, so that the processes of runs with adjacent seeds get different seeds.
-    seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,
+    seed: Math.imul(seed + perProcess.number + 1, 0x9e3779b1) >>> 0,
     // Safe, because our agents are always given a key if other machines can reach them.
     isWithoutKey: true,
   }

@@ -90,9 +90,9 @@ export class LaunchedProcess {
   #observer: ProcessObserver
   #leaveMs: number
   #condition: ProcessCondition = 'starting'
-  #ending: 'stopped' | 'killed' | undefined
-  #ready = new Set<string>()
-  #left = new Set<string>()
+  #requestedEnd: 'stopped' | 'killed' | undefined
+  #readyAgents = new Set<string>()
+  #departedAgents = new Set<string>()
   #lastError: Extract<AgentEvent, { event: 'error' }> | undefined
   /** The first lines on stdout, until one of them is an event. */
   #plainLines: string[] | undefined = []
@@ -186,7 +186,7 @@ export class LaunchedProcess {
     return {
       members: [...this.addresses],
       code: exit.code ?? null,
-      // After an adapter's failure the signal is our own.
+      // After an adapter's failure, the harness itself sent the signal, so it is not reported.
       signal: adapterFailure === undefined ? (exit.signal ?? null) : null,
       afterS: Math.max(0, exit.atNs - this.startedAtNs) / 1e9,
       lastLines: lastLinesIn(fatal ?? this.stderrTail),
@@ -217,7 +217,7 @@ export class LaunchedProcess {
   async ready(defaultDeadlineMs = READY_DEADLINE_MS): Promise<void> {
     const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
     using _deadline = setTimeout(() => {
-      const missing = this.addresses.filter((address) => !this.#ready.has(address))
+      const missing = this.addresses.filter((address) => !this.#readyAgents.has(address))
       this.#becameReady.reject(
         this.#failure(`agent ${missing.join(', ')} was not ready within ${deadlineMs / 1000} s`),
       )
@@ -247,7 +247,7 @@ export class LaunchedProcess {
 
   /** Sends SIGKILL, as a fault. Waits until the process is gone, and returns when the signal was sent. */
   async kill(): Promise<number> {
-    this.#ending ??= 'killed'
+    this.#requestedEnd ??= 'killed'
     const atNs = await this.#command.kill()
     await this.finished
     return atNs
@@ -256,17 +256,17 @@ export class LaunchedProcess {
   /** Makes one agent leave gracefully. The process exits with its last agent, and is killed if that takes too long. */
   leave(agent: string): void {
     const signal = this.#leaveSignal
-    this.#left.add(agent)
+    this.#departedAgents.add(agent)
     if (signal === undefined) this.send({ command: 'leave', agent })
     else this.#command.signal(signal)
-    if (this.#left.size < this.addresses.length) return
-    this.#ending ??= 'stopped'
+    if (this.#departedAgents.size < this.addresses.length) return
+    this.#requestedEnd ??= 'stopped'
     void endWithin(this.#command, this.#leaveMs + LEAVE_GRACE_MS)
   }
 
   /** Asks the process to shut down, and kills it if its graceful leave and its last telemetry take too long. */
   async stop(flushMs = FLUSH_MS): Promise<void> {
-    this.#ending ??= 'stopped'
+    this.#requestedEnd ??= 'stopped'
     this.resume()
     this.send({ command: 'shutdown' })
     this.#command.endInput()
@@ -287,7 +287,7 @@ export class LaunchedProcess {
     return lines.filter((line) => line.trim() !== '').slice(0, LAST_LINES)
   }
 
-  /** Undefined if it leaves on a command. */
+  /** The signal that makes the member leave. Undefined if the member leaves on a command instead. */
   get #leaveSignal(): NodeJS.Signals | undefined {
     const leave = this.program.adapted && leaveSignalOf(this.program.adapted.adapter)
     return leave === 'none' ? 'SIGTERM' : leave
@@ -314,7 +314,7 @@ export class LaunchedProcess {
     }
     await this.#command.exited
     await this.#adapted?.[Symbol.asyncDispose]()
-    this.#condition = this.#ending ?? 'died'
+    this.#condition = this.#requestedEnd ?? 'died'
     this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
     this.#observer.ended?.(this)
   }
@@ -332,7 +332,7 @@ export class LaunchedProcess {
 
   /** Ends a member whose adapter has failed: its frozen view would pass for a measurement. */
   #abandon(reason: string): void {
-    if (this.#ending !== undefined) return
+    if (this.#requestedEnd !== undefined) return
     const [agent = ''] = this.addresses
     const message = this.#redact(reason)
     this.#takeDerived({
@@ -351,8 +351,8 @@ export class LaunchedProcess {
       this.#directory.identify(event.agent, event.id)
     }
     if (event.event === 'ready') {
-      this.#ready.add(event.agent)
-      if (this.#ready.size === this.addresses.length && this.#condition === 'starting') {
+      this.#readyAgents.add(event.agent)
+      if (this.#readyAgents.size === this.addresses.length && this.#condition === 'starting') {
         this.#condition = 'running'
         this.#becameReady.resolve()
         void this.#adapted?.join()
@@ -383,11 +383,11 @@ export class LaunchedProcess {
     const lastOutput = error
       ? this.#redact(`${agentPrefix}${error.message}`)
       : lastLinesIn(this.stderrTail).join('\n')
-    const how = describeExit(this.exit)
-    return this.adapterFailure ?? (lastOutput === '' ? how : `${how}: ${lastOutput}`)
+    const exitText = describeExit(this.exit)
+    return this.adapterFailure ?? (lastOutput === '' ? exitText : `${exitText}: ${lastOutput}`)
   }
 
-  #failure(what: string): UserError {
+  #failure(summary: string): UserError {
     if (this.#plainLog.length > 0) return new PlainLogError(this.program, this.name, this.#plainLog)
     const firstProblem = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
     const { program, exit, stderrTail } = this
@@ -398,7 +398,7 @@ export class LaunchedProcess {
       errorCode: this.#lastError?.code,
       hasPrinted: this.#plainLines?.length !== 0,
     })
-    return new UserError(`${what} (${this.describeEnd()})${firstProblem}`, { suggestion })
+    return new UserError(`${summary} (${this.describeEnd()})${firstProblem}`, { suggestion })
   }
 }
 

@@ -26,20 +26,20 @@ export function withOwnInterval(
   const { probeIntervalMs, probeTimeoutMs, gossipIntervalMs } = protocol
   const offset = offsetsFor(nodes)[index] ?? 0
   if (offset === 0 || probeIntervalMs < INTERVAL_MS_MIN) return protocol
-  const ownMs =
+  const intervalMs =
     probeIntervalMs + (position === 0 ? 1 : -1) * Math.round(offset * SPREAD_MAX * probeIntervalMs)
-  const own = {
+  const adjusted = {
     ...protocol,
-    probeIntervalMs: ownMs,
+    probeIntervalMs: intervalMs,
     probeTimeoutMs: Math.min(
       probeTimeoutMs,
-      Math.floor((probeTimeoutMs * ownMs) / probeIntervalMs),
+      Math.floor((probeTimeoutMs * intervalMs) / probeIntervalMs),
     ),
     ...(gossipIntervalMs <= probeIntervalMs && {
-      gossipIntervalMs: Math.min(gossipIntervalMs, ownMs),
+      gossipIntervalMs: Math.min(gossipIntervalMs, intervalMs),
     }),
   }
-  return configProblems(own).length > configProblems(protocol).length ? protocol : own
+  return configProblems(adjusted).length > configProblems(protocol).length ? protocol : adjusted
 }
 
 /** Between −1 and 1, with a sum of 0. The signs + + − + − − + … make the sum small before it is corrected. */

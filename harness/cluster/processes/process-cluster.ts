@@ -65,7 +65,7 @@ export class ProcessCluster implements Cluster {
   readonly #waiters = new Waiters()
   readonly #joined = new Set<string>()
   readonly #incarnations = new Incarnations()
-  readonly #reported = new ReportedViews()
+  readonly #reportedViews = new ReportedViews()
   readonly #directory = new MemberDirectory()
   readonly #names = new MemberNames()
   #reportedAtNs = new Map<string, number>()
@@ -77,7 +77,8 @@ export class ProcessCluster implements Cluster {
     options.packetObserver?.listen(
       (event) => this.#takePacketEvent(event),
       (host) =>
-        this.#directory.memberAt(host) ?? this.addresses.find((one) => hostOf(one) === host),
+        this.#directory.memberAt(host) ??
+        this.addresses.find((address) => hostOf(address) === host),
     )
   }
 
@@ -127,11 +128,11 @@ export class ProcessCluster implements Cluster {
     if (this.failure === undefined)
       return died && `agent ${died.name} ended (${died.describeEnd()})`
     const { agent, process, message } = this.failure
-    const others =
+    const processText =
       process.addresses.length === 1
         ? ''
         : `, one of ${process.addresses.length} in process ${process.pid},`
-    return `agent ${agent}${others} ended (${message})`
+    return `agent ${agent}${processText} ended (${message})`
   }
 
   observe(observer: ProcessObserver): () => void {
@@ -157,7 +158,7 @@ export class ProcessCluster implements Cluster {
 
   viewOf(member: string): readonly PeerView[] {
     const { isOurs } = this.#slot(member).process.program
-    return isOurs ? this.views.peersOf(member) : this.#reported.of(member)
+    return isOurs ? this.views.peersOf(member) : this.#reportedViews.of(member)
   }
 
   get overridable(): Cluster['overridable'] {
@@ -180,12 +181,12 @@ export class ProcessCluster implements Cluster {
     const askedAtNs = this.nowNs()
     const reporting = members.filter((member) => this.#hasCounters(member))
     const silent = new Set(reporting)
-    const asked = new Set(reporting.map((member) => this.#slot(member).process))
-    for (const one of asked) one.send({ command: 'report' })
+    const processesToAsk = new Set(reporting.map((member) => this.#slot(member).process))
+    for (const launched of processesToAsk) launched.send({ command: 'report' })
     const haveAllReported = () => {
       for (const member of silent) {
-        const isOver = !isRunning(this.#slot(member))
-        if (!isOver && (this.#reportedAtNs.get(member) ?? 0) < askedAtNs) return false
+        const hasStopped = !isRunning(this.#slot(member))
+        if (!hasStopped && (this.#reportedAtNs.get(member) ?? 0) < askedAtNs) return false
         silent.delete(member)
       }
       return true
@@ -250,7 +251,7 @@ export class ProcessCluster implements Cluster {
 
   /** Stops all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
-    await onePerTurn(this.#runningProcesses(), (one) => one.stop())
+    await onePerTurn(this.#runningProcesses(), (launched) => launched.stop())
     await this.#directory[Symbol.asyncDispose]()
   }
 
@@ -267,17 +268,18 @@ export class ProcessCluster implements Cluster {
       if (group.length > 1) await this.#untilJoined(started)
     })
     const order = new Map(addresses.map((address, index) => [address, index]))
-    const place = ([address]: [string, Slot]) => order.get(address) ?? 0
-    this.#slots = new Map([...this.#slots].sort((a, b) => place(a) - place(b)))
+    const positionOf = ([address]: [string, Slot]) => order.get(address) ?? 0
+    this.#slots = new Map([...this.#slots].sort((a, b) => positionOf(a) - positionOf(b)))
   }
 
   /** Waits until all agents of the process have joined, or until the join deadline. */
-  async #untilJoined(one: LaunchedProcess): Promise<void> {
+  async #untilJoined(launched: LaunchedProcess): Promise<void> {
     const { protocol, signal } = this.#options
-    // They join in order, so looking from the end finds one that is missing at once.
-    const isIn = () => one.addresses.findLast((each) => !this.#joined.has(each)) === undefined
-    const isOver = () => this.#isBroken() || isIn()
-    const deadlineMs = protocol.joinTimeoutMs + one.addresses.length * JOIN_MS_PER_AGENT
+    // Agents join in order, so a search from the end finds a missing agent at once.
+    const haveAllJoined = () =>
+      launched.addresses.findLast((each) => !this.#joined.has(each)) === undefined
+    const isOver = () => this.#isBroken() || haveAllJoined()
+    const deadlineMs = protocol.joinTimeoutMs + launched.addresses.length * JOIN_MS_PER_AGENT
     await this.until(isOver, deadlineMs, signal)
   }
 
@@ -304,23 +306,23 @@ export class ProcessCluster implements Cluster {
       run,
     })
     const started = await LaunchedProcess.start(options, {
-      line: async (one, text, isEvent) => {
-        for (const observer of this.#observers) await observer.line?.(one, text, isEvent)
+      line: async (launched, text, isEvent) => {
+        for (const observer of this.#observers) await observer.line?.(launched, text, isEvent)
       },
-      event: (one, event) => {
-        if (this.#options.packetObserver?.admits(event) !== false) this.#take(one, event)
+      event: (launched, event) => {
+        if (this.#options.packetObserver?.admits(event) !== false) this.#take(launched, event)
       },
-      report: (one, line) => {
-        for (const observer of this.#observers) observer.report?.(one, line)
+      report: (launched, line) => {
+        for (const observer of this.#observers) observer.report?.(launched, line)
         // For our agents `views` holds the same: they have no identities, and nothing is inferred.
-        if (one.program.isOurs) return
-        this.#reported.take(line)
+        if (launched.program.isOurs) return
+        this.#reportedViews.take(line)
         this.#waiters.check()
       },
       note: (text) => {
         for (const observer of this.#observers) observer.note?.(text)
       },
-      ended: (one) => this.#ended(one),
+      ended: (launched) => this.#onProcessExit(launched),
     })
     this.processes.push(started)
     const { startedAtNs } = started
@@ -352,13 +354,13 @@ export class ProcessCluster implements Cluster {
     if (!isRepeated) this.#take(process, event)
   }
 
-  #take(one: LaunchedProcess, received: ReceivedEvent): void {
+  #take(launched: LaunchedProcess, received: ReceivedEvent): void {
     const event = this.#incarnations.complete(received)
     if (event.event === 'member') this.views.take(event)
     if (event.event === 'error' && event.fatal) {
       this.failure ??= {
         agent: event.agent,
-        process: one,
+        process: launched,
         code: event.code,
         message: event.message,
       }
@@ -370,26 +372,26 @@ export class ProcessCluster implements Cluster {
       if (slot !== undefined) slot.hasLeft = true
       this.views.forget(event.agent, event.timeNs)
     }
-    for (const observer of this.#observers) observer.event?.(one, event)
+    for (const observer of this.#observers) observer.event?.(launched, event)
     if (STATE_EVENTS.has(event.event)) this.#waiters.check()
   }
 
-  #ended(one: LaunchedProcess): void {
+  #onProcessExit(launched: LaunchedProcess): void {
     // The stored output should have the crash report of a member that exited.
-    for (const text of one.condition === 'died' ? one.unreadStderr : []) {
-      for (const observer of this.#observers) void observer.line?.(one, text, false)
+    for (const text of launched.condition === 'died' ? launched.unreadStderr : []) {
+      for (const observer of this.#observers) void observer.line?.(launched, text, false)
     }
-    for (const address of one.addresses) {
+    for (const address of launched.addresses) {
       this.views.forget(address, this.nowNs())
-      this.#reported.forget(address)
+      this.#reportedViews.forget(address)
       this.#options.packetObserver?.forget(address)
     }
-    for (const observer of this.#observers) observer.ended?.(one)
+    for (const observer of this.#observers) observer.ended?.(launched)
     this.#waiters.check()
   }
 
   #runningProcesses(): LaunchedProcess[] {
-    return this.processes.filter((one) => one.isRunning)
+    return this.processes.filter((launched) => launched.isRunning)
   }
 
   #slot(member: string): Slot {
@@ -399,11 +401,11 @@ export class ProcessCluster implements Cluster {
   }
 
   /** Returns the member's slot for an action on its whole process. Throws if it shares that process with others. */
-  #exclusiveSlot(member: string, what: string): Slot {
+  #exclusiveSlot(member: string, action: string): Slot {
     const slot = this.#slot(member)
     if (slot.process.addresses.length > 1) {
       refuse(
-        `${member} cannot be ${what} alone: its process hosts ${slot.process.addresses.length} agents`,
+        `${member} cannot be ${action} alone: its process hosts ${slot.process.addresses.length} agents`,
         'Start the cluster with one agent per process.',
       )
     }

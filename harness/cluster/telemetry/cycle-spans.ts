@@ -25,7 +25,7 @@ export type ObservedCycle = Exchange &
     readonly intendedNs?: number
   }
 
-type Shape = {
+type SpanFields = {
   readonly name: string
   readonly kind: 'internal' | 'server' | 'client'
   readonly parent: OtlpSpan | undefined
@@ -49,8 +49,8 @@ export function cycleSpans(
   const { prober } = ping
   const spans: MemberSpan[] = []
   const traceId = randomBytes(16).toString('hex')
-  const add = (member: string, shape: Shape): OtlpSpan => {
-    const { name, kind, parent, startNs, endNs, hasFailed, attributes } = shape
+  const add = (member: string, fields: SpanFields): OtlpSpan => {
+    const { name, kind, parent, startNs, endNs, hasFailed, attributes } = fields
     const span = {
       traceId,
       spanId: randomBytes(8).toString('hex'),
@@ -81,22 +81,22 @@ export function cycleSpans(
       ...peerOf(relay),
       [ATTRIBUTES.relayAnswer]: answer?.kind ?? 'none',
     }
-    const asked = { startNs: transit.sentNs, endNs: endOf(answer?.transit) ?? endedNs }
+    const requestTimes = { startNs: transit.sentNs, endNs: endOf(answer?.transit) ?? endedNs }
     const request = add(prober, {
       name: SPAN_NAMES.pingReq,
       kind: 'client',
       parent,
       attributes,
-      ...asked,
+      ...requestTimes,
       hasFailed: answer?.kind !== 'ack',
     })
     if (transit.arrivesNs === null) return
-    const own = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
+    const relayTimes = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
     const relayed = add(relay, {
       name: SPAN_NAMES.relay,
       kind: 'server',
       parent: request,
-      ...own,
+      ...relayTimes,
       attributes: { ...peerOf(attempt.target), [ATTRIBUTES.relayRequester]: prober },
       hasFailed: answer?.kind !== 'ack',
     })
@@ -112,12 +112,12 @@ export function cycleSpans(
     ...(answer?.by === 'target' && { [ATTRIBUTES.rtt]: (answer.atNs - transit.sentNs) / 1e9 }),
     [ATTRIBUTES.outcome]: outcomeOf(ping),
   }
-  const whole = { startNs: ping.intendedNs ?? transit.sentNs, endNs: endedNs }
+  const cycleTimes = { startNs: ping.intendedNs ?? transit.sentNs, endNs: endedNs }
   const root = add(prober, {
     name: SPAN_NAMES.probe,
     kind: 'internal',
     parent: undefined,
-    ...whole,
+    ...cycleTimes,
     attributes: cycleAttributes,
     hasFailed: answer === undefined,
   })

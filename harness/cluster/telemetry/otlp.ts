@@ -32,17 +32,17 @@ type Unchecked<T> = { readonly [Key in keyof T]?: unknown }
 export function spansOf(request: object): OtlpSpan[] | undefined {
   const { resourceSpans } = request as { readonly resourceSpans?: unknown }
   if (!Array.isArray(resourceSpans)) return undefined
-  const found: OtlpSpan[] = []
+  const allSpans: OtlpSpan[] = []
   for (const resource of resourceSpans) {
     const scopes = listIn(resource, 'scopeSpans')
     if (scopes === undefined) return undefined
     for (const scope of scopes) {
       const spans = listIn(scope, 'spans')
       if (spans === undefined || !spans.every(isSpan)) return undefined
-      for (const span of spans) found.push(span)
+      for (const span of spans) allSpans.push(span)
     }
   }
-  return found
+  return allSpans
 }
 
 /** The list under `key`. Empty if the key is absent, and undefined if the value is not a list. */
@@ -99,9 +99,9 @@ export function plainAttributes(
   const plain: Record<string, string | number | boolean> = {}
   for (const { key, value } of attributes ?? []) {
     const { stringValue, intValue, doubleValue, boolValue } = value
-    const whole = (intValue ?? undefined) === undefined ? undefined : Number(intValue)
-    const found = stringValue ?? whole ?? doubleValue ?? boolValue ?? undefined
-    if (found !== undefined) plain[key] = found
+    const integer = (intValue ?? undefined) === undefined ? undefined : Number(intValue)
+    const plainValue = stringValue ?? integer ?? doubleValue ?? boolValue ?? undefined
+    if (plainValue !== undefined) plain[key] = plainValue
   }
   return plain
 }

@@ -48,7 +48,7 @@ export const KEEP_ALIVE_MS = 300_000
 export class Receiver implements AsyncDisposable {
   spansReceived = 0
   /** The number of requests that were refused because they lacked this run's token. */
-  strangersRefused = 0
+  unauthorizedRequests = 0
   readonly #token = randomUUID()
   #server: Server
   #sinks: ReceiverSinks
@@ -86,9 +86,9 @@ export class Receiver implements AsyncDisposable {
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    let held = 0
+    let heldBytes = 0
     const hold = (bytes: number) => {
-      held += bytes
+      heldBytes += bytes
       this.#waitingBytes += bytes
       if (this.#waitingBytes > WAITING_BYTES_MAX) throw new Refusal(503, 'the write queue is full')
     }
@@ -104,14 +104,14 @@ export class Receiver implements AsyncDisposable {
       const code = status >= 500 ? UNAVAILABLE : INVALID_ARGUMENT
       answer(response, status, { code, message: messageOf(error) })
     } finally {
-      this.#waitingBytes -= held
+      this.#waitingBytes -= heldBytes
     }
   }
 
   #requireToken({ headers }: IncomingMessage): void {
-    const [given, own] = [Buffer.from(String(headers[TOKEN_HEADER])), Buffer.from(this.#token)]
-    if (given.length === own.length && timingSafeEqual(given, own)) return
-    this.strangersRefused += 1
+    const [given, expected] = [Buffer.from(String(headers[TOKEN_HEADER])), Buffer.from(this.#token)]
+    if (given.length === expected.length && timingSafeEqual(given, expected)) return
+    this.unauthorizedRequests += 1
     throw new Refusal(401, 'only agents of this run may report here')
   }
 

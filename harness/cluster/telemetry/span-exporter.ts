@@ -82,14 +82,14 @@ export class SpanExporter {
   #request(spans: readonly MemberSpan[]): object {
     const byMember = Map.groupBy(spans, ({ member }) => member)
     return {
-      resourceSpans: Array.from(byMember, ([member, own]) => ({
+      resourceSpans: Array.from(byMember, ([member, memberSpans]) => ({
         resource: {
           attributes: [
             { key: ATTRIBUTES.serviceName, value: { stringValue: this.#service } },
             { key: ATTRIBUTES.serviceInstanceId, value: { stringValue: member } },
           ],
         },
-        scopeSpans: [{ scope: { name: 'swimbench' }, spans: own.map(({ span }) => span) }],
+        scopeSpans: [{ scope: { name: 'swimbench' }, spans: memberSpans.map(({ span }) => span) }],
       })),
     }
   }

@@ -10,7 +10,7 @@ export type Parsed<T> =
   | (T & { readonly ok: true })
   | { readonly ok: false; readonly problem: string }
 
-/** A file that is missing, unreadable or invalid is one error, which names `noun`. */
+/** Throws the same kind of error whether the file is missing, unreadable or invalid. `noun` names its content. */
 export async function readJson<T>(
   path: string,
   parse: (text: string) => Parsed<T>,
@@ -35,12 +35,12 @@ export function jsonText(value: unknown): string {
   return `${JSON.stringify(value, null, 2)}\n`
 }
 
-let writing: Promise<unknown> = Promise.resolve()
+let writeQueue: Promise<unknown> = Promise.resolve()
 
 /** Writes take turns, so that trials which finish together leave the newest state on disk. */
 export function writeStored(folder: string, file: string, value: unknown): Promise<void> {
   const text = typeof value === 'string' ? value : jsonText(value)
-  const written = writing.then(() => writeWhole(folder, file, text))
-  writing = written.catch(() => {})
+  const written = writeQueue.then(() => writeWhole(folder, file, text))
+  writeQueue = written.catch(() => {})
   return written
 }

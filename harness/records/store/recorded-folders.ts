@@ -26,7 +26,7 @@ export const FIELD_FILE = 'field.json'
 export const COMPARISONS = 'comparisons'
 
 /** The kind of result that an argument must name. */
-type Wanted = {
+type ResultKind = {
   readonly noun: string
   /** Naming one of these files selects the folder that contains it. */
   readonly files: readonly string[]
@@ -43,8 +43,15 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
 
 /** Also true for a folder that has no record yet, because most of those belong to runs. */
 export function isRun(folder: string): boolean {
-  const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
-  return !holding(...others)(folder)
+  const otherKinds = [
+    CAPTURE_FILE,
+    BLOCKS_FILE,
+    BISECTION_FILE,
+    SURVEY_FILE,
+    CHECK_FILE,
+    FIELD_FILE,
+  ]
+  return !holding(...otherKinds)(folder)
 }
 
 /**
@@ -83,8 +90,8 @@ export function comparisonFolder(resultsDir: string, labels: readonly string[]):
   const [first = '', second, ...others] = labels.map(slug)
   // Different sets can begin with the same two labels, and must not share a folder.
   const digest = createHash('sha256').update(labels.join('\n')).digest('hex').slice(0, 8)
-  const more = others.length === 0 ? '' : `-and-${others.length}-more-${digest}`
-  const name = second === undefined ? first : `${first}..${second}${more}`
+  const suffix = others.length === 0 ? '' : `-and-${others.length}-more-${digest}`
+  const name = second === undefined ? first : `${first}..${second}${suffix}`
   return join(resultsDir, COMPARISONS, name)
 }
 
@@ -98,12 +105,12 @@ function slug(label: string): string {
 export async function resolveFolder(
   argument: string,
   resultsDir: string,
-  { noun, files, among, latest }: Wanted,
+  { noun, files, among, latest }: ResultKind,
 ): Promise<string> {
   const fileNames = files.slice(0, 2).join(' or ')
-  const found = await stat(argument).catch(() => undefined)
-  if (found?.isDirectory()) return argument
-  if (found?.isFile()) {
+  const stats = await stat(argument).catch(() => undefined)
+  if (stats?.isDirectory()) return argument
+  if (stats?.isFile()) {
     if (files.includes(basename(argument))) return dirname(argument)
     refuse(
       `${argument} is not named ${fileNames}`,
@@ -122,8 +129,8 @@ export async function resolveFolder(
       ? (await recordedFolders(resultsDir, among)).map((id) => join(resultsDir, id))
       : among
   const matching = folders.map((folder) => basename(folder)).filter((id) => id.startsWith(argument))
-  const wanted = matching.length === 1 ? matching[0] : argument
-  const match = folders.findLast((folder) => basename(folder) === wanted)
+  const fullId = matching.length === 1 ? matching[0] : argument
+  const match = folders.findLast((folder) => basename(folder) === fullId)
   if (match !== undefined) return match
   if (matching.length > 1) {
     refuse(
@@ -137,7 +144,7 @@ export async function resolveFolder(
   )
 }
 
-/** The folder of a measurement that holds `file`, named as `resolveFolder` says. */
+/** The folder of a measurement that contains `file`. `argument` is resolved as in `resolveFolder`. */
 export async function findMeasurement(
   argument: string,
   resultsDir: string,
@@ -152,8 +159,8 @@ export async function findMeasurement(
     const last = names.at(-1)
     return last === undefined ? undefined : join(resultsDir, last)
   }
-  const wanted = { noun: 'measurement', files: [file], among: accepts, latest }
-  const folder = await resolveFolder(argument, resultsDir, wanted)
+  const kind = { noun: 'measurement', files: [file], among: accepts, latest }
+  const folder = await resolveFolder(argument, resultsDir, kind)
   if (accepts(folder)) return folder
   refuse(`${folder} cannot be resumed: it has no ${file}`, 'Start again without --resume.')
 }

@@ -89,9 +89,12 @@ export async function findSurvey(
     if (!command || plan.command === command) return findSurvey(folder, resultsDir, command)
   }
   const survey = await readSurvey(await findMeasurement(argument, resultsDir, SURVEY_FILE))
-  const { id, command: own } = survey.plan
-  if (command === undefined || own === command) return survey
-  refuse(`${id} was started by ${own}`, `To continue it: swimbench ${own} --resume ${id}`)
+  const { id, command: startedBy } = survey.plan
+  if (command === undefined || startedBy === command) return survey
+  refuse(
+    `${id} was started by ${startedBy}`,
+    `To continue it: swimbench ${startedBy} --resume ${id}`,
+  )
 }
 
 /** Whether `argument` unambiguously names a sweep. `latest` means the newest sweep or comparison. */
@@ -171,24 +174,24 @@ export async function commandOfRun(folder: string, { seed, config }: RunRecord):
   const { plan } = await readSurvey(dirname(folder))
   const [, point = ''] = /^point-(\d+)/.exec(basename(folder)) ?? []
   const settings = Object.entries(plan.points[Number(point) - 1]?.settings ?? {})
-  const own = settings.flatMap(([flag, value]) => {
+  const pointArgs = settings.flatMap(([flag, value]) => {
     if (value === 'default') return []
     // A library's own settings are named like `ProbeInterval` or `probe_period`.
     if (/^[A-Z]|_/.test(flag)) return ['--set', `${flag}=${value}`]
     if (value === 'no') return []
     return value === 'yes' ? [`--${flag}`] : [`--${flag}`, value]
   })
-  // A search has defaults of its own for these.
+  // An `--advise` search has its own default scenario and duration, so the command must state them.
   const workload = plan.wish
     ? ['--scenario', config.scenario, '--duration', `${config.requestedDurationS}s`]
     : []
   const replaced = ['sweep', 'runs', 'seed', 'out', 'advise', 'false-deaths']
     .map((name) => `--${name}`)
     .concat(workload.filter((word) => word.startsWith('--')))
-  const others = plan.args.filter(
+  const keptArgs = plan.args.filter(
     (word, at) =>
       !replaced.includes(word.replace(/=.*/, '')) && !replaced.includes(plan.args[at - 1] ?? ''),
   )
-  const words = [...others, ...workload, ...own, '--runs 1', `--seed ${seed}`]
+  const words = [...keptArgs, ...workload, ...pointArgs, '--runs 1', `--seed ${seed}`]
   return ['swimbench', plan.command, ...words].join(' ')
 }

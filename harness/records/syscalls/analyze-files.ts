@@ -42,19 +42,19 @@ export type AnalyzedTrace = {
 /** `-` among `paths` is standard input. */
 export async function analyzeFiles(
   paths: readonly string[],
-  { address, rtts, threadNames, ...reading }: AnalyzeOptions = {},
+  { address, rtts, threadNames, ...readOptions }: AnalyzeOptions = {},
 ): Promise<AnalyzedTrace> {
   const datagrams = new DatagramWatch(address)
   const { decode } = datagrams
   const summary = new SyscallSummary(
     rtts === undefined ? { decode } : { decode, reportedRtt: rtts.lookup },
   )
-  const { tool, outcome, warnings } = await readCapture(paths, summary, reading)
+  const { tool, outcome, warnings } = await readCapture(paths, summary, readOptions)
   const report = summary.summary(threadNames === undefined ? { outcome } : { outcome, threadNames })
-  const suspicionCounts = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
+  const reportWarnings = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
   const lacksDatagrams = tool === 'perf' && report.sent.datagrams + report.received.datagrams > 0
-  const all = [...warnings, ...(lacksDatagrams ? [NO_DATAGRAMS] : []), ...suspicionCounts]
-  return { tool, report, warnings: all, span: summary.span, originS: outcome.originS }
+  const allWarnings = [...warnings, ...(lacksDatagrams ? [NO_DATAGRAMS] : []), ...reportWarnings]
+  return { tool, report, warnings: allWarnings, span: summary.span, originS: outcome.originS }
 }
 
 const NO_DATAGRAMS: Warning = {
@@ -99,13 +99,13 @@ type Decode = NonNullable<SummaryOptions['decode']>
 export class DatagramWatch {
   readonly #describeVersion1 = version1Describer()
   readonly #describeMemberlist = memberlistDescriber()
-  readonly #watched: string | undefined
-  readonly #doubts = { suspect: 0, dead: 0 }
-  #isSeen = false
+  readonly #tracedMember: string | undefined
+  readonly #updateCounts = { suspect: 0, dead: 0 }
+  #hasDecoded = false
 
-  /** `watched` is the address of the traced member. */
-  constructor(watched: string | undefined) {
-    this.#watched = watched
+  /** `tracedMember` is the address of the traced member. */
+  constructor(tracedMember: string | undefined) {
+    this.#tracedMember = tracedMember
   }
 
   readonly decode: Decode = (bytes, sizeBytes) => {
@@ -114,18 +114,18 @@ export class DatagramWatch {
       this.#describeVersion1(bytes, sizeBytes) ??
       this.#describeMemberlist(bytes)
     if (described === undefined) return undefined
-    this.#isSeen = true
+    this.#hasDecoded = true
     for (const { member, status } of described.updates) {
-      if (member !== this.#watched) continue
-      if (status === 'suspect' || status === 'dead') this.#doubts[status] += 1
+      if (member !== this.#tracedMember) continue
+      if (status === 'suspect' || status === 'dead') this.#updateCounts[status] += 1
     }
     return described
   }
 
   /** Warns if peers suspected the member, or declared it dead, while it was traced. */
   warnings(tool: string): Warning[] {
-    const { suspect, dead } = this.#doubts
-    if (!this.#isSeen || suspect + dead === 0) return []
+    const { suspect, dead } = this.#updateCounts
+    if (!this.#hasDecoded || suspect + dead === 0) return []
     const outcomeText =
       dead > 0
         ? `was declared dead (in ${plural(dead, 'datagram')}${suspect > 0 ? `; suspected in ${formatCount(suspect)}` : ''})`
@@ -133,7 +133,7 @@ export class DatagramWatch {
     return [
       {
         code: 'member-doubted',
-        message: `${this.#watched} ${outcomeText} during the capture`,
+        message: `${this.#tracedMember} ${outcomeText} during the capture`,
         advice: `${tool} may have slowed it down. Use --tool bpftrace or a shorter --duration.`,
       },
     ]

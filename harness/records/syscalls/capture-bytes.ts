@@ -35,12 +35,12 @@ export async function* captureBytes(file: CaptureFile, stdin: Readable): Chunks 
 /** The first bytes of a file, decompressed. Empty for a pipe, which can be read only once. */
 export function firstBytes({ path, isRegular }: CaptureFile, size: number): Buffer {
   if (!isRegular) return Buffer.alloc(0)
-  const fd = attempt(path, () => openSync(path, 'r'))
+  const fd = withReadError(path, () => openSync(path, 'r'))
   try {
     const bytes = Buffer.alloc(size)
     const head = bytes.subarray(
       0,
-      attempt(path, () => readSync(fd, bytes, 0, size, 0)),
+      withReadError(path, () => readSync(fd, bytes, 0, size, 0)),
     )
     // Only the start of the gzip stream was read, so its missing end must not be an error.
     return isZipped(head) ? gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head
@@ -57,11 +57,11 @@ function isZipped(head: Buffer): boolean {
 }
 
 async function* fileChunks(path: string): Chunks {
-  const fd = attempt(path, () => openSync(path, 'r'))
+  const fd = withReadError(path, () => openSync(path, 'r'))
   try {
     const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES)
     for (let chunks = 1; ; chunks++) {
-      const size = attempt(path, () => readSync(fd, buffer, 0, buffer.length, null))
+      const size = withReadError(path, () => readSync(fd, buffer, 0, buffer.length, null))
       if (size === 0) return
       yield buffer.subarray(0, size)
       if (chunks % CHUNKS_PER_TURN === 0) await setImmediate()
@@ -111,7 +111,7 @@ async function* unzipped(zipped: Chunks): Chunks {
   }
 }
 
-function attempt<T>(path: string, action: () => T): T {
+function withReadError<T>(path: string, action: () => T): T {
   try {
     return action()
   } catch (error) {

@@ -58,31 +58,31 @@ export async function readCapture(
   const files = captureFiles(paths)
   const warnings: Warning[] = []
   const countedByStrace: CountedCall[] = []
-  const parts: Part[] = []
+  const parts: ParsedFile[] = []
   const originS = files.length > 1 ? firstSecond(files) : undefined
   for (const file of files) {
-    const part = await readPart(file, sink, { stdin, signal, originS, warnings })
+    const part = await parseFile(file, sink, { stdin, signal, originS, warnings })
     if (part === undefined) continue
     const [first = part] = parts
-    if (first.tool !== part.tool) throw mixed(first, part)
+    if (first.tool !== part.tool) throw mixedToolsError(first, part)
     parts.push(part)
     countedByStrace.push(...part.countedByStrace)
   }
   const [first] = parts
-  if (first === undefined) throw nothingIn(warnings)
-  const outcome = files.length === 1 ? first.outcome : merged(parts)
+  if (first === undefined) throw noDataError(warnings)
+  const outcome = files.length === 1 ? first.outcome : mergeOutcomes(parts)
   warnings.push(...formatWarnings(outcome, countedByStrace))
   return { outcome, tool: first.tool, countedByStrace, warnings }
 }
 
-type Part = {
+type ParsedFile = {
   readonly path: string
   readonly tool: TracingTool
   readonly outcome: ParseOutcome
   readonly countedByStrace: readonly CountedCall[]
 }
 
-type PartOptions = {
+type ParseFileOptions = {
   readonly stdin: Readable
   readonly signal: AbortSignal | undefined
   readonly originS: number | undefined
@@ -90,11 +90,11 @@ type PartOptions = {
 }
 
 /** Undefined when the file is empty. */
-async function readPart(
+async function parseFile(
   { path, tid, ...file }: CaptureFile,
   sink: SyscallSink,
-  { stdin, signal, originS, warnings }: PartOptions,
-): Promise<Part | undefined> {
+  { stdin, signal, originS, warnings }: ParseFileOptions,
+): Promise<ParsedFile | undefined> {
   let tool: TracingTool = 'strace'
   let parser: CaptureParser | undefined
   let isDamaged = false
@@ -105,7 +105,7 @@ async function readPart(
       const head = Buffer.from(new Uncoloured().read(bytes.subarray(0, HEAD_BYTES))).toString(
         'latin1',
       )
-      if (head.startsWith(PERF_DATA)) throw perfData(path)
+      if (head.startsWith(PERF_DATA)) throw perfDataError(path)
       const format = formatOf(head)
       tool = format.tool
       parser = format.parser(sink, { tid, originS })
@@ -120,11 +120,11 @@ async function readPart(
   } catch (error) {
     if (!(error instanceof DamagedArchive)) throw error
     isDamaged = true
-    warnings.push(damaged(path, error))
+    warnings.push(damagedWarning(path, error))
   }
   parse(normalizer.end())
   if (parser === undefined) {
-    if (!isDamaged) warnings.push(empty(path))
+    if (!isDamaged) warnings.push(emptyFileWarning(path))
     return undefined
   }
   const outcome = parser.end()
@@ -138,11 +138,11 @@ function firstSecond(files: readonly CaptureFile[]): number | undefined {
     const head = decodeText(firstBytes(file, HEAD_BYTES))
     return Number(/^(?:\d{1,7} +)?(?<second>\d{9,12})(?:[.,]\d+)? /m.exec(head)?.groups?.['second'])
   })
-  const known = seconds.filter((second) => !Number.isNaN(second))
-  return known.length === 0 ? undefined : Math.min(...known)
+  const validSeconds = seconds.filter((second) => !Number.isNaN(second))
+  return validSeconds.length === 0 ? undefined : Math.min(...validSeconds)
 }
 
-function merged(parts: readonly Part[]): ParseOutcome {
+function mergeOutcomes(parts: readonly ParsedFile[]): ParseOutcome {
   const outcomes = parts.map(({ outcome }) => outcome)
   const sum = (of: (outcome: ParseOutcome) => number) =>
     outcomes.reduce((total, outcome) => total + of(outcome), 0)
@@ -189,16 +189,16 @@ function formatWarnings(
   return [{ code, message, advice }]
 }
 
-function damaged(path: string, { cause }: DamagedArchive): Warning {
+function damagedWarning(path: string, { cause }: DamagedArchive): Warning {
   const message = `${nameOf(path)} is damaged or truncated (${messageOf(cause)}); only the part before the damage was read`
   return { code: 'damaged-archive', message, advice: `Check it with gzip -t ${shellWord(path)}` }
 }
 
-function empty(path: string): Warning {
+function emptyFileWarning(path: string): Warning {
   return { code: 'empty-file', message: `${nameOf(path)} is empty`, advice: null }
 }
 
-function nothingIn(warnings: readonly Warning[]): UserError {
+function noDataError(warnings: readonly Warning[]): UserError {
   const [first, ...others] = warnings
   const message = first?.message ?? 'there is nothing to read'
   return new UserError(
@@ -209,14 +209,14 @@ function nothingIn(warnings: readonly Warning[]): UserError {
   )
 }
 
-function mixed(one: Part, other: Part): UserError {
+function mixedToolsError(one: ParsedFile, other: ParsedFile): UserError {
   return new UserError(
     `${nameOf(one.path)} is from ${one.tool}, but ${nameOf(other.path)} is from ${other.tool}`,
     { exitCode: 2, suggestion: 'Their clocks differ, so analyze them separately.' },
   )
 }
 
-function perfData(path: string): UserError {
+function perfDataError(path: string): UserError {
   return new UserError(`${nameOf(path)} is a binary perf recording`, {
     exitCode: 2,
     suggestion: `For a CPU profile, use swimbench flamegraph. For perf trace record data, convert it first: perf trace -i ${shellWord(path)} -o trace.txt`,

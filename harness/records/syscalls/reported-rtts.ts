@@ -42,7 +42,7 @@ function keyOf(agent: string, peer: string, sequence: number): string {
   return `${agent} ${peer} ${sequence}`
 }
 
-/** Reads a run's spans, or without any its agents' output. Unreadable lines are skipped. */
+/** Reads the RTTs from a run's spans or, if it has none, from its agents' output. Unreadable lines are skipped. */
 export async function readRunRtts(tracesFolder: string): Promise<ReportedRtts> {
   const rtts = new ReportedRtts()
   await eachLine(join(tracesFolder, 'spans.jsonl'), (line) => takeSpans(rtts, line))

@@ -29,7 +29,7 @@ export type BareRttPlan = {
 }
 
 const ON_LOOPBACK: BareRttEnd = { host: '127.0.0.1', run: startHere }
-const END_MS = 1000
+const EXIT_MS_MAX = 1000
 
 export type MeasuredBareRtt = {
   readonly rttS: Float64Array
@@ -37,9 +37,9 @@ export type MeasuredBareRtt = {
   readonly lost: number
 }
 
-const listening = z.object({ port: z.number() })
-const measured = z.object({ rttNs: z.array(z.number()), lost: z.number().int() })
-const unmeasurable = z.object({ reason: z.string() })
+const portLine = z.object({ port: z.number() })
+const resultLine = z.object({ rttNs: z.array(z.number()), lost: z.number().int() })
+const refusalLine = z.object({ reason: z.string() })
 
 /** Rejects with a `UserError` if the baseline RTT cannot be measured, or if `signal` is aborted. */
 export async function measureBareRtt({
@@ -51,27 +51,27 @@ export async function measureBareRtt({
 }: BareRttPlan): Promise<MeasuredBareRtt> {
   const priority = realtime === true ? 'realtime' : 'ordinary'
   await using stack = new AsyncDisposableStack()
-  const start = async ({ host, run }: BareRttEnd, role: string, ...rest: readonly string[]) => {
-    const end = await run(
-      { file: process.execPath, args: [entry(), role, priority, host, ...rest] },
+  const start = async ({ host, run }: BareRttEnd, role: string, ...args: readonly string[]) => {
+    const child = await run(
+      { file: process.execPath, args: [entryPath(), role, priority, host, ...args] },
       {},
     )
     stack.defer(async () => {
-      end.signal('SIGTERM')
-      await endWithin(end, END_MS)
+      child.signal('SIGTERM')
+      await endWithin(child, EXIT_MS_MAX)
     })
-    return end
+    return child
   }
   try {
     signal.throwIfAborted()
     const echo = await start(echoEnd, 'echo')
-    const { port } = await lineOf(echo, 'echo', listening, signal)
+    const { port } = await readResult(echo, 'echo', portLine, signal)
     const echoDied = echo.exited.then((exit) => Promise.reject(exitError(echo, 'echo', exit)))
     // The echo process also exits when it is stopped at the end, and by then nothing awaits this promise.
     echoDied.catch(() => {})
     const target = `${echoEnd.host}:${port}`
     const prober = await start(proberEnd, 'probe', target, String(gapMs), String(count))
-    const probed = lineOf(prober, 'prober', measured, signal)
+    const probed = readResult(prober, 'prober', resultLine, signal)
     const { rttNs, lost } = await Promise.race([probed, echoDied])
     return { rttS: Float64Array.from(rttNs, (ns) => ns / 1e9), lost }
   } catch (error) {
@@ -81,32 +81,32 @@ export async function measureBareRtt({
 }
 
 /** The entry point is in this folder and has this file's extension: `.ts` in the source, `.js` when built. */
-function entry(): string {
+function entryPath(): string {
   return fileURLToPath(new URL(`./bare-rtt-process${extname(import.meta.url)}`, import.meta.url))
 }
 
 /** Reads the single line that one of the two processes prints. */
-async function lineOf<T>(
-  end: MemberProcess,
+async function readResult<T>(
+  child: MemberProcess,
   name: string,
   schema: z.ZodType<T>,
   signal: AbortSignal,
 ): Promise<T> {
-  using _abort = onAbort(signal, () => end.signal('SIGKILL'))
-  for await (const { text } of end.lines()) return parseAnswer(text, schema)
-  throw exitError(end, name, await end.exited)
+  using _abort = onAbort(signal, () => child.signal('SIGKILL'))
+  for await (const { text } of child.lines()) return parseAnswer(text, schema)
+  throw exitError(child, name, await child.exited)
 }
 
-function exitError(end: MemberProcess, name: string, { code, signal }: Exit): UserError {
+function exitError(child: MemberProcess, name: string, { code, signal }: Exit): UserError {
   const how = signal === undefined ? `exit code ${code}` : `killed by ${signal}`
-  const [lastLine = ''] = end.stderrTail.trim().split('\n').slice(-1)
+  const [lastLine = ''] = child.stderrTail.trim().split('\n').slice(-1)
   const output = lastLine === '' ? '' : `: ${lastLine}`
   return new UserError(`the baseline RTT ${name} process exited unexpectedly (${how}${output})`)
 }
 
 function parseAnswer<T>(line: string, schema: z.ZodType<T>): T {
   const output: unknown = JSON.parse(line)
-  const refusal = unmeasurable.safeParse(output)
+  const refusal = refusalLine.safeParse(output)
   if (!refusal.success) return schema.parse(output)
   throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
     suggestion:

@@ -56,8 +56,8 @@ export class RunBareRtt {
 
   async #measure(): Promise<Distribution | null> {
     const { realtime, signal, durationMs } = this.#options
-    const fitting = Math.round((durationMs * SHARE_OF_RUN) / GAP_MS)
-    const count = Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, fitting))
+    const roundsInBudget = Math.round((durationMs * SHARE_OF_RUN) / GAP_MS)
+    const count = Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, roundsInBudget))
     const ends = this.#ends
     this.#phases.enter('bare-rtt', GAP_MS * count)
     try {

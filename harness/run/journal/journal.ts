@@ -56,9 +56,9 @@ export class Journal implements AsyncDisposable {
   readonly #sampler: CostSampler
   readonly #file: Capture
   readonly #timer: NodeJS.Timeout
-  readonly #numbers = new Map<MeasuredProcess, number>()
-  /** The last line about each subject, so that only changes are written. */
-  readonly #latest = new Map<string | number, string>()
+  readonly #processNumbers = new Map<MeasuredProcess, number>()
+  /** The last line about each topic (the phase, the faults or a process), so that only changes are written. */
+  readonly #lastLines = new Map<string | number, string>()
   /** A journal that reaches its limit stops, and recovery covers the run up to there. */
   readonly #limitBytes: number
   #bytes = 0
@@ -78,8 +78,8 @@ export class Journal implements AsyncDisposable {
     this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref()
     run.listener = (process, event) => {
       this.#writePhase()
-      if (!this.#numbers.has(process)) this.#writeProcess(process, this.#numbers.size)
-      this.#append(JSON.stringify({ process: this.#numbers.get(process), event }))
+      if (!this.#processNumbers.has(process)) this.#writeProcess(process, this.#processNumbers.size)
+      this.#append(JSON.stringify({ process: this.#processNumbers.get(process), event }))
     }
   }
 
@@ -94,7 +94,7 @@ export class Journal implements AsyncDisposable {
   #checkpoint(): void {
     const { nowMs, convergenceS } = this.#run
     this.#writePhase()
-    for (const [process, number] of this.#numbers) this.#writeProcess(process, number)
+    for (const [process, number] of this.#processNumbers) this.#writeProcess(process, number)
     this.#writeChange('faults', { faults: this.#run.faults() })
     this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS })
   }
@@ -105,7 +105,7 @@ export class Journal implements AsyncDisposable {
   }
 
   #writeProcess(process: MeasuredProcess, number: number): void {
-    this.#numbers.set(process, number)
+    this.#processNumbers.set(process, number)
     const { name, addresses, pid, condition, exit, problemCount, problems } = process
     const end = condition === 'died' ? process.describeEnd() : ''
     const usage = this.#sampler.usageOf(process)
@@ -113,10 +113,10 @@ export class Journal implements AsyncDisposable {
     this.#writeChange(number, { process: number, state })
   }
 
-  #writeChange(subject: string | number, entry: JournalEntry): void {
+  #writeChange(topic: string | number, entry: JournalEntry): void {
     const line = JSON.stringify(entry)
-    if (line !== this.#latest.get(subject)) this.#append(line)
-    this.#latest.set(subject, line)
+    if (line !== this.#lastLines.get(topic)) this.#append(line)
+    this.#lastLines.set(topic, line)
   }
 
   #append(line: string): void {
@@ -141,14 +141,14 @@ export class Journal implements AsyncDisposable {
 /** Leaves out commands, environments and hosts, which may contain secrets. */
 function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
   const { program } = options
-  const plain = Object.fromEntries(RECORDED_OPTIONS.map((key) => [key, options[key]]))
+  const recordedOptions = Object.fromEntries(RECORDED_OPTIONS.map((key) => [key, options[key]]))
   const harness = { pid: process.pid, startTicks: readProcess(process.pid)?.startTicks ?? 0 }
   return {
     schemaVersion: JOURNAL_VERSION,
     harness,
     environment,
     commit,
-    options: plain,
+    options: recordedOptions,
     startedAt: startedAt.toISOString(),
     scenario: { ...scenario, scenario: { options: scenario.scenario.options } },
     program: {

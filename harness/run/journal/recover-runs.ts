@@ -30,7 +30,7 @@ import {
 /** Our agents report at least every 15 s. A member that is further behind the others has stopped reporting. */
 const REPORT_LAG_NS_MAX = 20e9
 /** A smaller loss is covered by the general warning about a recovered run. */
-const MENTIONED_LOSS_S = 1
+const LOSS_WARNING_S_MIN = 1
 
 /** Recovers every killed run. Returns the reasons for those that could not be recovered or saved. */
 export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promise<string[]> {
@@ -89,14 +89,14 @@ async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> 
     spansPath: undefined,
     spansReceived: 0,
     capturesLeftOut: 0,
-    strangersRefused: 0,
+    unauthorizedRequests: 0,
     unaccounted: 0,
     warnings: extentWarnings(extent),
     isRecovered: true,
   }
 }
 
-type Extent = {
+type JournalExtent = {
   /** The end of the measurement window, or else the last checkpoint. */
   readonly endedAtNs: number
   /** All probe cycles up to this time are in the journal. */
@@ -106,10 +106,10 @@ type Extent = {
 }
 
 /**
- * Probe cycles arrive in batches, seconds after they ended: frequent reports would disturb the RTTs. The record must
- * not claim the time whose cycles were still on their way.
+ * Finds how much of the run the journal covers. Probe cycles arrive in batches, seconds after they ended, because
+ * frequent reports would disturb the RTTs. The record must leave out the time whose cycles had not been reported yet.
  */
-async function readExtent(path: string): Promise<Extent> {
+async function readExtent(path: string): Promise<JournalExtent> {
   const reports = new ReportTimes()
   let phase: Partial<Extract<JournalEntry, { phase: unknown }>['phase']> = {}
   let checkpointNs = 0
@@ -166,7 +166,7 @@ class ReportTimes {
   }
 }
 
-function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: Extent): Warning[] {
+function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExtent): Warning[] {
   const warnings: Warning[] = []
   const lostS = (endedAtNs - completeUntilNs) / 1e9
   if (limitBytes !== undefined) {
@@ -176,7 +176,7 @@ function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: Extent): War
       advice: 'Raise --traces-max; the journal may use a quarter of it.',
     })
   }
-  if (lostS >= MENTIONED_LOSS_S) {
+  if (lostS >= LOSS_WARNING_S_MIN) {
     warnings.push({
       code: 'end-left-out',
       message: `the last ${formatNumber(lostS)} s are left out, because their probe cycles had not been reported yet`,

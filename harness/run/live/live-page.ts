@@ -19,10 +19,10 @@ import type { LiveSource, Spectator } from './spectator.ts'
 
 const [UPDATE_MS_MIN, UPDATE_MS_MAX] = [1000, 30_000]
 /** The largest share of the harness's time that the page may take, however large the cluster is. */
-const SHARE_MAX = 0.02
+const TIME_SHARE_MAX = 0.02
 /** How long browsers get to fetch the report after the run. */
 const REPORT_MS = 5000
-const WITHOUT_FILES = '<style>#files, a[href="#files"] { display: none }</style>'
+const HIDE_FILE_LINKS = '<style>#files, a[href="#files"] { display: none }</style>'
 const NOTES_MAX = 100
 const FINISH = z.object({ kind: z.literal('finish') })
 
@@ -38,7 +38,7 @@ export type LivePageOptions = {
 export class LivePage implements Spectator, AsyncDisposable {
   readonly #options: LivePageOptions
   readonly #warn: (text: string) => void
-  readonly #page: string
+  readonly #pageHtml: string
   #notes: readonly LiveNote[] = []
   #server: PageServer | undefined
   #source: LiveSource | undefined
@@ -48,10 +48,10 @@ export class LivePage implements Spectator, AsyncDisposable {
   #hasFailed = false
   /** The time spent on browsers' requests since the last update. */
   #requestTimeMs = 0
-  #report = ''
+  #reportHtml = ''
   /** The number of browsers that have not fetched the report yet. */
   #browsersWaiting = 0
-  readonly #fetched = Promise.withResolvers<void>()
+  readonly #reportFetched = Promise.withResolvers<void>()
 
   /** `warn` is called once if the page cannot be updated. The cluster keeps running without it. */
   static async open(options: LivePageOptions, warn: (text: string) => void): Promise<LivePage> {
@@ -80,7 +80,7 @@ export class LivePage implements Spectator, AsyncDisposable {
   private constructor(options: LivePageOptions, warn: (text: string) => void) {
     this.#options = options
     this.#warn = warn
-    this.#page = readLivePage(`swimbench ${options.command}`, options.hasHands)
+    this.#pageHtml = readLivePage(`swimbench ${options.command}`, options.hasHands)
   }
 
   get finished(): AbortSignal | undefined {
@@ -117,7 +117,7 @@ export class LivePage implements Spectator, AsyncDisposable {
       this.#requestTimeMs = 0
       // The pause at most doubles, so that a single slow update, such as the first, does not cause a long gap.
       const longestMs = Math.min(UPDATE_MS_MAX, 2 * pauseMs)
-      pauseMs = Math.min(longestMs, Math.max(UPDATE_MS_MIN, tookMs / SHARE_MAX))
+      pauseMs = Math.min(longestMs, Math.max(UPDATE_MS_MIN, tookMs / TIME_SHARE_MAX))
       timer = setTimeout(refresh, pauseMs)
     }
     let timer = setTimeout(refresh, 0)
@@ -138,9 +138,9 @@ export class LivePage implements Spectator, AsyncDisposable {
     if (this.#server === undefined || this.#server.listening === 0) return
     this.#browsersWaiting = this.#server.listening
     // The server does not serve the report's files, so the links to them are hidden.
-    this.#report = readFileSync(path, 'utf8').replace('</head>', `${WITHOUT_FILES}</head>`)
+    this.#reportHtml = readFileSync(path, 'utf8').replace('</head>', `${HIDE_FILE_LINKS}</head>`)
     this.#server.send('end', {})
-    await Promise.race([this.#fetched.promise, sleep(REPORT_MS)])
+    await Promise.race([this.#reportFetched.promise, sleep(REPORT_MS)])
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -158,10 +158,10 @@ export class LivePage implements Spectator, AsyncDisposable {
 
   #file(path: string): { readonly type: string; readonly text: string } | undefined {
     const html = (text: string) => ({ type: 'text/html', text })
-    if (path === '') return html(this.#page)
-    if (path === 'report' && this.#report !== '') {
-      if (--this.#browsersWaiting === 0) this.#fetched.resolve()
-      return html(this.#report)
+    if (path === '') return html(this.#pageHtml)
+    if (path === 'report' && this.#reportHtml !== '') {
+      if (--this.#browsersWaiting === 0) this.#reportFetched.resolve()
+      return html(this.#reportHtml)
     }
     if (path === 'scenario.ts' && this.#manualFaults !== undefined) {
       return { type: 'text/plain', text: this.#manualFaults.module }

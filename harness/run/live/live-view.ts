@@ -33,14 +33,14 @@ export type LiveParts = {
 
 export class LiveView {
   readonly #options: RunOptions
-  /** Separate from the record's log, because this one is evaluated before late events have arrived. */
+  /** Separate from the record's view log, because the live page evaluates it before late events have arrived. */
   readonly #log: ViewLog
-  readonly hear: ViewLog['take']
+  readonly takeMemberEvent: ViewLog['take']
 
-  constructor(options: RunOptions, truth: Truth) {
+  constructor(options: RunOptions, groundTruth: Truth) {
     this.#options = options
-    this.#log = new ViewLog(truth)
-    this.hear = (event) => this.#log.take(event)
+    this.#log = new ViewLog(groundTruth)
+    this.takeMemberEvent = (event) => this.#log.take(event)
   }
 
   /** Call it when the measurement has begun. */
@@ -89,7 +89,9 @@ export class LiveView {
       isPartial: false,
       durationS,
       members: addresses.map((address) => ({ address, isRunning: running.has(address) })),
-      views: addresses.map((by) => addresses.map((of) => views.of(by, of)?.state ?? null)),
+      views: addresses.map((observer) =>
+        addresses.map((peer) => views.of(observer, peer)?.state ?? null),
+      ),
       story: {
         label,
         changes: this.#log.table.rows,
@@ -110,7 +112,7 @@ export class LiveView {
 
   #checkThresholds(
     parts: LiveParts,
-    known: ReturnType<ViewLog['conclude']> & Pick<RunRecord, 'implementation'>,
+    detectionMetrics: ReturnType<ViewLog['conclude']> & Pick<RunRecord, 'implementation'>,
   ): LiveState['thresholds'] {
     const { thresholds = [] } = this.#options
     if (thresholds.length === 0) return []
@@ -118,7 +120,7 @@ export class LiveView {
     const { witnessed, perAgent } = memberMetrics(parts)
     const { rtt, lag } = measurement.cycles.figures
     const metrics = {
-      ...known,
+      ...detectionMetrics,
       convergenceS: null,
       bareRtt: null,
       rtt: { ...rtt, segments: null },

@@ -37,7 +37,7 @@ export class ManualFaults {
   /** The initial members. The replay refers to them by their index in this list. */
   readonly #members: readonly Member[]
   readonly #steps: string[] = []
-  #underWay: readonly ActiveFault[] = []
+  #activeFaults: readonly ActiveFault[] = []
   #queue: Promise<unknown> = Promise.resolve()
   #lastMs: number
   #faultCount = 0
@@ -50,14 +50,14 @@ export class ManualFaults {
   }
 
   get underWay(): LiveUpdate['underWay'] {
-    return this.#underWay.map(({ ends, ...shown }) => shown)
+    return this.#activeFaults.map(({ ends, ...description }) => description)
   }
 
   /** Performs an action. Resolves to the reason if it was refused or failed, and to undefined otherwise. */
   do(request: unknown): Promise<string | undefined> {
-    const read = ACTION.safeParse(request)
-    if (!read.success) return Promise.resolve('unknown action, or a value out of range')
-    const done = this.#queue.then(() => this.#do(read.data)).catch(messageOf)
+    const parsed = ACTION.safeParse(request)
+    if (!parsed.success) return Promise.resolve('unknown action, or a value out of range')
+    const done = this.#queue.then(() => this.#apply(parsed.data)).catch(messageOf)
     this.#queue = done
     return done
   }
@@ -78,48 +78,50 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
 `
   }
 
-  async #do(action: Action): Promise<string | undefined> {
+  async #apply(action: Action): Promise<string | undefined> {
     if (action.kind === 'undo') {
-      const begun = this.#underWay.find(({ id }) => id === action.id)
-      return begun === undefined ? 'this fault has already ended' : this.#end(begun)
+      const fault = this.#activeFaults.find(({ id }) => id === action.id)
+      return fault === undefined ? 'this fault has already ended' : this.#end(fault)
     }
     if (action.kind === 'split') return this.#split()
     if ('amount' in action) return this.#setCondition(action.kind, action.amount)
     const { kind, member } = action
-    const is = (what: MemberFault) => this.#underWay.some((one) => one.what === `${what} ${member}`)
+    const isActive = (what: MemberFault) =>
+      this.#activeFaults.some((one) => one.what === `${what} ${member}`)
     if (member === '') return 'choose a member first'
     if (!this.#stage.members.includes(member)) return `${member} is not running`
-    if (is('pause')) return `${member} is paused: resume it first`
-    if (is(kind)) return `${member} ${LABELS[kind].done} already`
+    if (isActive('pause')) return `${member} is paused: resume it first`
+    if (isActive(kind)) return `${member} ${LABELS[kind].done} already`
     const { done, undo } = LABELS[kind]
-    const about = { what: `${kind} ${member}`, text: `${member} ${done}`, undo }
-    if (kind === 'starve') return this.#disturb(about, [{ to: member, starvedMs: STARVED_MS }])
+    const description = { what: `${kind} ${member}`, text: `${member} ${done}`, undo }
+    if (kind === 'starve')
+      return this.#disturb(description, [{ to: member, starvedMs: STARVED_MS }])
     if (kind === 'cut') {
-      return this.#disturb(about, [
+      return this.#disturb(description, [
         { to: member, cut: true },
         { from: member, cut: true },
       ])
     }
     const call = `stage.${kind}(${this.#memberSource(member)})`
-    return this.#begin(about, [call], [() => this.#stage[kind](member)])
+    return this.#begin(description, [call], [() => this.#stage[kind](member)])
   }
 
   /** Partitions the cluster into the half that started first and the rest. */
   async #split(): Promise<string | undefined> {
-    if (this.#underWay.some(({ what }) => what === 'split'))
+    if (this.#activeFaults.some(({ what }) => what === 'split'))
       return 'the network is already partitioned'
     const half = Math.ceil(this.#members.length / 2)
     const [one, other] = [this.#members.slice(0, half), this.#members.slice(half)]
-    const about = { what: 'split', text: 'the network is partitioned', undo: 'Heal' }
-    return this.#disturb(about, [
+    const description = { what: 'split', text: 'the network is partitioned', undo: 'Heal' }
+    return this.#disturb(description, [
       { from: one, to: other, cut: true },
       { from: other, to: one, cut: true },
     ])
   }
 
   async #setCondition(kind: 'loss' | 'delay', amount: number): Promise<undefined> {
-    const before = this.#underWay.find(({ what }) => what === kind)
-    if (before !== undefined) await this.#end(before)
+    const previous = this.#activeFaults.find(({ what }) => what === kind)
+    if (previous !== undefined) await this.#end(previous)
     if (amount === 0) return
     const [text, conditions] =
       kind === 'loss'
@@ -128,15 +130,18 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     await this.#disturb({ what: kind, amount, text, undo: 'Remove' }, [conditions])
   }
 
-  #disturb(about: FaultDescription, all: readonly Conditions[]): Promise<undefined> {
-    const calls = all.map((conditions) => {
+  #disturb(
+    description: FaultDescription,
+    conditionSets: readonly Conditions[],
+  ): Promise<undefined> {
+    const calls = conditionSets.map((conditions) => {
       const parts = Object.entries(conditions).map(([name, value]) => {
         return `${name}: ${this.#sourceOf(value)}`
       })
       return `stage.disturb({ ${parts.join(', ')} })`
     })
-    const begins = all.map((conditions) => () => this.#stage.disturb(conditions))
-    return this.#begin(about, calls, begins)
+    const injections = conditionSets.map((conditions) => () => this.#stage.disturb(conditions))
+    return this.#begin(description, calls, injections)
   }
 
   /** A value of a network condition, as source code. */
@@ -152,37 +157,37 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     return `members[${this.#members.indexOf(member)}] as string`
   }
 
-  /** `calls` is the source code that corresponds to `begins`. */
+  /** `calls` is the source code that corresponds to `injections`. */
   async #begin(
-    about: FaultDescription,
+    description: FaultDescription,
     calls: readonly string[],
-    begins: readonly (() => Promise<End>)[],
+    injections: readonly (() => Promise<End>)[],
   ): Promise<undefined> {
     const id = ++this.#faultCount
     const steps = calls.map((call, index) => `const end${id}_${index} = await ${call}`)
     const ends = await this.#recordSteps(steps, async () => {
-      const begun: End[] = []
-      for (const begin of begins) begun.push(await begin())
-      return begun
+      const endFunctions: End[] = []
+      for (const inject of injections) endFunctions.push(await inject())
+      return endFunctions
     })
-    this.#underWay = [...this.#underWay, { id, ...about, ends }]
+    this.#activeFaults = [...this.#activeFaults, { id, ...description, ends }]
   }
 
-  async #end(begun: ActiveFault): Promise<undefined> {
-    const steps = begun.ends.map((_, index) => `await end${begun.id}_${index}()`)
+  async #end(fault: ActiveFault): Promise<undefined> {
+    const steps = fault.ends.map((_, index) => `await end${fault.id}_${index}()`)
     await this.#recordSteps(steps, async () => {
-      for (const end of begun.ends) await end()
+      for (const end of fault.ends) await end()
     })
     // The fault is removed only after success, so that a failed undo can be retried.
-    this.#underWay = this.#underWay.filter((one) => one !== begun)
+    this.#activeFaults = this.#activeFaults.filter((one) => one !== fault)
   }
 
   /**
-   * Runs `perform` and, if it succeeds, appends its steps to the module, after a wait for the idle time before them.
+   * Runs `action` and, if it succeeds, appends its steps to the module, after a wait for the idle time before them.
    */
-  async #recordSteps<T>(steps: readonly string[], perform: () => Promise<T>): Promise<T> {
+  async #recordSteps<T>(steps: readonly string[], action: () => Promise<T>): Promise<T> {
     const idleMs = Math.round(this.#nowMs() - this.#lastMs)
-    const result = await perform()
+    const result = await action()
     if (idleMs > 0) this.#steps.push(`await stage.wait(${idleMs})`)
     this.#steps.push(...steps)
     this.#lastMs = this.#nowMs()

@@ -3,7 +3,7 @@
  * machine's utilization: other work matters only if it delays them.
  */
 
-/** What the members of one cluster use together. */
+/** The resources that the members of one cluster use together. */
 export type Cost = {
   /** Includes the cluster's virtual switch. */
   readonly cores: number
@@ -26,7 +26,7 @@ export type Candidate = {
 
 export type Admitted = Candidate & {
   readonly isStarting: boolean
-  /** It was recently delayed by more than half of its limit. */
+  /** The run was recently delayed by more than half of its delay limit. */
   readonly isStrained: boolean
 }
 
@@ -35,12 +35,12 @@ export type Capacity = {
   readonly harnessCores: number
   /** Unused memory of the machine. */
   readonly availableBytes: number
-  /** What all clusters may use under the cgroup's limit. Its usage counter is no guide: it includes the page cache. */
+  /** The memory for all clusters under the cgroup's limit. The cgroup's usage is ignored: it includes the page cache. */
   readonly quotaBytes: number
 }
 
 const MIB = 2 ** 20
-/** The rest is for start-ups and bursts of gossip. */
+/** The remaining CPU is reserved for start-ups and bursts of gossip. */
 const CPU_SHARE_MAX = 0.6
 /** However many cores there are, the harness has one event loop. */
 const HARNESS_CORES_MAX = 0.6
@@ -49,11 +49,11 @@ const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
 /** Heaps grow after start-up, when memory is measured. */
 const MEMORY_GROWTH = 2
-/** Heavy loss raises a cluster's CPU use long after it was admitted, the more the larger it is. At this size it doubles. */
+/** Heavy loss raises a cluster's CPU use long after admission, and more so in larger clusters. At this size it doubles. */
 const BURST_NODES = 32
 /**
- * A program that is expensive to start, such as a JVM, is also slow in the code that a fault first reaches. A core is
- * reserved for this much start-up CPU time.
+ * A program that is expensive to start, such as a JVM, is also slow when a fault first runs its cold code. One core is
+ * reserved per this many seconds of start-up CPU time.
  */
 const STARTUP_CPU_S_PER_CORE = 80
 const CHEAP_STARTUP_CPU_S = 1

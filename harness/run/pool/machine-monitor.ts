@@ -11,7 +11,7 @@ const COUNTERS_EVERY_MS = 1000
 
 export class MachineMonitor implements Disposable {
   readonly #quota = findCpuQuota(thisMachine().read)
-  /** What this process and its children may use. */
+  /** The number of cores that this process and its children may use. */
   readonly cores = Math.min(availableParallelism(), this.#quota?.cores ?? Number.POSITIVE_INFINITY)
   /** CPU use of this process in the last second. */
   harnessCores = 0

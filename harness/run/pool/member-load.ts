@@ -10,7 +10,8 @@ export type Schedules = ReadonlyMap<number, Schedule>
 /** Includes all the CPU time of threads that started in between. */
 export function cpuUsedS(before: Schedules, after: Schedules): number {
   let usedNs = 0
-  for (const [tid, now] of after) usedNs += Math.max(0, now.usedNs - (before.get(tid)?.usedNs ?? 0))
+  for (const [tid, current] of after)
+    usedNs += Math.max(0, current.usedNs - (before.get(tid)?.usedNs ?? 0))
   return usedNs / 1e9
 }
 
@@ -25,15 +26,18 @@ export function runQueueDelay(
   busyFactor = 1,
 ): Delay | undefined {
   let worst: Delay | undefined
-  for (const [tid, now] of after) {
-    const then = before.get(tid)
-    if (then === undefined) continue
-    const waitedS = (now.waitedNs - then.waitedNs) / 1e9
-    const usedS = (now.usedNs - then.usedNs) / 1e9
+  for (const [tid, current] of after) {
+    const previous = before.get(tid)
+    if (previous === undefined) continue
+    const waitedS = (current.waitedNs - previous.waitedNs) / 1e9
+    const usedS = (current.usedNs - previous.usedNs) / 1e9
     worst = {
       source: 'members',
       peakS: Math.max(worst?.peakS ?? 0, waitedS - busyFactor * usedS),
-      typicalS: Math.max(worst?.typicalS ?? 0, waitedS / Math.max(1, now.slices - then.slices)),
+      typicalS: Math.max(
+        worst?.typicalS ?? 0,
+        waitedS / Math.max(1, current.slices - previous.slices),
+      ),
     }
   }
   return worst

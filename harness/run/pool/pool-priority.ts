@@ -1,6 +1,6 @@
 /**
- * One thread timestamps the events and injects the faults of all clusters in a pool. At ordinary priority, a burst in
- * one cluster delays it enough to spoil every run.
+ * Raises the priority of the one thread that timestamps the events and injects the faults of all clusters in a pool.
+ * At ordinary priority, a CPU burst in one cluster delays that thread enough to invalidate every run.
  */
 import { availableParallelism } from 'node:os'
 import {
@@ -23,13 +23,16 @@ const REALTIME: Scheduling = { policy: SCHED_FIFO, flags: SCHED_FLAG_RESET_ON_FO
  */
 export function raisePriority(): Disposable | undefined {
   const { pid } = process
-  const before = readScheduling(pid, pid)
-  const isOrdinary = before?.policy === SCHED_OTHER && before.nice === 0
+  const original = readScheduling(pid, pid)
+  const isOrdinary = original?.policy === SCHED_OTHER && original.nice === 0
   if (!isOrdinary || isHostProcess() || availableParallelism() < 2) return undefined
   const loaded = loadLibc()
-  const ask = (scheduling: Scheduling): boolean =>
+  const trySchedule = (scheduling: Scheduling): boolean =>
     loaded.ok && schedule(loaded.libc, loaded.addressOf, pid, scheduling)
-  if (!ask(REALTIME)) return undefined
+  if (!trySchedule(REALTIME)) return undefined
   // Without CAP_SYS_NICE, a thread may not clear the flag again.
-  return { [Symbol.dispose]: () => void (ask({}) || ask({ flags: SCHED_FLAG_RESET_ON_FORK })) }
+  return {
+    [Symbol.dispose]: () =>
+      void (trySchedule({}) || trySchedule({ flags: SCHED_FLAG_RESET_ON_FORK })),
+  }
 }

@@ -1,4 +1,4 @@
-/** Follows one run of a pool: its cost, which decides what else may start, and the delays for its record. */
+/** Monitors one run of a pool: its resource use, which decides whether other runs may start, and its CPU delays. */
 import { availableParallelism } from 'node:os'
 import { median } from 'simple-statistics'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
@@ -26,13 +26,13 @@ const STRAIN_MS = 2000
 const STARTUP_MS = 5000
 /** Any machine with other work delays a thread by a few milliseconds. Interleaving spreads that over both sides. */
 const SERIAL_TIMEOUT_MS_MIN = 50
-/** Members that are always runnable wait for each other in many short turns. That is their own cost, and no stall. */
+/** Members that are always runnable wait for each other in many short turns. That is their own load, not a stall. */
 const SERIAL_BUSY_FACTOR = 10
 /** The share of all cores above which a cluster's delays are put down to its own load. */
 const OWN_LOAD_SHARE = 0.4
 
 /** The beginning of a CPU shortage. */
-type Onset = {
+type ShortageOnset = {
   /** When the earliest excessive delay began, if it was read at once. */
   atNs: number
   /** The delays up to the first excessive one. */
@@ -49,18 +49,18 @@ export class RunMonitor implements Disposable {
   /** Undefined until the run has ended. */
   cpuDelay: CpuDelay | undefined
   readonly #limits: CpuDelay['limits']
-  #log = new DelayLog()
+  #delayLog = new DelayLog()
   #pids: () => readonly number[] = () => []
   #schedules: Schedules = new Map()
   #switchPids: readonly number[] = []
   #switchSchedules: Schedules = new Map()
-  /** By pid: from when its delays count. */
+  /** By pid: the time from which the process's delays count. */
   #settlesAtMs = new Map<number, number>()
-  readonly #cores: number[] = []
+  readonly #coreSamples: number[] = []
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
-  #onset: Onset | undefined
+  #shortageOnset: ShortageOnset | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor({ protocol, nodes }: Pick<RunOptions, 'protocol' | 'nodes'>, isParallel: boolean) {
@@ -85,37 +85,46 @@ export class RunMonitor implements Disposable {
     this.#pids = pids
     this.#switchPids = switchPids
     this.#settlesAtMs = new Map(pids().map((pid) => [pid, 0]))
-    this.#read()
+    this.#readSchedules()
     this.#startupCpuS = this.#clusterCpuS(new Map())
     this.#timer = setInterval(() => this.#sample(), SAMPLE_MS)
   }
 
   add(delay: Delay): void {
-    this.#log.add(delay)
+    this.#delayLog.add(delay)
     if (delay.peakS > this.#limits.peakS / 2) this.#strainedUntilMs = performance.now() + STRAIN_MS
     if (!judgeCpuDelay([{ ...delay, typicalS: null }], this.#limits).isShort) return
     const atNs = nowNs() - 1e9 * delay.peakS
-    this.#onset ??= { atNs, delays: this.#log.delays, isOwnLoad: false }
-    this.#onset.atNs = Math.min(this.#onset.atNs, atNs)
+    this.#shortageOnset ??= { atNs, delays: this.#delayLog.delays, isOwnLoad: false }
+    this.#shortageOnset.atNs = Math.min(this.#shortageOnset.atNs, atNs)
   }
 
   /** Forgets the delays so far. Start-up is CPU-bound, which does no harm if the cluster forms. */
   reset(): void {
-    this.#read()
-    this.#log = new DelayLog()
-    this.#onset = undefined
+    this.#readSchedules()
+    this.#delayLog = new DelayLog()
+    this.#shortageOnset = undefined
   }
 
   /** Judges the delays up to the first call, and returns the fields for the record, whose times count from `beganAtNs`. */
   finish(network?: NetworkUsage, beganAtNs?: number): Pick<RunRecord, 'cpuDelay' | 'parallel'> {
     if (this.cpuDelay === undefined) {
       clearInterval(this.#timer)
-      this.#read()
-      const held = network?.heldMs
-      if (held) this.add({ source: 'switch', peakS: held.max / 1000, typicalS: held.p50 / 1000 })
-      const judged = judgeCpuDelay(this.#log.delays, this.#limits)
+      this.#readSchedules()
+      const switchDelayMs = network?.heldMs
+      if (switchDelayMs)
+        this.add({
+          source: 'switch',
+          peakS: switchDelayMs.max / 1000,
+          typicalS: switchDelayMs.p50 / 1000,
+        })
+      const judged = judgeCpuDelay(this.#delayLog.delays, this.#limits)
       this.cpuDelay = judged.isShort
-        ? { ...judged, ...this.#validPart(beganAtNs), isOwnLoad: this.#onset?.isOwnLoad ?? false }
+        ? {
+            ...judged,
+            ...this.#validPart(beganAtNs),
+            isOwnLoad: this.#shortageOnset?.isOwnLoad ?? false,
+          }
         : judged
     }
     const { cpuDelay, clusters } = this
@@ -127,32 +136,32 @@ export class RunMonitor implements Disposable {
   }
 
   #validPart(beganAtNs: number | undefined): Pick<CpuDelay, 'validUntilS'> {
-    if (beganAtNs === undefined || this.#onset === undefined) return {}
-    const { delays } = this.#log
-    // Typical delays and those of the switch have no time of their own.
-    const untimed = [...this.#onset.delays, ...delays].map((one) =>
+    if (beganAtNs === undefined || this.#shortageOnset === undefined) return {}
+    const { delays } = this.#delayLog
+    // Typical delays and the switch's delays have no timestamp, so they invalidate the whole run if they are excessive.
+    const untimed = [...this.#shortageOnset.delays, ...delays].map((one) =>
       one.source === 'switch' ? one : { ...one, peakS: 0 },
     )
     if (judgeCpuDelay(untimed, this.#limits).isShort) return {}
     // A delay is read up to one sample after it ended, and later still if the harness stalled.
     const lateS = SAMPLE_MS / 1000 + (delays.find(({ source }) => source === 'harness')?.peakS ?? 0)
-    return { validUntilS: Math.max(0, (this.#onset.atNs - beganAtNs) / 1e9 - lateS) }
+    return { validUntilS: Math.max(0, (this.#shortageOnset.atNs - beganAtNs) / 1e9 - lateS) }
   }
 
   #sample(): void {
     const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
     const switchBefore = this.#switchSchedules
-    const wasShort = this.#onset !== undefined
-    this.#read()
+    const wasShortOfCpu = this.#shortageOnset !== undefined
+    this.#readSchedules()
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
-    if (this.#onset && !wasShort)
-      this.#onset.isOwnLoad = cores >= OWN_LOAD_SHARE * availableParallelism()
+    if (this.#shortageOnset && !wasShortOfCpu)
+      this.#shortageOnset.isOwnLoad = cores >= OWN_LOAD_SHARE * availableParallelism()
     const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
-    if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
+    if (this.#coreSamples.length < TYPICAL_SAMPLES) this.#coreSamples.push(smoothed)
     this.cost = {
       cores: smoothed,
-      typicalCores: median(this.#cores),
+      typicalCores: median(this.#coreSamples),
       rssBytes: this.cost?.rssBytes ?? readTreeRssBytes(this.#pids()),
       startupCpuS: this.#startupCpuS,
     }
@@ -163,7 +172,7 @@ export class RunMonitor implements Disposable {
     return cpuUsedS(since, this.#schedules) * Math.max(1, this.#pids().length / SAMPLED_MEMBERS)
   }
 
-  #read(): void {
+  #readSchedules(): void {
     const [pids, nowMs] = [this.#pids().slice(0, SAMPLED_MEMBERS), performance.now()]
     const settlesAtMs = (pid: number) => this.#settlesAtMs.get(pid) ?? nowMs + STARTUP_MS
     const settled = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) <= nowMs))

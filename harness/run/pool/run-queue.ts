@@ -6,7 +6,7 @@ import { type Candidate, type Cost, mayStart, scaleCost } from './admission.ts'
 import { MachineMonitor } from './machine-monitor.ts'
 import type { RunMonitor } from './run-monitor.ts'
 
-type Entry = {
+type QueuedRun = {
   readonly options: RunOptions
   readonly monitor: RunMonitor
   readonly clustersMax: number
@@ -14,16 +14,19 @@ type Entry = {
   readonly isRepeat: boolean
 }
 
-type Waiting = Entry & { readonly resolve: () => void; readonly reject: (error: Error) => void }
+type WaitingRun = QueuedRun & {
+  readonly resolve: () => void
+  readonly reject: (error: Error) => void
+}
 
 const POLL_MS = 100
 
 export class RunQueue implements Disposable {
-  #waiting: Waiting[] = []
-  readonly #running = new Set<Entry>()
-  /** The typical cost of each kind of cluster. After a burst, the latest would keep it waiting for an empty pool. */
+  #waiting: WaitingRun[] = []
+  readonly #running = new Set<QueuedRun>()
+  /** The typical cost of each kind of cluster. The latest cost could be a burst, and would admit it only to an empty pool. */
   readonly #costs = new Map<string, Cost>()
-  /** By program, for the first cluster of another size. */
+  /** The cost per member, by program. It gives an estimate for the first cluster of another size. */
   readonly #memberCosts = new Map<string, Cost>()
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
   readonly #machine = new MachineMonitor((delay) => {
@@ -35,7 +38,7 @@ export class RunQueue implements Disposable {
   }
 
   /** Resolves when the run may start, and rejects if it is cancelled first. Dispose of the result when it has ended. */
-  async enter(entry: Entry): Promise<Disposable> {
+  async enter(entry: QueuedRun): Promise<Disposable> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const waiting = { ...entry, resolve, reject }
     if (entry.isRepeat) this.#waiting.unshift(waiting)
@@ -56,8 +59,8 @@ export class RunQueue implements Disposable {
       const { cost } = monitor
       if (cost === undefined) continue
       const typical = { ...cost, cores: cost.typicalCores }
-      this.#costs.set(kindOf(options), typical)
-      this.#memberCosts.set(programOf(options), scaleCost(typical, 1 / options.nodes))
+      this.#costs.set(clusterKey(options), typical)
+      this.#memberCosts.set(programKey(options), scaleCost(typical, 1 / options.nodes))
     }
     const [next] = this.#waiting
     if (next === undefined || !this.#hasRoomFor(next)) return
@@ -76,7 +79,7 @@ export class RunQueue implements Disposable {
     this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
   }
 
-  #hasRoomFor(next: Entry): boolean {
+  #hasRoomFor(next: QueuedRun): boolean {
     // The other side of a duet is waiting for this run, so it always starts.
     if (next.options.partner !== undefined) return true
     const running = [...this.#running].map((entry) => {
@@ -87,22 +90,22 @@ export class RunQueue implements Disposable {
     const quotaBytes = (process.constrainedMemory() || totalmem()) - process.memoryUsage.rss()
     const capacity = { cores, harnessCores, availableBytes: freemem(), quotaBytes }
     const candidate = this.#candidate(next)
-    const perMember = this.#memberCosts.get(programOf(next.options))
+    const perMember = this.#memberCosts.get(programKey(next.options))
     const cost = candidate.cost ?? (perMember && scaleCost(perMember, candidate.nodes))
     return mayStart({ ...candidate, cost }, running, capacity)
   }
 
-  #candidate({ options, monitor, clustersMax }: Entry): Candidate {
-    const cost = monitor.cost ?? this.#costs.get(kindOf(options))
+  #candidate({ options, monitor, clustersMax }: QueuedRun): Candidate {
+    const cost = monitor.cost ?? this.#costs.get(clusterKey(options))
     const { nodes, isBursty, program } = options
     return { nodes, cost, clustersMax, isBursty, isOurs: program.isOurs }
   }
 }
 
-function programOf({ program, protocol }: RunOptions): string {
+function programKey({ program, protocol }: RunOptions): string {
   return [program.name, protocol.probeIntervalMs].join(' ')
 }
 
-function kindOf(options: RunOptions): string {
-  return `${programOf(options)} ${options.nodes}`
+function clusterKey(options: RunOptions): string {
+  return `${programKey(options)} ${options.nodes}`
 }

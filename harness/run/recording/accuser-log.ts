@@ -1,6 +1,6 @@
 /**
- * Records a reporter's health when it suspects a peer, at most once a second. Its latest statistics may be seconds old
- * by then, so the next ones count too.
+ * Records a reporter's health when it suspects a peer, at most once a second. The reporter's latest statistics may be
+ * seconds old by then, so its next statistics are used as well.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { AccuserState } from '../../../analysis/records/accuser-state.ts'
@@ -9,32 +9,32 @@ import type { Totals } from './agent-life.ts'
 
 export type CpuWaitOf = (pid: number) => CpuWait | undefined
 
-type Report = {
+type HealthReading = {
   readonly atNs: number
   readonly localHealth: number
   /** Total garbage collection time of the process; undefined if its runtime has none. */
   readonly garbageNs: number | undefined
 }
-type Note = {
+type SuspicionNote = {
   readonly agent: string
   readonly atNs: number
   readonly cpu: CpuWait | undefined
-  readonly before: Report | undefined
-  after: Report | undefined
+  readonly before: HealthReading | undefined
+  after: HealthReading | undefined
 }
 
 const NOTES_MAX = 10_000
-/** Per agent. Only an agent that has stopped sending statistics reaches it. */
+/** The limit per agent. Only an agent that has stopped sending statistics reaches this limit. */
 const NEW_NOTES_MAX = 100
 const INTERVAL_NS_MIN = 1e9
 
 export class AccuserLog {
   readonly #cpuWaitOf: CpuWaitOf
   /** The most recent notes. */
-  readonly #notes: Note[] = []
-  readonly #lastReport = new Map<string, Report>()
+  readonly #notes: SuspicionNote[] = []
+  readonly #lastReport = new Map<string, HealthReading>()
   /** Each agent's notes since its last statistics. */
-  readonly #newNotes = new Map<string, Note[]>()
+  readonly #newNotes = new Map<string, SuspicionNote[]>()
 
   constructor(cpuWaitOf: CpuWaitOf = () => undefined) {
     this.#cpuWaitOf = cpuWaitOf
@@ -43,9 +43,9 @@ export class AccuserLog {
   take({ pid }: { readonly pid: number }, event: AgentEvent): void {
     if (event.event === 'member') {
       const { agent, state, by = agent, timeNs } = event
-      if (state === 'suspect' && by === agent) this.#note(agent, timeNs, pid)
+      if (state === 'suspect' && by === agent) this.#noteSuspicion(agent, timeNs, pid)
     } else if (event.event === 'stats' || event.event === 'summary') {
-      this.#report(event)
+      this.#takeStatistics(event)
     } else if (event.event === 'ready') {
       // A new process starts its counters from zero.
       this.#lastReport.delete(event.agent)
@@ -64,23 +64,23 @@ export class AccuserLog {
         agent,
         atS: measurement.secondsAt(atNs),
         cpu,
-        localHealth: highestOf(before, after),
+        localHealth: highestLocalHealth(before, after),
         garbage: garbageBetween(before, after),
       }))
   }
 
-  #note(agent: string, atNs: number, pid: number): void {
-    const others = this.#newNotes.get(agent) ?? []
-    const last = others.at(-1)
+  #noteSuspicion(agent: string, atNs: number, pid: number): void {
+    const pendingNotes = this.#newNotes.get(agent) ?? []
+    const last = pendingNotes.at(-1)
     if (last !== undefined && atNs - last.atNs < INTERVAL_NS_MIN) return
     const before = this.#lastReport.get(agent)
     const note = { agent, atNs, cpu: this.#cpuWaitOf(pid), before, after: undefined }
     if (this.#notes.length >= NOTES_MAX) this.#notes.splice(0, NOTES_MAX / 2)
     this.#notes.push(note)
-    this.#newNotes.set(agent, [...others.slice(1 - NEW_NOTES_MAX), note])
+    this.#newNotes.set(agent, [...pendingNotes.slice(1 - NEW_NOTES_MAX), note])
   }
 
-  #report({ agent, timeNs, localHealth, runtime }: Totals): void {
+  #takeStatistics({ agent, timeNs, localHealth, runtime }: Totals): void {
     const report = { atNs: timeNs, localHealth, garbageNs: runtime?.gc.protocol.totalNs }
     this.#lastReport.set(agent, report)
     for (const note of this.#newNotes.get(agent) ?? []) note.after = report
@@ -88,14 +88,14 @@ export class AccuserLog {
   }
 }
 
-function highestOf(...reports: readonly (Report | undefined)[]): number | null {
-  const known = reports.flatMap((report) => report?.localHealth ?? [])
-  return known.length === 0 ? null : Math.max(...known)
+function highestLocalHealth(...reports: readonly (HealthReading | undefined)[]): number | null {
+  const healthScores = reports.flatMap((report) => report?.localHealth ?? [])
+  return healthScores.length === 0 ? null : Math.max(...healthScores)
 }
 
 function garbageBetween(
-  before: Report | undefined,
-  after: Report | undefined,
+  before: HealthReading | undefined,
+  after: HealthReading | undefined,
 ): AccuserState['garbage'] {
   if (before?.garbageNs === undefined || after?.garbageNs === undefined) return null
   const tookS = (after.garbageNs - before.garbageNs) / 1e9

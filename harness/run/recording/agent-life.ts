@@ -33,7 +33,7 @@ export class AgentLife {
   newest: Totals | undefined
   /** Within the window. */
   localHealthMax = 0
-  #rows = 0
+  #reportedCycles = 0
   #unreported = 0
   #isFrozen = false
 
@@ -57,12 +57,12 @@ export class AgentLife {
     this.newest = totals
     if (this.#isFrozen) return
     this.last = totals
-    this.#unreported = Math.max(0, totals.counters.probesSent - this.#rows)
+    this.#unreported = Math.max(0, totals.counters.probesSent - this.#reportedCycles)
     this.localHealthMax = Math.max(this.localHealthMax, totals.localHealth)
   }
 
   takeRow(sentNs: number): void {
-    this.#rows += 1
+    this.#reportedCycles += 1
     if (this.last !== undefined && sentNs <= this.last.timeNs && this.#unreported > 0) {
       this.#unreported -= 1
     }
@@ -90,13 +90,13 @@ export class AgentLife {
 /** Datagram errors within the window, by reason. */
 export function datagramErrorsOf(
   lives: readonly AgentLife[],
-  what: 'malformed' | 'sendErrors',
+  errorKind: 'malformed' | 'sendErrors',
 ): Record<string, number> {
   const total: Record<string, number> = {}
   for (const { base, last } of lives) {
-    for (const [reason, count] of Object.entries(last?.messages[what] ?? {})) {
-      const more = count - (base?.messages[what][reason] ?? 0)
-      if (more > 0) total[reason] = (total[reason] ?? 0) + more
+    for (const [reason, count] of Object.entries(last?.messages[errorKind] ?? {})) {
+      const increase = count - (base?.messages[errorKind][reason] ?? 0)
+      if (increase > 0) total[reason] = (total[reason] ?? 0) + increase
     }
   }
   return total

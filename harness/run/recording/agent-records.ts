@@ -16,22 +16,23 @@ export function agentRecords(
   sampler: CostSampler,
   witnessed: Witnessed | undefined,
 ): AgentRecord[] {
-  const { cycles, totals, lag: hasLag } = measurement.told
+  const { cycles, totals, lag: hasLag } = measurement.reportedData
   return addresses.map((agent) => {
     const lives = measurement.livesOf(agent)
-    const seen = witnessed?.byMember.get(agent)
+    const fromPackets = witnessed?.byMember.get(agent)
     const { rtt, lag } = measurement.cycles.figures.ofAgent(agent)
-    const decisive =
+    // An unexpected exit or a kill decides the agent's outcome, even if it was restarted afterwards.
+    const outcomeLife =
       lives.find(({ process }) => process.condition === 'died') ??
       lives.findLast(({ process }) => process.condition === 'killed') ??
       lives.at(-1)
-    const condition = decisive?.process.condition
+    const condition = outcomeLife?.process.condition
     const usage = usageOf(lives, sampler)
     return {
       agent,
       pid: lives.at(-1)?.process.pid ?? null,
       outcome: condition === 'died' || condition === 'killed' ? condition : 'stopped',
-      exit: exitOf(decisive, measurement),
+      exit: exitOf(outcomeLife, measurement),
       rtt: cycles ? rtt : null,
       lag: hasLag ? lag : null,
       probes: measurement.countsOf(agent),
@@ -42,14 +43,14 @@ export function agentRecords(
             malformed: datagramErrorsOf(lives, 'malformed'),
             sendErrors: datagramErrorsOf(lives, 'sendErrors'),
           }
-        : (seen?.messages ?? null),
+        : (fromPackets?.messages ?? null),
       cpuCores:
         usage !== undefined && usage.wallS >= CPU_WALL_S_MIN ? usage.cpuS / usage.wallS : null,
       rssBytes: usage?.rssBytes ?? null,
       ...(totals && { acksStray: counterOf(lives, 'acksStray') }),
       selfRefutations: totals
         ? counterOf(lives, 'selfRefutations')
-        : (seen?.selfRefutations ?? null),
+        : (fromPackets?.selfRefutations ?? null),
       localHealthMax: totals
         ? lives.reduce((most, life) => Math.max(most, life.localHealthMax), 0)
         : null,

@@ -66,7 +66,7 @@ export function buildRecord(
   const perAgent = parts.compute('per-agent metrics', [], () =>
     agentRecords(measurement, addresses, facts.sampler, facts.witnessed),
   )
-  const { cycles, lag } = measurement.told
+  const { cycles, lag } = measurement.reportedData
   const suspectReports = suspectReportsOf(facts)
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
   return {
@@ -122,9 +122,9 @@ function membershipMetrics(
     () => measurement.views.conclude(endedAtNs),
   )
   // Simulated members start converged, so a quiet run has no state change to report.
-  const reportsStates = measurement.told.members || facts.scenario.world === 'simulated'
+  const reportsStates = measurement.reportedData.members || facts.scenario.world === 'simulated'
   const areStatesKnown = reportsStates && measurement.beganAtNs !== undefined
-  // Peers that are logged as dead while the cluster shuts down say nothing against the adapter's pattern.
+  // Deaths that are logged during the shutdown do not show that the adapter's suspect pattern has failed.
   const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
   const omitsSuspicions =
     reportsOwnStates(facts) &&
@@ -194,7 +194,7 @@ function measuredUnder(
 function configOf({ options, scenario }: RunFacts): RunRecord['config'] {
   return {
     scenario: scenario.name,
-    scenarioOptions: asked(scenario),
+    scenarioOptions: recordedScenarioOptions(scenario),
     nodes: options.nodes,
     agentsPerProcess: options.agentsPerProcess,
     requestedDurationS: options.durationMs / 1000,
@@ -211,7 +211,7 @@ export function sumsOf(
   durationS: number,
 ): Pick<RunRecord, 'probes' | 'messages' | 'cpu' | 'machineCpu' | 'memory'> {
   return {
-    probes: sumOf(perAgent.map(({ probes }) => probes)),
+    probes: sumProbeCounts(perAgent.map(({ probes }) => probes)),
     messages: messageLoad(perAgent, measurement, durationS),
     ...resourceUse(perAgent, measurement, sampler),
   }
@@ -219,30 +219,30 @@ export function sumsOf(
 
 /** The settings that the implementation has. Values that its members report override the requested ones. */
 export function settingsInForce(
-  { protocol: asked, nodes, program, simulator }: RunOptions,
+  { protocol: requested, nodes, program, simulator }: RunOptions,
   reported: Readonly<Record<string, number | boolean>> = {},
 ): Pick<RunRecord['implementation'], 'settings' | 'ownDefaults' | 'suspicion'> {
-  const reportedNames = (Object.keys(asked) as Setting[]).filter(
-    (name) => typeof reported[name] === typeof asked[name],
+  const reportedNames = (Object.keys(requested) as Setting[]).filter(
+    (name) => typeof reported[name] === typeof requested[name],
   )
   const protocol = {
-    ...asked,
+    ...requested,
     ...Object.fromEntries(reportedNames.map((name) => [name, reported[name]])),
   } as ProtocolConfig
-  const given = program.settings
-  const ownDefaults = reportedNames.filter((name) => !given.includes(name))
-  const settings = [...given, ...ownDefaults]
-  const ownTimeoutMs = program.suspicionTimeoutMs?.(protocol, nodes)
+  const supportedSettings = program.settings
+  const ownDefaults = reportedNames.filter((name) => !supportedSettings.includes(name))
+  const settings = [...supportedSettings, ...ownDefaults]
+  const programTimeoutMs = program.suspicionTimeoutMs?.(protocol, nodes)
   const suspicion = {
-    leastS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
-    mostS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
+    leastS: (programTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
+    mostS: (programTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
   }
-  const own = Object.entries((simulator ?? program).own ?? {}).map(([name, one]) => [
+  const nativeSettings = Object.entries((simulator ?? program).own ?? {}).map(([name, setting]) => [
     name,
-    ownText(one),
+    ownText(setting),
   ])
   return {
-    settings: { ...inBaseUnits(protocol, settings), ...Object.fromEntries(own) },
+    settings: { ...inBaseUnits(protocol, settings), ...Object.fromEntries(nativeSettings) },
     ownDefaults: Object.keys(inBaseUnits(protocol, ownDefaults)),
     suspicion: settings.includes('suspicionMs') ? suspicion : null,
   }
@@ -276,8 +276,11 @@ function networkUse(usage: NetworkUsage): RunRecord['network'] {
   return { packets, bytes, lost, delayed, overrun, cpuS, held, fellBehind: fellBehind(usage) }
 }
 
-/** In base units, without the options that are unlimited. */
-function asked({ scenario, options }: PlannedScenario): RunRecord['config']['scenarioOptions'] {
+/** The scenario's options in base units, without those that are unlimited. */
+function recordedScenarioOptions({
+  scenario,
+  options,
+}: PlannedScenario): RunRecord['config']['scenarioOptions'] {
   return Object.fromEntries(
     Object.entries(options)
       .filter(([, value]) => Number.isFinite(value))
@@ -287,8 +290,8 @@ function asked({ scenario, options }: PlannedScenario): RunRecord['config']['sce
   )
 }
 
-/** A total is unknown if any agent's count is. */
-function sumOf(counts: readonly ProbeCounts[]): ProbeCounts {
+/** A total is unknown if any agent's count is unknown. */
+function sumProbeCounts(counts: readonly ProbeCounts[]): ProbeCounts {
   const total = (key: keyof ProbeCounts) =>
     counts.reduce<number | null>((sum, { [key]: one }) => {
       return sum === null || one === null ? null : sum + one
@@ -328,7 +331,7 @@ function messageLoad(
       bytes += sent.bytes
     }
   }
-  const memberSeconds = measurement.told.totals
+  const memberSeconds = measurement.reportedData.totals
     ? measurement.lives.reduce((sum, life) => sum + life.measuredS, 0)
     : perAgent.length * durationS
   return {
@@ -344,12 +347,13 @@ function resourceUse(
   measurement: Measurement,
   sampler: CostSampler,
 ): Pick<RunRecord, 'cpu' | 'machineCpu' | 'memory'> {
-  const share = (agent: string) => measurement.livesOf(agent).at(-1)?.process.addresses.length ?? 1
+  const agentsInProcess = (agent: string) =>
+    measurement.livesOf(agent).at(-1)?.process.addresses.length ?? 1
   const cpu = perAgent.flatMap(({ agent, cpuCores }) =>
-    cpuCores === null ? [] : [cpuCores / share(agent)],
+    cpuCores === null ? [] : [cpuCores / agentsInProcess(agent)],
   )
   const rss = perAgent.flatMap(({ agent, rssBytes }) =>
-    rssBytes === null ? [] : [rssBytes / share(agent)],
+    rssBytes === null ? [] : [rssBytes / agentsInProcess(agent)],
   )
   return {
     cpu: { perAgent: meanOf(cpu) },
@@ -365,12 +369,12 @@ function meanOf(values: readonly number[]): number | null {
 
 /** Agents in one process share these counters, so each process counts once, with its latest values. */
 function telemetryOf(measurement: Measurement, received: number): RunRecord['telemetry'] {
-  if (!measurement.told.totals) return null
+  if (!measurement.reportedData.totals) return null
   const newest = new Map<unknown, { timeNs: number; telemetry: TelemetryTotals }>()
   for (const { process, newest: totals } of measurement.lives) {
     if (totals === undefined) continue
-    const known = newest.get(process)
-    if (known === undefined || known.timeNs <= totals.timeNs) newest.set(process, totals)
+    const previous = newest.get(process)
+    if (previous === undefined || previous.timeNs <= totals.timeNs) newest.set(process, totals)
   }
   const sum = { spans: 0, exported: 0, dropped: 0, eventsDropped: 0, received }
   for (const { telemetry } of newest.values()) {

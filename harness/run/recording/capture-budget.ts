@@ -37,8 +37,9 @@ export class CaptureBudget {
   /** Reserves space for a line, and returns whether it fits. */
   take(line: string, isBulk: boolean, elapsedMs: number): boolean {
     const bytes = Buffer.byteLength(line) + 1
-    const passed = this.#plannedMs === undefined ? 1 : Math.min(1, elapsedMs / this.#plannedMs)
-    const share = (INITIAL_SHARE + (1 - INITIAL_SHARE) * passed) * (isBulk ? BULK_SHARE : 1)
+    const elapsedShare =
+      this.#plannedMs === undefined ? 1 : Math.min(1, elapsedMs / this.#plannedMs)
+    const share = (INITIAL_SHARE + (1 - INITIAL_SHARE) * elapsedShare) * (isBulk ? BULK_SHARE : 1)
     const fits = this.#keptBytes + bytes <= this.#bytesMax * share
     if (fits) this.#keptBytes += bytes
     else this.#droppedBytes += bytes

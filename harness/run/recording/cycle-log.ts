@@ -28,7 +28,7 @@ export type MeasuredPart = {
   readonly isFrozen: boolean
 }
 
-const COUNT_OF = {
+const COUNTER_BY_OUTCOME = {
   acked: 'acked',
   'acked-indirect': 'ackedIndirect',
   'timed-out': 'timedOut',
@@ -41,7 +41,7 @@ export class CycleLog {
   #sample = new ProbeSample()
   /** Receives every cycle, for the live page. */
   watcher: ((cycle: ProbeCycle) => void) | undefined
-  readonly #ends = new SegmentJoin((cycle, agent, durationsS) =>
+  readonly #segmentJoin = new SegmentJoin((cycle, agent, durationsS) =>
     this.figures.takeSplit(cycle, agent, durationsS),
   )
   readonly #outcomes = new Map<string, Outcomes>()
@@ -103,7 +103,7 @@ export class CycleLog {
         }
       }
       this.isAnsweredOnly ||= isAnsweredOnly
-      outcomes[COUNT_OF[outcome]] += 1
+      outcomes[COUNTER_BY_OUTCOME[outcome]] += 1
       const cycle: ProbeCycle = {
         agent: event.agent,
         target: event.targets[targetIndex] ?? '',
@@ -119,7 +119,7 @@ export class CycleLog {
       this.rtts.recordValue(Math.max(1, ackNs - sentNs))
       const arrival = event.arrivals?.[index]
       if (!arrival) continue
-      this.#ends.takeAck({
+      this.#segmentJoin.takeAck({
         number,
         prober: cycle.agent,
         target: cycle.target,
@@ -132,15 +132,15 @@ export class CycleLog {
 
   /** Keeps the answers whose send time passes `isWanted`. */
   takeAnswers(event: AnswersEvent, isWanted: (sentNs: number) => boolean): void {
-    this.#ends.takeAnswers(event, isWanted)
+    this.#segmentJoin.takeAnswers(event, isWanted)
   }
 
   /** Splits into segments each RTT for which both members have reported. */
   join(): void {
-    this.#ends.join()
+    this.#segmentJoin.join()
   }
 
-  /** Read it after the last cycle. */
+  /** The sampled cycles. Read it only after the last cycle has been added. */
   get table(): ProbeTable {
     return this.#sample.build()
   }

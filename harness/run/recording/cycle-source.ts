@@ -1,4 +1,4 @@
-/** Settles where a run's probe cycles came from, and warns about the sources that should have worked and did not. */
+/** Decides the final source of a run's probe cycles, and warns about sources that should have worked but did not. */
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -11,7 +11,7 @@ type Run = { readonly measurement: Measurement; readonly warnings: Warning[] }
 /** Inference leaves out the moments after its last pass, so coverage is never quite complete. */
 const COVERAGE_MIN = 0.95
 
-/** Call it when the members have stopped. Returns the facts of the record that it changes. */
+/** Call it when the members have stopped. Returns the fields that override the run's other facts in the record. */
 export function concludeSource(
   { measurement, warnings }: Run,
   observer: LiveObserver | undefined,
@@ -19,8 +19,8 @@ export function concludeSource(
 ): { readonly rttWithheld?: string | undefined; readonly witnessed?: undefined } {
   if (measurement.beganAtNs === undefined) return {}
   if (observer === undefined) {
-    const isUnseen = !program.isOurs && measurement.cycles.source === undefined
-    return isUnseen ? { rttWithheld: 'packets are observed only with --network virtual' } : {}
+    const hasNoSource = !program.isOurs && measurement.cycles.source === undefined
+    return hasNoSource ? { rttWithheld: 'packets are observed only with --network virtual' } : {}
   }
   const { source, withheld, coverage, statistics, hasDecoded } = observer
   if (source === undefined) measurement.cycles.clear()

@@ -42,44 +42,44 @@ export async function withSpans(
 async function* spansWith(texts: readonly string[], capturePath: string): AsyncGenerator<OtlpSpan> {
   if (texts.length === 0) return
   // One expression is faster than many searches. Trace ids are untrusted, so they are escaped.
-  const wanted = new RegExp(texts.map((text) => text.replace(/\W/g, '\\$&')).join('|'))
+  const pattern = new RegExp(texts.map((text) => text.replace(/\W/g, '\\$&')).join('|'))
   for await (const line of linesOf(capturePath)) {
-    if (wanted.test(line.toString('latin1'))) yield* spansOf(JSON.parse(line.toString())) ?? []
+    if (pattern.test(line.toString('latin1'))) yield* spansOf(JSON.parse(line.toString())) ?? []
   }
 }
 
 /** Yields bytes, because decoding would dominate the running time. */
 async function* linesOf(path: string): AsyncGenerator<Buffer> {
-  let begun: Buffer[] = []
+  let partialLine: Buffer[] = []
   const file = await openRegular(path)
   const pieces: AsyncIterable<Buffer> = file.createReadStream({ highWaterMark: PIECE_BYTES })
   for await (const piece of pieces) {
     let from = 0
     for (let to = piece.indexOf('\n'); to !== -1; to = piece.indexOf('\n', from)) {
-      yield Buffer.concat([...begun, piece.subarray(from, to)])
-      begun = []
+      yield Buffer.concat([...partialLine, piece.subarray(from, to)])
+      partialLine = []
       from = to + 1
     }
-    begun.push(piece.subarray(from))
+    partialLine.push(piece.subarray(from))
   }
 }
 
 function summaries(spans: readonly OtlpSpan[]): SlowCycle['spans'] {
-  const read = spans.map((span) => ({ span, attributes: plainAttributes(span.attributes) }))
+  const entries = spans.map((span) => ({ span, attributes: plainAttributes(span.attributes) }))
   // Processes on one host share the monotonic clock, but not their view of wall time.
-  const startNs = (one: (typeof read)[number]) =>
-    Number(one.attributes[ATTRIBUTES.monotonicNs] ?? 0)
-  read.sort((a, b) => startNs(a) - startNs(b))
-  const first = read[0] === undefined ? 0 : startNs(read[0])
-  return read.map((one) => ({
-    spanId: one.span.spanId,
-    parentSpanId: one.span.parentSpanId || null,
-    name: one.span.name,
-    agent: String(one.attributes[ATTRIBUTES.agent] ?? ''),
-    startS: (startNs(one) - first) / 1e9,
-    durationS: durationS(one.span),
-    ok: one.span.status?.code !== 2,
-    attributes: one.attributes,
+  const startNs = (entry: (typeof entries)[number]) =>
+    Number(entry.attributes[ATTRIBUTES.monotonicNs] ?? 0)
+  entries.sort((a, b) => startNs(a) - startNs(b))
+  const firstStartNs = entries[0] === undefined ? 0 : startNs(entries[0])
+  return entries.map((entry) => ({
+    spanId: entry.span.spanId,
+    parentSpanId: entry.span.parentSpanId || null,
+    name: entry.span.name,
+    agent: String(entry.attributes[ATTRIBUTES.agent] ?? ''),
+    startS: (startNs(entry) - firstStartNs) / 1e9,
+    durationS: durationS(entry.span),
+    ok: entry.span.status?.code !== 2,
+    attributes: entry.attributes,
   }))
 }
 

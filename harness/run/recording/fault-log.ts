@@ -29,8 +29,8 @@ export class FaultLog {
   readonly #disturbances = new Map<LoggedFault, Disturbance>()
 
   /** `disturbance` is the source of a network fault's packet count. */
-  add(begun: NewFault, disturbance?: Disturbance): EndFault {
-    const fault: LoggedFault = { ...begun }
+  add(newFault: NewFault, disturbance?: Disturbance): EndFault {
+    const fault: LoggedFault = { ...newFault }
     this.#faults.push(fault)
     if (disturbance !== undefined) this.#disturbances.set(fault, disturbance)
     return (atNs) => {
@@ -63,7 +63,7 @@ export class FaultLog {
     }
   }
 
-  /** `secondsAt` converts to seconds since the start of the measurement. */
+  /** Returns the faults in start order. `secondsAt` converts their times to seconds since the measurement began. */
   placed(secondsAt: (atNs: number) => number): Fault[] {
     return this.#faults
       .toSorted((a, b) => a.startedAtNs - b.startedAtNs)

@@ -11,13 +11,13 @@ export function recordHostGaps(
 ): Warning[] {
   const warnings: Warning[] = []
   for (const host of hosts.all) {
-    const [away = [], others = []] = [true, false].map((isThere) =>
-      members.filter((member) => (hosts.hostOf(member) === host) === isThere),
+    const [onHost = [], onOtherHosts = []] = [true, false].map((isOnHost) =>
+      members.filter((member) => (hosts.hostOf(member) === host) === isOnHost),
     )
     for (const { fromNs, toNs } of host.gaps) {
       for (const [from, to] of [
-        [away, others],
-        [others, away],
+        [onHost, onOtherHosts],
+        [onOtherHosts, onHost],
       ] as const) {
         faults.add({ kind: 'cut', from, to, amount: null, startedAtNs: fromNs })(toNs)
       }

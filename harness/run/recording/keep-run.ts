@@ -42,7 +42,7 @@ export type MeasuredFacts = RunFacts & {
   /** The share of the raw captures that was dropped. */
   readonly capturesLeftOut: number
   /** Telemetry requests refused because they did not come from the run's agents. */
-  readonly strangersRefused: number
+  readonly unauthorizedRequests: number
   /** Probe cycles that were sent and have no reported outcome. */
   readonly unaccounted: number
   readonly warnings: readonly Warning[]
@@ -58,12 +58,12 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
   try {
     await writeRun(folders.results, record, tables)
   } catch (error) {
-    return await rescue(folders, record, tables, error)
+    return await saveElsewhere(folders, record, tables, error)
   }
   await removeLeftovers([join(folders.traces, JOURNAL_FILE)])
   if (facts.options.report === false) return record
 
-  // Rendering briefly needs much memory, so the run's is released first.
+  // Rendering briefly needs a lot of memory, so the run's garbage is collected first.
   collectGarbage()
   try {
     await writeReport(folders.results, folders.traces, record, tables.probes, tables.views)
@@ -102,14 +102,14 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
   }
   record.warnings = [
     ...(facts.isRecovered ? [RECOVERED] : []),
-    // For a cluster that never formed, these would only bury the reason.
+    // For a cluster that never formed, warnings about its metrics would only hide the cause.
     ...(measurement.beganAtNs === undefined ? [] : recordWarnings(record)),
     ...facts.warnings,
     ...stallWarnings(record, measurement),
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...packetsLeftOut(facts.networkUsage),
-    ...unknownMemberWarnings(views.strangers),
-    ...refusedTelemetryWarnings(facts.strangersRefused),
+    ...unknownMemberWarnings(views.unknownMembers),
+    ...refusedTelemetryWarnings(facts.unauthorizedRequests),
     ...leftOut(measurement, facts.capturesLeftOut),
     ...parts.missing,
   ]
@@ -135,7 +135,7 @@ function tablesOf(facts: MeasuredFacts, record: RunRecord): RunTables {
 }
 
 /** Saves a run in the temporary directory if its own folder cannot be written. The metrics are returned even if that fails. */
-async function rescue(
+async function saveElsewhere(
   { id, results, traces }: RunFolders,
   record: RunRecord,
   tables: RunTables,

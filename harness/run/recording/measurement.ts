@@ -112,7 +112,7 @@ export class Measurement {
 
   /** Whether every cycle sent by the end is accounted for. */
   get isSettled(): boolean {
-    if (!this.#areCyclesOwn) return true
+    if (!this.#areCyclesSelfReported) return true
     return this.lives.every((life) => life.unreported === 0 || life.process.exit !== undefined)
   }
 
@@ -136,11 +136,16 @@ export class Measurement {
     return Math.round(atS * 1e9) + (this.beganAtNs ?? 0)
   }
 
-  /** Which kinds of data the members report. The others are unknown, not zero. */
-  get told(): Readonly<Record<'members' | 'cycles' | 'lag' | 'totals', boolean>> {
+  /** Which kinds of data the members report. Metrics from the other kinds are unknown, not zero. */
+  get reportedData(): Readonly<Record<'members' | 'cycles' | 'lag' | 'totals', boolean>> {
     const totals = this.lives.some(({ newest }) => newest !== undefined)
     const cycles = this.cycles.source !== undefined || totals
-    return { members: this.views.isTold, cycles, lag: cycles && this.#areCyclesOwn, totals }
+    return {
+      members: this.views.hasStateChanges,
+      cycles,
+      lag: cycles && this.#areCyclesSelfReported,
+      totals,
+    }
   }
 
   /** The number of members that have sent an event. */
@@ -153,29 +158,29 @@ export class Measurement {
   }
 
   countsOf(agent: string): ProbeCounts {
-    const { cycles, totals } = this.told
+    const { cycles, totals } = this.reportedData
     if (!cycles) return UNKNOWN
     const lives = this.livesOf(agent)
-    const told = this.cycles.outcomesOf(agent)
-    const since = (counter: 'probesSkipped' | 'acksLate') =>
+    const outcomes = this.cycles.outcomesOf(agent)
+    const increaseOf = (counter: 'probesSkipped' | 'acksLate') =>
       lives.reduce((sum, { base, last }) => {
         return sum + (last?.counters[counter] ?? 0) - (base?.counters[counter] ?? 0)
       }, 0)
-    if (this.cycles.isAnsweredOnly) return { ...UNKNOWN, acked: told.acked }
-    const hasCounters = totals && this.#areCyclesOwn
+    if (this.cycles.isAnsweredOnly) return { ...UNKNOWN, acked: outcomes.acked }
+    const hasCounters = totals && this.#areCyclesSelfReported
     const inFlight = lives.reduce(
       (sum, life) => sum + (hasCounters ? life.unreported : 0),
-      told.inFlight,
+      outcomes.inFlight,
     )
-    const sent = told.acked + told.ackedIndirect + told.timedOut + inFlight
-    const known = { ...told, inFlight, sent }
-    if (!hasCounters) return { ...known, skipped: null, intended: null, late: null }
-    const skipped = since('probesSkipped')
-    return { ...known, skipped, intended: sent + skipped, late: since('acksLate') }
+    const sent = outcomes.acked + outcomes.ackedIndirect + outcomes.timedOut + inFlight
+    const counts = { ...outcomes, inFlight, sent }
+    if (!hasCounters) return { ...counts, skipped: null, intended: null, late: null }
+    const skipped = increaseOf('probesSkipped')
+    return { ...counts, skipped, intended: sent + skipped, late: increaseOf('acksLate') }
   }
 
   /** Only a member's own events match its counters, and show when a ping was due. */
-  get #areCyclesOwn(): boolean {
+  get #areCyclesSelfReported(): boolean {
     return (this.cycles.source ?? 'events') === 'events'
   }
 
@@ -196,11 +201,11 @@ export class Measurement {
   }
 
   #lifeOf(agent: string, process: MeasuredProcess): AgentLife {
-    const ofAgent = this.#livesOf.get(agent) ?? []
-    const current = ofAgent.at(-1)
+    const agentLives = this.#livesOf.get(agent) ?? []
+    const current = agentLives.at(-1)
     if (current?.process === process) return current
     const life = new AgentLife(agent, process)
-    this.#livesOf.set(agent, [...ofAgent, life])
+    this.#livesOf.set(agent, [...agentLives, life])
     this.lives.push(life)
     return life
   }

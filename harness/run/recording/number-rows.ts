@@ -32,12 +32,12 @@ export class NumberRows {
     return block?.[(row % BLOCK_ROWS) * this.#width + column] ?? Number.NaN
   }
 
-  filter(isWanted: (row: number) => boolean): NumberRows {
-    const wanted = new NumberRows(this.#width)
+  filter(predicate: (row: number) => boolean): NumberRows {
+    const matching = new NumberRows(this.#width)
     const numbers = new Array<number>(this.#width).fill(0)
     for (let row = 0; row < this.#length; row += 1) {
-      if (isWanted(row)) wanted.push(...numbers.map((_, column) => this.at(row, column)))
+      if (predicate(row)) matching.push(...numbers.map((_, column) => this.at(row, column)))
     }
-    return wanted
+    return matching
   }
 }

@@ -18,18 +18,18 @@ export class RunCaptures implements AsyncDisposable {
   readonly failed: Promise<never>
   #captures: readonly [Capture, ...Capture[]]
   #stack: AsyncDisposableStack
-  #room: CaptureBudget
+  #budget: CaptureBudget
   #openedAtMs = performance.now()
 
-  /** `receives`: start an OTLP receiver for the agents. */
+  /** `needsReceiver`: start an OTLP receiver for the agents. */
   static async open(
     folders: RunFolders,
-    receives: boolean,
-    room: CaptureBudget,
+    needsReceiver: boolean,
+    budget: CaptureBudget,
   ): Promise<RunCaptures> {
     await using stack = new AsyncDisposableStack()
     const events = stack.use(new Capture(join(folders.traces, OUTPUT_FILE)))
-    if (!receives) return new RunCaptures(stack.move(), [events], undefined, room)
+    if (!needsReceiver) return new RunCaptures(stack.move(), [events], undefined, budget)
     const spans = stack.use(new Capture(join(folders.traces, 'spans.jsonl')))
     const metrics = stack.use(new Capture(join(folders.traces, 'metrics.jsonl')))
     const receiver = stack.use(
@@ -38,7 +38,7 @@ export class RunCaptures implements AsyncDisposable {
         metrics: (line) => captures.#append(metrics, line, true),
       }),
     )
-    const captures = new RunCaptures(stack.move(), [events, spans, metrics], receiver, room)
+    const captures = new RunCaptures(stack.move(), [events, spans, metrics], receiver, budget)
     return captures
   }
 
@@ -46,10 +46,10 @@ export class RunCaptures implements AsyncDisposable {
     stack: AsyncDisposableStack,
     captures: readonly [Capture, ...Capture[]],
     receiver: Receiver | undefined,
-    room: CaptureBudget,
+    budget: CaptureBudget,
   ) {
     this.#stack = stack
-    this.#room = room
+    this.#budget = budget
     this.#captures = captures
     this.receiver = receiver
     this.failed = Promise.race(captures.map((capture) => capture.failed))
@@ -70,7 +70,7 @@ export class RunCaptures implements AsyncDisposable {
   }
 
   async #append(capture: Capture, line: string, isBulk: boolean): Promise<void> {
-    if (this.#room.take(line, isBulk, performance.now() - this.#openedAtMs)) {
+    if (this.#budget.take(line, isBulk, performance.now() - this.#openedAtMs)) {
       await capture.append(line)
     }
   }

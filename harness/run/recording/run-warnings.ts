@@ -53,8 +53,8 @@ function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
   const [first] = passive
   if (first === undefined) return []
   const names = namesOf(passive.map(({ member }) => member))
-  const most = passive.reduce((count, { probes }) => Math.max(count, probes), 0)
-  const behaviour = most === 0 ? 'never probed' : 'almost never probed'
+  const mostProbes = passive.reduce((count, { probes }) => Math.max(count, probes), 0)
+  const behaviour = mostProbes === 0 ? 'never probed' : 'almost never probed'
   return [
     {
       code: MEMBERS_NOT_PROBING,
@@ -95,12 +95,12 @@ export function silentAgents(agents: readonly string[], when: 'began' | 'ended')
   ]
 }
 
-export function unknownMemberWarnings(strangers: readonly string[]): Warning[] {
-  if (strangers.length === 0) return []
+export function unknownMemberWarnings(addresses: readonly string[]): Warning[] {
+  if (addresses.length === 0) return []
   return [
     {
       code: 'strangers',
-      message: `agents listed ${plural(strangers.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(strangers)}`,
+      message: `agents listed ${plural(addresses.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(addresses)}`,
       advice:
         'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
     },
@@ -153,11 +153,11 @@ function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement
   const { dropped, eventsDropped } = telemetry ?? { dropped: 0, eventsDropped: 0 }
   const reason = agentErrors.get('telemetry')
   if (reason === undefined && dropped + eventsDropped === 0) return []
-  const what = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are not affected`
+  const summary = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are not affected`
   return [
     {
       code: 'telemetry-dropped',
-      message: reason === undefined ? what : `${reason}; ${what}`,
+      message: reason === undefined ? summary : `${reason}; ${summary}`,
       advice:
         reason === undefined
           ? 'Probe less often, raise OTEL_BSP_MAX_QUEUE_SIZE, or use --no-spans.'
@@ -212,14 +212,14 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
  * share of the raw captures that was dropped.
  */
 export function leftOut({ cycles, views, agents }: Measurement, capturesShare: number): Warning[] {
-  const { all, heard, isCutOff } = views.table.agents
+  const { all, sampled, isCutOff } = views.table.agents
   const rows = cycles.table.length
   const omissions = [
     rows === cycles.figures.count
       ? []
       : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, including each of the slowest`,
     isCutOff ? 'views.csv ends before the run did' : [],
-    heard === all ? [] : `views.csv covers ${formatCount(heard)} of ${formatCount(all)} agents`,
+    sampled === all ? [] : `views.csv covers ${formatCount(sampled)} of ${formatCount(all)} agents`,
     agents <= AGENTS_MAX
       ? []
       : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have per-agent metrics`,

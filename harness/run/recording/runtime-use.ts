@@ -23,9 +23,11 @@ export function runtimeUseOf(lives: readonly AgentLife[]): RuntimeUse | null {
   }
 }
 
-function readingsOf(sharing: readonly AgentLife[]): Readings[] {
-  const after = newest(sharing.map(({ last }) => last))
-  return after === undefined ? [] : [{ before: newest(sharing.map(({ base }) => base)), after }]
+function readingsOf(livesInProcess: readonly AgentLife[]): Readings[] {
+  const after = newest(livesInProcess.map(({ last }) => last))
+  return after === undefined
+    ? []
+    : [{ before: newest(livesInProcess.map(({ base }) => base)), after }]
 }
 
 function newest(reports: readonly (Totals | undefined)[]): RuntimeTotals | undefined {
@@ -43,13 +45,13 @@ function pausesOf(
 ): RuntimeUse['gc']['protocol'] {
   let [count, totalNs, maxNs, measuredMaxNs] = [0, 0, 0, 0]
   for (const { before, after } of readings) {
-    const now = pick(after)
-    const then = before === undefined ? undefined : pick(before)
-    count += now.count - (then?.count ?? 0)
-    totalNs += now.totalNs - (then?.totalNs ?? 0)
-    maxNs = Math.max(maxNs, now.maxNs)
-    if (then !== undefined && now.maxNs > then.maxNs) {
-      measuredMaxNs = Math.max(measuredMaxNs, now.maxNs)
+    const current = pick(after)
+    const previous = before === undefined ? undefined : pick(before)
+    count += current.count - (previous?.count ?? 0)
+    totalNs += current.totalNs - (previous?.totalNs ?? 0)
+    maxNs = Math.max(maxNs, current.maxNs)
+    if (previous !== undefined && current.maxNs > previous.maxNs) {
+      measuredMaxNs = Math.max(measuredMaxNs, current.maxNs)
     }
   }
   const orNull = (ns: number) => (ns === 0 ? null : ns / 1e9)

@@ -31,12 +31,12 @@ const [PEER_KERNEL, PEER_AWAKE, PEER_SENT] = [2, 3, 4]
 /** Encodes prober and peer as one number, exactly for any supported cluster size. */
 const PAIR_BASE = 2 ** 26
 /** The number of new rows that triggers a join. */
-const NEW_MAX = 2 ** 16
+const NEW_ROWS_MAX = 2 ** 16
 
 export class SegmentJoin {
   readonly #sink: SplitSink
-  readonly #addresses = new Map<string, number>()
-  readonly #names: string[] = []
+  readonly #indexByAddress = new Map<string, number>()
+  readonly #addressByIndex: string[] = []
   #acks = new NumberRows(7)
   #answers = new NumberRows(5)
   /** Rows left over from the previous join. They are dropped after the next one. */
@@ -55,7 +55,7 @@ export class SegmentJoin {
   takeAck({ number, prober, target, sentNs, ackNs, arrival }: AckedCycle): void {
     const [sequence, kernelNs, awakeNs] = arrival
     this.#acks.push(this.#pair(prober, target), sequence, number, sentNs, kernelNs, awakeNs, ackNs)
-    if (this.#acks.length - this.#oldAcks >= NEW_MAX) this.join()
+    if (this.#acks.length - this.#oldAcks >= NEW_ROWS_MAX) this.join()
   }
 
   /** Keeps the answers whose send time passes `isWanted`. */
@@ -65,7 +65,7 @@ export class SegmentJoin {
       if (!isWanted(sentNs)) continue
       this.#answers.push(pairs[peer] ?? Number.NaN, sequence, kernelNs, awakeNs, sentNs)
     }
-    if (this.#answers.length - this.#oldAnswers >= NEW_MAX) this.join()
+    if (this.#answers.length - this.#oldAnswers >= NEW_ROWS_MAX) this.join()
   }
 
   /** Joins the rows in the order of the acks. New rows without a match are kept for one more join. */
@@ -74,7 +74,7 @@ export class SegmentJoin {
     this.#acks = this.#acks.filter((ack) => {
       const split = this.#split(ack, answersTo)
       if (split === undefined) return ack >= this.#oldAcks
-      const prober = this.#names[Math.floor(this.#acks.at(ack, PAIR) / PAIR_BASE)] ?? ''
+      const prober = this.#addressByIndex[Math.floor(this.#acks.at(ack, PAIR) / PAIR_BASE)] ?? ''
       const durationsS = split.map((ns) => ns / 1e9)
       this.#sink(this.#acks.at(ack, NUMBER), prober, durationsS)
       return false
@@ -129,10 +129,10 @@ export class SegmentJoin {
   }
 
   #indexOf(address: string): number {
-    const known = this.#addresses.get(address)
-    if (known !== undefined) return known
-    const index = this.#names.push(address) - 1
-    this.#addresses.set(address, index)
+    const existing = this.#indexByAddress.get(address)
+    if (existing !== undefined) return existing
+    const index = this.#addressByIndex.push(address) - 1
+    this.#indexByAddress.set(address, index)
     return index
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Finds members that hung. A hung member's earlier probes look healthy, and if all members hang, none is left to
- * suspect the others. So each member's final silence is compared with its own rhythm.
+ * suspect the others. Each member's final silence is therefore compared with the gaps in its own earlier activity.
  */
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
@@ -12,11 +12,11 @@ import type { Measurement } from './measurement.ts'
 
 const SILENCE_S_MIN = 1.5
 /** A silence counts as a hang when it is this many times the member's longest earlier gap. */
-const GAPS = 10
+const GAP_FACTOR = 10
 /** Packets need more evidence than probes, because joining causes a flurry that says nothing about later traffic. */
 const COUNT_MIN = { probes: 5, packets: 20 }
 
-/** Only for runs without faults, in which nothing excuses a member from probing. */
+/** Checks only runs without faults, in which every member must keep probing. */
 export function stallWarnings(record: RunRecord, measurement: Measurement): Warning[] {
   const { faults, outcome, world, config, implementation } = record
   const { endedAtNs, lives, sendRhythms, cycles } = measurement
@@ -26,7 +26,7 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
   const silenceOf = (rhythm: Rhythm | undefined, countMin: number): string | undefined => {
     if (rhythm === undefined || rhythm.count < countMin) return undefined
     const silenceS = (endedAtNs - rhythm.lastNs) / 1e9
-    const limitS = Math.max(SILENCE_S_MIN, GAPS * Math.max(intervalS, rhythm.gapNs / 1e9))
+    const limitS = Math.max(SILENCE_S_MIN, GAP_FACTOR * Math.max(intervalS, rhythm.gapNs / 1e9))
     return silenceS > limitS ? formatDurationShort(Number(silenceS.toPrecision(2))) : undefined
   }
 
@@ -35,13 +35,13 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
     if (newest !== undefined && !hasReported && ready?.implementation?.name === 'swimbench')
       return 'did not answer the request for its final report'
     const packets = sendRhythms?.get(hostOf(agent))
-    const withoutPackets = silenceOf(packets, COUNT_MIN.packets)
-    if (withoutPackets) return `sent no packets in the last ${withoutPackets}`
+    const packetSilence = silenceOf(packets, COUNT_MIN.packets)
+    if (packetSilence) return `sent no packets in the last ${packetSilence}`
     // A member may report its probes in batches, so missing reports need other evidence.
     const isQuiet = packets !== undefined && endedAtNs - packets.lastNs > SILENCE_S_MIN * 1e9
-    const isCertain = hasReported || isQuiet || cycles.source === 'decoder'
-    const withoutProbes = isCertain ? silenceOf(probeRhythm, COUNT_MIN.probes) : undefined
-    return withoutProbes && `sent no probes in the last ${withoutProbes}`
+    const areProbesComplete = hasReported || isQuiet || cycles.source === 'decoder'
+    const probeSilence = areProbesComplete ? silenceOf(probeRhythm, COUNT_MIN.probes) : undefined
+    return probeSilence && `sent no probes in the last ${probeSilence}`
   }
   const symptoms = lives.flatMap((life) => {
     const symptom = symptomOf(life)

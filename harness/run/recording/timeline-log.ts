@@ -7,7 +7,7 @@ import type { Cluster, MemberLife } from '../../cluster/members/cluster.ts'
 import type { AgentLife } from './agent-life.ts'
 import { TrafficLog } from './traffic-log.ts'
 
-type Measured = {
+type MeasurementSource = {
   readonly endedAtNs: number | undefined
   secondsAt(atNs: number): number
   livesOf(member: string): readonly AgentLife[]
@@ -18,18 +18,18 @@ const REPORTS_MAX = 100_000
 export class TimelineLog {
   /** Whether to keep the timeline, as opposed to totals and marks alone. */
   isDetailed = false
-  readonly #measured: Measured
+  readonly #measurement: MeasurementSource
   readonly #reports: MemberLine[] = []
   readonly #marks: Mark[] = []
   #isTruncated = false
   #cluster: Cluster | undefined
-  /** Their exits are part of the harness's shutdown. */
+  /** The lives that were running when the measurement ended. Their exits are part of the harness's shutdown. */
   #runningAtEnd = new Set<MemberLife>()
   #trafficLog: TrafficLog | undefined
   #traffic: NetworkTraffic | undefined
 
-  constructor(measured: Measured) {
-    this.#measured = measured
+  constructor(measurement: MeasurementSource) {
+    this.#measurement = measurement
   }
 
   /** Takes an event that a member printed itself. */
@@ -45,14 +45,14 @@ export class TimelineLog {
       if (!this.isDetailed || this.#isTruncated) return
       for (const peer of members) {
         if (peer === agent) continue
-        const id = this.#measured.livesOf(peer)[0]?.ready?.id
+        const id = this.#measurement.livesOf(peer)[0]?.ready?.id
         this.take({ event: 'member', agent, peer, state: 'alive', timeNs: 0, ...(id && { id }) })
       }
     }
   }
 
   nowS(): number {
-    return this.#measured.secondsAt(this.#cluster?.nowNs() ?? 0)
+    return this.#measurement.secondsAt(this.#cluster?.nowNs() ?? 0)
   }
 
   mark(name: string, members: readonly string[]): void {
@@ -61,7 +61,7 @@ export class TimelineLog {
 
   async begin(cluster: Cluster): Promise<void> {
     this.#cluster = cluster
-    this.#trafficLog = new TrafficLog(cluster, (atNs) => this.#measured.secondsAt(atNs))
+    this.#trafficLog = new TrafficLog(cluster, (atNs) => this.#measurement.secondsAt(atNs))
     await this.#trafficLog.start(this.isDetailed)
   }
 
@@ -90,7 +90,7 @@ export class TimelineLog {
   }
 
   #report({ timeNs, agent, peer, id, replaces, state }: MemberLine): StateReport {
-    const atS = this.#measured.secondsAt(timeNs)
+    const atS = this.#measurement.secondsAt(timeNs)
     return {
       atS,
       agent,
@@ -103,28 +103,28 @@ export class TimelineLog {
 
   #life(life: MemberLife): Life {
     const { member, name, startedAtNs, process } = life
-    const measured = this.#measured
+    const measurement = this.#measurement
     const { ready, renewals = [] } =
-      measured.livesOf(member).find((one) => one.process === process) ?? {}
+      measurement.livesOf(member).find((one) => one.process === process) ?? {}
     return {
       member,
       name,
       identity: ready?.id ?? null,
       renewals: renewals
         .filter(({ timeNs }) => !this.#isAfterEnd(timeNs))
-        .map(({ id, timeNs }) => ({ atS: measured.secondsAt(timeNs), identity: id })),
-      startedAtS: measured.secondsAt(startedAtNs),
-      readyAtS: ready === undefined ? null : measured.secondsAt(ready.timeNs),
+        .map(({ id, timeNs }) => ({ atS: measurement.secondsAt(timeNs), identity: id })),
+      startedAtS: measurement.secondsAt(startedAtNs),
+      readyAtS: ready === undefined ? null : measurement.secondsAt(ready.timeNs),
       exit: this.#runningAtEnd.has(life) ? null : this.#exit(process),
     }
   }
 
   #exit({ exit, condition }: MemberLife['process']): Life['exit'] {
     // The condition changes only when the process's last output has been read.
-    const isOver = condition === 'killed' || condition === 'died' || condition === 'stopped'
-    if (exit === undefined || !isOver) return null
+    const hasEnded = condition === 'killed' || condition === 'died' || condition === 'stopped'
+    if (exit === undefined || !hasEnded) return null
     return {
-      atS: this.#measured.secondsAt(exit.atNs),
+      atS: this.#measurement.secondsAt(exit.atNs),
       outcome: condition,
       code: exit.code ?? null,
       signal: exit.signal ?? null,
@@ -132,6 +132,6 @@ export class TimelineLog {
   }
 
   #isAfterEnd(atNs: number): boolean {
-    return atNs > (this.#measured.endedAtNs ?? Number.POSITIVE_INFINITY)
+    return atNs > (this.#measurement.endedAtNs ?? Number.POSITIVE_INFINITY)
   }
 }

@@ -41,22 +41,22 @@ const UNKNOWN_MAX = 10_000
 
 export class ViewLog {
   readonly table = new ViewTable()
-  readonly #truth: Truth
+  readonly #groundTruth: Truth
   readonly #accusations: Accusations
   readonly #detections = new Detections()
   #buffer: MemberEvent[] = []
   #bufferMax = BUFFER_MAX
   #beganAtNs: number | undefined
   readonly #states = new Set<MemberEvent['state']>()
-  readonly #unknown = new Set<string>()
+  readonly #unknownAddresses = new Set<string>()
 
-  constructor(truth: Truth) {
-    this.#truth = truth
-    this.#accusations = new Accusations(truth.oldNewsS)
+  constructor(groundTruth: Truth) {
+    this.#groundTruth = groundTruth
+    this.#accusations = new Accusations(groundTruth.oldNewsS)
   }
 
   /** Whether any member reports state changes. */
-  get isTold(): boolean {
+  get hasStateChanges(): boolean {
     return this.#states.size > 0
   }
 
@@ -74,9 +74,9 @@ export class ViewLog {
    * Addresses that members listed although the run did not start them. Their true state is unknown, so they count
    * neither as detections nor as false positives.
    */
-  get strangers(): readonly string[] {
-    const agents = new Set(this.#truth.agents())
-    return [...this.#unknown].filter((member) => !agents.has(member))
+  get unknownMembers(): readonly string[] {
+    const agents = new Set(this.#groundTruth.agents())
+    return [...this.#unknownAddresses].filter((member) => !agents.has(member))
   }
 
   take(event: MemberEvent): void {
@@ -94,14 +94,14 @@ export class ViewLog {
   conclude(
     endedAtNs: number,
   ): Pick<RunRecord, 'accusations' | 'falsePositives' | 'detection' | 'interruptions'> {
-    const due = this.#buffer.filter(({ timeNs }) => timeNs <= endedAtNs).sort(byTime)
+    const inWindow = this.#buffer.filter(({ timeNs }) => timeNs <= endedAtNs).sort(byTime)
     this.#buffer = []
     const endS = this.#secondsAt(endedAtNs)
-    this.#process(due, endS)
-    const outages = this.#truth.outages()
+    this.#process(inWindow, endS)
+    const outages = this.#groundTruth.outages()
     return {
       ...this.#accusations.conclude(outages),
-      ...this.#detections.conclude(outages, this.#truth.agents(), endS),
+      ...this.#detections.conclude(outages, this.#groundTruth.agents(), endS),
     }
   }
 
@@ -119,19 +119,20 @@ export class ViewLog {
       const atS = this.#secondsAt(event.timeNs)
       return { atS, agent, member: peer, status: state, incarnation, why, by }
     })
-    const outages = this.#truth.outages()
-    const agents = this.#truth.agents()
-    const ours = new Set(agents)
-    const known = changes.filter(({ member }) => ours.has(member))
-    if (known.length < changes.length) this.#noteUnknown(changes, ours)
-    this.#accusations.take(known, outages, endS)
-    this.#detections.take(known, outages, agents)
+    const outages = this.#groundTruth.outages()
+    const agents = this.#groundTruth.agents()
+    const startedMembers = new Set(agents)
+    const memberChanges = changes.filter(({ member }) => startedMembers.has(member))
+    if (memberChanges.length < changes.length) this.#noteUnknown(changes, startedMembers)
+    this.#accusations.take(memberChanges, outages, endS)
+    this.#detections.take(memberChanges, outages, agents)
     this.table.take(changes)
   }
 
-  #noteUnknown(changes: readonly ViewChange[], ours: ReadonlySet<string>): void {
+  #noteUnknown(changes: readonly ViewChange[], startedMembers: ReadonlySet<string>): void {
     for (const { member } of changes) {
-      if (this.#unknown.size < UNKNOWN_MAX && !ours.has(member)) this.#unknown.add(member)
+      if (this.#unknownAddresses.size < UNKNOWN_MAX && !startedMembers.has(member))
+        this.#unknownAddresses.add(member)
     }
   }
 

@@ -7,7 +7,7 @@ import type { ViewChange } from '../../../analysis/records/view-change.ts'
 const ROWS_MAX = 2 ** 17
 
 export class ViewTable {
-  readonly #numbers = new Map<string, number>()
+  readonly #observerNumbers = new Map<string, number>()
   /** One observer in this many is kept. */
   #stride = 1
   #rows: ViewChange[] = []
@@ -18,7 +18,7 @@ export class ViewTable {
     while (agents.length ** 2 > (this.#stride * ROWS_MAX) / 2 && this.#stride < agents.length) {
       this.#stride *= 2
     }
-    for (const agent of agents) this.#number(agent)
+    for (const agent of agents) this.#registerObserver(agent)
     const alive = { atS, status: 'alive', incarnation: 0, why: 'joined', by: null } as const
     this.take(
       agents.flatMap((agent, number) =>
@@ -32,10 +32,10 @@ export class ViewTable {
   /** `changes` must be in time order. */
   take(changes: readonly ViewChange[]): void {
     for (const change of changes) {
-      this.#number(change.agent)
+      this.#registerObserver(change.agent)
       if (this.#isKept(change)) this.#rows.push(change)
     }
-    while (this.#rows.length > ROWS_MAX && this.#stride < this.#numbers.size) {
+    while (this.#rows.length > ROWS_MAX && this.#stride < this.#observerNumbers.size) {
       this.#stride *= 2
       this.#rows = this.#rows.filter((change) => this.#isKept(change))
     }
@@ -50,16 +50,17 @@ export class ViewTable {
   }
 
   /** The number of observers, how many are kept, and whether the table ends before the run. */
-  get agents(): { readonly all: number; readonly heard: number; readonly isCutOff: boolean } {
-    const all = this.#numbers.size
-    return { all, heard: Math.ceil(all / this.#stride), isCutOff: this.#isCutOff }
+  get agents(): { readonly all: number; readonly sampled: number; readonly isCutOff: boolean } {
+    const all = this.#observerNumbers.size
+    return { all, sampled: Math.ceil(all / this.#stride), isCutOff: this.#isCutOff }
   }
 
-  #number(agent: string): void {
-    if (!this.#numbers.has(agent)) this.#numbers.set(agent, this.#numbers.size)
+  #registerObserver(agent: string): void {
+    if (!this.#observerNumbers.has(agent))
+      this.#observerNumbers.set(agent, this.#observerNumbers.size)
   }
 
   #isKept({ agent }: ViewChange): boolean {
-    return (this.#numbers.get(agent) ?? 0) % this.#stride === 0
+    return (this.#observerNumbers.get(agent) ?? 0) % this.#stride === 0
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Members crash while others read their packets late. This tests both sides of a failure detector: one that declares
- * crashed members dead quickly also believes the slow members' suspicions of healthy ones.
+ * Members crash while others read their packets late. This tests a failure detector's trade-off: settings that declare
+ * crashed members dead quickly also turn the slow members' suspicions of healthy peers into false positives.
  */
 import { crash, crashOneAtATime } from './crash.ts'
 import type { Scenario } from './scenario.ts'

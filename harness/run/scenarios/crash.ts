@@ -1,6 +1,6 @@
 /**
  * Kills one member after the other, each at a random phase of the protocol period, and restarts it when all
- * survivors have declared it dead. One at a time, so that every detection is measured on a whole cluster.
+ * survivors have declared it dead. Crashes never overlap, so every detection is measured on a complete cluster.
  */
 import type { Member, Scenario, Stage } from './scenario.ts'
 
@@ -26,19 +26,19 @@ export const crash: Scenario<'crashes'> = {
   crashMs: ({ probeIntervalMs, suspicionMs }) => 3 * probeIntervalMs + suspicionMs + RESTART_MS,
   run: (stage, { crashes }) =>
     crashOneAtATime(stage, crashes, [], (isLast) => {
-      const lastMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
+      const finalWaitMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
       // One more interval, so that no crash follows a wait that was cut short.
       const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
-      return stage.agreed(Math.max(lastMs, leftMs))
+      return stage.agreed(Math.max(finalWaitMs, leftMs))
     }),
 }
 
-/** Members in `spared` are never killed. `settled` is awaited between a restart and the next crash. */
+/** Members in `spared` are never killed. `waitForRecovery` is awaited between a restart and the next crash. */
 export async function crashOneAtATime(
   stage: Stage,
   crashes: number,
   spared: readonly Member[],
-  settled: (isLast: boolean) => Promise<unknown>,
+  waitForRecovery: (isLast: boolean) => Promise<unknown>,
 ): Promise<void> {
   for (let count = 0; count < crashes && stage.leftMs() > 0; count++) {
     await stage.wait(stage.random() * stage.probeIntervalMs)
@@ -47,6 +47,6 @@ export async function crashOneAtATime(
     const restart = await stage.crash(member)
     await stage.declaredDead(member)
     await restart()
-    await settled(count + 1 >= crashes)
+    await waitForRecovery(count + 1 >= crashes)
   }
 }

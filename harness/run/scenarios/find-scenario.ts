@@ -12,7 +12,7 @@ import type { Scenario } from './scenario.ts'
 
 const MODULE = /\.[cm]?[jt]s$/
 
-const shape = z.object({
+const scenarioSchema = z.object({
   summary: z.string(),
   options: z
     .record(
@@ -34,7 +34,10 @@ const shape = z.object({
   run: z.custom<Scenario['run']>((value) => typeof value === 'function', 'has to be a function'),
 })
 
-const objects = new Map<string, { readonly name: string; readonly scenario: Scenario }>()
+const registeredScenarios = new Map<
+  string,
+  { readonly name: string; readonly scenario: Scenario }
+>()
 
 /** Run options are stored and compared as data, so they refer to a scenario object by a unique key. */
 export function registerScenario(
@@ -42,12 +45,12 @@ export function registerScenario(
   name = 'custom',
 ): Disposable & { readonly key: string } {
   const key = `${name}-${randomUUID()}`
-  objects.set(key, { name, scenario: validated(scenario, 'scenario') })
-  return { key, [Symbol.dispose]: () => void objects.delete(key) }
+  registeredScenarios.set(key, { name, scenario: validated(scenario, 'scenario') })
+  return { key, [Symbol.dispose]: () => void registeredScenarios.delete(key) }
 }
 
 export function isScenarioObject(key: string): boolean {
-  return objects.has(key)
+  return registeredScenarios.has(key)
 }
 
 export function isScenarioFile(nameOrFile: string): boolean {
@@ -56,23 +59,23 @@ export function isScenarioFile(nameOrFile: string): boolean {
 
 /** The scenario's name in records. */
 export function scenarioName(nameOrFile: string): string {
-  const registered = objects.get(nameOrFile)
+  const registered = registeredScenarios.get(nameOrFile)
   if (registered !== undefined) return registered.name
   return MODULE.test(nameOrFile) ? basename(nameOrFile, extname(nameOrFile)) : nameOrFile
 }
 
 export async function findScenario(nameOrFile: string): Promise<Scenario> {
-  const known = Object.hasOwn(SCENARIOS, nameOrFile)
+  const scenarioByName = Object.hasOwn(SCENARIOS, nameOrFile)
     ? SCENARIOS[nameOrFile]
-    : objects.get(nameOrFile)?.scenario
-  if (known !== undefined) return known
+    : registeredScenarios.get(nameOrFile)?.scenario
+  if (scenarioByName !== undefined) return scenarioByName
   if (!MODULE.test(nameOrFile)) {
-    const near = closest(nameOrFile, Object.keys(SCENARIOS))
+    const similarName = closest(nameOrFile, Object.keys(SCENARIOS))
     refuse(
       `there is no scenario ${nameOrFile}`,
-      near === undefined
+      similarName === undefined
         ? `Use one of ${Object.keys(SCENARIOS).join(', ')}, or the path of your own scenario, such as ./mine.ts.`
-        : `Did you mean ${near}?`,
+        : `Did you mean ${similarName}?`,
     )
   }
   let module: unknown
@@ -89,7 +92,7 @@ export async function findScenario(nameOrFile: string): Promise<Scenario> {
 }
 
 function validated(value: unknown, subject: string): Scenario {
-  const parsed = shape.safeParse(value)
+  const parsed = scenarioSchema.safeParse(value)
   if (parsed.success) return value as Scenario
   const [issue] = parsed.error.issues
   refuse(

@@ -15,7 +15,7 @@ const SETTINGS = {
   advertise: { kind: 'wrong-address', noun: 'advertise address' },
 } as const
 
-const shape = z
+const misconfigurationSchema = z
   .strictObject({
     key: z.literal('random').exactOptional(),
     name: z
@@ -35,13 +35,13 @@ function isSetting(name: string): name is Overridable {
   return Object.hasOwn(SETTINGS, name)
 }
 
-/** `subject` names the members in the message. Entries of `wanted` that are not settings are ignored. */
+/** `subject` names the members in the message. Entries of `requested` that are not settings are ignored. */
 export function refuseUnsupported(
-  wanted: readonly string[],
+  requested: readonly string[],
   supported: readonly Overridable[] | undefined,
   subject: string,
 ): void {
-  const missing = wanted.filter(isSetting).find((setting) => !supported?.includes(setting))
+  const missing = requested.filter(isSetting).find((setting) => !supported?.includes(setting))
   if (missing === undefined) return
   refuse(
     `${subject} cannot be started with a different ${SETTINGS[missing].noun}`,
@@ -50,7 +50,7 @@ export function refuseUnsupported(
 }
 
 export function checkMisconfiguration(cluster: Cluster, settings: Misconfiguration): void {
-  const [issue] = shape.safeParse(settings).error?.issues ?? []
+  const [issue] = misconfigurationSchema.safeParse(settings).error?.issues ?? []
   if (issue !== undefined) {
     refuse(
       ['misconfigure', ...issue.path, issue.message].join(': '),

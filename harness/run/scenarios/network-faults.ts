@@ -49,10 +49,10 @@ export const partition: Scenario<'cutFor' | 'minority'> = {
   async run(stage, { cutFor, minority }) {
     while (stage.leftMs() > 0) {
       const { members } = stage
-      const few = stage.pick(members, Math.max(1, Math.floor(members.length * minority)))
-      const others = members.filter((member) => !few.includes(member))
-      const heal = await stage.disturb({ from: few, to: others, cut: true })
-      const healBack = await stage.disturb({ from: others, to: few, cut: true })
+      const smallerSide = stage.pick(members, Math.max(1, Math.floor(members.length * minority)))
+      const largerSide = members.filter((member) => !smallerSide.includes(member))
+      const heal = await stage.disturb({ from: smallerSide, to: largerSide, cut: true })
+      const healBack = await stage.disturb({ from: largerSide, to: smallerSide, cut: true })
       await stage.wait(cutFor)
       await heal()
       await healBack()

@@ -28,18 +28,20 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   const scenario = await findScenario(run.scenario)
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
-  const known = Object.entries(scenario.options ?? {})
+  const declaredOptions = Object.entries(scenario.options ?? {})
   const { nodes, protocol } = run
   return {
     name,
     scenario,
     options: Object.fromEntries(
-      known.map(([option, { default: defaultValue }]) => [
+      declaredOptions.map(([option, { default: defaultValue }]) => [
         option,
         run.scenarioOptions[option] ?? defaultValue,
       ]),
     ),
-    endsRun: known.some(([option, { endsRun }]) => endsRun && option in run.scenarioOptions),
+    endsRun: declaredOptions.some(
+      ([option, { endsRun }]) => endsRun && option in run.scenarioOptions,
+    ),
     world: backendOf(scenario, run),
     crashMs: scenario.crashMs?.({
       nodes,
@@ -58,18 +60,23 @@ function backendOf(scenario: Scenario, run: RunOptions): RunRecord['world'] {
 /** Whether the members run in a virtual network, on this machine or across several hosts. */
 function usesVirtualNetwork(scenario: Scenario, run: RunOptions): boolean {
   return run.network === undefined
-    ? needsHosts(run) || disturbsPackets(scenario, run)
+    ? needsHostPerMember(run) || disturbsPackets(scenario, run)
     : run.network === 'virtual'
 }
 
-function disturbsPackets({ needs = [] }: Scenario, { weather, packets }: RunOptions): boolean {
+function disturbsPackets(
+  { needs = [] }: Scenario,
+  { weather: conditions, packets }: RunOptions,
+): boolean {
   return (
-    weather !== undefined || packets === true || needs.some((need) => NETWORK_NEEDS.includes(need))
+    conditions !== undefined ||
+    packets === true ||
+    needs.some((need) => NETWORK_NEEDS.includes(need))
   )
 }
 
 /** Members of other implementations each need a host of their own, because they may use fixed ports. */
-function needsHosts({ program }: RunOptions): boolean {
+function needsHostPerMember({ program }: RunOptions): boolean {
   return !program.isOurs
 }
 
@@ -102,11 +109,11 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
 
 function refuseUnsimulated(
   needs: readonly Need[],
-  { isSimulated, simulator, weather }: RunOptions,
+  { isSimulated, simulator, weather: conditions }: RunOptions,
 ): void {
   const needsSizes = needs.includes('packet-sizes')
   if (simulator !== undefined) {
-    refuseUnmodelled(simulator, { ...weather, ...(needsSizes && { largerThanBytes: 0 }) })
+    refuseUnmodelled(simulator, { ...conditions, ...(needsSizes && { largerThanBytes: 0 }) })
   } else if (isSimulated) {
     if (needsSizes) refusePacketSizes()
     refuseUnsupported(needs, [], 'simulated members')
@@ -116,7 +123,7 @@ function refuseUnsimulated(
 function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void {
   const { name, overridable, isOurs } = run.program
   refuseUnsupported(needs, overridable, `${name} members`)
-  // They read their key from a file, which exists on this machine only.
+  // Our agents read their key from a file, which exists on this machine only.
   if (isOurs && run.hosts !== undefined) refuseUnsupported(needs, [], `${name} members on --hosts`)
 }
 
@@ -134,7 +141,7 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   if (network === 'real' && hosts === undefined) {
     refuse('--network real needs --hosts', 'Add --hosts, or remove --network real.')
   }
-  if (network === 'loopback' && needsHosts(run)) {
+  if (network === 'loopback' && needsHostPerMember(run)) {
     refuse(
       `members of ${program.name} need a host each and cannot share loopback`,
       'Leave out --network loopback.',

@@ -11,16 +11,16 @@ export const churn: Scenario<'every' | 'awayFor'> = {
   needs: ['processes'],
   membersMin: 3,
   async run(stage, { every, awayFor }) {
-    const away: Promise<void>[] = []
+    const pendingRestarts: Promise<void>[] = []
     while (stage.leftMs() > 0) {
       await stage.wait(-Math.log(1 - stage.random()) * every)
       // Some members must keep running, or there would be no cluster to rejoin.
       if (stage.members.length <= 2) continue
       const [member = ''] = stage.pick(stage.members, 1)
-      const comeBack = stage.random() < 0.5 ? await stage.leave(member) : await stage.crash(member)
-      away.push(stage.wait(awayFor).then(comeBack))
+      const restart = stage.random() < 0.5 ? await stage.leave(member) : await stage.crash(member)
+      pendingRestarts.push(stage.wait(awayFor).then(restart))
     }
-    await Promise.all(away)
+    await Promise.all(pendingRestarts)
     await stage.agreed()
   },
 }

@@ -18,12 +18,12 @@ import type { Traits } from '../../subjects/adapter.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import { packetFaults } from '../recording/packet-faults.ts'
 import type { TimelineLog } from '../recording/timeline-log.ts'
+import type { Act } from './execute-scenario.ts'
 import {
   checkMisconfiguration,
   misconfigurationFaults,
   restartMisconfigured,
 } from './misconfiguration.ts'
-import type { Act } from './perform.ts'
 import type { End, Member, Misconfiguration, Stage } from './scenario.ts'
 import { checkMembers, MemberStarter } from './starting.ts'
 import { waitUntil } from './wait-until.ts'
@@ -88,7 +88,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
 
 async function stopMember(context: Context, kind: 'crash' | 'leave', member: Member): Promise<End> {
   const { cluster, signal, note } = context
-  // Its unreported probe cycles would otherwise be lost with it.
+  // The member's unreported probe cycles would otherwise be lost when it stops.
   await cluster.report(FLUSH_MS, signal, [member])
   const atNs = await (kind === 'crash' ? cluster.kill(member) : cluster.leave(member))
   note(kind === 'crash' ? `killed ${member}` : `${member} has left`)
@@ -224,10 +224,10 @@ function startOperations(context: Context): Pick<Stage, 'join' | 'move' | 'repla
 
 function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead' | 'until'> {
   const { cluster, signal, act, warn } = context
-  /** Waits for a state of the members' views, and warns if it is not reached. Only a full wait shows a failure. */
-  const expect = (
+  /** Waits for a state of the members' views, and warns if it is not reached. A shortened wait gets a milder warning. */
+  const waitOrWarn = (
     isReached: () => boolean,
-    missing: string,
+    problemText: string,
     advice: string,
     timeoutMs = Infinity,
   ) =>
@@ -235,7 +235,7 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
       const fullWaitMs = longestDetectionMs(context, cluster.addresses.length)
       const waitMs = Math.min(timeoutMs, fullWaitMs)
       if (await cluster.until(isReached, waitMs, signal)) return true
-      const message = `${missing} after ${Math.round(waitMs / 1000)} s`
+      const message = `${problemText} after ${Math.round(waitMs / 1000)} s`
       const warning: Warning =
         waitMs < fullWaitMs
           ? {
@@ -249,14 +249,14 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
     })
   return {
     agreed: (timeoutMs) =>
-      expect(
+      waitOrWarn(
         () => cluster.views.agreedSinceNs !== undefined,
         'not all members saw each other alive',
         'Later measurements come from a cluster that had not converged.',
         timeoutMs,
       ),
     declaredDead: (member) =>
-      expect(
+      waitOrWarn(
         () => cluster.views.isGoneForAll(member),
         `not all members had declared ${member} dead`,
         'The views over time in the report show which members detected the failure, and when.',

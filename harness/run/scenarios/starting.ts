@@ -20,9 +20,9 @@ export class MemberStarter {
 
   async join(options: StartOptions, movedFrom?: Member): Promise<Member> {
     const cluster = this.#cluster
-    let ended: EndFault | undefined
+    let endFault: EndFault | undefined
     const onStart = (address: Member) => {
-      ended = this.#faults.add({
+      endFault = this.#faults.add({
         kind: 'join',
         from: null,
         to: [address],
@@ -32,7 +32,7 @@ export class MemberStarter {
       })
     }
     const member = await cluster.join({ seeds: this.#seeds(options), movedFrom, onStart })
-    ended?.(cluster.nowNs())
+    endFault?.(cluster.nowNs())
     return member
   }
 
@@ -78,10 +78,10 @@ export class MemberStarter {
 
 /** Scenarios may be plain JavaScript, so their arguments are checked at run time. */
 export function checkMembers(cluster: Cluster, subject: string, members: readonly Member[]): void {
-  const known = new Set(cluster.addresses)
-  if (Array.isArray(members) && members.every((member) => known.has(member))) return
+  const addressSet = new Set(cluster.addresses)
+  if (Array.isArray(members) && members.every((member) => addressSet.has(member))) return
   const problem = Array.isArray(members)
-    ? `there is no member ${members.find((member) => !known.has(member))}`
+    ? `there is no member ${members.find((member) => !addressSet.has(member))}`
     : 'expected an array of members'
   refuse(
     `${subject}: ${problem}`,

@@ -1,4 +1,4 @@
-/** Waits for a scenario's own condition. It runs inside the cluster's event handling, where it must not throw. */
+/** Waits for a scenario's condition. The cluster evaluates it while handling events, so its errors are rethrown later. */
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { refuse } from '../../machine/option.ts'
 
@@ -18,7 +18,7 @@ export async function waitUntil(
     )
   }
   const errors: unknown[] = []
-  const isOver = () => {
+  const shouldStopWaiting = () => {
     try {
       return evaluate(condition)
     } catch (error) {
@@ -27,10 +27,12 @@ export async function waitUntil(
     }
   }
   const deadlineNs = cluster.nowNs() + Math.round(timeoutMs * 1e6)
-  let isMet = isOver()
+  let isMet = shouldStopWaiting()
   while (!isMet && !signal.aborted && cluster.nowNs() < deadlineNs) {
     const leftMs = Math.max(1, (deadlineNs - cluster.nowNs()) / 1e6)
-    isMet = (await cluster.until(isOver, Math.min(POLL_MS, leftMs), signal)) || isOver()
+    isMet =
+      (await cluster.until(shouldStopWaiting, Math.min(POLL_MS, leftMs), signal)) ||
+      shouldStopWaiting()
   }
   if (errors.length > 0) throw errors[0]
   return isMet

@@ -85,8 +85,8 @@ export async function simulateRun(
   const facts = await performSimulated(options, environment, observer)
   if (report) {
     const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
-    const nothingLost = { spansPath: undefined, capturesLeftOut: 0, strangersRefused: 0 }
-    return keepRun(folders, { ...facts, ...nothingLost })
+    const noCaptures = { spansPath: undefined, capturesLeftOut: 0, unauthorizedRequests: 0 }
+    return keepRun(folders, { ...facts, ...noCaptures })
   }
   const record: RunRecord = { ...buildRecord(facts, new Parts()), warnings: [...facts.warnings] }
   record.thresholds = checkThresholds(record, thresholds)

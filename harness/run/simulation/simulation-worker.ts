@@ -22,16 +22,16 @@ const { environment, isHosted } = workerData as {
 }
 // V8 flags set in a worker apply to the whole process.
 if (isHosted) enterHostProcess()
-const over = new AbortController()
+const stopRequested = new AbortController()
 const post = (answer: SimulationAnswer) => parentPort?.postMessage(answer)
-const watcher: RunObserver = { progress: (progress) => post({ progress }), note() {} }
+const progressObserver: RunObserver = { progress: (progress) => post({ progress }), note() {} }
 
 parentPort?.on('message', async (request: SimulationRequest) => {
   if (request === 'end') {
-    over.abort()
+    stopRequested.abort()
     return
   }
   const { isWatched, commit, ...options } = request
-  const run = { ...options, program: soleAgent(commit), signal: over.signal }
-  post({ record: await simulateRun(run, environment, isWatched ? watcher : undefined) })
+  const run = { ...options, program: soleAgent(commit), signal: stopRequested.signal }
+  post({ record: await simulateRun(run, environment, isWatched ? progressObserver : undefined) })
 })

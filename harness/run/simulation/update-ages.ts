@@ -17,7 +17,10 @@ const LOCAL_REASONS: ReadonlySet<MemberEvent['why']> = new Set([
 
 export class UpdateAges {
   /** By state and member: the highest incarnation that any member has reported, and when it first did. */
-  readonly #first = new Map<string, { readonly incarnation: number; readonly atNs: number }>()
+  readonly #firstReports = new Map<
+    string,
+    { readonly incarnation: number; readonly atNs: number }
+  >()
   /** A joining member receives the whole member list, which does not count as dissemination. */
   readonly #joining = new Set<string>()
   readonly #ages = noAges()
@@ -46,9 +49,9 @@ export class UpdateAges {
   ): void {
     if (state === 'reaped' || this.#joining.has(agent)) return
     const key = `${state} ${peer}`
-    const first = this.#first.get(key)
+    const first = this.#firstReports.get(key)
     if (first === undefined || first.incarnation < incarnation) {
-      this.#first.set(key, { incarnation, atNs: timeNs })
+      this.#firstReports.set(key, { incarnation, atNs: timeNs })
     } else if (isMeasured && first.incarnation === incarnation && !LOCAL_REASONS.has(why)) {
       this.#ages[state].take(Math.max(0, timeNs - first.atNs) / 1e9)
     }

@@ -95,7 +95,9 @@ export class SimulatedCluster implements Cluster {
   }
 
   get running(): readonly string[] {
-    return [...this.#members].filter(([, one]) => one.isRunning).map(([address]) => address)
+    return [...this.#members]
+      .filter(([, simulated]) => simulated.isRunning)
+      .map(([address]) => address)
   }
 
   viewOf(member: string): readonly PeerView[] {
@@ -121,9 +123,10 @@ export class SimulatedCluster implements Cluster {
     _signal: AbortSignal,
     members = this.running,
   ): Promise<readonly string[]> {
-    const asked = members.map((member) => this.#member(member))
-    const silent = asked.filter(({ process }) => process.condition === 'paused')
-    for (const one of asked) if (!silent.includes(one)) one.report(this.#time.nowMs)
+    const reporters = members.map((member) => this.#member(member))
+    const silent = reporters.filter(({ process }) => process.condition === 'paused')
+    for (const simulated of reporters)
+      if (!silent.includes(simulated)) simulated.report(this.#time.nowMs)
     return silent.map(({ address }) => address)
   }
 
@@ -133,12 +136,12 @@ export class SimulatedCluster implements Cluster {
   }
 
   async leave(member: string): Promise<number> {
-    const one = this.#member(member)
+    const simulated = this.#member(member)
     const requestedAtNs = this.nowNs()
     // A paused member could not leave, and nothing else may resume it later.
     this.resume(member)
-    this.#feed(one, { kind: 'leave' })
-    await this.#time.until(() => !one.isRunning, Number.POSITIVE_INFINITY, NEVER)
+    this.#feed(simulated, { kind: 'leave' })
+    await this.#time.until(() => !simulated.isRunning, Number.POSITIVE_INFINITY, NEVER)
     return requestedAtNs
   }
 
@@ -162,20 +165,20 @@ export class SimulatedCluster implements Cluster {
   }
 
   pause(member: string): void {
-    const one = this.#member(member)
-    one.process.condition = 'paused'
-    one.held = []
-    this.#setBusy(one, true)
+    const simulated = this.#member(member)
+    simulated.process.condition = 'paused'
+    simulated.held = []
+    this.#setBusy(simulated, true)
   }
 
   resume(member: string): void {
-    const one = this.#member(member)
-    if (one.process.condition !== 'paused') return
-    one.process.condition = 'running'
-    const { held = [] } = one
-    one.held = undefined
+    const simulated = this.#member(member)
+    if (simulated.process.condition !== 'paused') return
+    simulated.process.condition = 'running'
+    const { held = [] } = simulated
+    simulated.held = undefined
     // Overdue timers fire before buffered packets are read, as in a real process that resumes.
-    for (const input of [WAKE, ...held]) this.#feed(one, input)
+    for (const input of [WAKE, ...held]) this.#feed(simulated, input)
   }
 
   async disturb(conditions: Conditions): Promise<Disturbance> {
@@ -218,7 +221,7 @@ export class SimulatedCluster implements Cluster {
         cyclesPerReport: this.#cyclesPerReport,
         seeds:
           seeds ??
-          roster?.members.slice(0, SEEDS_MAX).map((one) => one.address) ??
+          roster?.members.slice(0, SEEDS_MAX).map((simulated) => simulated.address) ??
           this.running.slice(-SEEDS_MAX),
         random: seededRandom(seed, number + 1),
         traffic: this.#traffic,
@@ -318,12 +321,12 @@ export class SimulatedCluster implements Cluster {
         if (to === undefined || !(to.isRunning || this.#network.isKeeping)) return
         const { message } = effect
         if (message.kind === 'gossip' && to.alreadyKnows(message.updates, member)) {
-          const times = this.#network.arrivals(member, to, nowMs, SHORTCUT_MS_MAX)
-          for (let time = 0; time < (times ?? 0); time++) {
+          const copies = this.#network.arrivals(member, to, nowMs, SHORTCUT_MS_MAX)
+          for (let copy = 0; copy < (copies ?? 0); copy++) {
             this.#traffic.received(to.number, 'gossip', sizeBytes)
           }
           // Most gossip repeats updates that the receiver already has, so it is counted but not delivered.
-          if (times !== undefined) return
+          if (copies !== undefined) return
         }
         const input = { kind: 'datagram', from, message } as const
         this.#network.send(member, { to, input, sizeBytes }, nowMs)

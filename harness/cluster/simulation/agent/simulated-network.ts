@@ -86,7 +86,7 @@ export class SimulatedNetwork {
 
   send(from: SimulatedMember, packet: Packet, nowMs: number): void {
     const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
-    if (!fate.arrives || (this.isKeeping && this.#keep(from, packet))) return
+    if (!fate.arrives || (this.isKeeping && this.#hold(from, packet))) return
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
 
@@ -100,12 +100,12 @@ export class SimulatedNetwork {
       fail(REFUSED, 2 * LOCAL_NETWORK.delayMs)
       return
     }
-    const there = this.#fate(from, packet.to, 0, nowMs, 'tcp')
-    const back = this.#fate(packet.to, from, 0, nowMs, 'tcp')
-    const isCut = [there, back].some((fate) => !fate.arrives && fate.because === 'cut')
+    const outbound = this.#fate(from, packet.to, 0, nowMs, 'tcp')
+    const inbound = this.#fate(packet.to, from, 0, nowMs, 'tcp')
+    const isCut = [outbound, inbound].some((fate) => !fate.arrives && fate.because === 'cut')
     if (isCut || this.#stalls(from, packet.to) || this.#stalls(packet.to, from))
       fail('deadline', STREAM_DEADLINE_MS)
-    else this.#add(packet, there.arrives ? there.atMs : nowMs + RETRANSMIT_MS)
+    else this.#add(packet, outbound.arrives ? outbound.atMs : nowMs + RETRANSMIT_MS)
   }
 
   deliver(to: SimulatedMember, input: Input, atMs: number): void {
@@ -119,10 +119,10 @@ export class SimulatedNetwork {
     protocol: Protocol,
     nowMs: number,
   ): number | undefined {
-    const there = this.#fate(from, to, 0, nowMs, protocol)
-    if (!there.arrives || this.#stalls(from, to, protocol)) return undefined
-    const back = this.#fate(to, from, 0, there.atMs + this.#inbox(to).starvedMs, protocol)
-    return back.arrives && !this.#stalls(to, from, protocol) ? back.atMs : undefined
+    const outbound = this.#fate(from, to, 0, nowMs, protocol)
+    if (!outbound.arrives || this.#stalls(from, to, protocol)) return undefined
+    const inbound = this.#fate(to, from, 0, outbound.atMs + this.#inbox(to).starvedMs, protocol)
+    return inbound.arrives && !this.#stalls(to, from, protocol) ? inbound.atMs : undefined
   }
 
   /**
@@ -156,7 +156,7 @@ export class SimulatedNetwork {
     nowMs: number,
     withinMs: number,
   ): number | undefined {
-    if (this.#conditions.longestMs < withinMs && this.#isOpen(to)) {
+    if (this.#conditions.longestMs < withinMs && this.#readsAtOnce(to)) {
       this.#count(from, to, nowMs)
       return 1
     }
@@ -169,12 +169,12 @@ export class SimulatedNetwork {
 
   /** When the immediate reply to a datagram sent now arrives. Undefined if either is lost, duplicated or held up. */
   answerMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
-    const thereMs = this.#plainArrivalMs(from, to, nowMs)
-    return thereMs && this.#plainArrivalMs(to, from, thereMs)
+    const arrivalMs = this.#plainArrivalMs(from, to, nowMs)
+    return arrivalMs && this.#plainArrivalMs(to, from, arrivalMs)
   }
 
   /** Returns whether the datagram is held. */
-  #keep(from: SimulatedMember, packet: Packet): boolean {
+  #hold(from: SimulatedMember, packet: Packet): boolean {
     const release = (atMs: number) =>
       this.#add({ ...packet, to: this.#members.get(packet.to.address) ?? packet.to }, atMs)
     return this.#conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
@@ -194,12 +194,12 @@ export class SimulatedNetwork {
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
     const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
-    if (isWaiting || this.isKeeping || !this.#isOpen(to)) return undefined
+    if (isWaiting || this.isKeeping || !this.#readsAtOnce(to)) return undefined
     return unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
   }
 
   /** Whether the member reads an arriving packet at once. */
-  #isOpen(member: SimulatedMember): boolean {
+  #readsAtOnce(member: SimulatedMember): boolean {
     const isOpenToAll = !this.#conditions.hasSlowReceiver && !this.#inFlight.isHeldUp
     return isOpenToAll || this.#inbox(member).isOpen
   }
@@ -209,8 +209,8 @@ export class SimulatedNetwork {
   }
 
   #inbox({ number, address }: SimulatedMember): Inbox<Packet> {
-    const known = this.#inboxes[number]
-    if (known !== undefined) return known
+    const existing = this.#inboxes[number]
+    if (existing !== undefined) return existing
     const inbox = this.#conditions.inbox(address)
     this.#inboxes[number] = inbox
     return inbox
@@ -244,8 +244,8 @@ export class SimulatedNetwork {
 
   #link(from: SimulatedMember, to: SimulatedMember, nowMs: number): Link {
     const pair = pairOf(from, to)
-    const known = this.#links.get(pair)
-    if (known !== undefined) return known
+    const existing = this.#links.get(pair)
+    if (existing !== undefined) return existing
     if (this.#links.size >= this.#pruneAtSize) this.#pruneIdleLinks(nowMs)
     const link = new Link(
       (protocol) => this.#conditions.between(from.address, to.address, protocol),
@@ -261,8 +261,8 @@ export class SimulatedNetwork {
    */
   #randomFor(from: SimulatedMember, to: SimulatedMember, nowMs: number): () => number {
     const pair = this.#seed + Math.imul(from.number, 0x9e3779b1) + to.number
-    const before = this.#sentMs === nowMs ? (this.#sent.get(pairOf(from, to)) ?? 0) : 0
-    return seededRandom(Math.round(nowMs * 1e6), pair + Math.imul(before, 0x85ebca6b))
+    const packetIndex = this.#sentMs === nowMs ? (this.#sent.get(pairOf(from, to)) ?? 0) : 0
+    return seededRandom(Math.round(nowMs * 1e6), pair + Math.imul(packetIndex, 0x85ebca6b))
   }
 
   #pruneIdleLinks(nowMs: number): void {

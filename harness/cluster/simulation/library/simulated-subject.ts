@@ -66,7 +66,7 @@ const SWITCH_WORDS: Readonly<Record<string, boolean>> = {
 
 export async function openSimulated(
   spec: SubjectSpec,
-  { nodes, own: asked = {}, ...request }: SimulatedRequest,
+  { nodes, own: requested = {}, ...request }: SimulatedRequest,
 ): Promise<SimulatedSubject> {
   const { name, simulated } = findImplementation(spec)
   if (simulated === undefined) {
@@ -87,13 +87,16 @@ export async function openSimulated(
   await using process = await SimulatorProcess.start(name, command)
   const describe = (own: Description['own']): Promise<Description> =>
     process.ask({ command: 'describe', nodes, settings, own: valuesOf(own) }, description)
-  const usual = await describe({})
+  const defaults = await describe({})
   const label = `${name} ${program.version ?? ''}`.trim()
   const own = Object.fromEntries(
-    Object.entries(asked).map(([key, value]) => [key, readOwn(label, usual.own, key, value)]),
+    Object.entries(requested).map(([key, value]) => [
+      key,
+      parseLibrarySetting(label, defaults.own, key, value),
+    ]),
   )
   const described = await describe(own)
-  const protocol = protocolOf(subject, usual, described)
+  const protocol = protocolOf(subject, defaults, described)
   const simulator = { ...traits, name, command, settings, own, inForce: described.settings }
   const run = { preset, protocol, program, simulator, isSimulated: true } as const
   return {
@@ -128,20 +131,21 @@ export function refuseUnmodelled(
   })
 }
 
-function readOwn(
+function parseLibrarySetting(
   library: string,
-  known: Description['own'],
+  librarySettings: Description['own'],
   name: string,
   given: string | number | boolean,
 ): OwnSetting {
   const { kind } =
-    (Object.hasOwn(known, name) && known[name]) || refuseUnknown(library, known, name)
+    (Object.hasOwn(librarySettings, name) && librarySettings[name]) ||
+    refuseUnknown(library, librarySettings, name)
   const text =
     typeof given === 'number' && kind === 'duration' ? `${given}ms` : String(given).trim()
   const invalid = (expected: string): never =>
     refuse(
       `${name} must be ${expected}, not ${JSON.stringify(text)}`,
-      `Example: ${name}=${ownText(known[name] as OwnSetting)}`,
+      `Example: ${name}=${ownText(librarySettings[name] as OwnSetting)}`,
     )
   if (kind === 'switch') {
     return {
@@ -161,23 +165,26 @@ function readOwn(
   return { kind, value: isValid ? parsed.ms : invalid('0 or a duration of at least 1ms') }
 }
 
-function refuseUnknown(library: string, known: Description['own'], name: string): never {
-  const names = Object.keys(known).sort()
-  const plain = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\d]/g, '')
-  const near = names.find((one) => plain(one) === plain(name)) ?? closest(name, names)
+function refuseUnknown(library: string, librarySettings: Description['own'], name: string): never {
+  const names = Object.keys(librarySettings).sort()
+  const normalize = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\d]/g, '')
+  const similarName =
+    names.find((one) => normalize(one) === normalize(name)) ?? closest(name, names)
   return refuse(
     `${library} has no setting ${name}`,
-    near === undefined ? `Its settings: ${names.join(', ')}.` : `Did you mean ${near}?`,
+    similarName === undefined
+      ? `Its settings: ${names.join(', ')}.`
+      : `Did you mean ${similarName}?`,
   )
 }
 
 /** The harness derives its deadlines from these, so they must be the library's actual values. */
 function protocolOf(
   { protocol, changed }: Subject,
-  usual: Description,
+  defaults: Description,
   { settings }: Description,
 ): ProtocolConfig {
-  const conflict = changed.find((key) => usual.settings[key] !== settings[key])
+  const conflict = changed.find((key) => defaults.settings[key] !== settings[key])
   if (conflict !== undefined) {
     refuse(
       `--${SETTING_FLAGS[conflict]} conflicts with a setting that is given by the library's name`,

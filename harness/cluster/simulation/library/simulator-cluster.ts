@@ -53,7 +53,7 @@ export class SimulatorCluster implements Cluster {
   readonly #identities = new IdentityViews()
   readonly #incarnations = new Incarnations()
   #isFormed = false
-  #faults = 0
+  #faultCount = 0
 
   private constructor(
     options: SimulatorOptions,
@@ -180,17 +180,21 @@ export class SimulatorCluster implements Cluster {
   }
 
   pause(member: string): void {
-    this.#switch(member, 'running', 'paused', 'pause')
+    this.#changeCondition(member, 'running', 'paused', 'pause')
   }
 
   resume(member: string): void {
-    this.#switch(member, 'paused', 'running', 'resume')
+    this.#changeCondition(member, 'paused', 'running', 'resume')
   }
 
-  async disturb(asked: Conditions): Promise<Disturbance> {
-    refuseUnmodelled(this.#options.simulator, asked)
-    const conditions = { ...asked, from: this.#listOf(asked.from), to: this.#listOf(asked.to) }
-    const id = ++this.#faults
+  async disturb(requested: Conditions): Promise<Disturbance> {
+    refuseUnmodelled(this.#options.simulator, requested)
+    const conditions = {
+      ...requested,
+      from: this.#listOf(requested.from),
+      to: this.#listOf(requested.to),
+    }
+    const id = ++this.#faultCount
     await this.#simulator.send({ command: 'disturb', id, conditions })
     return {
       atNs: this.nowNs(),
@@ -214,13 +218,13 @@ export class SimulatorCluster implements Cluster {
   /** By default it joins as a real member does: through the last running members or, if none runs, any others. */
   async #start(
     member: string,
-    given?: readonly string[],
+    requestedSeeds?: readonly string[],
     overrides: MemberOverrides = {},
   ): Promise<void> {
     const others = this.addresses.filter((other) => other !== member && !this.#hasLeft.has(other))
     const running = others.filter((other) => this.#process(other).exit === undefined)
     const seeds =
-      given?.filter((seed) => seed !== member) ??
+      requestedSeeds?.filter((seed) => seed !== member) ??
       (running.length > 0 ? running : others).slice(-SEEDS_MAX)
     const { name = this.#names.at(member), key, advertise } = overrides
     this.#addProcess(member)
@@ -248,7 +252,7 @@ export class SimulatorCluster implements Cluster {
     this.#identities.forget(member)
   }
 
-  #switch(
+  #changeCondition(
     member: string,
     from: SimulatedProcess['condition'],
     to: SimulatedProcess['condition'],

@@ -169,7 +169,7 @@ describe('the receiver', () => {
       const response = await collected.post('/v1/traces', traces(1), headers)
       assert.equal(response.status, 401)
     }
-    assert.equal(collected.receiver.strangersRefused, wrong.length)
+    assert.equal(collected.receiver.unauthorizedRequests, wrong.length)
     assert.deepEqual(collected.traceLines, [])
   })
 

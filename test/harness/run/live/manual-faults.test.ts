@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
 import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
+import { openLiveStage } from '../../../../harness/run/live/live-stage.ts'
 import { ManualFaults } from '../../../../harness/run/live/manual-faults.ts'
-import { visit } from '../../../../harness/run/live/visit.ts'
 import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'
 
 async function handsOn(signal: AbortSignal) {
@@ -12,14 +12,14 @@ async function handsOn(signal: AbortSignal) {
   const cluster = new SimulatedCluster(options, () => {})
   const faults = new FaultLog()
   const parts = { cluster, faults, signal, protocol: options.protocol, endsAtNs: Infinity }
-  const { stage, left } = visit({ ...parts, random: Math.random, warn() {}, note() {} })
-  return { cluster, faults, left, hands: new ManualFaults(stage, () => cluster.nowNs() / 1e6) }
+  const { stage, settle } = openLiveStage({ ...parts, random: Math.random, warn() {}, note() {} })
+  return { cluster, faults, settle, hands: new ManualFaults(stage, () => cluster.nowNs() / 1e6) }
 }
 
 test('actions become faults of the run, cannot be duplicated, and are recorded as a scenario', async () => {
   const over = new AbortController()
   const { signal } = over
-  const { cluster, faults, left, hands } = await handsOn(signal)
+  const { cluster, faults, settle, hands } = await handsOn(signal)
   const [, second = '', third = ''] = cluster.addresses
 
   // Two requests at once, as from a double click.
@@ -38,7 +38,7 @@ test('actions become faults of the run, cannot be duplicated, and are recorded a
   assert.equal(await hands.do({ kind: 'split' }), undefined)
   assert.match((await hands.do({ kind: 'split' })) ?? '', /already/)
   over.abort()
-  await left()
+  await settle()
   assert.match((await hands.do({ kind: 'pause', member: third })) ?? '', /has ended/)
 
   const kinds = faults.placed((atNs) => atNs / 1e9).map(({ kind }) => kind)

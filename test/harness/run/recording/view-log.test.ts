@@ -60,7 +60,7 @@ describe('membership state changes', () => {
     const log = logOf()
     for (const stranger of ['x', 'y', 'x']) log.take(says('a', stranger, 'dead', 3))
     assert.deepEqual(log.conclude(ns(BEGAN_S + 60)).falsePositives, { suspicions: 0, deaths: 0 })
-    assert.deepEqual(log.strangers, ['x', 'y'])
+    assert.deepEqual(log.unknownMembers, ['x', 'y'])
   })
 
   test('count up to the end of the measurement', () => {

@@ -10,11 +10,11 @@ test('with too many state changes, fewer observers are kept, each with all its c
   for (let atS = 0; atS < each; atS += 1) {
     table.take(agents.map((agent) => says(agent, 'b', atS % 2 === 0 ? 'suspect' : 'alive', atS)))
   }
-  const { all, heard, isCutOff } = table.agents
+  const { all, sampled, isCutOff } = table.agents
   assert.deepEqual([all, isCutOff], [100, false])
-  assert.ok(heard > 10 && heard < 50)
+  assert.ok(sampled > 10 && sampled < 50)
   const byAgent = Map.groupBy(table.rows, ({ agent }) => agent)
-  assert.equal(byAgent.size, heard)
+  assert.equal(byAgent.size, sampled)
   for (const rows of byAgent.values()) assert.equal(rows.length, each)
 })
 
@@ -24,5 +24,5 @@ test('if a single observer has too many state changes, the earliest are kept', (
   table.take(changes)
   table.take(changes)
   assert.equal(table.rows.length, 2 ** 17)
-  assert.deepEqual(table.agents, { all: 1, heard: 1, isCutOff: true })
+  assert.deepEqual(table.agents, { all: 1, sampled: 1, isCutOff: true })
 })

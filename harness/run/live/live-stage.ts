@@ -1,11 +1,14 @@
 /** Creates the stage for the live page. Its errors go to the user who caused them, and do not end the run. */
 import { UserError } from '../../machine/errors.ts'
-import type { Act } from '../scenarios/perform.ts'
+import type { Act } from '../scenarios/execute-scenario.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 import { type StageParts, stageOn } from '../scenarios/stage.ts'
 
-/** `left` waits for pending operations: a member that is being started must exist before all members are stopped. */
-export function visit(parts: StageParts): { readonly stage: Stage; left(): Promise<void> } {
+/** `settle` waits for pending operations: a member that is being started must exist before all members are stopped. */
+export function openLiveStage(parts: StageParts): {
+  readonly stage: Stage
+  settle(): Promise<void>
+} {
   const pending = new Set<Promise<unknown>>()
   const act: Act = async (operation) => {
     if (parts.signal.aborted) throw new UserError('the measurement has ended')
@@ -19,7 +22,7 @@ export function visit(parts: StageParts): { readonly stage: Stage; left(): Promi
   }
   return {
     stage: stageOn(parts, act),
-    async left() {
+    async settle() {
       await Promise.allSettled(pending)
     },
   }

@@ -9,7 +9,7 @@ import type { Scenario, Stage } from './scenario.ts'
 export type Act = <T>(operation: () => Promise<T>) => Promise<T>
 
 /** Resolves when the scenario has finished or was interrupted. Rejects if one of its operations has failed. */
-export async function perform(
+export async function executeScenario(
   scenario: Scenario,
   options: Readonly<Record<string, number>>,
   stageFor: (act: Act, signal: AbortSignal) => Stage,
@@ -19,31 +19,32 @@ export async function perform(
   const interruption = Promise.withResolvers<void>()
   using _abort = onAbort(signal, () => interruption.resolve())
   const pending = new Set<Promise<unknown>>()
-  const never = new Promise<never>(() => {})
+  const neverSettles = new Promise<never>(() => {})
   // Cancels the waits that are still pending when the scenario ends.
-  const over = new AbortController()
+  const scenarioEnded = new AbortController()
   const act: Act = async (operation) => {
-    if (over.signal.aborted || signal.aborted) return never
+    if (scenarioEnded.signal.aborted || signal.aborted) return neverSettles
     const promise = operation()
     pending.add(promise)
     try {
       const result = await promise
-      return signal.aborted ? never : result
+      return signal.aborted ? neverSettles : result
     } catch (error) {
       failure.reject(error)
-      return never
+      return neverSettles
     } finally {
       pending.delete(promise)
     }
   }
   try {
     await Promise.race([
-      (async () => scenario.run(stageFor(act, AbortSignal.any([signal, over.signal])), options))(),
+      (async () =>
+        scenario.run(stageFor(act, AbortSignal.any([signal, scenarioEnded.signal])), options))(),
       interruption.promise,
       failure.promise,
     ])
   } finally {
-    over.abort()
+    scenarioEnded.abort()
     // A member that is being started must exist before all members are stopped.
     await Promise.allSettled(pending)
   }
