@@ -45,15 +45,15 @@ export class BareSocket {
   readonly nowMs: () => number
   readonly #socket: UdpSocket
   readonly #addresses: SocketAddresses
-  readonly #receiving: ReceiveBatch
-  readonly #sending: SendBatch
+  readonly #receiveBatch: ReceiveBatch
+  readonly #sendBatch: SendBatch
   readonly #epoll: Epoll
 
   constructor(host: string, libc: Libc, addressOf: (bytes: Uint8Array) => number) {
     this.nowMs = libcClock(libc, addressOf)
     this.#addresses = new SocketAddresses(addressOf)
-    this.#receiving = new ReceiveBatch(libc, addressOf)
-    this.#sending = new SendBatch(libc, addressOf, BARE_DATAGRAM_BYTES)
+    this.#receiveBatch = new ReceiveBatch(libc, addressOf)
+    this.#sendBatch = new SendBatch(libc, addressOf, BARE_DATAGRAM_BYTES)
     this.#epoll = new Epoll(libc, addressOf)
     this.#socket = bindUdp(host, 0, { libc, addressOf, socketAddresses: this.#addresses })
     this.#epoll.add(this.#socket.fd)
@@ -80,15 +80,15 @@ export class BareSocket {
 
   /** Returns the number of datagrams received. Read them with `datagram`, then `release` them. */
   receive(): number {
-    return Math.max(0, this.#receiving.receive(this.#socket.fd))
+    return Math.max(0, this.#receiveBatch.receive(this.#socket.fd))
   }
 
   datagram(slot: number): Uint8Array {
-    return this.#receiving.datagram(slot)
+    return this.#receiveBatch.datagram(slot)
   }
 
   release(count: number): void {
-    this.#receiving.release(count)
+    this.#receiveBatch.release(count)
   }
 
   send(bytes: Uint8Array, to: SocketAddress): void {
@@ -97,8 +97,8 @@ export class BareSocket {
 
   /** Replies to the sender of the datagram in `slot`. Call it before releasing that slot. */
   answer(slot: number, bytes: Uint8Array): void {
-    const { names } = this.#receiving
-    this.#sendTo(bytes, names.address + this.#receiving.nameOffset(slot), IPV4_ADDRESS_BYTES)
+    const { names } = this.#receiveBatch
+    this.#sendTo(bytes, names.address + this.#receiveBatch.nameOffset(slot), IPV4_ADDRESS_BYTES)
   }
 
   close(): void {
@@ -107,13 +107,13 @@ export class BareSocket {
   }
 
   #sendTo(bytes: Uint8Array, name: number, nameBytes: number): void {
-    this.#sending.buffer().set(bytes)
-    this.#sending.add(bytes.length, name, nameBytes)
-    this.#sending.send(this.#socket.fd, failed)
+    this.#sendBatch.buffer().set(bytes)
+    this.#sendBatch.add(bytes.length, name, nameBytes)
+    this.#sendBatch.send(this.#socket.fd, throwSendError)
   }
 }
 
 /** A send fails only if the machine or the route is broken, and then nothing can be measured. */
-function failed(code: string): void {
+function throwSendError(code: string): void {
   throw new Error(`sendto failed (${code})`)
 }

@@ -41,8 +41,8 @@ export function probeBareRtt(
 
 /** Returns the RTTs of the pings that were answered. */
 function probe(prober: Prober, gapMs: number, count: number): number[] {
-  const warmMs = prober.nowMs() + WARM_UP_MS_MAX
-  for (let round = 0; round < WARM_UP_ROUNDS && prober.nowMs() < warmMs; round++) {
+  const warmUpEndMs = prober.nowMs() + WARM_UP_MS_MAX
+  for (let round = 0; round < WARM_UP_ROUNDS && prober.nowMs() < warmUpEndMs; round++) {
     prober.pause(WARM_UP_GAP_MS)
     if (Number.isNaN(prober.roundTripMs())) throw new Error('no reply from the echo process')
   }
@@ -56,15 +56,15 @@ function probe(prober: Prober, gapMs: number, count: number): number[] {
 
 class Prober {
   readonly #socket: BareSocket
-  readonly #to: SocketAddress
+  readonly #echoAddress: SocketAddress
   readonly nowMs: () => number
   readonly #ping = new Uint8Array(BARE_DATAGRAM_BYTES)
-  readonly #number = new DataView(this.#ping.buffer)
+  readonly #pingView = new DataView(this.#ping.buffer)
   #rounds = 0
 
   constructor(socket: BareSocket, to: string) {
     this.#socket = socket
-    this.#to = socket.address(to)
+    this.#echoAddress = socket.address(to)
     this.nowMs = socket.nowMs
   }
 
@@ -79,10 +79,10 @@ class Prober {
 
   /** Makes one round trip. NaN when no answer came in time. */
   roundTripMs(): number {
-    this.#number.setUint32(5, ++this.#rounds)
+    this.#pingView.setUint32(5, ++this.#rounds)
     this.#socket.waitUntil(this.nowMs() + ANSWER_MS_MAX)
     const sentMs = this.nowMs()
-    this.#socket.send(this.#ping, this.#to)
+    this.#socket.send(this.#ping, this.#echoAddress)
     while (this.#socket.wait()) {
       const receivedMs = this.#receive()
       if (!Number.isNaN(receivedMs)) return receivedMs - sentMs

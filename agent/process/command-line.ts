@@ -50,7 +50,7 @@ export function parseCommandLine(
   environment: Environment = {},
 ): CommandLine {
   try {
-    return read(args, environment)
+    return parseOrThrow(args, environment)
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? ''
     if (error instanceof UsageProblem || code.startsWith('ERR_PARSE_ARGS')) {
@@ -60,7 +60,7 @@ export function parseCommandLine(
   }
 }
 
-function read(args: readonly string[], environment: Environment): CommandLine {
+function parseOrThrow(args: readonly string[], environment: Environment): CommandLine {
   const { values } = parseArgs({
     args: [...args],
     options: {
@@ -87,11 +87,15 @@ function read(args: readonly string[], environment: Environment): CommandLine {
   if (values.realtime === true && (values.transport === 'dgram' || values['one-thread'] === true)) {
     throw new UsageProblem('--realtime cannot be combined with --transport dgram or --one-thread')
   }
-  const secret = values['key-file'] === undefined ? undefined : secretIn(values['key-file'])
+  const secret = values['key-file'] === undefined ? undefined : readSecret(values['key-file'])
   const agents = bindingsOf(values.bind, values.advertise)
-  const open = agents.find(({ host }) => isExposed(host))
-  if (open !== undefined && secret === undefined && environment[WITHOUT_KEY_VARIABLE] !== '1') {
-    const where = formatAddress(open.host, open.port)
+  const exposedBinding = agents.find(({ host }) => isExposed(host))
+  if (
+    exposedBinding !== undefined &&
+    secret === undefined &&
+    environment[WITHOUT_KEY_VARIABLE] !== '1'
+  ) {
+    const where = formatAddress(exposedBinding.host, exposedBinding.port)
     const danger = 'without a key anyone can join and have members declared dead'
     throw new UsageProblem(
       `--bind ${where} can be reached from other machines, and ${danger}: add --key-file FILE, or --without-key to accept the risk`,
@@ -118,10 +122,10 @@ function read(args: readonly string[], environment: Environment): CommandLine {
   }
 }
 
-function secretIn(path: string): string {
-  const read = readKeyFile(path)
-  if (read.ok) return read.secret
-  throw new UsageProblem(`--key-file ${read.problem}`)
+function readSecret(path: string): string {
+  const keyFile = readKeyFile(path)
+  if (keyFile.ok) return keyFile.secret
+  throw new UsageProblem(`--key-file ${keyFile.problem}`)
 }
 
 function reportInterval(text: string | undefined): number {
@@ -181,17 +185,17 @@ function parseConfig(text: string): ProtocolConfig {
   } catch (error) {
     throw new UsageProblem(`--config is not valid JSON: ${(error as Error).message}`)
   }
-  const given = Object(value) as Record<string, unknown>
+  const settings = Object(value) as Record<string, unknown>
   for (const [name, sample] of Object.entries(EVERY_SETTING)) {
-    if (!Object.hasOwn(PRESETS.default, name) && !Object.hasOwn(given, name)) continue
-    if (typeof given[name] !== typeof sample) {
+    if (!Object.hasOwn(PRESETS.default, name) && !Object.hasOwn(settings, name)) continue
+    if (typeof settings[name] !== typeof sample) {
       throw new UsageProblem(`--config needs ${name}, a ${typeof sample}`)
     }
   }
-  const unknown = Object.keys(given).filter((name) => !Object.hasOwn(EVERY_SETTING, name))
+  const unknown = Object.keys(settings).filter((name) => !Object.hasOwn(EVERY_SETTING, name))
   if (unknown.length > 0)
     throw new UsageProblem(`--config has unknown settings: ${unknown.join(', ')}`)
-  const config = given as ProtocolConfig
+  const config = settings as ProtocolConfig
   const problems = configProblems(config)
   if (problems.length > 0) throw new UsageProblem(`--config: ${problems.join('; ')}`)
   return config

@@ -20,10 +20,10 @@ export function parseCommand(line: string): ParsedCommand {
   if (typeof value !== 'object' || value === null) return problem('a command must be a JSON object')
   const { command, agent, metadata } = value as Record<string, unknown>
   if (agent !== undefined && typeof agent !== 'string') return problem('agent must be an address')
-  const named = agent === undefined ? {} : { agent }
+  const agentField = agent === undefined ? {} : { agent }
   switch (command) {
     case 'leave':
-      return { ok: true, command: { command, ...named } }
+      return { ok: true, command: { command, ...agentField } }
     case 'shutdown':
     case 'report':
       return { ok: true, command: { command } }
@@ -32,10 +32,10 @@ export function parseCommand(line: string): ParsedCommand {
       if (metadataBytes(metadata) > METADATA_BYTES_MAX) {
         return problem(`metadata must be at most ${METADATA_BYTES_MAX} bytes`)
       }
-      return { ok: true, command: { command, metadata, ...named } }
+      return { ok: true, command: { command, metadata, ...agentField } }
     default: {
-      const known = 'leave, shutdown, set-metadata, report'
-      return problem(`unknown command ${JSON.stringify(command)}; use one of ${known}`)
+      const commandNames = 'leave, shutdown, set-metadata, report'
+      return problem(`unknown command ${JSON.stringify(command)}; use one of ${commandNames}`)
     }
   }
 }

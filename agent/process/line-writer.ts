@@ -12,7 +12,7 @@ export class LineWriter {
   readonly #stream: Pick<Writable, 'write' | 'once'>
   readonly #lines: string[] = []
   #isBusy = false
-  #emptied: (() => void)[] = []
+  #emptyWaiters: (() => void)[] = []
 
   constructor(stream: Pick<Writable, 'write' | 'once'>) {
     this.#stream = stream
@@ -27,20 +27,20 @@ export class LineWriter {
 
   /** Resolves when the stream has accepted all lines. Never resolves if the stream is no longer being read. */
   async empty(): Promise<void> {
-    if (this.#isBusy) await new Promise<void>((resolve) => this.#emptied.push(resolve))
+    if (this.#isBusy) await new Promise<void>((resolve) => this.#emptyWaiters.push(resolve))
   }
 
   readonly #flush = (): void => {
     while (this.#lines.length > 0) {
-      if (this.#stream.write(this.#chunk())) continue
+      if (this.#stream.write(this.#takeChunk())) continue
       this.#stream.once('drain', this.#flush)
       return
     }
     this.#isBusy = false
-    for (const resolve of this.#emptied.splice(0)) resolve()
+    for (const resolve of this.#emptyWaiters.splice(0)) resolve()
   }
 
-  #chunk(): string {
+  #takeChunk(): string {
     let count = 0
     for (let chars = 0; count < this.#lines.length && chars < CHUNK_CHARS_MAX; count++) {
       chars += (this.#lines[count] as string).length

@@ -37,7 +37,7 @@ import { Notices } from './notices.ts'
 
 /** Time for the final export, enough to retry a throttled request. The harness waits five seconds. */
 const FLUSH_MS = 3000
-/** The same when the parent is gone: an orphaned agent must exit within two seconds. */
+/** Time for the final export when the parent is gone: an orphaned agent must exit within two seconds. */
 const FLUSH_QUICK_MS = 1000
 /** How long the protocol thread may take to stop. After `leave`, this is added to `leaveMs`. */
 const STOP_MS = 1000
@@ -69,29 +69,29 @@ export class TelemetryThread {
   readonly #options: ProcessOptions
   readonly #context: ProcessContext
   readonly #clock = monotonicClock()
-  readonly #taken = new Int32Array(new SharedArrayBuffer(4))
+  readonly #processedEvents = new Int32Array(new SharedArrayBuffer(4))
   readonly #protocol: RunningProtocol
   readonly #agents: Agent[] = []
   readonly #gc = { protocol: new Pauses(), telemetry: new Pauses() }
-  readonly #delay = new Pauses()
+  readonly #batchDelays = new Pauses()
   readonly #notices = new Notices()
   readonly #finished = Promise.withResolvers<number>()
   #telemetry: Telemetry = NO_TELEMETRY
   #exitCode = 0
   #flushMs = FLUSH_MS
-  #ending: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
+  #shutdownMode: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
   #deadline: NodeJS.Timeout | undefined
 
   constructor(options: ProcessOptions, context: ProcessContext) {
     this.#options = options
     this.#context = context
-    const { isTelemetryOn: _, isOneThread, ...shared } = options
+    const { isTelemetryOn: _, isOneThread, ...threadOptions } = options
     const startProtocol = isOneThread ? startInThisThread : startInWorker
     this.#protocol = startProtocol(
-      { ...shared, taken: this.#taken.buffer },
-      { onMessage: (message) => this.#receive(message), onCrash: (error) => this.#crashed(error) },
+      { ...threadOptions, taken: this.#processedEvents.buffer },
+      { onMessage: (message) => this.#receive(message), onCrash: (error) => this.#onCrash(error) },
     )
-    observeGarbageCollection((pause) => this.#paused('telemetry', pause))
+    observeGarbageCollection((pause) => this.#recordGcPause('telemetry', pause))
   }
 
   /** Resolves with the exit code when everything has been written. */
@@ -101,16 +101,16 @@ export class TelemetryThread {
 
   /** Leaves the cluster gracefully, then exits. Other members see this agent as left. */
   leave(): void {
-    if (this.#ending !== 'no') return
-    this.#ending = 'gracefully'
+    if (this.#shutdownMode !== 'no') return
+    this.#shutdownMode = 'gracefully'
     this.#send({ kind: 'leave', agent: undefined })
     this.#endWithin(this.#options.config.leaveMs + STOP_MS)
   }
 
   /** Announces the leave once and exits, on request or because the parent is gone. */
   shutdown(flushMs = FLUSH_QUICK_MS): void {
-    if (this.#ending === 'quickly' || this.#ending === 'now') return
-    this.#ending = 'quickly'
+    if (this.#shutdownMode === 'quickly' || this.#shutdownMode === 'now') return
+    this.#shutdownMode = 'quickly'
     this.#flushMs = flushMs
     this.#send({ kind: 'shutdown' })
     this.#endWithin(STOP_QUICK_MS)
@@ -121,7 +121,7 @@ export class TelemetryThread {
     if (line.trim() === '') return
     const parsed = parseCommand(line)
     if (parsed.ok) this.#execute(parsed.command)
-    else this.#problem('bad-command', parsed.problem)
+    else this.#reportProblem('bad-command', parsed.problem)
   }
 
   #execute(command: AgentCommand): void {
@@ -151,20 +151,20 @@ export class TelemetryThread {
     const index =
       address === undefined && addresses.length === 1 ? 0 : addresses.indexOf(address ?? '')
     if (index >= 0) act(index)
-    else this.#problem('bad-command', `set "agent" to one of: ${addresses.join(', ')}`)
+    else this.#reportProblem('bad-command', `set "agent" to one of: ${addresses.join(', ')}`)
   }
 
   #receive(message: FromProtocolThread): void {
     switch (message.kind) {
       case 'ready':
-        this.#ready(message)
+        this.#onReady(message)
         return
       case 'batch':
-        this.#batch(message)
+        this.#onBatch(message)
         return
       case 'stopped': {
         const agent = this.#agents[message.agent]
-        if (agent !== undefined) this.#stopped(agent, message)
+        if (agent !== undefined) this.#onAgentStopped(agent, message)
         return
       }
       case 'failed':
@@ -173,9 +173,9 @@ export class TelemetryThread {
     }
   }
 
-  #ready(message: FromProtocolThread & { readonly kind: 'ready' }): void {
+  #onReady(message: FromProtocolThread & { readonly kind: 'ready' }): void {
     // The protocol thread may have crashed since it sent this.
-    if (this.#ending === 'now') return
+    if (this.#shutdownMode === 'now') return
     const version = implementation()
     for (const agent of message.addresses) {
       this.#agents.push({ lines: new ContractLines(agent), stopped: undefined })
@@ -191,7 +191,7 @@ export class TelemetryThread {
       })
     }
     if (message.fallback !== undefined) {
-      this.#problem('transport-fallback', fallbackAdvice(message.fallback))
+      this.#reportProblem('transport-fallback', fallbackAdvice(message.fallback))
     }
     if (this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)) {
       this.#telemetry = openTelemetry({
@@ -200,17 +200,17 @@ export class TelemetryThread {
         version: version.version,
         processId: this.#context.processId,
         instanceId: randomUUID(),
-        problem: (text) => this.#problem('telemetry', text),
+        problem: (text) => this.#reportProblem('telemetry', text),
       })
     }
   }
 
-  #batch(batch: EventBatch): void {
-    this.#delayed(Math.max(0, this.#clock.nowMs() - batch.atMs))
-    for (const pause of batch.gc) this.#paused('protocol', pause)
+  #onBatch(batch: EventBatch): void {
+    this.#recordBatchDelay(Math.max(0, this.#clock.nowMs() - batch.atMs))
+    for (const pause of batch.gc) this.#recordGcPause('protocol', pause)
     this.#telemetry.droppedElsewhere(batch.eventsDropped)
-    const changed = batch.members === undefined ? [] : memberRows(batch.members)
-    for (const [index, rows] of changed) {
+    const memberChanges = batch.members === undefined ? [] : memberRows(batch.members)
+    for (const [index, rows] of memberChanges) {
       const lines = this.#agents[index]?.lines
       if (lines !== undefined) this.#write(lines.members(batch.atMs, rows))
     }
@@ -232,18 +232,18 @@ export class TelemetryThread {
       this.#writeProbes(agent, batch.atMs)
       this.#write(agent.lines.stats(batch.atMs, totals, this.#processTotals()))
       for (const text of this.#notices.take(totals.messages.malformed)) {
-        this.#problem('refused', text, agent)
+        this.#reportProblem('refused', text, agent)
       }
     }
-    Atomics.add(this.#taken, 0, batch.reports.length)
+    Atomics.add(this.#processedEvents, 0, batch.reports.length)
   }
 
-  #delayed(durationMs: number): void {
-    this.#delay.add(durationMs)
+  #recordBatchDelay(durationMs: number): void {
+    this.#batchDelays.add(durationMs)
     this.#telemetry.delayed(durationMs)
   }
 
-  #paused(thread: ThreadName, pause: GcPause): void {
+  #recordGcPause(thread: ThreadName, pause: GcPause): void {
     const [, durationMs] = pause
     this.#gc[thread].add(durationMs)
     this.#telemetry.paused(thread, pause)
@@ -254,13 +254,13 @@ export class TelemetryThread {
     if (probes !== undefined) this.#write(probes)
   }
 
-  #stopped(agent: Agent, message: FromProtocolThread & { readonly kind: 'stopped' }): void {
+  #onAgentStopped(agent: Agent, message: FromProtocolThread & { readonly kind: 'stopped' }): void {
     agent.stopped = message
     this.#writeProbes(agent, message.atMs)
     if (message.why === 'join-failed') {
       this.#exitCode = 1
       const waitedS = this.#options.config.joinTimeoutMs / 1000
-      this.#problem('join-failed', `gave up after ${waitedS} s: ${JOIN_ADVICE}`, agent, true)
+      this.#reportProblem('join-failed', `gave up after ${waitedS} s: ${JOIN_ADVICE}`, agent, true)
     } else {
       const timeNs = nanoseconds(message.atMs)
       this.#write({ event: 'left', agent: agent.lines.agent, timeNs })
@@ -270,8 +270,8 @@ export class TelemetryThread {
 
   /** Flushes telemetry, writes the summaries, and resolves `finished`. */
   async #end(): Promise<void> {
-    if (this.#ending === 'now') return
-    this.#ending = 'now'
+    if (this.#shutdownMode === 'now') return
+    this.#shutdownMode = 'now'
     clearTimeout(this.#deadline)
     await this.#telemetry.shutdown(this.#flushMs)
     for (const { lines, stopped } of this.#agents) {
@@ -292,7 +292,7 @@ export class TelemetryThread {
     return {
       telemetry: this.#telemetry.totals(),
       runtime: {
-        telemetryDelay: this.#delay.totals(),
+        telemetryDelay: this.#batchDelays.totals(),
         gc: { protocol: this.#gc.protocol.totals(), telemetry: this.#gc.telemetry.totals() },
       },
     }
@@ -303,30 +303,35 @@ export class TelemetryThread {
     clearTimeout(this.#deadline)
     this.#deadline = setTimeout(() => {
       this.#exitCode = 1
-      this.#problem('stop-timeout', 'the protocol thread did not stop in time', undefined, true)
+      this.#reportProblem(
+        'stop-timeout',
+        'the protocol thread did not stop in time',
+        undefined,
+        true,
+      )
       void this.#end()
     }, timeoutMs)
   }
 
-  #crashed(error: unknown): void {
+  #onCrash(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
     this.#fail('protocol-thread-crashed', `this is a bug in the agent: ${text}`)
   }
 
   #fail(code: string, text: string): void {
     this.#exitCode = 1
-    this.#problem(code, text, undefined, true)
+    this.#reportProblem(code, text, undefined, true)
     void this.#end()
   }
 
-  #problem(code: string, message: string, agent = this.#agents[0], fatal = false): void {
+  #reportProblem(code: string, message: string, agent = this.#agents[0], fatal = false): void {
     const [binding] = this.#options.agents
-    const planned =
+    const configuredAddress =
       binding === undefined ? '' : (binding.advertise ?? formatAddress(binding.host, binding.port))
     const timeNs = nanoseconds(this.#clock.nowMs())
     this.#write({
       event: 'error',
-      agent: agent?.lines.agent ?? planned,
+      agent: agent?.lines.agent ?? configuredAddress,
       timeNs,
       code,
       message,

@@ -75,7 +75,8 @@ export type ProtocolConfig = {
   /** Put trace context on pings, so that the answering side joins the trace: 25 bytes a message. */
   readonly contextOnWire: boolean
 
-  // The rest are off when omitted. Presets that do not use them omit them, because older builds refuse unknown settings.
+  // The following settings are off when omitted. Presets that do not use them omit them, because older builds refuse
+  // unknown settings.
 
   /** After the probe timeout, also ping the target over TCP. Its answer counts as an indirect ack. */
   readonly tcpPing?: boolean

@@ -18,7 +18,7 @@ type Entry = {
 }
 
 /** A message counts as full once this many updates have failed to fit into its remaining space. */
-const TOO_LONG_MAX = 8
+const OVERSIZED_MAX = 8
 /** Sweeping is not worthwhile for fewer dropped entries than this. */
 const SWEEP_THRESHOLD = 256
 
@@ -27,8 +27,8 @@ export class Dissemination {
    * One stack per transmit count, with the newest entry on top. A dropped entry stays in its stack until it is popped,
    * or until dropped entries are the majority and are swept out.
    */
-  readonly #tops: (Entry | undefined)[] = []
-  #stacked = 0
+  readonly #stackTops: (Entry | undefined)[] = []
+  #stackedCount = 0
   readonly #byMember = new Map<Address, readonly Entry[]>()
   readonly #sizeBytes: (update: MemberUpdate) => number
   readonly #refusals: Refusals
@@ -48,13 +48,13 @@ export class Dissemination {
   }
 
   add(update: MemberUpdate): void {
-    for (const known of this.#byMember.get(update.member) ?? []) {
+    for (const queued of this.#byMember.get(update.member) ?? []) {
       const isOtherReporter =
-        known.update.status === 'suspect' &&
+        queued.update.status === 'suspect' &&
         update.status === 'suspect' &&
-        known.update.by !== update.by &&
-        !supersedes(update, known.update)
-      if (!isOtherReporter) this.#drop(known)
+        queued.update.by !== update.by &&
+        !supersedes(update, queued.update)
+      if (!isOtherReporter) this.#drop(queued)
     }
     if (LIMITS.news <= this.#size) this.#evict()
     const sizeBytes = this.#sizeBytes(update)
@@ -62,26 +62,26 @@ export class Dissemination {
     this.#byMember.set(update.member, [...(this.#byMember.get(update.member) ?? []), entry])
     this.#size++
     this.#push(entry)
-    if (2 * this.#size + SWEEP_THRESHOLD < this.#stacked) this.#sweep()
+    if (2 * this.#size + SWEEP_THRESHOLD < this.#stackedCount) this.#sweep()
   }
 
   /** Takes as many updates as fit into `budgetBytes`, and drops those that thereby reach `transmitsMax`. */
   take(budgetBytes: number, transmitsMax: number): MemberUpdate[] {
     let taken: Entry | undefined
     let count = 0
-    let leftBytes = budgetBytes
-    let tooLong = 0
-    for (let transmits = 0; transmits < this.#tops.length; transmits++) {
+    let remainingBytes = budgetBytes
+    let oversizedCount = 0
+    for (let transmits = 0; transmits < this.#stackTops.length; transmits++) {
       let skipped: Entry | undefined
-      while (tooLong < TOO_LONG_MAX) {
+      while (oversizedCount < OVERSIZED_MAX) {
         const entry = this.#pop(transmits)
         if (entry === undefined) break
-        if (leftBytes < entry.sizeBytes) {
+        if (remainingBytes < entry.sizeBytes) {
           entry.below = skipped
           skipped = entry
-          tooLong++
+          oversizedCount++
         } else {
-          leftBytes -= entry.sizeBytes
+          remainingBytes -= entry.sizeBytes
           count++
           entry.below = taken
           taken = entry
@@ -111,18 +111,18 @@ export class Dissemination {
   }
 
   #push(entry: Entry): void {
-    while (this.#tops.length <= entry.transmits) this.#tops.push(undefined)
-    entry.below = this.#tops[entry.transmits]
-    this.#tops[entry.transmits] = entry
-    this.#stacked++
+    while (this.#stackTops.length <= entry.transmits) this.#stackTops.push(undefined)
+    entry.below = this.#stackTops[entry.transmits]
+    this.#stackTops[entry.transmits] = entry
+    this.#stackedCount++
   }
 
   /** Removes and returns the newest live entry with this transmit count. */
   #pop(transmits: number): Entry | undefined {
-    let entry = this.#tops[transmits]
+    let entry = this.#stackTops[transmits]
     while (entry !== undefined) {
-      this.#tops[transmits] = entry.below
-      this.#stacked--
+      this.#stackTops[transmits] = entry.below
+      this.#stackedCount--
       if (entry.live) return entry
       entry = entry.below
     }
@@ -130,7 +130,7 @@ export class Dissemination {
   }
 
   #sweep(): void {
-    for (const transmits of this.#tops.keys()) {
+    for (const transmits of this.#stackTops.keys()) {
       let kept: Entry | undefined
       for (let entry = this.#pop(transmits); entry !== undefined; entry = this.#pop(transmits)) {
         entry.below = kept
@@ -141,7 +141,7 @@ export class Dissemination {
   }
 
   #evict(): void {
-    for (let transmits = this.#tops.length - 1; 0 <= transmits; transmits--) {
+    for (let transmits = this.#stackTops.length - 1; 0 <= transmits; transmits--) {
       const entry = this.#pop(transmits)
       if (entry === undefined) continue
       this.#drop(entry)
@@ -154,8 +154,8 @@ export class Dissemination {
     entry.live = false
     this.#size--
     const { member } = entry.update
-    const left = (this.#byMember.get(member) ?? []).filter((other) => other !== entry)
-    if (left.length === 0) this.#byMember.delete(member)
-    else this.#byMember.set(member, left)
+    const remainingEntries = (this.#byMember.get(member) ?? []).filter((other) => other !== entry)
+    if (remainingEntries.length === 0) this.#byMember.delete(member)
+    else this.#byMember.set(member, remainingEntries)
   }
 }

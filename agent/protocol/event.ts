@@ -130,7 +130,7 @@ export type SuspicionEvent = {
   readonly accusers: readonly SuspicionReport[]
 }
 
-/** What followed the timeout of a suspicion, reported when the suspicion is over. */
+/** A stage that followed a suspicion's timeout: the pause grace or the witness check. Reported when the suspicion ends. */
 export type SuspicionStageEvent = {
   readonly kind: 'suspicion-stage'
   readonly stage: 'pause-grace' | 'witness-check'

@@ -38,7 +38,7 @@ export class Gossiping {
   readonly #queries: StatusQueries
   #timer: Timer<Deadline> | undefined
   /** When the last tick was. */
-  #tickedMs = Number.NEGATIVE_INFINITY
+  #lastTickMs = Number.NEGATIVE_INFINITY
   #leaving = false
 
   constructor(core: Core, membership: Membership, messenger: Messenger, queries: StatusQueries) {
@@ -56,19 +56,20 @@ export class Gossiping {
     if (this.#core.broadcasts.size === 0 || this.#timer?.live) return
     const intervalMs = this.#intervalMs()
     if (intervalMs === 0 || this.#membership.list.activeCount === 1) return
-    const dueMs = Math.max(nowMs, this.#tickedMs + intervalMs)
+    const dueMs = Math.max(nowMs, this.#lastTickMs + intervalMs)
     this.#timer = this.#core.timers.schedule(dueMs, TICK)
   }
 
   tick(nowMs: number): void {
-    this.#tickedMs = nowMs
+    this.#lastTickMs = nowMs
     const { broadcasts, config } = this.#core
     const { list } = this.#membership
     if (this.#shouldQueryDead()) this.#queries.askGone(nowMs, isVerifiedDead)
-    const isNew = list.gossipTargetCount < Math.min(VERIFIED_MIN, list.activeCount - 1)
-    const fanout = isNew ? Math.ceil(config.gossipFanout / 2) : config.gossipFanout
+    const hasFewVerifiedPeers =
+      list.gossipTargetCount < Math.min(VERIFIED_MIN, list.activeCount - 1)
+    const fanout = hasFewVerifiedPeers ? Math.ceil(config.gossipFanout / 2) : config.gossipFanout
     const targets = list.nextGossipTargets(fanout)
-    if (isNew) this.#introduce(config.gossipFanout - targets.length)
+    if (hasFewVerifiedPeers) this.#introduce(config.gossipFanout - targets.length)
     for (const target of targets) {
       if (broadcasts.size === 0) return
       this.#messenger.gossip(target)
@@ -90,8 +91,8 @@ export class Gossiping {
 
   #shouldQueryDead(): boolean {
     const { counts, activeCount } = this.#membership.list
-    const share = (QUERIES_PER_DEAD_MEMBER * counts.dead) / activeCount
-    return 0 < share && (1 <= share || this.#core.random() < share)
+    const probability = (QUERIES_PER_DEAD_MEMBER * counts.dead) / activeCount
+    return 0 < probability && (1 <= probability || this.#core.random() < probability)
   }
 
   #introduce(count: number): void {

@@ -69,7 +69,7 @@ export type Effect =
       /** After a refusal, find out whether the UDP port is closed too. */
       readonly checksUdpPort: boolean
     }
-  /** Close the sockets of a TCP ping. Follows each one, at its deadline at the latest. */
+  /** Close the sockets of a TCP ping. Every `tcp-ping` is followed by this effect, at its deadline at the latest. */
   | { readonly kind: 'tcp-ping-end'; readonly id: number }
   | { readonly kind: 'report'; readonly event: ProtocolEvent }
   /** The agent is done: close the sockets. */

@@ -35,27 +35,27 @@ export class KeyedOrder {
   next(): number {
     if (this.#turn === this.size) this.begin()
     let number = this.#turn++
-    do number = this.#permuted(number)
+    do number = this.#permute(number)
     while (this.size <= number)
     return number
   }
 
-  #permuted(number: number): number {
+  #permute(number: number): number {
     const bits = this.#halfBits
     const mask = (1 << bits) - 1
     let left = number >>> bits
     let right = number & mask
     for (let round = 1; round <= FEISTEL_ROUNDS; round++) {
-      const other = left ^ (mixed(right + (round << bits), this.#key) & mask)
+      const nextRight = left ^ (keyedHash(right + (round << bits), this.#key) & mask)
       left = right
-      right = other
+      right = nextRight
     }
     return (left << bits) | right
   }
 }
 
 /** Hashes a value with a key, in the manner of MurmurHash3's finalizer. */
-function mixed(value: number, key: number): number {
+function keyedHash(value: number, key: number): number {
   let bits = Math.imul(value ^ key, 0x85ebca6b)
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35)
   return bits ^ (bits >>> 16)

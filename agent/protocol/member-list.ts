@@ -10,9 +10,9 @@ import { expandState, type SyncedState } from './roster.ts'
 import { RoundRobin } from './round-robin.ts'
 
 /** Random draws per wanted member before falling back to a full scan. Most filters match most members. */
-const TRIES = 8
-/** The number of reaped addresses to keep. Reaching one of them is enough to rediscover the rest. */
-const FORMER_MAX = 64
+const DRAWS_PER_MEMBER = 8
+/** The number of reaped addresses to keep. Reaching one of them is enough to rediscover the whole cluster. */
+const REAPED_ADDRESSES_MAX = 64
 
 export class MemberList {
   readonly #byAddress = new Map<Address, Member>()
@@ -20,7 +20,7 @@ export class MemberList {
   /** Members that are dead or have left. */
   readonly #gone = new Set<Member>()
   /** The addresses of the most recently reaped members that were verified and dead. */
-  readonly #former = new Set<Address>()
+  readonly #reapedAddresses = new Set<Address>()
   /** The probe order of the active members. */
   protected readonly targets: RoundRobin
   /** The gossip order of the active, verified members. It is independent of the probe order. */
@@ -46,7 +46,7 @@ export class MemberList {
   }
 
   get former(): ReadonlySet<Address> {
-    return this.#former
+    return this.#reapedAddresses
   }
 
   /** The list as it is sent in a state sync. */
@@ -113,9 +113,10 @@ export class MemberList {
     this.#gone.delete(member)
     this.#removeFromOrders(member)
     if (!isVerifiedDead(member)) return
-    this.#former.add(member.address)
-    const [oldest] = this.#former
-    if (oldest !== undefined && FORMER_MAX < this.#former.size) this.#former.delete(oldest)
+    this.#reapedAddresses.add(member.address)
+    const [oldest] = this.#reapedAddresses
+    if (oldest !== undefined && REAPED_ADDRESSES_MAX < this.#reapedAddresses.size)
+      this.#reapedAddresses.delete(oldest)
   }
 
   /** The next member to probe, or undefined when there is none. */
@@ -126,36 +127,36 @@ export class MemberList {
   /** The next `count` distinct gossip targets, or fewer if there are not enough. */
   nextGossipTargets(count: number): Member[] {
     const gossipTargets = new Array<Member>(Math.min(count, this.gossipTargetCount))
-    for (let found = 0; found < gossipTargets.length; ) {
+    for (let filled = 0; filled < gossipTargets.length; ) {
       const next = this.nextGossipTarget() as Member
-      if (!gossipTargets.includes(next)) gossipTargets[found++] = next
+      if (!gossipTargets.includes(next)) gossipTargets[filled++] = next
     }
     return gossipTargets
   }
 
-  /** Up to `count` random active members for which `passes` returns true. */
-  choose(count: number, passes: (member: Member) => boolean): Member[] {
+  /** Up to `count` random active members for which `filter` returns true. */
+  choose(count: number, filter: (member: Member) => boolean): Member[] {
     const chosen = new Set<Member>()
-    for (let tries = 0; tries < TRIES * count && chosen.size < count; tries++) {
+    for (let tries = 0; tries < DRAWS_PER_MEMBER * count && chosen.size < count; tries++) {
       const member = this.anyActive()
-      if (member !== undefined && passes(member)) chosen.add(member)
+      if (member !== undefined && filter(member)) chosen.add(member)
     }
     if (chosen.size === count) return [...chosen]
-    const others = this.active().filter((member) => !chosen.has(member) && passes(member))
-    return [...chosen, ...sample(others, count - chosen.size, this.random)]
+    const candidates = this.active().filter((member) => !chosen.has(member) && filter(member))
+    return [...chosen, ...sample(candidates, count - chosen.size, this.random)]
   }
 
-  /** A random dead or departed member for which `passes` returns true. */
-  chooseGone(passes: (member: Member) => boolean): Member | undefined {
+  /** A random dead or departed member for which `filter` returns true. */
+  chooseGone(filter: (member: Member) => boolean): Member | undefined {
     return this.#gone.size === 0
       ? undefined
-      : sample([...this.#gone].filter(passes), 1, this.random)[0]
+      : sample([...this.#gone].filter(filter), 1, this.random)[0]
   }
 
   /** Adds a member to the index and the round-robin orders. The caller has already counted it. */
   protected insert(member: Member): void {
     this.#byAddress.set(member.address, member)
-    this.#former.delete(member.address)
+    this.#reapedAddresses.delete(member.address)
     this.targets.add(member)
     if (member.isVerified) this.gossipTargets.add(member)
   }

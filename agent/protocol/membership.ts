@@ -21,11 +21,11 @@ import { secondHandDelayMs, suspicionTimeoutMs } from './suspicion-timeout.ts'
 export type UpdateSource = 'gossip' | 'exchange' | 'join' | 'answer'
 
 /** Whether the update suspects a member that is already suspect at the same incarnation. */
-function isSameSuspicion(update: MemberUpdate, known: Member): boolean {
+function isSameSuspicion(update: MemberUpdate, knownMember: Member): boolean {
   return (
     update.status === 'suspect' &&
-    known.status === 'suspect' &&
-    known.incarnation === update.incarnation
+    knownMember.status === 'suspect' &&
+    knownMember.incarnation === update.incarnation
   )
 }
 
@@ -87,12 +87,12 @@ export class Membership {
   }
 
   /** Whether receiving this update would change nothing. */
-  isOld(update: MemberUpdate, known: Member): boolean {
-    if (supersedes(update, known)) return false
+  isOld(update: MemberUpdate, knownMember: Member): boolean {
+    if (supersedes(update, knownMember)) return false
     if (update.status === 'alive' || update.status === 'left') return true
-    return isSameSuspicion(update, known)
-      ? this.#isRedundantReport(known, update.by)
-      : !needsCorrection(known)
+    return isSameSuspicion(update, knownMember)
+      ? this.#isRedundantReport(knownMember, update.by)
+      : !needsCorrection(knownMember)
   }
 
   /** Records a message from `from`. Returns whether it is a known member that was unverified until now. */
@@ -113,8 +113,8 @@ export class Membership {
     evidence: Omit<SuspicionReport, 'by' | 'evidence'>,
     port?: PortState,
   ): void {
-    const known = this.list.get(member)
-    if (known?.incarnation !== incarnation || known.reapTimer !== undefined) return
+    const knownMember = this.list.get(member)
+    if (knownMember?.incarnation !== incarnation || knownMember.reapTimer !== undefined) return
     const { self } = this.#core
     const update = {
       member,
@@ -123,8 +123,8 @@ export class Membership {
       by: self,
     } as const
     const report: SuspicionReport = { ...evidence, by: self, evidence: 'probe' }
-    if (known.status === 'suspect') this.#confirm(known, update, report)
-    else this.#suspect(known, update, report, 'probe-failed')
+    if (knownMember.status === 'suspect') this.#confirm(knownMember, update, report)
+    else this.#suspect(knownMember, update, report, 'probe-failed')
     const suspect = this.list.get(member)
     if (suspect?.suspicion === undefined) return
     const { suspicion } = suspect
@@ -226,10 +226,15 @@ export class Membership {
     this.#core.broadcasts.add(asUpdate(member))
   }
 
-  #suspect(known: Member, update: MemberUpdate, report: SuspicionReport, why: MemberReason): void {
-    this.#endSuspicion(known, 'superseded', report.atMs)
-    this.#cancelReap(known)
-    const member = this.list.setStatus(known, 'suspect', update.incarnation)
+  #suspect(
+    knownMember: Member,
+    update: MemberUpdate,
+    report: SuspicionReport,
+    why: MemberReason,
+  ): void {
+    this.#endSuspicion(knownMember, 'superseded', report.atMs)
+    this.#cancelReap(knownMember)
+    const member = this.list.setStatus(knownMember, 'suspect', update.incarnation)
     member.suspicion = new Suspicion(report)
     this.#scheduleSuspicion(member, report.atMs)
     this.#core.counters.suspicionsStarted++
@@ -248,31 +253,41 @@ export class Membership {
   #isRedundantReport({ address, suspicion }: Member, reporter: Address | undefined): boolean {
     if (suspicion === undefined || reporter === address) return true
     // This many confirmations already reduce the timeout to its minimum.
-    const isEnough = this.#core.config.confirmationCount <= suspicion.confirmations
-    return isEnough || suspicion.hasReporter(reporter)
+    const hasEnoughConfirmations = this.#core.config.confirmationCount <= suspicion.confirmations
+    return hasEnoughConfirmations || suspicion.hasReporter(reporter)
   }
 
-  #revive(update: MemberUpdate, known: Member, sourceReason: MemberReason, nowMs: number): void {
-    const before = known.status
-    this.#endSuspicion(known, 'refuted', nowMs)
-    this.#cancelReap(known)
-    const member = this.list.setStatus(known, 'alive', update.incarnation)
+  #revive(
+    update: MemberUpdate,
+    knownMember: Member,
+    sourceReason: MemberReason,
+    nowMs: number,
+  ): void {
+    const previousStatus = knownMember.status
+    this.#endSuspicion(knownMember, 'refuted', nowMs)
+    this.#cancelReap(knownMember)
+    const member = this.list.setStatus(knownMember, 'alive', update.incarnation)
     member.metadata = update.metadata
-    const why = before === 'suspect' ? 'refuted' : before === 'alive' ? sourceReason : 'joined'
+    const why =
+      previousStatus === 'suspect'
+        ? 'refuted'
+        : previousStatus === 'alive'
+          ? sourceReason
+          : 'joined'
     this.#reportChange(member, why, undefined, nowMs)
     this.#core.broadcasts.add(update)
   }
 
   #declareGone(
     update: MemberUpdate,
-    known: Member,
+    knownMember: Member,
     why: MemberReason,
     nowMs: number,
     scope?: 'locally',
   ): void {
-    this.#endSuspicion(known, update.status === 'dead' ? 'confirmed' : 'superseded', nowMs)
-    this.#cancelReap(known)
-    const member = this.list.setStatus(known, update.status, update.incarnation)
+    this.#endSuspicion(knownMember, update.status === 'dead' ? 'confirmed' : 'superseded', nowMs)
+    this.#cancelReap(knownMember)
+    const member = this.list.setStatus(knownMember, update.status, update.incarnation)
     member.reapTimer = this.#core.timers.schedule(nowMs + this.#core.config.reapMs, {
       kind: 'reap',
       member: member.address,
@@ -292,7 +307,7 @@ export class Membership {
     suspicion.graceFromMs = cycle !== undefined && 0 < graceMs ? dueMs : undefined
     if (cycle === undefined) dueMs += secondHandDelayMs(config)
     else dueMs = port === 'closed' ? nowMs : dueMs + graceMs
-    // A running witness check keeps its pace, unless there is now a reason to wait.
+    // A running witness check is left undisturbed, unless the suspect has just been granted a pause grace period.
     const isGraceDue = 0 < graceMs && nowMs < dueMs
     if (suspicion.check !== undefined && !isGraceDue) return
     suspicion.check = undefined

@@ -42,9 +42,11 @@ export class Messenger {
   /** Sends only this agent's own status. Metadata that does not fit is omitted, and spreads through gossip. */
   introduce(to: Address, bare: BareMessage): void {
     const { updateSizeBytes } = this.#core
-    const own = this.#membership.own.update
-    const { metadata: _, ...brief } = own
-    const updates = [updateSizeBytes(own) <= ANSWER_UPDATE_BYTES_MAX ? own : brief]
+    const ownStatus = this.#membership.own.update
+    const { metadata: _, ...withoutMetadata } = ownStatus
+    const updates = [
+      updateSizeBytes(ownStatus) <= ANSWER_UPDATE_BYTES_MAX ? ownStatus : withoutMetadata,
+    ]
     this.#core.effect({ kind: 'send', to, message: { ...bare, updates } })
   }
 
@@ -56,14 +58,14 @@ export class Messenger {
 
   #updatesFor(to: Member | undefined, updateBytesMax: number): MemberUpdate[] {
     const { config, broadcasts, updateSizeBytes } = this.#core
-    const first = this.#membership.updateToRefute(to)
+    const toRefute = this.#membership.updateToRefute(to)
     // An unverified member may not exist, and its address may belong to an unrelated service.
-    const piggybacks = 0 < broadcasts.size && to?.isVerified === true
-    if (!piggybacks) return first === undefined ? [] : [first]
+    const canPiggyback = 0 < broadcasts.size && to?.isVerified === true
+    if (!canPiggyback) return toRefute === undefined ? [] : [toRefute]
     const budgetBytes = Math.min(updateBytesMax, config.datagramBytesMax - MESSAGE_BYTES_MAX_BARE)
-    const firstBytes = first === undefined ? 0 : updateSizeBytes(first)
-    const rest = broadcasts.take(budgetBytes - firstBytes, this.#transmitsMax())
-    return first === undefined ? rest : [first, ...rest]
+    const toRefuteBytes = toRefute === undefined ? 0 : updateSizeBytes(toRefute)
+    const queuedUpdates = broadcasts.take(budgetBytes - toRefuteBytes, this.#transmitsMax())
+    return toRefute === undefined ? queuedUpdates : [toRefute, ...queuedUpdates]
   }
 
   /** The retransmit limit of an update: factor · ceil(log10(n + 1)), as in memberlist. */

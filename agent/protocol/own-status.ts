@@ -71,7 +71,7 @@ export class OwnStatus {
     const isOld = update.incarnation < this.#incarnation
     if (!isOld && areFarApart(update, this.update)) this.#core.refusals.count('incarnations')
     // This agent has already refuted the update, but the sender missed the refutation.
-    const isMissed = isOld && update.status !== 'alive'
-    if (isMissed && !this.#core.broadcasts.has(this.#core.self)) this.announce()
+    const wasRefutationMissed = isOld && update.status !== 'alive'
+    if (wasRefutationMissed && !this.#core.broadcasts.has(this.#core.self)) this.announce()
   }
 }

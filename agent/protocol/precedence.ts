@@ -2,8 +2,8 @@
  * Decides which of two updates about a member takes precedence. Only the member increments its incarnation, so a
  * higher one refutes a suspicion or a death (SWIM paper, §4.2, where death is final). But a forged "dead" with the
  * highest possible incarnation could never be refuted. An update therefore counts only if its incarnation is close
- * to the known one; otherwise the member is queried directly (see `update-filter.ts`). This also lets incarnations wrap to
- * 0.
+ * to the known incarnation; otherwise the member is queried directly (see `update-filter.ts`). This rule also lets
+ * incarnations wrap around to 0.
  */
 import { LIMITS } from './limits.ts'
 import type { MemberUpdate, Status } from './message.ts'

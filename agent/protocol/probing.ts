@@ -50,7 +50,7 @@ type Probe = {
 }
 
 /** The number of finished cycles that are kept in order to measure the RTT of late acks. */
-const CLOSED_MAX = 256
+const FINISHED_CYCLES_MAX = 256
 
 const CYCLE: Deadline = { kind: 'probe-cycle' }
 
@@ -61,11 +61,11 @@ export class Probing {
   readonly #queries: StatusQueries
   readonly #tcpPings: TcpPings
   /** Cycles whose second deadline has not come, by sequence number. */
-  readonly #open = new Map<number, Probe>()
+  readonly #openCycles = new Map<number, Probe>()
   /** Cycles that are over and may still get an answer, by sequence number, the oldest first. */
-  readonly #closed = new Map<number, Probe>()
+  readonly #finishedCycles = new Map<number, Probe>()
   /** Members that were alive while their ports seemed closed: a firewall rejects this agent's packets to them. */
-  readonly #rejecting = new WeakSet<Member>()
+  readonly #firewalledMembers = new WeakSet<Member>()
   #cycle = 0
   /** When the next cycle is due. */
   #intendedMs = 0
@@ -87,13 +87,13 @@ export class Probing {
 
   /** Whether no probe cycle is open. */
   get isIdle(): boolean {
-    return this.#open.size === 0
+    return this.#openCycles.size === 0
   }
 
   /** Cycles that wait for an ack. */
   get inFlight(): number {
     let count = 0
-    for (const probe of this.#open.values()) if (probe.ack === undefined) count++
+    for (const probe of this.#openCycles.values()) if (probe.ack === undefined) count++
     return count
   }
 
@@ -105,10 +105,10 @@ export class Probing {
     this.#schedule(nowMs + this.#core.random() * this.#core.config.probeIntervalMs)
   }
 
-  /** Starts no more cycles. Those that have their ack are reported now, the others when they end. */
+  /** Starts no more cycles. Cycles that have been acked are reported now, and the remaining cycles when they end. */
   stop(nowMs: number): void {
     this.#core.timers.cancel(this.#timer)
-    for (const probe of this.#open.values()) {
+    for (const probe of this.#openCycles.values()) {
       if (probe.ack !== undefined) this.deadlineReached(probe.sequence, nowMs)
     }
   }
@@ -131,14 +131,14 @@ export class Probing {
 
   /** Records a ping's actual send time. Returns whether the ping belongs to an open probe cycle. */
   sent(sequence: number, atMs: number): boolean {
-    const probe = this.#open.get(sequence)
+    const probe = this.#openCycles.get(sequence)
     if (probe === undefined) return false
     probe.sentMs = atMs
     return true
   }
 
   timedOut(sequence: number, nowMs: number): void {
-    const probe = this.#open.get(sequence)
+    const probe = this.#openCycles.get(sequence)
     if (probe === undefined) return
     const { config, timers } = this.#core
     probe.timer = timers.schedule(probe.deadlineMs, { kind: 'probe-deadline', sequence })
@@ -156,31 +156,31 @@ export class Probing {
   }
 
   deadlineReached(sequence: number, nowMs: number): void {
-    const probe = this.#open.get(sequence)
+    const probe = this.#openCycles.get(sequence)
     if (probe === undefined) return
-    this.#open.delete(sequence)
+    this.#openCycles.delete(sequence)
     this.#core.timers.cancel(probe.timer)
-    this.#remember(probe)
+    this.#keepForLateAck(probe)
     if (probe.ack === undefined) this.#fail(probe, nowMs)
-    else if (probe.tcp?.result === 'port-closed') this.#markRejecting(probe.target, true)
+    else if (probe.tcp?.result === 'port-closed') this.#setFirewalled(probe.target, true)
     this.#report(probe, nowMs)
   }
 
   /** Returns whether the ack answers a probe cycle of this agent. */
   acked(from: Address, sequence: number, arrival: Arrival | undefined, nowMs: number): boolean {
-    const probe = this.#open.get(sequence) ?? this.#closed.get(sequence)
+    const probe = this.#openCycles.get(sequence) ?? this.#finishedCycles.get(sequence)
     if (probe === undefined) return false
     const relay = probe.relays.find((attempt) => attempt.relay === from && attempt.answer !== 'ack')
     if (relay !== undefined && from !== probe.target) {
       relay.answer = 'ack'
       relay.answeredMs = nowMs
-      if (probe.ack === undefined && this.#open.has(sequence)) {
+      if (probe.ack === undefined && this.#openCycles.has(sequence)) {
         this.#succeed(probe, { atMs: nowMs, outcome: 'acked-indirect', arrival: undefined })
       }
       return true
     }
     if (from !== probe.target) return false
-    if (probe.ack === undefined && this.#open.has(sequence)) {
+    if (probe.ack === undefined && this.#openCycles.has(sequence)) {
       this.#succeed(probe, { atMs: nowMs, outcome: 'acked', arrival })
     } else if (probe.ack?.outcome === 'acked') return false
     else this.#reportLateAck(probe, nowMs)
@@ -189,7 +189,7 @@ export class Probing {
 
   /** Returns whether the nack answers a request of this agent. */
   nacked(from: Address, sequence: number, nowMs: number): boolean {
-    const probe = this.#open.get(sequence) ?? this.#closed.get(sequence)
+    const probe = this.#openCycles.get(sequence) ?? this.#finishedCycles.get(sequence)
     const relay = probe?.relays.find((attempt) => attempt.relay === from && !attempt.answer)
     if (relay === undefined) return false
     relay.answer = 'nack'
@@ -199,24 +199,24 @@ export class Probing {
   }
 
   #applyTcpResult(probe: Probe, nowMs: number): void {
-    if (probe.ack !== undefined || !this.#open.has(probe.sequence)) return
+    if (probe.ack !== undefined || !this.#openCycles.has(probe.sequence)) return
     if (probe.tcp?.result === 'ack') {
       this.#succeed(probe, { atMs: nowMs, outcome: 'acked-indirect', arrival: undefined })
-    } else if (this.#portOf(probe) === 'closed') this.deadlineReached(probe.sequence, nowMs)
+    } else if (this.#portState(probe) === 'closed') this.deadlineReached(probe.sequence, nowMs)
   }
 
-  #portOf({ target, tcp, relays }: Probe): PortState | undefined {
+  #portState({ target, tcp, relays }: Probe): PortState | undefined {
     if (tcp?.connectedMs !== undefined) return 'open'
     const isClosed = tcp?.result === 'port-closed' && relays.some(({ answer }) => answer === 'nack')
     const member = isClosed ? this.#membership.list.get(target) : undefined
-    return member === undefined || this.#rejecting.has(member) ? undefined : 'closed'
+    return member === undefined || this.#firewalledMembers.has(member) ? undefined : 'closed'
   }
 
-  #markRejecting(target: Address, isRejecting: boolean): void {
+  #setFirewalled(target: Address, isFirewalled: boolean): void {
     const member = this.#membership.list.get(target)
     if (member === undefined) return
-    if (isRejecting) this.#rejecting.add(member)
-    else this.#rejecting.delete(member)
+    if (isFirewalled) this.#firewalledMembers.add(member)
+    else this.#firewalledMembers.delete(member)
   }
 
   #schedule(atMs: number): void {
@@ -262,7 +262,7 @@ export class Probing {
       this.#succeed(probe, { atMs: ackMs, outcome: 'acked', arrival: undefined })
       return
     }
-    this.#open.set(sequence, probe)
+    this.#openCycles.set(sequence, probe)
     probe.timer = timers.schedule(timeoutMs, { kind: 'probe-timeout', sequence })
     const message = { kind: 'ping', sequence, ...(context && { context }) } as const
     this.#messenger.send(target.address, message, sequence)
@@ -275,9 +275,9 @@ export class Probing {
     untilMs: number,
   ): number | undefined {
     // While another cycle is open, this agent's state could change before the ack arrives.
-    const isFree = this.#open.size === 0 && this.#core.broadcasts.size === 0
-    const isPlain = isFree && status === 'alive' && isVerified
-    return isPlain ? this.#core.foresee?.(address, nowMs, untilMs) : undefined
+    const isAgentIdle = this.#openCycles.size === 0 && this.#core.broadcasts.size === 0
+    const isPredictable = isAgentIdle && status === 'alive' && isVerified
+    return isPredictable ? this.#core.foresee?.(address, nowMs, untilMs) : undefined
   }
 
   #askRelay(probe: Probe, relay: Address, nowMs: number): void {
@@ -295,23 +295,25 @@ export class Probing {
   #succeed(probe: Probe, ack: Ack): void {
     const { config, counters, timers } = this.#core
     probe.ack = ack
-    if (config.trustClosedPort && ack.outcome === 'acked') this.#markRejecting(probe.target, false)
+    if (config.trustClosedPort && ack.outcome === 'acked') this.#setFirewalled(probe.target, false)
     if (ack.outcome === 'acked') counters.probesAcked++
     else counters.probesAckedIndirect++
     this.#core.adjustHealth(-1, ack.atMs)
     if (0 < probe.relays.length) return
     timers.cancel(probe.timer)
-    this.#open.delete(probe.sequence)
+    this.#openCycles.delete(probe.sequence)
     this.#report(probe, ack.atMs)
   }
 
   #fail(probe: Probe, nowMs: number): void {
     const { config, counters } = this.#core
     counters.probesTimedOut++
-    const silent = config.nack ? probe.relays.filter((relay) => relay.answer === undefined) : []
-    const port = this.#portOf(probe)
+    const silentRelays = config.nack
+      ? probe.relays.filter((relay) => relay.answer === undefined)
+      : []
+    const port = this.#portState(probe)
     // A closed port explains the failure, and the cycle did not wait for the other relays.
-    if (port !== 'closed') this.#core.adjustHealth(1 + silent.length, nowMs)
+    if (port !== 'closed') this.#core.adjustHealth(1 + silentRelays.length, nowMs)
     this.#membership.probeFailed(
       probe.target,
       probe.incarnation,
@@ -326,7 +328,7 @@ export class Probing {
 
   #reportLateAck(probe: Probe, nowMs: number): void {
     this.#core.counters.acksLate++
-    this.#closed.delete(probe.sequence)
+    this.#finishedCycles.delete(probe.sequence)
     this.#core.report({
       kind: 'late-ack',
       cycle: probe.cycle,
@@ -337,11 +339,11 @@ export class Probing {
     })
   }
 
-  #remember(probe: Probe): void {
-    this.#closed.set(probe.sequence, probe)
-    if (this.#closed.size <= CLOSED_MAX) return
-    const [oldest] = this.#closed.keys()
-    if (oldest !== undefined) this.#closed.delete(oldest)
+  #keepForLateAck(probe: Probe): void {
+    this.#finishedCycles.set(probe.sequence, probe)
+    if (this.#finishedCycles.size <= FINISHED_CYCLES_MAX) return
+    const [oldest] = this.#finishedCycles.keys()
+    if (oldest !== undefined) this.#finishedCycles.delete(oldest)
   }
 
   #report(probe: Probe, nowMs: number): void {

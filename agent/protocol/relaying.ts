@@ -40,8 +40,8 @@ export class Relaying {
   readonly #core: Core
   readonly #membership: Membership
   readonly #messenger: Messenger
-  /** By this agent's own sequence number. */
-  readonly #open = new Map<number, RelayedPing>()
+  /** The relayed pings, keyed by this agent's own sequence number. */
+  readonly #inFlight = new Map<number, RelayedPing>()
 
   constructor(core: Core, membership: Membership, messenger: Messenger) {
     this.#core = core
@@ -51,7 +51,7 @@ export class Relaying {
 
   /** Whether no indirect probe is in flight. */
   get isIdle(): boolean {
-    return this.#open.size === 0
+    return this.#inFlight.size === 0
   }
 
   /**
@@ -72,7 +72,7 @@ export class Relaying {
     }
     const ownSequence = this.#core.nextSequence()
     const spanId = context && randomHex(16, random)
-    this.#open.set(ownSequence, {
+    this.#inFlight.set(ownSequence, {
       requester,
       sequence,
       target,
@@ -102,7 +102,7 @@ export class Relaying {
   }
 
   sent(ownSequence: number, atMs: number): boolean {
-    const relayed = this.#open.get(ownSequence)
+    const relayed = this.#inFlight.get(ownSequence)
     if (relayed === undefined) return false
     relayed.sentMs = atMs
     return true
@@ -110,7 +110,7 @@ export class Relaying {
 
   /** Returns whether the ack answers a relayed ping; it is then passed on. */
   acked(from: Address, ownSequence: number, nowMs: number): boolean {
-    const relayed = this.#open.get(ownSequence)
+    const relayed = this.#inFlight.get(ownSequence)
     if (relayed === undefined || relayed.target !== from) return false
     this.#messenger.answer(relayed.requester, { kind: 'ack', sequence: relayed.sequence })
     this.#close(ownSequence, relayed, nowMs, nowMs)
@@ -118,14 +118,14 @@ export class Relaying {
   }
 
   timedOut(ownSequence: number, nowMs: number): void {
-    const relayed = this.#open.get(ownSequence)
+    const relayed = this.#inFlight.get(ownSequence)
     if (relayed === undefined || !this.#core.config.nack) return
     relayed.nackMs = nowMs
     this.#messenger.answer(relayed.requester, { kind: 'nack', sequence: relayed.sequence })
   }
 
   deadlineReached(ownSequence: number, nowMs: number): void {
-    const relayed = this.#open.get(ownSequence)
+    const relayed = this.#inFlight.get(ownSequence)
     if (relayed !== undefined) this.#close(ownSequence, relayed, nowMs, undefined)
   }
 
@@ -133,7 +133,7 @@ export class Relaying {
     const member = this.#membership.list.get(target)
     if (member === undefined) return false
     const { refusals } = this.#core
-    if (LIMITS.relays <= this.#open.size) refusals.count('relays')
+    if (LIMITS.relays <= this.#inFlight.size) refusals.count('relays')
     else if (member.isVerified || member.unverifiedSends++ < LIMITS.unheard) return true
     else refusals.count('unheard')
     return false
@@ -146,7 +146,7 @@ export class Relaying {
     ackMs: number | undefined,
   ): void {
     const { requester, target, receivedMs, sentMs, nackMs, context, spanId } = relayed
-    this.#open.delete(ownSequence)
+    this.#inFlight.delete(ownSequence)
     this.#core.timers.cancel(relayed.timeout)
     this.#core.timers.cancel(relayed.deadline)
     this.#core.report({

@@ -1,6 +1,7 @@
 /**
- * The member list of a simulated agent, which stores only its differences from the shared roster. Unchanged members
- * are probed and gossiped to in a computed order. When a member's status changes, it is copied into the ordinary list.
+ * The member list of a simulated agent. To save memory, it stores only its differences from the roster that all agents
+ * share. A member whose status changes is copied into the base class, `MemberList`, which keeps its own probe and
+ * gossip orders. The unchanged members stay in the roster, and their orders are computed instead of stored.
  */
 
 import { KeyedOrder } from './keyed-order.ts'
@@ -15,16 +16,16 @@ export class RosterMemberList extends MemberList {
   readonly #roster: Roster
   /** This agent, and every member that has diverged from the roster, including those reaped since. */
   readonly #diverged: Set<Address>
-  readonly #targets: KeyedOrder
-  readonly #gossipTargets: KeyedOrder
+  readonly #rosterProbeOrder: KeyedOrder
+  readonly #rosterGossipOrder: KeyedOrder
 
   constructor(roster: Roster, self: Address, random: Random) {
     const { length } = roster.members
     super(random, length - 1)
     this.#roster = roster
     this.#diverged = new Set([self])
-    this.#targets = new KeyedOrder(length, random)
-    this.#gossipTargets = new KeyedOrder(length, random)
+    this.#rosterProbeOrder = new KeyedOrder(length, random)
+    this.#rosterGossipOrder = new KeyedOrder(length, random)
   }
 
   override get(address: Address): Member | undefined {
@@ -33,7 +34,7 @@ export class RosterMemberList extends MemberList {
   }
 
   override get gossipTargetCount(): number {
-    return super.gossipTargetCount + this.#unchanged
+    return super.gossipTargetCount + this.#unchangedCount
   }
 
   override setStatus(member: Member, status: Status, incarnation: number): Member {
@@ -41,7 +42,7 @@ export class RosterMemberList extends MemberList {
   }
 
   override nextTarget(): Member | undefined {
-    return this.#next(this.targets, this.#targets)
+    return this.#nextInterleaved(this.targets, this.#rosterProbeOrder)
   }
 
   override syncedState(): SyncedState {
@@ -51,7 +52,10 @@ export class RosterMemberList extends MemberList {
     }
   }
 
-  /** Skips members that are unchanged from the roster on both sides, because they would yield no update. */
+  /**
+   * Returns the members that the peer lists explicitly, and the roster entries of members that this agent has reaped but
+   * the peer holds unchanged. The peer's other unchanged members would change nothing here, and are skipped.
+   */
   override updatesFrom(synced: SyncedState): readonly MemberUpdate[] {
     const { members, others } = synced
     if (others?.roster !== this.#roster) return super.updatesFrom(synced)
@@ -62,14 +66,15 @@ export class RosterMemberList extends MemberList {
   }
 
   protected override nextGossipTarget(): Member | undefined {
-    return this.#next(this.gossipTargets, this.#gossipTargets)
+    return this.#nextInterleaved(this.gossipTargets, this.#rosterGossipOrder)
   }
 
   protected override anyActive(): Member | undefined {
     const { members } = this.#roster
-    const at = Math.floor(this.random() * (members.length + this.targets.size)) - members.length
-    if (0 <= at) return this.targets.members[at]
-    const member = members[at + members.length] as Member
+    // One draw covers the roster (negative indexes) and the stored members. A diverged roster entry is a failed draw.
+    const index = Math.floor(this.random() * (members.length + this.targets.size)) - members.length
+    if (0 <= index) return this.targets.members[index]
+    const member = members[index + members.length] as Member
     return this.#diverged.has(member.address) ? undefined : member
   }
 
@@ -78,7 +83,7 @@ export class RosterMemberList extends MemberList {
     return [...super.active(), ...fromRoster]
   }
 
-  get #unchanged(): number {
+  get #unchangedCount(): number {
     return this.#roster.members.length - this.#diverged.size
   }
 
@@ -86,24 +91,27 @@ export class RosterMemberList extends MemberList {
   #mutableCopy(member: Member): Member {
     if (this.#roster.get(member.address) !== member) return member
     this.#diverged.add(member.address)
-    const own = newMember(asUpdate(member))
-    own.isVerified = true
-    this.insert(own)
-    return own
+    const copy = newMember(asUpdate(member))
+    copy.isVerified = true
+    this.insert(copy)
+    return copy
   }
 
-  /** Interleaves the stored and the computed order. They begin rounds together, so each member has one turn a round. */
-  #next(own: RoundRobin, fromRoster: KeyedOrder): Member | undefined {
-    if (this.#unchanged === 0) return own.next()
+  /**
+   * Picks the next member from either the stored order or the roster's order, at random in proportion to their remaining
+   * turns. Both orders begin each round together, so every member has one turn per round.
+   */
+  #nextInterleaved(storedOrder: RoundRobin, rosterOrder: KeyedOrder): Member | undefined {
+    if (this.#unchangedCount === 0) return storedOrder.next()
     for (;;) {
-      const turns = own.left + fromRoster.left
-      if (turns === 0) {
-        own.begin()
-        fromRoster.begin()
-      } else if (0 < own.left && this.random() * turns < own.left) {
-        return own.next()
+      const turnsLeft = storedOrder.left + rosterOrder.left
+      if (turnsLeft === 0) {
+        storedOrder.begin()
+        rosterOrder.begin()
+      } else if (0 < storedOrder.left && this.random() * turnsLeft < storedOrder.left) {
+        return storedOrder.next()
       } else {
-        const member = this.#roster.members[fromRoster.next()] as Member
+        const member = this.#roster.members[rosterOrder.next()] as Member
         if (!this.#diverged.has(member.address)) return member
       }
     }

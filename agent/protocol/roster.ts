@@ -27,7 +27,7 @@ export class Roster {
 /** The member list sent in a state sync. */
 export type SyncedState = {
   readonly members: readonly MemberUpdate[]
-  /** All remaining members are as in the roster, except those in `apart`. */
+  /** The members not listed in `members` are as in the roster, except those in `apart`, which have diverged from it. */
   readonly others?: { readonly roster: Roster; readonly apart: ReadonlySet<Address> }
 }
 

@@ -7,12 +7,12 @@ import type { Member } from './member.ts'
 import type { Random } from './random-choice.ts'
 
 export class RoundRobin {
-  /** Members before `#next` have had their turn in this round. The rest are unordered. */
+  /** The members before `#nextIndex` have had their turn in this round. The remaining members are unordered. */
   readonly #members: Member[] = []
   /** The field of `Member` that holds its index in this order. */
   readonly #indexField: 'probeIndex' | 'gossipIndex'
   readonly #random: Random
-  #next = 0
+  #nextIndex = 0
 
   constructor(indexField: 'probeIndex' | 'gossipIndex', random: Random) {
     this.#indexField = indexField
@@ -25,7 +25,7 @@ export class RoundRobin {
 
   /** How many turns are left in this round. */
   get left(): number {
-    return this.#members.length - this.#next
+    return this.#members.length - this.#nextIndex
   }
 
   /** The members, in no particular order. */
@@ -35,19 +35,19 @@ export class RoundRobin {
 
   add(member: Member): void {
     if (0 <= member[this.#indexField]) return
-    const waitsForNextRound = this.#random() * (this.#members.length + 1) < this.#next
+    const waitsForNextRound = this.#random() * (this.#members.length + 1) < this.#nextIndex
     member[this.#indexField] = this.#members.length
     this.#members.push(member)
-    if (waitsForNextRound) this.#swap(this.#next++, this.#members.length - 1)
+    if (waitsForNextRound) this.#swap(this.#nextIndex++, this.#members.length - 1)
   }
 
   remove(member: Member): void {
     let index = member[this.#indexField]
     if (index < 0) return
-    if (index < this.#next) {
-      this.#next--
-      this.#swap(index, this.#next)
-      index = this.#next
+    if (index < this.#nextIndex) {
+      this.#nextIndex--
+      this.#swap(index, this.#nextIndex)
+      index = this.#nextIndex
     }
     this.#swap(index, this.#members.length - 1)
     this.#members.pop()
@@ -55,24 +55,27 @@ export class RoundRobin {
   }
 
   begin(): void {
-    this.#next = 0
+    this.#nextIndex = 0
   }
 
   /** The next member, or undefined if there are none. */
   next(): Member | undefined {
     const { length } = this.#members
     if (length === 0) return undefined
-    if (length <= this.#next) this.begin()
-    this.#swap(this.#next, this.#next + Math.floor(this.#random() * (length - this.#next)))
-    return this.#members[this.#next++]
+    if (length <= this.#nextIndex) this.begin()
+    this.#swap(
+      this.#nextIndex,
+      this.#nextIndex + Math.floor(this.#random() * (length - this.#nextIndex)),
+    )
+    return this.#members[this.#nextIndex++]
   }
 
-  #swap(one: number, other: number): void {
-    const first = this.#members[one] as Member
-    const second = this.#members[other] as Member
-    this.#members[one] = second
-    this.#members[other] = first
-    second[this.#indexField] = one
-    first[this.#indexField] = other
+  #swap(firstIndex: number, secondIndex: number): void {
+    const first = this.#members[firstIndex] as Member
+    const second = this.#members[secondIndex] as Member
+    this.#members[firstIndex] = second
+    this.#members[secondIndex] = first
+    second[this.#indexField] = firstIndex
+    first[this.#indexField] = secondIndex
   }
 }

@@ -25,7 +25,7 @@ export class StateSync {
   readonly #awaitingReply = new Set<Address>()
   #startedMs = 0
   #attempts = 0
-  #caughtUpMs = Number.NEGATIVE_INFINITY
+  #lastCatchUpMs = Number.NEGATIVE_INFINITY
 
   constructor(core: Core, membership: Membership, updateFilter: UpdateFilter) {
     this.#core = core
@@ -36,11 +36,11 @@ export class StateSync {
   start(nowMs: number): void {
     this.#startedMs = nowMs
     if (this.#membership.own.joined) {
-      this.#joined(undefined, nowMs)
+      this.#completeJoin(undefined, nowMs)
       return
     }
     this.#membership.own.announce()
-    if (this.#core.seeds.length === 0) this.#joined(undefined, nowMs)
+    if (this.#core.seeds.length === 0) this.#completeJoin(undefined, nowMs)
     else this.attemptJoin(nowMs)
   }
 
@@ -52,7 +52,7 @@ export class StateSync {
       this.#core.effect({ kind: 'stop', why: 'join-failed' })
       return
     }
-    for (const seed of seeds) this.#open(seed)
+    for (const seed of seeds) this.#startSync(seed)
     const growth = Math.min(2 ** this.#attempts, BACKOFF_GROWTH_MAX)
     this.#attempts++
     const backoffMs = config.joinBackoffMs * growth * (1 + JITTER * random())
@@ -65,9 +65,9 @@ export class StateSync {
       1,
       ({ status, isVerified }) => status === 'alive' && isVerified,
     )
-    if (peer !== undefined) this.#open(peer.address)
+    if (peer !== undefined) this.#startSync(peer.address)
     const reconnectTarget = this.#reconnectTarget()
-    if (reconnectTarget !== undefined) this.#open(reconnectTarget)
+    if (reconnectTarget !== undefined) this.#startSync(reconnectTarget)
     this.#scheduleAntiEntropy(nowMs, 1)
   }
 
@@ -77,10 +77,10 @@ export class StateSync {
    * with anti-entropy disabled might never converge. Runs at most once per probe interval.
    */
   catchUp(from: Address, nowMs: number): void {
-    const isSoon = nowMs - this.#caughtUpMs < this.#core.config.probeIntervalMs
-    if (isSoon || !this.#membership.own.joined) return
-    this.#caughtUpMs = nowMs
-    this.#open(from)
+    const isTooSoon = nowMs - this.#lastCatchUpMs < this.#core.config.probeIntervalMs
+    if (isTooSoon || !this.#membership.own.joined) return
+    this.#lastCatchUpMs = nowMs
+    this.#startSync(from)
   }
 
   requested(stream: number, from: Address, synced: SyncedState, nowMs: number): void {
@@ -104,7 +104,7 @@ export class StateSync {
     const isJoining = !this.#membership.own.joined
     this.#merge(from, synced, nowMs, isJoining)
     if (this.#awaitingReply.delete(from)) this.#updateFilter.answered(from, synced.members, nowMs)
-    if (isJoining) this.#joined(from, nowMs)
+    if (isJoining) this.#completeJoin(from, nowMs)
   }
 
   failed(peer: Address): void {
@@ -116,8 +116,8 @@ export class StateSync {
     const { list } = this.#membership
     const members = list.updatesFrom(synced)
     const membersMax = isJoining ? this.#core.membersMax : list.size + LIMITS.exchange
-    const tooMany = members.length - membersMax
-    if (0 < tooMany) this.#core.refusals.count('exchange', tooMany)
+    const excessCount = members.length - membersMax
+    if (0 < excessCount) this.#core.refusals.count('exchange', excessCount)
     for (const update of members.slice(0, membersMax)) {
       this.#updateFilter.receive(update, isJoining ? 'join' : 'exchange', from, nowMs)
     }
@@ -137,7 +137,7 @@ export class StateSync {
   }
 
   /** Starts a sync. An unverified peer gets only this agent's own entry, because its address may be forged. */
-  #open(peer: Address): void {
+  #startSync(peer: Address): void {
     const { list, own } = this.#membership
     this.#awaitingReply.add(peer)
     const isVerified = list.get(peer)?.isVerified === true
@@ -145,7 +145,7 @@ export class StateSync {
     this.#core.effect({ kind: 'exchange', to: peer, ...synced })
   }
 
-  #joined(seed: Address | undefined, nowMs: number): void {
+  #completeJoin(seed: Address | undefined, nowMs: number): void {
     this.#membership.own.joined = true
     this.#core.report({
       kind: 'joined',
@@ -157,9 +157,9 @@ export class StateSync {
     this.#scheduleAntiEntropy(nowMs, this.#core.random())
   }
 
-  #scheduleAntiEntropy(nowMs: number, share: number): void {
+  #scheduleAntiEntropy(nowMs: number, intervalFraction: number): void {
     const { config, timers } = this.#core
     if (config.antiEntropyMs === 0) return
-    timers.schedule(nowMs + share * config.antiEntropyMs, { kind: 'anti-entropy' })
+    timers.schedule(nowMs + intervalFraction * config.antiEntropyMs, { kind: 'anti-entropy' })
   }
 }

@@ -12,9 +12,9 @@ import type { Address } from './message.ts'
 import type { Messenger } from './messenger.ts'
 
 /** How long a response is accepted. This is independent of the probe interval, because busy agents respond late. */
-const OPEN_MS = 1000
+const RESPONSE_TIMEOUT_MS = 1000
 /** The minimum time between two queries to the same member. */
-const REPEAT_MS = 200
+const REPEAT_INTERVAL_MS = 200
 
 type Query = { readonly sequence: number; readonly askedMs: number }
 
@@ -23,7 +23,7 @@ export class StatusQueries {
   readonly #membership: Membership
   readonly #messenger: Messenger
   /** Open queries by member, the oldest first. A member has at most one. */
-  readonly #open = new Map<Address, Query>()
+  readonly #openQueries = new Map<Address, Query>()
 
   constructor(core: Core, membership: Membership, messenger: Messenger) {
     this.#core = core
@@ -33,34 +33,34 @@ export class StatusQueries {
 
   ask(to: Address, nowMs: number): void {
     this.#expire(nowMs)
-    const open = this.#open.get(to)
-    if (open !== undefined && nowMs < open.askedMs + REPEAT_MS) return
-    if (LIMITS.questions <= this.#open.size) {
+    const openQuery = this.#openQueries.get(to)
+    if (openQuery !== undefined && nowMs < openQuery.askedMs + REPEAT_INTERVAL_MS) return
+    if (LIMITS.questions <= this.#openQueries.size) {
       this.#core.refusals.count('questions')
       return
     }
-    const sequence = open?.sequence ?? this.#core.nextSequence()
-    this.#open.delete(to)
-    this.#open.set(to, { sequence, askedMs: nowMs })
+    const sequence = openQuery?.sequence ?? this.#core.nextSequence()
+    this.#openQueries.delete(to)
+    this.#openQueries.set(to, { sequence, askedMs: nowMs })
     this.#messenger.send(to, { kind: 'ping-req', sequence, target: to })
   }
 
-  /** Queries a random dead or departed member for which `passes` returns true, if there is one. */
-  askGone(nowMs: number, passes: (member: Member) => boolean): void {
-    const member = this.#membership.list.chooseGone(passes)
+  /** Queries a random dead or departed member for which `filter` returns true, if there is one. */
+  askGone(nowMs: number, filter: (member: Member) => boolean): void {
+    const member = this.#membership.list.chooseGone(filter)
     if (member !== undefined) this.ask(member.address, nowMs)
   }
 
   /** Returns whether an ack answers an open query, and closes that query. */
   answered(from: Address, sequence: number): boolean {
-    if (this.#open.get(from)?.sequence !== sequence) return false
-    return this.#open.delete(from)
+    if (this.#openQueries.get(from)?.sequence !== sequence) return false
+    return this.#openQueries.delete(from)
   }
 
   #expire(nowMs: number): void {
-    for (const [member, { askedMs }] of this.#open) {
-      if (nowMs < askedMs + OPEN_MS) return
-      this.#open.delete(member)
+    for (const [member, { askedMs }] of this.#openQueries) {
+      if (nowMs < askedMs + RESPONSE_TIMEOUT_MS) return
+      this.#openQueries.delete(member)
     }
   }
 }

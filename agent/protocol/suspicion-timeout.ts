@@ -19,16 +19,16 @@ export function suspicionTimeoutMs(
   const minMs =
     settings.suspicionMs * (settings.suspicionGrows ? Math.max(1, Math.log10(members)) : 1)
   // Neither the suspect nor the first reporter can confirm.
-  const expected = Math.min(settings.confirmationCount, members - 2)
-  if (expected < 1) return minMs
+  const expectedConfirmations = Math.min(settings.confirmationCount, members - 2)
+  if (expectedConfirmations < 1) return minMs
   const maxMs = minMs * settings.suspicionStretch
-  const share = Math.log(confirmations + 1) / Math.log(expected + 1)
+  const share = Math.log(confirmations + 1) / Math.log(expectedConfirmations + 1)
   return Math.max(minMs, maxMs - (maxMs - minMs) * share)
 }
 
 /**
  * Added to the timeout of a suspicion that this agent knows only through gossip. The members whose own probes failed
- * gather the evidence, so only a few contact the suspect whatever the cluster's size, and the rest await the result.
+ * gather the evidence. Only those few contact the suspect, whatever the cluster's size, and all others await the result.
  */
 export function secondHandDelayMs(config: ProtocolConfig): number {
   const { pauseGraceMs = 0, witnessCount = 0, probeIntervalMs } = config

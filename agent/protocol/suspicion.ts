@@ -4,10 +4,13 @@ import type { SuspicionEvent, SuspicionReport, SuspicionStageEvent } from './eve
 import type { Address } from './message.ts'
 import type { Timer } from './timers.ts'
 
-/** What a TCP ping found. `closed` also needs a relay's nack, because a firewall on one link can reject everything. */
+/**
+ * The state of the suspect's port according to a TCP ping. `closed` also needs a relay's nack, because a firewall on one
+ * link can reject everything.
+ */
 export type PortState = 'open' | 'closed'
 
-/** See `witnessing.ts`. */
+/** The progress of the witness check that follows a suspicion's timeout. See `witnessing.ts`. */
 export type WitnessCheck = {
   readonly startedMs: number
   rounds: number

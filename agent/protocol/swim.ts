@@ -37,7 +37,7 @@ export type SwimTotals = {
   readonly newsQueued: number
 }
 
-type Received = Input & { readonly kind: 'datagram' }
+type DatagramInput = Input & { readonly kind: 'datagram' }
 type Phase = 'new' | 'running' | 'leaving' | 'stopped'
 
 export class Swim {
@@ -122,8 +122,8 @@ export class Swim {
   }
 
   /** Whether this agent considers the member alive and has received a message from it. */
-  knows(other: Address): boolean {
-    const member = this.#membership.list.get(other)
+  knows(address: Address): boolean {
+    const member = this.#membership.list.get(address)
     return member?.status === 'alive' && member.isVerified
   }
 
@@ -164,7 +164,7 @@ export class Swim {
         this.#receive(input, nowMs)
         return
       case 'sent':
-        this.#sent(input.sendId, input.atMs)
+        this.#recordSendTime(input.sendId, input.atMs)
         return
       case 'exchange-request':
         this.#stateSync.requested(input.stream, input.from, input, nowMs)
@@ -194,7 +194,7 @@ export class Swim {
     }
   }
 
-  #sent(sendId: number, atMs: number): void {
+  #recordSendTime(sendId: number, atMs: number): void {
     if (this.#probing.sent(sendId, atMs)) return
     if (this.#relaying.sent(sendId, atMs)) return
     this.#answering.sent(sendId, atMs)
@@ -204,11 +204,11 @@ export class Swim {
     for (;;) {
       const deadline = this.#core.timers.takeDue(nowMs)
       if (deadline === undefined) return
-      this.#fire(deadline, nowMs)
+      this.#onTimer(deadline, nowMs)
     }
   }
 
-  #fire(deadline: Deadline, nowMs: number): void {
+  #onTimer(deadline: Deadline, nowMs: number): void {
     switch (deadline.kind) {
       case 'probe-cycle':
         this.#probing.cycleDue(nowMs)
@@ -229,7 +229,7 @@ export class Swim {
         this.#relaying.deadlineReached(deadline.sequence, nowMs)
         return
       case 'suspicion':
-        this.#witnessing.due(deadline.member, deadline.incarnation, nowMs)
+        this.#witnessing.onSuspicionTimer(deadline.member, deadline.incarnation, nowMs)
         return
       case 'reap':
         this.#membership.reap(deadline.member, deadline.incarnation, nowMs)
@@ -255,7 +255,7 @@ export class Swim {
     }
   }
 
-  #receive({ from, message, arrival, isAnswered }: Received, nowMs: number): void {
+  #receive({ from, message, arrival, isAnswered }: DatagramInput, nowMs: number): void {
     const isFirstMessage = this.#membership.markVerified(from)
     for (const update of message.updates) this.#updateFilter.receive(update, 'gossip', from, nowMs)
     switch (message.kind) {
@@ -265,9 +265,9 @@ export class Swim {
         return
       case 'ack':
       case 'nack':
-        if (this.#isAnswer(from, message, arrival, nowMs)) {
-          const wasMissed = this.#updateFilter.answered(from, message.updates, nowMs)
-          if (wasMissed) this.#stateSync.catchUp(from, nowMs)
+        if (this.#routeReply(from, message, arrival, nowMs)) {
+          const wasUnknownOrGone = this.#updateFilter.answered(from, message.updates, nowMs)
+          if (wasUnknownOrGone) this.#stateSync.catchUp(from, nowMs)
           if (isFirstMessage) this.#gossiping.followUp(from)
         } else this.#core.counters.acksStray++
         return
@@ -283,8 +283,8 @@ export class Swim {
     }
   }
 
-  /** Whether an ack or nack answers something that this agent has sent to that member. */
-  #isAnswer(
+  /** Passes an ack or nack to the component that awaits it. Returns false if it matches no request from this agent. */
+  #routeReply(
     from: Address,
     { kind, sequence }: Message & { readonly kind: 'ack' | 'nack' },
     arrival: Arrival | undefined,

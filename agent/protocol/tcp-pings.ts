@@ -17,17 +17,17 @@ import type { UpdateFilter } from './update-filter.ts'
 /** The limit on concurrent connections. A probe cycle that finds them all in use skips its TCP ping. */
 export const TCP_PINGS_MAX = 64
 
-type Pending = {
+type PendingPing = {
   readonly target: Address
   readonly attempt: { -readonly [Key in keyof TcpAttempt]: TcpAttempt[Key] }
-  readonly changed: (attempt: TcpAttempt, nowMs: number) => void
+  readonly onChange: (attempt: TcpAttempt, nowMs: number) => void
   readonly timer: Timer<Deadline>
 }
 
 export class TcpPings {
   readonly #core: Core
   readonly #updateFilter: UpdateFilter
-  readonly #pending = new Map<number, Pending>()
+  readonly #pending = new Map<number, PendingPing>()
 
   constructor(core: Core, updateFilter: UpdateFilter) {
     this.#core = core
@@ -39,14 +39,14 @@ export class TcpPings {
     member: Member,
     nowMs: number,
     untilMs: number,
-    changed: Pending['changed'],
+    onChange: PendingPing['onChange'],
   ): TcpAttempt | undefined {
     const { config, timers } = this.#core
     if (!config.tcpPing || TCP_PINGS_MAX <= this.#pending.size) return undefined
     const id = this.#core.nextSequence()
     const attempt = { sentMs: nowMs }
     const timer = timers.schedule(untilMs, { kind: 'tcp-ping-deadline', id })
-    this.#pending.set(id, { target: member.address, attempt, changed, timer })
+    this.#pending.set(id, { target: member.address, attempt, onChange, timer })
     this.#core.effect({
       kind: 'tcp-ping',
       id,
@@ -65,10 +65,10 @@ export class TcpPings {
     else {
       attempt.result = step
       attempt.endedMs = nowMs
-      // After a refusal, the check of the UDP port may still report.
+      // After a refused connection the ping stays open, because the result of the UDP port check may still arrive.
       if (step !== 'refused') this.end(id)
     }
-    pending.changed(attempt, nowMs)
+    pending.onChange(attempt, nowMs)
   }
 
   answered(id: number, from: Address, members: readonly MemberUpdate[], nowMs: number): void {
@@ -80,7 +80,7 @@ export class TcpPings {
     pending.attempt.endedMs = nowMs
     this.end(id)
     if (isTarget) this.#updateFilter.answered(from, members, nowMs)
-    pending.changed(pending.attempt, nowMs)
+    pending.onChange(pending.attempt, nowMs)
   }
 
   end(id: number): void {

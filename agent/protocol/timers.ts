@@ -14,11 +14,11 @@ const SWEEP_THRESHOLD = 256
 
 export class Timers<Value> {
   #heap: Timer<Value>[] = []
-  #cancelled = 0
-  #scheduled = 0
+  #cancelledCount = 0
+  #scheduledCount = 0
 
   schedule(atMs: number, value: Value): Timer<Value> {
-    const timer = { atMs, order: this.#scheduled++, value, live: true }
+    const timer = { atMs, order: this.#scheduledCount++, value, live: true }
     this.#heap.push(timer)
     this.#siftUp(this.#heap.length - 1)
     return timer
@@ -28,8 +28,9 @@ export class Timers<Value> {
   cancel(timer: Timer<Value> | undefined): void {
     if (!timer?.live) return
     timer.live = false
-    this.#cancelled++
-    if (SWEEP_THRESHOLD <= this.#cancelled && this.#heap.length < 2 * this.#cancelled) this.#sweep()
+    this.#cancelledCount++
+    if (SWEEP_THRESHOLD <= this.#cancelledCount && this.#heap.length < 2 * this.#cancelledCount)
+      this.#sweep()
   }
 
   /** When the next timer is due; Infinity when there is none. */
@@ -50,13 +51,13 @@ export class Timers<Value> {
 
   clear(): void {
     this.#heap = []
-    this.#cancelled = 0
+    this.#cancelledCount = 0
   }
 
   #dropCancelled(): void {
     while (this.#heap[0]?.live === false) {
       this.#removeFirst()
-      this.#cancelled--
+      this.#cancelledCount--
     }
   }
 
@@ -65,7 +66,7 @@ export class Timers<Value> {
     this.#heap = this.#heap
       .filter(({ live }) => live)
       .sort((one, other) => (isBefore(one, other) ? -1 : 1))
-    this.#cancelled = 0
+    this.#cancelledCount = 0
   }
 
   #removeFirst(): void {
@@ -80,11 +81,11 @@ export class Timers<Value> {
     const timer = heap[start] as Timer<Value>
     let at = start
     while (0 < at) {
-      const above = (at - 1) >> 1
-      const parent = heap[above] as Timer<Value>
+      const parentIndex = (at - 1) >> 1
+      const parent = heap[parentIndex] as Timer<Value>
       if (isBefore(parent, timer)) break
       heap[at] = parent
-      at = above
+      at = parentIndex
     }
     heap[at] = timer
   }
@@ -94,14 +95,14 @@ export class Timers<Value> {
     const timer = heap[0] as Timer<Value>
     let at = 0
     for (;;) {
-      let below = 2 * at + 1
-      if (heap.length <= below) break
-      const right = heap[below + 1]
-      if (right !== undefined && isBefore(right, heap[below] as Timer<Value>)) below++
-      const child = heap[below] as Timer<Value>
+      let childIndex = 2 * at + 1
+      if (heap.length <= childIndex) break
+      const right = heap[childIndex + 1]
+      if (right !== undefined && isBefore(right, heap[childIndex] as Timer<Value>)) childIndex++
+      const child = heap[childIndex] as Timer<Value>
       if (isBefore(timer, child)) break
       heap[at] = child
-      at = below
+      at = childIndex
     }
     heap[at] = timer
   }

@@ -33,14 +33,14 @@ export class UpdateFilter {
   readonly #membership: Membership
   readonly #queries: StatusQueries
   /** All waiting newcomers, each with the latest update about it. */
-  readonly #waiting = new Map<Address, MemberUpdate>()
+  readonly #waitingNewcomers = new Map<Address, MemberUpdate>()
   /** The waiting newcomers that are not yet in a batch. */
   #nextBatch: Address[] = []
   /** The number admitted unchecked since a queried newcomer last responded. */
   #admittedUnchecked = 0
   #timer: Timer<Deadline> | undefined
   /** When the last batch was formed. */
-  #formedMs = Number.NEGATIVE_INFINITY
+  #lastBatchMs = Number.NEGATIVE_INFINITY
   /** The open batches, keyed by each of their queried members. */
   readonly #batches = new Map<Address, Batch>()
 
@@ -53,13 +53,13 @@ export class UpdateFilter {
   /** Handles an update sent by `from`: applies it, holds it back, or queries the member that it is about. */
   receive(update: MemberUpdate, source: UpdateSource, from: Address, nowMs: number): void {
     const { member } = update
-    const known = this.#membership.list.get(member)
+    const knownMember = this.#membership.list.get(member)
     if (member === this.#core.self || source === 'join') {
       this.#membership.receive(update, source, from, nowMs)
-    } else if (known === undefined) {
+    } else if (knownMember === undefined) {
       if (member === from) this.#queries.ask(member, nowMs)
       else this.#addNewcomer(update, from, nowMs)
-    } else if (areFarApart(update, known)) {
+    } else if (areFarApart(update, knownMember)) {
       this.#core.refusals.count('incarnations')
       this.#queries.ask(member, nowMs)
     } else {
@@ -69,9 +69,11 @@ export class UpdateFilter {
 
   /** Whether receiving this update through gossip would change nothing. */
   isOld(update: MemberUpdate): boolean {
-    const known = this.#membership.list.get(update.member)
+    const knownMember = this.#membership.list.get(update.member)
     return (
-      known !== undefined && !areFarApart(update, known) && this.#membership.isOld(update, known)
+      knownMember !== undefined &&
+      !areFarApart(update, knownMember) &&
+      this.#membership.isOld(update, knownMember)
     )
   }
 
@@ -87,10 +89,10 @@ export class UpdateFilter {
    * batch, if any, is admitted. Returns whether the sender was unknown or considered gone.
    */
   answered(from: Address, updates: readonly MemberUpdate[], nowMs: number): boolean {
-    const known = this.#membership.list.get(from)
-    const wasMissed = known === undefined || !isActive(known)
-    const own = updates.find(({ member }) => member === from)
-    if (own !== undefined) this.#membership.receive(own, 'answer', from, nowMs)
+    const knownMember = this.#membership.list.get(from)
+    const wasUnknownOrGone = knownMember === undefined || !isActive(knownMember)
+    const senderStatus = updates.find(({ member }) => member === from)
+    if (senderStatus !== undefined) this.#membership.receive(senderStatus, 'answer', from, nowMs)
     this.#membership.markVerified(from)
     const batch = this.#batches.get(from)
     if (batch !== undefined) {
@@ -99,12 +101,12 @@ export class UpdateFilter {
         this.#membership.receive(update, 'gossip', from, nowMs)
       }
     }
-    return wasMissed
+    return wasUnknownOrGone
   }
 
   /** Forms a batch from the newcomers collected so far, and queries one of them. */
   formBatch(nowMs: number): void {
-    this.#formedMs = nowMs
+    this.#lastBatchMs = nowMs
     const members = this.#nextBatch
     this.#nextBatch = []
     this.#queryOneOf({ members, queried: [] }, nowMs)
@@ -121,12 +123,12 @@ export class UpdateFilter {
   #addNewcomer(update: MemberUpdate, from: Address, nowMs: number): void {
     // Ignore the death of an unknown member. If every member stored it and passed it on, it would never be reaped.
     if (!isActive(update)) return
-    const waiting = this.#waiting.get(update.member)
-    if (waiting !== undefined) {
-      if (supersedes(update, waiting)) this.#waiting.set(update.member, update)
+    const earlierUpdate = this.#waitingNewcomers.get(update.member)
+    if (earlierUpdate !== undefined) {
+      if (supersedes(update, earlierUpdate)) this.#waitingNewcomers.set(update.member, update)
       return
     }
-    if (this.#core.membersMax <= this.#membership.list.size + this.#waiting.size) {
+    if (this.#core.membersMax <= this.#membership.list.size + this.#waitingNewcomers.size) {
       this.#core.refusals.count('members')
       return
     }
@@ -135,10 +137,10 @@ export class UpdateFilter {
       this.#membership.receive(update, 'gossip', from, nowMs)
       return
     }
-    this.#waiting.set(update.member, update)
+    this.#waitingNewcomers.set(update.member, update)
     this.#nextBatch.push(update.member)
     if (this.#timer?.live) return
-    const dueMs = Math.max(nowMs, this.#formedMs + BATCH_WINDOW_MS)
+    const dueMs = Math.max(nowMs, this.#lastBatchMs + BATCH_WINDOW_MS)
     this.#timer = this.#core.timers.schedule(dueMs, { kind: 'newcomers' })
   }
 
@@ -155,8 +157,8 @@ export class UpdateFilter {
   #takeBatch({ members, queried }: Batch): MemberUpdate[] {
     for (const newcomer of queried) this.#batches.delete(newcomer)
     return members.flatMap((member) => {
-      const update = this.#waiting.get(member)
-      this.#waiting.delete(member)
+      const update = this.#waitingNewcomers.get(member)
+      this.#waitingNewcomers.delete(member)
       return update ?? []
     })
   }

@@ -51,19 +51,21 @@ export function configProblems(config: ProtocolConfig): readonly string[] {
     const problem = boundsProblem(setting, value as number, bounds)
     if (problem !== undefined) problems.push(problem)
   }
-  return 0 < problems.length ? problems : [...jointProblems(config), ...evidenceProblems(config)]
+  return 0 < problems.length
+    ? problems
+    : [...combinationProblems(config), ...evidenceProblems(config)]
 }
 
 function boundsProblem(setting: string, value: number, bounds: Bounds): string | undefined {
   const { min, max, whole = false, zero = false } = bounds
-  const fits = Number.isFinite(value) && min <= value && value <= max
+  const isInRange = Number.isFinite(value) && min <= value && value <= max
   const isWhole = !whole || Number.isInteger(value)
-  if ((fits && isWhole) || (zero && value === 0)) return undefined
+  if ((isInRange && isWhole) || (zero && value === 0)) return undefined
   const kind = whole ? 'a whole number' : 'a number'
   return `${setting} is ${value}: expected ${kind} from ${min} to ${max}${zero ? ', or 0 for off' : ''}`
 }
 
-function jointProblems(config: ProtocolConfig): readonly string[] {
+function combinationProblems(config: ProtocolConfig): readonly string[] {
   const { probeIntervalMs, probeTimeoutMs, suspicionMs, suspicionStretch, reapMs } = config
   const problems: string[] = []
   if (probeIntervalMs <= probeTimeoutMs) {

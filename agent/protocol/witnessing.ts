@@ -1,10 +1,12 @@
 /**
- * The witness check runs after a suspicion times out and before the suspect is declared dead. Most false positives come
- * from a member that cannot receive the refutation, so the agent first proves that it can receive from others.
+ * The witness check runs after a suspicion times out and before the suspect is declared dead. Most false positives are
+ * declared by an agent that cannot receive the suspect's refutation, so this agent first proves that it can receive
+ * messages from other members.
  *
- * In quick rounds it queries the suspect, and asks a third member, the witness, to ping it. An answer from the suspect
- * refutes the suspicion. Enough prompt nacks from witnesses confirm it. An agent that gets neither may be isolated
- * itself: after `isolationMs` it declares the death, but does not gossip it.
+ * The check consists of quick rounds. In each round the agent queries the suspect, and asks a third member, the
+ * witness, to ping the suspect. An answer from the suspect refutes the suspicion, and `witnessCount` prompt nacks from
+ * witnesses confirm it. An agent that gets neither may itself be isolated: after `isolationMs` it marks the suspect
+ * dead in its own member list, but does not gossip the death.
  */
 import type { Core } from './core.ts'
 import { asUpdate, type Member } from './member.ts'
@@ -15,8 +17,8 @@ import type { WitnessCheck } from './suspicion.ts'
 import type { TcpPings } from './tcp-pings.ts'
 
 export const ROUNDS_PER_INTERVAL = 20
-/** Rounds of all checks in one probe interval. Beyond this, as after a mass failure, checks wait. */
-const ROUNDS_MAX = 256
+/** The limit on rounds per probe interval, over all checks. At the limit, as after a mass failure, checks wait. */
+const RECENT_ROUNDS_MAX = 256
 
 type Round = {
   readonly suspect: Address
@@ -31,7 +33,7 @@ export class Witnessing {
   readonly #membership: Membership
   readonly #tcpPings: TcpPings
   /** The rounds of the last probe interval by sequence number, the oldest first. */
-  readonly #rounds = new Map<number, Round>()
+  readonly #recentRounds = new Map<number, Round>()
 
   constructor(core: Core, membership: Membership, tcpPings: TcpPings) {
     this.#core = core
@@ -39,8 +41,8 @@ export class Witnessing {
     this.#tcpPings = tcpPings
   }
 
-  /** A suspicion's timer has fired: for its timeout, or for the next round of its check. */
-  due(address: Address, incarnation: number, nowMs: number): void {
+  /** Handles a suspicion's timer, which fires at the suspicion timeout and then before each round of the check. */
+  onSuspicionTimer(address: Address, incarnation: number, nowMs: number): void {
     const member = this.#membership.list.get(address)
     const suspicion = member?.suspicion
     if (member?.incarnation !== incarnation || suspicion === undefined) return
@@ -52,16 +54,18 @@ export class Witnessing {
     }
     suspicion.check ??= { startedMs: nowMs, rounds: 0, nacks: 0, waitedMs: 0, lastNackMs: nowMs }
     const { check } = suspicion
-    const witness = this.#witnessFor(member)
+    const witness = this.#chooseWitness(member)
+    // If no member can act as a witness, the check ends after one probe interval.
     if ((witness === undefined ? probeIntervalMs : isolationMs) <= check.waitedMs) {
       this.#membership.suspicionExpired(address, incarnation, nowMs, 'locally')
       return
     }
-    const isReceiving = nowMs - check.lastNackMs < probeIntervalMs
-    const waitMs = isReceiving ? probeIntervalMs / ROUNDS_PER_INTERVAL : probeIntervalMs
+    // Rounds are quick while nacks keep arriving. Otherwise there is one round per probe interval.
+    const hasRecentNack = nowMs - check.lastNackMs < probeIntervalMs
+    const waitMs = hasRecentNack ? probeIntervalMs / ROUNDS_PER_INTERVAL : probeIntervalMs
     this.#expireRounds(nowMs)
-    if (this.#rounds.size < ROUNDS_MAX) {
-      this.#ask(member, witness, check, nowMs)
+    if (this.#recentRounds.size < RECENT_ROUNDS_MAX) {
+      this.#startRound(member, witness, check, nowMs)
       check.waitedMs += waitMs
     }
     suspicion.timer = timers.schedule(nowMs + waitMs, {
@@ -71,10 +75,10 @@ export class Witnessing {
     })
   }
 
-  /** Returns whether an ack or nack answers a recent round. */
+  /** Counts an ack or nack, and confirms the suspicion after enough nacks. Returns whether it matches a recent round. */
   answered(from: Address, kind: 'ack' | 'nack', sequence: number, nowMs: number): boolean {
     this.#expireRounds(nowMs)
-    const round = this.#rounds.get(sequence)
+    const round = this.#recentRounds.get(sequence)
     if (round === undefined || (from !== round.suspect && from !== round.witness)) return false
     const { check } = round
     if (kind === 'ack') check.nacks = 0
@@ -91,18 +95,23 @@ export class Witnessing {
     return true
   }
 
-  #witnessFor({ address }: Member): Address | undefined {
+  #chooseWitness({ address }: Member): Address | undefined {
     const { list } = this.#membership
-    // To an isolated agent, all others are suspect.
+    // An isolated agent suspects every other member, so it has to choose a suspect as its witness.
     const status = list.counts.alive === 0 ? 'suspect' : 'alive'
     return list.choose(1, (other) => other.status === status && other.address !== address)[0]
       ?.address
   }
 
-  #ask(member: Member, witness: Address | undefined, check: WitnessCheck, nowMs: number): void {
+  #startRound(
+    member: Member,
+    witness: Address | undefined,
+    check: WitnessCheck,
+    nowMs: number,
+  ): void {
     const { address, incarnation, suspicion } = member
     const sequence = this.#core.nextSequence()
-    this.#rounds.set(sequence, {
+    this.#recentRounds.set(sequence, {
       suspect: address,
       witness,
       check,
@@ -113,10 +122,11 @@ export class Witnessing {
     const message = { kind: 'ping-req', sequence, target: address, updates } as const
     if (witness !== undefined) this.#core.effect({ kind: 'send', to: witness, message })
     const round = check.rounds++
-    // An unverified member's address may be forged.
+    // Nothing is sent directly to an unverified suspect, because its address may be forged.
     if (!member.isVerified) return
     this.#core.effect({ kind: 'send', to: address, message })
-    // While nothing is known about the port, packet loss may be the reason.
+    // The first round includes a TCP ping. That ping may be lost, so every second round repeats it until the state of
+    // the suspect's port is known.
     const isPortUnknown = suspicion?.port === undefined
     if (round !== 0 && !(isPortUnknown && round % 2 === 0)) return
     const untilMs = nowMs + this.#core.config.probeIntervalMs
@@ -126,9 +136,9 @@ export class Witnessing {
   }
 
   #expireRounds(nowMs: number): void {
-    for (const [sequence, { sentMs }] of this.#rounds) {
+    for (const [sequence, { sentMs }] of this.#recentRounds) {
       if (nowMs < sentMs + this.#core.config.probeIntervalMs) return
-      this.#rounds.delete(sequence)
+      this.#recentRounds.delete(sequence)
     }
   }
 }

@@ -5,8 +5,8 @@ export class AddressList {
   readonly #indexes = new Map<Address, number>()
 
   indexOf(address: Address): number {
-    const known = this.#indexes.get(address)
-    if (known !== undefined) return known
+    const index = this.#indexes.get(address)
+    if (index !== undefined) return index
     this.#indexes.set(address, this.#indexes.size)
     return this.#indexes.size - 1
   }

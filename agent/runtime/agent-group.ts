@@ -28,7 +28,7 @@ export type GroupParts = {
 
 export class AgentGroup {
   readonly #options: GroupOptions
-  readonly #parts: GroupParts
+  readonly #dependencies: GroupParts
   readonly #outbox: EventOutbox
   readonly #joinQueue: JoinQueue
   /** In the order of `options.agents`. An agent that has stopped is undefined. */
@@ -36,8 +36,8 @@ export class AgentGroup {
   readonly #ended = Promise.withResolvers<void>()
 
   /** Binds all sockets. On failure, closes them all and rejects with a `BindError`. */
-  static async open(options: GroupOptions, parts: GroupParts): Promise<AgentGroup> {
-    const group = new AgentGroup(options, parts)
+  static async open(options: GroupOptions, dependencies: GroupParts): Promise<AgentGroup> {
+    const group = new AgentGroup(options, dependencies)
     try {
       await group.#openAll()
     } catch (error) {
@@ -48,10 +48,10 @@ export class AgentGroup {
     return group
   }
 
-  private constructor(options: GroupOptions, parts: GroupParts) {
+  private constructor(options: GroupOptions, dependencies: GroupParts) {
     this.#options = options
-    this.#parts = parts
-    const { driver, taken, gc, post } = parts
+    this.#dependencies = dependencies
+    const { driver, taken, gc, post } = dependencies
     this.#outbox = new EventOutbox({
       driver,
       taken,
@@ -85,7 +85,7 @@ export class AgentGroup {
   /** Joins the agents a few at a time. Without seeds, the first starts a new cluster and the others join it. */
   start(): void {
     this.#joinQueue.proceed()
-    this.#parts.driver.start()
+    this.#dependencies.driver.start()
   }
 
   execute(command: ToProtocolThread): void {
@@ -128,19 +128,19 @@ export class AgentGroup {
         config: { ...config },
         metadata,
         random: seededRandom(seed, index),
-        driver: this.#parts.driver,
+        driver: this.#dependencies.driver,
         report: (event) => {
           this.#outbox.push(index, event)
           if (event.kind === 'joined') this.#joinQueue.joined(index)
         },
-        stopped: (why) => this.#stopped(index, host, why),
+        stopped: (why) => this.#onAgentStopped(index, host, why),
       })
       this.#hosts.push(host)
     }
   }
 
-  #stopped(index: number, host: AgentHost, why: StopReason): void {
-    const { driver, post } = this.#parts
+  #onAgentStopped(index: number, host: AgentHost, why: StopReason): void {
+    const { driver, post } = this.#dependencies
     const totals = host.totals()
     this.#outbox.postWaiting()
     this.#hosts[index] = undefined

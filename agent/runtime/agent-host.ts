@@ -68,11 +68,11 @@ export class AgentHost {
   readonly #traffic = new TrafficCounters()
   readonly #transport: Transport
   #swim: Swim | undefined
-  /** The latest value of `Swim.answersPlainly`: a ping without updates or trace context would get such an ack. */
+  /** The latest value of `Swim.answersPlainly`: a ping without trace context would get an ack without updates. */
   #answersPlainly = false
   /** The `sendId` of each queued message whose send time the state machine has requested. */
   #timedSends: number[] = []
-  #stopped = false
+  #isStopped = false
 
   /** Binds; rejects with a `BindError`. Nothing is sent before `start`. */
   static async open(options: HostOptions): Promise<AgentHost> {
@@ -93,9 +93,9 @@ export class AgentHost {
       answerEarly: (bytes, host, port, into) => this.#answerEarly(bytes, host, port, into),
       datagram: (bytes, from, atMs, kernelMs, awakeMs, early) =>
         this.#datagram(bytes, from, atMs, kernelMs, awakeMs, early),
-      sent: (atMs) => this.#sent(atMs),
-      request: (stream, state) => this.#request(stream, state),
-      answer: (from, state) => this.#answer(from, state),
+      sent: (atMs) => this.#onSent(atMs),
+      request: (stream, state) => this.#onSyncRequest(stream, state),
+      answer: (from, state) => this.#onSyncReply(from, state),
       exchangeFailed: (from, reason) => this.#feed({ kind: 'exchange-failure', from, reason }),
       sendFailed: (code) => this.#traffic.sendFailed(code),
       streamMalformed: (reason) => this.#traffic.malformed(reason),
@@ -154,16 +154,16 @@ export class AgentHost {
 
   #feed(input: Input, nowMs = this.#options.driver.clock.nowMs()): void {
     const swim = this.#swim
-    if (swim === undefined || this.#stopped) return
+    if (swim === undefined || this.#isStopped) return
     this.#execute(swim.handle(input, nowMs))
     this.#transport.flush()
-    this.#answersPlainly = !this.#stopped && swim.answersPlainly
-    if (!this.#stopped) this.#alarm.set(swim.deadlineMs())
+    this.#answersPlainly = !this.#isStopped && swim.answersPlainly
+    if (!this.#isStopped) this.#alarm.set(swim.deadlineMs())
   }
 
   #execute(effects: readonly Effect[]): void {
     for (const effect of effects) {
-      if (this.#stopped) return
+      if (this.#isStopped) return
       switch (effect.kind) {
         case 'send':
           this.#send(effect)
@@ -172,10 +172,10 @@ export class AgentHost {
           this.#options.report(effect.event)
           break
         case 'exchange':
-          this.#transport.exchange(effect.to, this.#state(effect.members))
+          this.#transport.exchange(effect.to, this.#encodeState(effect.members))
           break
         case 'exchange-reply':
-          this.#transport.reply(effect.stream, this.#state(effect.members))
+          this.#transport.reply(effect.stream, this.#encodeState(effect.members))
           break
         case 'tcp-ping':
           this.#tcpPing(effect)
@@ -207,7 +207,7 @@ export class AgentHost {
       id,
       to,
       checksUdpPort,
-      state: this.#state(members),
+      state: this.#encodeState(members),
       progressed: (step) => this.#feed({ kind: 'tcp-ping-step', id, step }),
       answered: (state) => {
         const decoded = decodeState(state)
@@ -217,7 +217,7 @@ export class AgentHost {
     })
   }
 
-  #sent(atMs: number): void {
+  #onSent(atMs: number): void {
     this.#answers.sent(atMs)
     if (this.#timedSends.length === 0) return
     const sendIds = this.#timedSends
@@ -228,7 +228,7 @@ export class AgentHost {
     }
   }
 
-  #state(members: (Effect & { readonly kind: 'exchange' })['members']): Uint8Array {
+  #encodeState(members: (Effect & { readonly kind: 'exchange' })['members']): Uint8Array {
     return encodeState(members, this.address)
   }
 
@@ -271,7 +271,7 @@ export class AgentHost {
     return writePlainAck(bytes, host, port, datagrams, into, this.#origin) ? HEADER_BYTES : 0
   }
 
-  #request(stream: number, state: Uint8Array): void {
+  #onSyncRequest(stream: number, state: Uint8Array): void {
     const decoded = decodeState(state)
     if (!decoded.ok) {
       this.#traffic.malformed(decoded.problem.kind)
@@ -282,7 +282,7 @@ export class AgentHost {
     this.#feed({ kind: 'exchange-request', stream, from, members })
   }
 
-  #answer(from: Address, state: Uint8Array): void {
+  #onSyncReply(from: Address, state: Uint8Array): void {
     const decoded = decodeState(state)
     if (decoded.ok) {
       this.#feed({ kind: 'exchange-answer', ...decoded.value })
@@ -293,8 +293,8 @@ export class AgentHost {
   }
 
   #stop(why: StopReason): void {
-    if (this.#stopped) return
-    this.#stopped = true
+    if (this.#isStopped) return
+    this.#isStopped = true
     this.#alarm.set(Number.POSITIVE_INFINITY)
     this.#options.stopped(why)
   }

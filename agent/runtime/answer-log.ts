@@ -24,38 +24,38 @@ type Ping = {
 
 export class AnswerLog {
   /** The ping that was received last, until the state machine has answered it. */
-  #ping: Ping | undefined
+  #unansweredPing: Ping | undefined
   /** Pings whose acks were given to the transport and have not left yet. */
-  #unsent: Ping[] = []
+  #awaitingSend: Ping[] = []
   #answers: (Ping & { readonly sentMs: number })[] = []
   /** When the last send call began. */
   #sentMs = Number.NaN
 
   /** Records a received ping. `early` says whether it was answered before the state machine saw it. */
   pinged(ping: Ping, early: EarlyAnswer): void {
-    if (early === 'none') this.#ping = ping
+    if (early === 'none') this.#unansweredPing = ping
     else this.#record(ping, early)
   }
 
   /** The state machine answers with an ack, which is about to be given to the transport. */
   answering(peer: Address, sequence: number): void {
-    const ping = this.#ping
+    const ping = this.#unansweredPing
     if (ping === undefined || ping.peer !== peer || ping.sequence !== sequence) return
-    this.#ping = undefined
+    this.#unansweredPing = undefined
     this.#record(ping, 'held')
   }
 
   /** All queued datagrams have been sent, by a call that began at `sentMs`. */
   sent(sentMs: number): void {
     this.#sentMs = sentMs
-    if (this.#unsent.length === 0) return
-    for (const ping of this.#unsent) this.#answers.push({ ...ping, sentMs })
-    this.#unsent = []
+    if (this.#awaitingSend.length === 0) return
+    for (const ping of this.#awaitingSend) this.#answers.push({ ...ping, sentMs })
+    this.#awaitingSend = []
   }
 
   #record(ping: Ping, state: 'sent' | 'held'): void {
-    if (this.#answers.length + this.#unsent.length >= ROWS_MAX) return
-    if (state === 'held') this.#unsent.push(ping)
+    if (this.#answers.length + this.#awaitingSend.length >= ROWS_MAX) return
+    if (state === 'held') this.#awaitingSend.push(ping)
     else this.#answers.push({ ...ping, sentMs: this.#sentMs })
   }
 

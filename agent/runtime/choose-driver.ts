@@ -23,12 +23,12 @@ export async function chooseDriver(
   datagramBytesMax: number,
   priority: Priority = ORDINARY,
 ): Promise<ChosenDriver> {
-  const portable = () => nodeDriver(clock, datagramBytesMax)
-  if (choice === 'dgram') return { ok: true, driver: portable(), transport: 'dgram' }
+  const portableDriver = () => nodeDriver(clock, datagramBytesMax)
+  if (choice === 'dgram') return { ok: true, driver: portableDriver(), transport: 'dgram' }
   const opened = await openLinuxThread(datagramBytesMax, priority)
   if (!opened.ok) {
     if (choice === 'ffi' || priority.isRealtime) return opened
-    return { ok: true, driver: portable(), transport: 'dgram', fallback: opened.reason }
+    return { ok: true, driver: portableDriver(), transport: 'dgram', fallback: opened.reason }
   }
   const { thread } = opened
   const { loop } = thread
@@ -36,7 +36,7 @@ export async function chooseDriver(
     clock: { nowMs: thread.nowMs },
     open: (host, port, streamKey) => openLinuxTransport(thread, host, port, streamKey),
     alarm: (fire) => loop.alarm(fire),
-    defer: (act) => loop.defer(act),
+    defer: (task) => loop.defer(task),
     start: () => loop.start(),
   }
   return { ok: true, driver, transport: 'ffi' }

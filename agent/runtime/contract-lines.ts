@@ -21,7 +21,7 @@ import type { MemberRows } from './member-log.ts'
 export class ContractLines {
   readonly agent: Address
   #rows: ProbeRow[] = []
-  /** One entry per row. Written only if at least one is known. */
+  /** One entry per row. The list is written only if at least one arrival time is known. */
   #arrivals: (ArrivalRow | null)[] = []
   #targets = new AddressList()
 
@@ -69,7 +69,7 @@ export class ContractLines {
           fatal: false,
         }
       case 'probe-cycle':
-        this.#rows.push(this.#row(event, this.#targets.indexOf(event.target)))
+        this.#rows.push(this.#probeRow(event, this.#targets.indexOf(event.target)))
         this.#arrivals.push(arrivalOf(event))
         return undefined
       default:
@@ -93,7 +93,7 @@ export class ContractLines {
   /** An unbuffered `probes` event for a single cycle. */
   probe(event: ProbeCycleEvent): ProbesEvent {
     const timeNs = nanoseconds(event.endedMs)
-    const rows = [this.#row(event, 0)]
+    const rows = [this.#probeRow(event, 0)]
     return { event: 'probes', agent: this.agent, timeNs, targets: [event.target], rows }
   }
 
@@ -123,17 +123,17 @@ export class ContractLines {
     totals: HostTotals,
     processTotals: Pick<StatsEvent, 'telemetry' | 'runtime'>,
   ): StatsEvent {
-    const { newsQueued: _, ...rest } = totals
+    const { newsQueued: _, ...contractTotals } = totals
     return {
       event: 'stats',
       agent: this.agent,
       timeNs: nanoseconds(atMs),
-      ...rest,
+      ...contractTotals,
       ...processTotals,
     }
   }
 
-  #row(event: ProbeCycleEvent, target: number): ProbeRow {
+  #probeRow(event: ProbeCycleEvent, target: number): ProbeRow {
     return [
       event.cycle,
       target,

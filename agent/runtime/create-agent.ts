@@ -20,7 +20,7 @@ import { implementation } from './implementation.ts'
 import { seededRandom } from './random.ts'
 
 export type AgentOptions = {
-  /** Numeric host and port to listen on; port 0 takes a free one. */
+  /** Numeric host and port to listen on. Port 0 selects a free port. */
   readonly bind: Address
   /** Seed addresses. Without any, the agent starts a new cluster. */
   readonly join?: readonly Address[]
@@ -62,9 +62,9 @@ export async function createAgent(options: AgentOptions): Promise<Agent> {
       `bind ${options.bind} can be reached from other machines: set key, or withoutKey to allow unauthenticated members`,
     )
   }
-  const seeds = (options.join ?? []).map((text) => canonical('join', text))
+  const seeds = (options.join ?? []).map((text) => canonicalAddress('join', text))
   const advertise =
-    options.advertise === undefined ? undefined : canonical('advertise', options.advertise)
+    options.advertise === undefined ? undefined : canonicalAddress('advertise', options.advertise)
   assertMetadata(options.metadata ?? '')
   const clock = monotonicClock()
   const stopped = Promise.withResolvers<StopReason>()
@@ -84,11 +84,11 @@ export async function createAgent(options: AgentOptions): Promise<Agent> {
       if (line !== undefined) emit(line)
     },
     stopped: (why) => {
-      const now = { agent: host.address, timeNs: nanoseconds(clock.nowMs()) }
-      if (why === 'left') emit({ event: 'left', ...now })
+      const agentAndTime = { agent: host.address, timeNs: nanoseconds(clock.nowMs()) }
+      if (why === 'left') emit({ event: 'left', ...agentAndTime })
       if (why === 'join-failed') {
         const message = 'no seed answered before the deadline'
-        emit({ event: 'error', ...now, code: why, message, fatal: true })
+        emit({ event: 'error', ...agentAndTime, code: why, message, fatal: true })
       }
       stopped.resolve(why)
     },
@@ -122,7 +122,7 @@ function endpointOf(option: string, text: string): ParsedAddress {
   throw new RangeError(`${option} ${text} is not a numeric address, such as 127.0.0.1:9000`)
 }
 
-function canonical(option: string, text: string): Address {
+function canonicalAddress(option: string, text: string): Address {
   const { host, port } = endpointOf(option, text)
   return formatAddress(host, port)
 }

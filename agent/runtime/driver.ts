@@ -11,13 +11,13 @@ import type { Clock } from './clock.ts'
 export interface Driver {
   /** CLOCK_MONOTONIC. */
   readonly clock: Clock
-  /** Binds; rejects with a `BindError`. Port 0 takes a free one. */
+  /** Binds a transport, or rejects with a `BindError`. Port 0 selects a free port. */
   open(host: string, port: number, streamKey: SipHash): Promise<Transport>
   /** Creates an alarm, which calls `fire` once at the time it is set to. Infinity cancels it. */
   alarm(fire: () => void): { set(dueMs: number): void }
-  /** Runs `act` soon, after the work in progress. */
-  defer(act: () => void): void
-  /** To be called when all sockets are open: from now on datagrams are delivered. */
+  /** Runs `task` soon, after the work in progress. */
+  defer(task: () => void): void
+  /** Starts delivering datagrams. Call it once all sockets are open. */
   start(): void
 }
 
@@ -28,7 +28,7 @@ export function nodeDriver(clock: Clock, datagramBytesMax: number): Driver {
     open: (host, port, streamKey) =>
       openNodeTransport({ host, port, datagramBytesMax, nowMs, streamKey }),
     alarm: (fire) => new Alarm(clock, fire),
-    defer: (act) => void setImmediate(act),
+    defer: (task) => void setImmediate(task),
     start: () => {},
   }
 }

@@ -25,7 +25,7 @@ const URGENT_GAP_MS = 100
 /** Once this many events are waiting, they are posted before the interval ends. */
 const EVENTS_WAITING_MAX = 64
 /** Trace-only events are dropped while the telemetry thread has this many left to process. */
-const OUTSTANDING_MAX = 65_536
+const UNPROCESSED_MAX = 65_536
 
 const TRACE_ONLY: readonly ProtocolEvent['kind'][] = [
   'answered',
@@ -52,68 +52,68 @@ export class EventOutbox {
   readonly #options: EventOutboxOptions
   readonly #intervalMs: number
   readonly #waitMsMax: number
-  #urgent: AgentReport[] = []
+  #urgentEvents: AgentReport[] = []
   /** Member events, which are also urgent but have a compact encoding. */
-  readonly #members = new MemberLog()
+  readonly #memberLog = new MemberLog()
   /** Urgent events are waiting, and their batch is scheduled. */
   #isUrgentPending = false
   /** When urgent events were last posted. */
-  #urgentMs = Number.NEGATIVE_INFINITY
+  #lastUrgentPostMs = Number.NEGATIVE_INFINITY
   /** Events that wait for the next report. */
-  #waiting: AgentReport[] = []
+  #routineEvents: AgentReport[] = []
   readonly #alarm: ReturnType<Driver['alarm']>
   #alarmMs = Number.POSITIVE_INFINITY
   #isDeferred = false
   #isClosed = false
   /** When counters were reported last. */
-  #reportedMs: number
-  #posted = 0
+  #lastReportMs: number
+  #postedCount = 0
   #eventsDropped = 0
 
   constructor(options: EventOutboxOptions) {
     this.#options = options
     this.#intervalMs = INTERVAL_SHARE * options.intervalMs
     this.#waitMsMax = WAIT_SHARE_MAX * options.intervalMs
-    this.#reportedMs = options.driver.clock.nowMs()
+    this.#lastReportMs = options.driver.clock.nowMs()
     this.#alarm = options.driver.alarm(() => this.#onAlarm())
-    this.#wakeAt(this.#reportedMs + IDLE_INTERVAL_MS)
+    this.#wakeAt(this.#lastReportMs + IDLE_INTERVAL_MS)
   }
 
   push(agent: number, event: ProtocolEvent): void {
-    if (isTraceOnly(event) && this.#outstanding() >= OUTSTANDING_MAX) {
+    if (isTraceOnly(event) && this.#unprocessedCount() >= UNPROCESSED_MAX) {
       this.#eventsDropped++
       return
     }
     if (event.kind === 'member') {
-      this.#members.add(agent, event)
+      this.#memberLog.add(agent, event)
       this.#scheduleUrgent()
       return
     }
     if (isUrgent(event)) {
-      this.#urgent.push([agent, event])
+      this.#urgentEvents.push([agent, event])
       this.#scheduleUrgent()
       return
     }
-    this.#waiting.push([agent, event])
-    const ageMs = this.#options.driver.clock.nowMs() - this.#reportedMs
-    if (this.#waiting.length >= EVENTS_WAITING_MAX || ageMs >= this.#intervalMs) {
+    this.#routineEvents.push([agent, event])
+    const ageMs = this.#options.driver.clock.nowMs() - this.#lastReportMs
+    if (this.#routineEvents.length >= EVENTS_WAITING_MAX || ageMs >= this.#intervalMs) {
       this.#defer()
     } else {
-      this.#wakeAt(this.#reportedMs + this.#waitMsMax)
+      this.#wakeAt(this.#lastReportMs + this.#waitMsMax)
     }
   }
 
   /** Posts all waiting events, with the agents' counters. */
   report(): void {
     const nowMs = this.#options.driver.clock.nowMs()
-    this.#reportedMs = nowMs
-    this.#post([...this.#urgent, ...this.#takeWaiting()], this.#options.totals(), nowMs)
+    this.#lastReportMs = nowMs
+    this.#post([...this.#urgentEvents, ...this.#takeRoutineEvents()], this.#options.totals(), nowMs)
   }
 
   /** Posts all waiting events, without counters. */
   postWaiting(): void {
     this.#post(
-      [...this.#urgent, ...this.#takeWaiting()],
+      [...this.#urgentEvents, ...this.#takeRoutineEvents()],
       undefined,
       this.#options.driver.clock.nowMs(),
     )
@@ -128,7 +128,7 @@ export class EventOutbox {
   #scheduleUrgent(): void {
     if (this.#isUrgentPending) return
     this.#isUrgentPending = true
-    const dueMs = this.#urgentMs + URGENT_GAP_MS
+    const dueMs = this.#lastUrgentPostMs + URGENT_GAP_MS
     if (this.#options.driver.clock.nowMs() < dueMs) this.#wakeAt(dueMs)
     else this.#defer()
   }
@@ -143,33 +143,35 @@ export class EventOutbox {
     this.#isDeferred = false
     if (this.#isClosed) return
     const nowMs = this.#options.driver.clock.nowMs()
-    if (nowMs - this.#reportedMs >= this.#intervalMs) {
+    if (nowMs - this.#lastReportMs >= this.#intervalMs) {
       this.report()
       return
     }
-    const isFull = this.#waiting.length >= EVENTS_WAITING_MAX
-    const reports = isFull ? [...this.#urgent, ...this.#takeWaiting()] : this.#urgent
-    if (reports.length > 0 || !this.#members.isEmpty) this.#post(reports, undefined, nowMs)
+    const isFull = this.#routineEvents.length >= EVENTS_WAITING_MAX
+    const reports = isFull
+      ? [...this.#urgentEvents, ...this.#takeRoutineEvents()]
+      : this.#urgentEvents
+    if (reports.length > 0 || !this.#memberLog.isEmpty) this.#post(reports, undefined, nowMs)
   }
 
-  #takeWaiting(): AgentReport[] {
-    const waiting = this.#waiting
-    this.#waiting = []
-    return waiting
+  #takeRoutineEvents(): AgentReport[] {
+    const events = this.#routineEvents
+    this.#routineEvents = []
+    return events
   }
 
   #post(reports: readonly AgentReport[], totals: EventBatch['totals'], atMs: number): void {
-    this.#urgent = []
-    if (this.#isUrgentPending) this.#urgentMs = atMs
+    this.#urgentEvents = []
+    if (this.#isUrgentPending) this.#lastUrgentPostMs = atMs
     this.#isUrgentPending = false
-    this.#posted = (this.#posted + reports.length) | 0
+    this.#postedCount = (this.#postedCount + reports.length) | 0
     const eventsDropped = this.#eventsDropped
     this.#eventsDropped = 0
     const { answers, gc, post } = this.#options
     post({
       kind: 'batch',
       reports,
-      members: this.#members.take(),
+      members: this.#memberLog.take(),
       answers: answers(),
       totals,
       atMs,
@@ -179,8 +181,8 @@ export class EventOutbox {
   }
 
   /** Events that the telemetry thread has not processed yet. */
-  #outstanding(): number {
-    return ((this.#posted - this.#options.taken()) | 0) + this.#waiting.length
+  #unprocessedCount(): number {
+    return ((this.#postedCount - this.#options.taken()) | 0) + this.#routineEvents.length
   }
 
   /** Ensures that the alarm fires by `dueMs`. If it fires sooner for another reason, it is set again. */
@@ -193,14 +195,14 @@ export class EventOutbox {
   #onAlarm(): void {
     this.#alarmMs = Number.POSITIVE_INFINITY
     const nowMs = this.#options.driver.clock.nowMs()
-    const urgentDueMs = this.#urgentMs + URGENT_GAP_MS
+    const urgentDueMs = this.#lastUrgentPostMs + URGENT_GAP_MS
     if (this.#isUrgentPending && urgentDueMs <= nowMs) this.#flush()
     else if (this.#isUrgentPending) this.#wakeAt(urgentDueMs)
-    const isWaiting = this.#waiting.length > 0
-    const dueMs = this.#reportedMs + (isWaiting ? this.#waitMsMax : IDLE_INTERVAL_MS)
+    const hasRoutineEvents = this.#routineEvents.length > 0
+    const dueMs = this.#lastReportMs + (hasRoutineEvents ? this.#waitMsMax : IDLE_INTERVAL_MS)
     if (dueMs <= nowMs) {
       this.report()
-      this.#wakeAt(this.#reportedMs + IDLE_INTERVAL_MS)
+      this.#wakeAt(this.#lastReportMs + IDLE_INTERVAL_MS)
     } else {
       this.#wakeAt(dueMs)
     }

@@ -4,11 +4,11 @@ import { findPackageJSON } from 'node:module'
 
 export type Implementation = { readonly name: string; readonly version: string }
 
-let known: Implementation | undefined
+let cachedImplementation: Implementation | undefined
 
 export function implementation(): Implementation {
-  known ??= readImplementation()
-  return known
+  cachedImplementation ??= readImplementation()
+  return cachedImplementation
 }
 
 function readImplementation(): Implementation {

@@ -19,7 +19,7 @@ const WAIT_MS_MAX = 250
  */
 const CPU_MS_PER_MEMBER = 0.08
 
-type Parts = {
+type JoinQueueOptions = {
   readonly driver: Pick<Driver, 'alarm' | 'clock' | 'defer'>
   readonly count: number
   /** Starts an agent. Called once for each index, in order. Returns false if the agent has already stopped. */
@@ -29,60 +29,60 @@ type Parts = {
 }
 
 export class JoinQueue {
-  readonly #parts: Parts
+  readonly #options: JoinQueueOptions
   readonly #alarm: ReturnType<Driver['alarm']>
   /** Agents that have started, and have neither joined nor given up. */
   readonly #joining = new Set<number>()
-  #next = 0
+  #nextIndex = 0
   /** The agent that joined last. */
-  #joined: number | undefined
-  #members = 0
+  #lastJoinedIndex: number | undefined
+  #clusterSize = 0
   /** No agent starts before this time. */
   #pausedUntilMs = Number.NEGATIVE_INFINITY
 
-  constructor(parts: Parts) {
-    this.#parts = parts
-    this.#alarm = parts.driver.alarm(() => this.proceed())
+  constructor(options: JoinQueueOptions) {
+    this.#options = options
+    this.#alarm = options.driver.alarm(() => this.proceed())
   }
 
   /** Starts as many agents as may join now. Call it once; the queue then continues by itself. */
   proceed(): void {
-    const hasJoined = this.#joined !== undefined
+    const hasJoined = this.#lastJoinedIndex !== undefined
     this.#startUntil(hasJoined ? JOINING_MAX : this.#joining.size + JOINING_MAX)
     if (hasJoined) return
-    const isWaiting = this.#next < this.#parts.count
-    this.#alarm.set(isWaiting ? this.#nowMs() + WAIT_MS_MAX : Number.POSITIVE_INFINITY)
+    const hasUnstartedAgents = this.#nextIndex < this.#options.count
+    this.#alarm.set(hasUnstartedAgents ? this.#nowMs() + WAIT_MS_MAX : Number.POSITIVE_INFINITY)
   }
 
   joined(index: number): void {
-    this.#joined = index
+    this.#lastJoinedIndex = index
     this.stopped(index)
   }
 
   /** Frees the slot of an agent that has joined or given up. */
   stopped(index: number): void {
-    if (!this.#joining.delete(index) || this.#next === this.#parts.count) return
-    this.#parts.driver.defer(() => this.proceed())
+    if (!this.#joining.delete(index) || this.#nextIndex === this.#options.count) return
+    this.#options.driver.defer(() => this.proceed())
   }
 
   /** Starts no more agents. */
   close(): void {
-    this.#next = this.#parts.count
+    this.#nextIndex = this.#options.count
     this.#alarm.set(Number.POSITIVE_INFINITY)
   }
 
   /** Starts agents until `joiningMax` are joining. If a pause is due first, continues after it. */
   #startUntil(joiningMax: number): void {
-    const { count, join } = this.#parts
+    const { count, join } = this.#options
     this.#alarm.set(Number.POSITIVE_INFINITY)
-    while (this.#next < count && this.#joining.size < joiningMax) {
+    while (this.#nextIndex < count && this.#joining.size < joiningMax) {
       const nowMs = this.#nowMs()
       if (nowMs < this.#pausedUntilMs) {
         this.#alarm.set(this.#pausedUntilMs)
         return
       }
       this.#pausedUntilMs = nowMs + this.#pauseMs()
-      const index = this.#next++
+      const index = this.#nextIndex++
       // Added first, because an agent that starts a new cluster calls `joined` from within `join`.
       this.#joining.add(index)
       if (!join(index)) this.#joining.delete(index)
@@ -90,13 +90,13 @@ export class JoinQueue {
   }
 
   #pauseMs(): number {
-    if (this.#joined === undefined) return 0
+    if (this.#lastJoinedIndex === undefined) return 0
     // If the agent that joined last has stopped, it reports no members, and the previous count is kept.
-    this.#members = this.#parts.membersOf(this.#joined) || this.#members
-    return (this.#members * CPU_MS_PER_MEMBER) / availableParallelism()
+    this.#clusterSize = this.#options.membersOf(this.#lastJoinedIndex) || this.#clusterSize
+    return (this.#clusterSize * CPU_MS_PER_MEMBER) / availableParallelism()
   }
 
   #nowMs(): number {
-    return this.#parts.driver.clock.nowMs()
+    return this.#options.driver.clock.nowMs()
   }
 }

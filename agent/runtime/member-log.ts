@@ -39,9 +39,9 @@ export class MemberLog {
   add(agent: number, event: MemberEvent): void {
     const at = this.#length
     if (at === this.#numbers.length) {
-      const wider = new Float64Array(2 * at)
-      wider.set(this.#numbers)
-      this.#numbers = wider
+      const grownArray = new Float64Array(2 * at)
+      grownArray.set(this.#numbers)
+      this.#numbers = grownArray
     }
     const numbers = this.#numbers
     numbers[at] = agent
@@ -67,16 +67,16 @@ export class MemberLog {
 
 /** The changes of each agent, in the order in which they were added. */
 export function memberRows({ addresses, numbers }: MemberChanges): Map<number, MemberRows> {
-  const found = new Map<number, { peers: AddressList; rows: MemberRow[] }>()
+  const rowsByAgent = new Map<number, { peers: AddressList; rows: MemberRow[] }>()
   for (let at = 0; at < numbers.length; at += COLUMNS) {
     const agent = numbers[at] as number
-    let own = found.get(agent)
-    if (own === undefined) {
-      own = { peers: new AddressList(), rows: [] }
-      found.set(agent, own)
+    let agentRows = rowsByAgent.get(agent)
+    if (agentRows === undefined) {
+      agentRows = { peers: new AddressList(), rows: [] }
+      rowsByAgent.set(agent, agentRows)
     }
     const indexOf = (column: number): number =>
-      own.peers.indexOf(addresses[numbers[at + column] as number] as Address)
+      agentRows.peers.indexOf(addresses[numbers[at + column] as number] as Address)
     const row = [
       nanoseconds(numbers[at + 1] as number),
       indexOf(2),
@@ -84,7 +84,9 @@ export function memberRows({ addresses, numbers }: MemberChanges): Map<number, M
       numbers[at + 4] as number,
       MEMBER_REASONS[numbers[at + 5] as number] as MemberReason,
     ] as const
-    own.rows.push(numbers[at + 6] === NO_REPORTER ? row : [...row, indexOf(6)])
+    agentRows.rows.push(numbers[at + 6] === NO_REPORTER ? row : [...row, indexOf(6)])
   }
-  return new Map([...found].map(([agent, { peers, rows }]) => [agent, { peers: peers.all, rows }]))
+  return new Map(
+    [...rowsByAgent].map(([agent, { peers, rows }]) => [agent, { peers: peers.all, rows }]),
+  )
 }

@@ -41,11 +41,11 @@ export class Pauses {
   }
 }
 
-/** Calls `paused` for every garbage collection of the calling thread, some turns of its event loop later. */
-export function observeGarbageCollection(paused: (pause: GcPause) => void): void {
+/** Calls `onPause` for every garbage collection of the calling thread, some turns of its event loop later. */
+export function observeGarbageCollection(onPause: (pause: GcPause) => void): void {
   const observer = new PerformanceObserver((list) => {
     for (const { detail, duration } of list.getEntries() as GcEntry[]) {
-      paused([GC_TYPES.get(detail.kind) ?? 'other', duration])
+      onPause([GC_TYPES.get(detail.kind) ?? 'other', duration])
     }
   })
   observer.observe({ entryTypes: ['gc'] })

@@ -8,9 +8,9 @@ const WARM_UP_ROUNDS = 20
 
 /** Uniform in [0, 1), with 32 random bits. `index` separates the agents that share a seed. */
 export function seededRandom(seed: number, index: number): () => number {
-  let a = mixed(seed)
-  let b = mixed(Math.floor(seed / 2 ** 32) ^ 0x9e3779b9)
-  let c = mixed(index ^ 0x85ebca6b)
+  let a = mixBits(seed)
+  let b = mixBits(Math.floor(seed / 2 ** 32) ^ 0x9e3779b9)
+  let c = mixBits(index ^ 0x85ebca6b)
   let counter = 1
   const next = (): number => {
     const sum = (a + b + counter) | 0
@@ -25,7 +25,7 @@ export function seededRandom(seed: number, index: number): () => number {
 }
 
 /** Spreads the bits of a 32-bit integer (the finalizer of MurmurHash3). */
-function mixed(value: number): number {
+function mixBits(value: number): number {
   let bits = value | 0
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b)
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35)

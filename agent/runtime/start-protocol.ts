@@ -40,14 +40,14 @@ export function startInThisThread(
   options: ThreadOptions,
   { onMessage, onCrash }: ProtocolListener,
 ): RunningProtocol {
-  const { port1: ours, port2: theirs } = new MessageChannel()
-  ours.on('message', onMessage)
+  const { port1: telemetryPort, port2: protocolPort } = new MessageChannel()
+  telemetryPort.on('message', onMessage)
   // Loaded only here: usually the worker alone needs the protocol and its transports.
   import('./run-protocol.ts')
-    .then(({ runProtocol }) => runProtocol(options, theirs, undefined))
+    .then(({ runProtocol }) => runProtocol(options, protocolPort, undefined))
     .catch(onCrash)
   return {
-    send: (command) => ours.postMessage(command),
-    terminate: async () => ours.close(),
+    send: (command) => telemetryPort.postMessage(command),
+    terminate: async () => telemetryPort.close(),
   }
 }

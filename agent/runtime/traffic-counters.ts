@@ -39,13 +39,13 @@ export class TrafficCounters {
 }
 
 function add(traffic: Map<string, MutableTraffic>, kind: string, sizeBytes: number): void {
-  const known = traffic.get(kind)
-  if (known === undefined) {
+  const kindTotals = traffic.get(kind)
+  if (kindTotals === undefined) {
     traffic.set(kind, { count: 1, bytes: sizeBytes })
     return
   }
-  known.count++
-  known.bytes += sizeBytes
+  kindTotals.count++
+  kindTotals.bytes += sizeBytes
 }
 
 function count(counts: Map<string, number>, reason: string): void {

@@ -23,7 +23,7 @@ type Round = {
   readonly durationMsMax: number
 }
 
-/** Per round. Only steady rounds reach it. */
+/** The number of round trips after which a round ends. Only steady rounds reach this number. */
 const ROUND_TRIPS = 1500
 const LOOPBACK: AgentBinding = { host: '127.0.0.1', port: 0, advertise: undefined }
 const PROBES_ONLY = { gossipIntervalMs: 0, antiEntropyMs: 0, leaveMs: 0 }
@@ -33,7 +33,10 @@ const SLOW: Round = {
   reportMs: 50,
   durationMsMax: 100,
 }
-/** Timeouts, gossip and state syncs. V8 must have seen them before it compiles, or the first real one discards the code. */
+/**
+ * Exercises timeouts, gossip and state syncs. V8 must have seen these paths before it compiles, or it discards the
+ * compiled code when they first occur in the real cluster.
+ */
 const MIXED: Round = {
   settings: {
     probeIntervalMs: 0.2,
@@ -60,7 +63,7 @@ const ROUNDS = [MIXED, STEADY, MIXED, SLOW, STEADY]
 
 export async function warmUp(options: GroupOptions, driver: Driver): Promise<void> {
   try {
-    for (const round of ROUNDS) await probeForAWhile(options, driver, round)
+    for (const round of ROUNDS) await runRound(options, driver, round)
   } catch (error) {
     // This machine has no 127.0.0.1, or no free port there: the agents start without a warm-up.
     if (!(error instanceof BindError)) throw error
@@ -70,7 +73,7 @@ export async function warmUp(options: GroupOptions, driver: Driver): Promise<voi
   if (loaded.ok) loaded.libc.mallocTrim?.(0)
 }
 
-async function probeForAWhile(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
+async function runRound(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
   const { settings, reportMs, durationMsMax } = round
   let roundTrips = 0
   let taken = 0

@@ -50,8 +50,8 @@ export function isDisabled(environment: Environment, signal: Signal): boolean {
  */
 export function exportersOf(environment: Environment, signal: Signal): string[] {
   if (isDisabled(environment, signal)) return []
-  const named = namedExporters(environment, signal)
-  if (named.length > 0) return named
+  const exporters = namedExporters(environment, signal)
+  if (exporters.length > 0) return exporters
   if (hasEndpoint(environment, signal)) return ['otlp']
   if (SIGNALS.some((other) => hasEndpoint(environment, other))) return []
   const mentionsOtlp =

@@ -43,13 +43,13 @@ export class PrometheusServer extends PrometheusExporter {
     } else response.writeHead(404).end()
   }
 
-  /** Browsers always send the header. */
+  /** Whether a Host header names this machine. A request without one is allowed, because browsers always send it. */
   #isOwnName(header = 'localhost'): boolean {
     const name = header
       .toLowerCase()
       .replace(/\.?(?::\d*)?$/, '')
       .replace(/^\[(.*)\]$/, '$1')
-    const own = [this.#host, hostname()].map((one) => one.toLowerCase())
-    return isIP(name) !== 0 || PRIVATE_NAME.test(name) || own.includes(name)
+    const ownNames = [this.#host, hostname()].map((one) => one.toLowerCase())
+    return isIP(name) !== 0 || PRIVATE_NAME.test(name) || ownNames.includes(name)
   }
 }

@@ -61,7 +61,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
     waiter?.()
     options.settled()
   })
-  const nextSettled = (): Promise<void> =>
+  const nextExportEnd = (): Promise<void> =>
     new Promise((resolve) => {
       waiter = resolve
     })
@@ -70,14 +70,14 @@ export function startSdk(options: SdkOptions): RunningSdk {
   const sender = spanSender(environment, options.problem)
   const spanProcessors: SpanProcessor[] = []
   if (sender !== undefined) {
-    const inner = new BatchSpanProcessor({
+    const batchProcessor = new BatchSpanProcessor({
       exporter: accountedExporter(sender, ledger, spanProblem),
       maxQueueSize: batch.queueSizeMax,
       maxExportBatchSize: batch.batchSizeMax,
       scheduledDelayMillis: batch.delayMs,
       exportTimeoutMillis: batch.timeoutMs,
     })
-    spanProcessors.push(new AccountedProcessor(inner, ledger, batch.queueSizeMax))
+    spanProcessors.push(new AccountedProcessor(batchProcessor, ledger, batch.queueSizeMax))
   }
   const commit = environment['SWIMBENCH_COMMIT']
   const sdk = new NodeSDK({
@@ -119,10 +119,10 @@ export function startSdk(options: SdkOptions): RunningSdk {
       recorder.record(agent, event)
     },
     async shutdown() {
-      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.batchSizeMax) await nextSettled()
-      // When one batch fails, the SDK no longer waits for the others. The next line does.
+      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.batchSizeMax) await nextExportEnd()
+      // When one batch fails, the SDK no longer waits for the other batches, so the loop below waits for them.
       await sdk.shutdown().catch(() => {})
-      while (ledger.queued > 0) await nextSettled()
+      while (ledger.queued > 0) await nextExportEnd()
     },
     close() {
       if (sender !== undefined && ledger.queued > 0) spanProblem(sender.pendingProblem)
@@ -141,7 +141,7 @@ function spanSender(
   return new OtlpSender(destination, isJson ? JsonTraceSerializer : ProtobufTraceSerializer)
 }
 
-/** A collector that fails usually fails for every batch. */
+/** Passes on only the first problem, because a collector that fails usually fails for every batch. */
 function firstOnly(problem: SdkOptions['problem']): SdkOptions['problem'] {
   let isReported = false
   return (message) => {

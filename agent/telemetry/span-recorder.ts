@@ -60,14 +60,14 @@ const NO_ATTRIBUTES: Attributes = {}
 export class SpanRecorder {
   readonly #tracer: Tracer
   readonly #ids: PrimedIds
-  readonly #wall: WallTime
-  readonly #failed = new FailedCycles()
+  readonly #wallTime: WallTime
+  readonly #failedCycles = new FailedCycles()
   readonly #peers = new PeerAttributes()
 
-  constructor(tracer: Tracer, ids: PrimedIds, wall: WallTime) {
+  constructor(tracer: Tracer, ids: PrimedIds, wallTime: WallTime) {
     this.#tracer = tracer
     this.#ids = ids
-    this.#wall = wall
+    this.#wallTime = wallTime
   }
 
   record(agent: Address, event: ProtocolEvent): void {
@@ -99,7 +99,7 @@ export class SpanRecorder {
     const isTimedOut = event.outcome === 'timed-out'
     const sentNs = nanoseconds(event.sentMs)
     const attributes: Attributes = {
-      ...this.#base(agent, event.target),
+      ...this.#commonAttributes(agent, event.target),
       [ATTRIBUTES.cycle]: event.cycle,
       [ATTRIBUTES.sequence]: event.sequence,
       [ATTRIBUTES.outcome]: event.outcome,
@@ -109,7 +109,7 @@ export class SpanRecorder {
     if (event.ackMs !== undefined) {
       attributes[ATTRIBUTES.rtt] = (nanoseconds(event.ackMs) - sentNs) / 1e9
     }
-    const root = this.#span(SPAN_NAMES.probe, {
+    const root = this.#recordSpan(SPAN_NAMES.probe, {
       kind: SpanKind.INTERNAL,
       startMs: event.intendedMs,
       endMs: event.endedMs,
@@ -118,16 +118,16 @@ export class SpanRecorder {
       traceId: context?.traceId,
       error: isTimedOut ? 'timeout' : undefined,
     })
-    if (event.outcome !== 'acked') this.#failed.remember(agent, event.cycle, root)
+    if (event.outcome !== 'acked') this.#failedCycles.remember(agent, event.cycle, root)
     const parent = trace.setSpanContext(ROOT_CONTEXT, root)
     const isDirect = event.outcome === 'acked'
-    this.#span(SPAN_NAMES.ping, {
+    this.#recordSpan(SPAN_NAMES.ping, {
       kind: SpanKind.CLIENT,
       startMs: event.sentMs,
       // A ping without an ack ends when relays were asked instead.
       endMs: (isDirect ? event.ackMs : (event.relays[0] ?? event.tcp)?.sentMs) ?? event.endedMs,
       parent,
-      attributes: this.#base(agent, event.target),
+      attributes: this.#commonAttributes(agent, event.target),
       spanId: context?.spanId,
       events: arrivalEvents(event.arrival),
       error: isDirect ? undefined : 'timeout',
@@ -138,13 +138,13 @@ export class SpanRecorder {
 
   #tcpPing(agent: Address, event: ProbeCycleEvent, attempt: TcpAttempt, parent: Context): void {
     const { sentMs, connectedMs, endedMs, result } = attempt
-    this.#span(SPAN_NAMES.tcpPing, {
+    this.#recordSpan(SPAN_NAMES.tcpPing, {
       kind: SpanKind.CLIENT,
       startMs: sentMs,
       endMs: endedMs ?? event.endedMs,
       parent,
       attributes: {
-        ...this.#base(agent, event.target),
+        ...this.#commonAttributes(agent, event.target),
         [ATTRIBUTES.transport]: 'tcp',
         [ATTRIBUTES.tcpResult]: result ?? 'none',
       },
@@ -154,28 +154,32 @@ export class SpanRecorder {
   }
 
   #suspicionStage(agent: Address, event: SuspicionStageEvent): void {
-    const cycle = event.cycle === undefined ? undefined : this.#failed.recall(agent, event.cycle)
-    this.#span(event.stage === 'pause-grace' ? SPAN_NAMES.pauseGrace : SPAN_NAMES.witnessCheck, {
-      kind: SpanKind.INTERNAL,
-      startMs: event.startedMs,
-      endMs: event.endedMs,
-      parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
-      attributes: {
-        ...this.#base(agent, event.member),
-        [ATTRIBUTES.suspicionOutcome]: event.outcome,
-        ...(event.nacks !== undefined && { [ATTRIBUTES.witnessNacks]: event.nacks }),
+    const cycle =
+      event.cycle === undefined ? undefined : this.#failedCycles.recall(agent, event.cycle)
+    this.#recordSpan(
+      event.stage === 'pause-grace' ? SPAN_NAMES.pauseGrace : SPAN_NAMES.witnessCheck,
+      {
+        kind: SpanKind.INTERNAL,
+        startMs: event.startedMs,
+        endMs: event.endedMs,
+        parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
+        attributes: {
+          ...this.#commonAttributes(agent, event.member),
+          [ATTRIBUTES.suspicionOutcome]: event.outcome,
+          ...(event.nacks !== undefined && { [ATTRIBUTES.witnessNacks]: event.nacks }),
+        },
       },
-    })
+    )
   }
 
   #pingReq(agent: Address, event: ProbeCycleEvent, attempt: RelayAttempt, parent: Context): void {
-    this.#span(SPAN_NAMES.pingReq, {
+    this.#recordSpan(SPAN_NAMES.pingReq, {
       kind: SpanKind.CLIENT,
       startMs: attempt.sentMs,
       endMs: attempt.answeredMs ?? Math.max(attempt.sentMs, event.endedMs),
       parent,
       attributes: {
-        ...this.#base(agent, attempt.relay),
+        ...this.#commonAttributes(agent, attempt.relay),
         [ATTRIBUTES.relayAnswer]: attempt.answer ?? 'none',
       },
       spanId: attempt.spanId,
@@ -186,14 +190,17 @@ export class SpanRecorder {
   #lateAck(agent: Address, event: LateAckEvent): void {
     const { context } = event
     if (context?.sampled === false) return
-    const cycle = context === undefined ? this.#failed.recall(agent, event.cycle) : remote(context)
-    this.#span(SPAN_NAMES.lateAck, {
+    const cycle =
+      context === undefined
+        ? this.#failedCycles.recall(agent, event.cycle)
+        : remoteSpanContext(context)
+    this.#recordSpan(SPAN_NAMES.lateAck, {
       kind: SpanKind.CLIENT,
       startMs: event.ackMs,
       endMs: event.ackMs,
       parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
       attributes: {
-        ...this.#base(agent, event.target),
+        ...this.#commonAttributes(agent, event.target),
         [ATTRIBUTES.cycle]: event.cycle,
         [ATTRIBUTES.rtt]: (nanoseconds(event.ackMs) - nanoseconds(event.sentMs)) / 1e9,
       },
@@ -201,12 +208,12 @@ export class SpanRecorder {
   }
 
   #answered(agent: Address, event: AnsweredEvent): void {
-    this.#span(SPAN_NAMES.ack, {
+    this.#recordSpan(SPAN_NAMES.ack, {
       kind: SpanKind.SERVER,
       startMs: event.receivedMs,
       endMs: event.sentMs,
-      parent: trace.setSpanContext(ROOT_CONTEXT, remote(event.context)),
-      attributes: this.#base(agent, event.from),
+      parent: trace.setSpanContext(ROOT_CONTEXT, remoteSpanContext(event.context)),
+      attributes: this.#commonAttributes(agent, event.from),
       // These events come before the span begins, which is when the ping was read from the socket.
       events: arrivalEvents(event.arrival),
     })
@@ -215,14 +222,16 @@ export class SpanRecorder {
   #relayed(agent: Address, event: RelayedEvent): void {
     const { context } = event
     const answer = event.ackMs !== undefined ? 'ack' : event.nackMs !== undefined ? 'nack' : 'none'
-    this.#span(SPAN_NAMES.relay, {
+    this.#recordSpan(SPAN_NAMES.relay, {
       kind: SpanKind.SERVER,
       startMs: event.receivedMs,
       endMs: event.endedMs,
       parent:
-        context === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, remote(context)),
+        context === undefined
+          ? ROOT_CONTEXT
+          : trace.setSpanContext(ROOT_CONTEXT, remoteSpanContext(context)),
       attributes: {
-        ...this.#base(agent, event.target),
+        ...this.#commonAttributes(agent, event.target),
         [ATTRIBUTES.relayRequester]: event.requester,
         [ATTRIBUTES.relayAnswer]: answer,
       },
@@ -234,19 +243,21 @@ export class SpanRecorder {
   #suspicion(agent: Address, event: SuspicionEvent): void {
     const links: Link[] = []
     for (const { by, cycle, evidence, context } of event.accusers) {
-      const own = cycle === undefined ? undefined : this.#failed.recall(agent, cycle)
-      const evidenceContext = own ?? (context === undefined ? undefined : remote(context))
+      const localCycleSpan =
+        cycle === undefined ? undefined : this.#failedCycles.recall(agent, cycle)
+      const evidenceContext =
+        localCycleSpan ?? (context === undefined ? undefined : remoteSpanContext(context))
       if (evidenceContext === undefined) continue
       const attributes = { [ATTRIBUTES.accuser]: by, [ATTRIBUTES.evidence]: evidence }
       links.push({ context: evidenceContext, attributes })
     }
-    this.#span(SPAN_NAMES.suspicion, {
+    this.#recordSpan(SPAN_NAMES.suspicion, {
       kind: SpanKind.INTERNAL,
       startMs: event.startedMs,
       endMs: event.endedMs,
       parent: ROOT_CONTEXT,
       attributes: {
-        ...this.#base(agent, event.member),
+        ...this.#commonAttributes(agent, event.member),
         [ATTRIBUTES.incarnation]: event.incarnation,
         [ATTRIBUTES.suspicionOutcome]: event.outcome,
         [ATTRIBUTES.suspicionAccusers]: event.accusers.map(({ by }) => by),
@@ -261,7 +272,7 @@ export class SpanRecorder {
     })
   }
 
-  #base(agent: Address, peer: Address): Attributes {
+  #commonAttributes(agent: Address, peer: Address): Attributes {
     const { host, port } = this.#peers.of(peer)
     return {
       [ATTRIBUTES.agent]: agent,
@@ -271,7 +282,7 @@ export class SpanRecorder {
     }
   }
 
-  #span(name: string, fields: SpanFields): SpanContext {
+  #recordSpan(name: string, fields: SpanFields): SpanContext {
     const startNs = nanoseconds(fields.startMs)
     fields.attributes[ATTRIBUTES.monotonicNs] = startNs
     if (fields.error !== undefined) fields.attributes[ATTRIBUTES.errorType] = fields.error
@@ -280,7 +291,7 @@ export class SpanRecorder {
       name,
       {
         kind: fields.kind,
-        startTime: this.#wall.at(startNs),
+        startTime: this.#wallTime.at(startNs),
         attributes: fields.attributes,
         ...(fields.links === undefined ? {} : { links: [...fields.links] }),
       },
@@ -288,9 +299,9 @@ export class SpanRecorder {
     )
     if (fields.error !== undefined) span.setStatus({ code: SpanStatusCode.ERROR })
     for (const { name: eventName, attributes, atMs } of fields.events ?? []) {
-      span.addEvent(eventName, attributes ?? NO_ATTRIBUTES, this.#wall.at(nanoseconds(atMs)))
+      span.addEvent(eventName, attributes ?? NO_ATTRIBUTES, this.#wallTime.at(nanoseconds(atMs)))
     }
-    span.end(this.#wall.at(nanoseconds(fields.endMs)))
+    span.end(this.#wallTime.at(nanoseconds(fields.endMs)))
     return span.spanContext()
   }
 }
@@ -303,7 +314,7 @@ function arrivalEvents(arrival: Arrival | undefined): readonly SpanEvent[] | und
   ]
 }
 
-function remote(context: TraceContext): SpanContext {
+function remoteSpanContext(context: TraceContext): SpanContext {
   return {
     traceId: context.traceId,
     spanId: context.spanId,

@@ -13,7 +13,7 @@ import type { RunningSdk, SdkOptions } from './sdk.ts'
 /** About a minute of one agent that probes every millisecond. */
 const EVENTS_MAX = 65_536
 /** The limit on delay and pause measurements kept while the SDK loads. Far fewer occur in practice. */
-const EARLY_MAX = 4096
+const EARLY_MEASUREMENTS_MAX = 4096
 
 export interface Telemetry {
   record(agent: Address, event: ProtocolEvent): void
@@ -26,7 +26,7 @@ export interface Telemetry {
   /** Adds events that were dropped by the protocol thread. */
   droppedElsewhere(events: number): void
   totals(): TelemetryTotals
-  /** Exports everything within `timeoutMs`. What is left then counts as dropped. */
+  /** Exports everything within `timeoutMs`. Spans and events that remain after that time count as dropped. */
   shutdown(timeoutMs: number): Promise<void>
 }
 
@@ -55,11 +55,11 @@ class QueuedTelemetry implements Telemetry {
   #eventsDropped = 0
   #sdk: RunningSdk | undefined
   #closed = false
-  #drained: (() => void) | undefined
+  #onDrained: (() => void) | undefined
   readonly #loading: Promise<void>
   /** Totals and measurements that came before the SDK was loaded. */
-  readonly #latest = new Map<Address, HostTotals>()
-  readonly #early: ((metrics: Metrics) => void)[] = []
+  readonly #earlyTotals = new Map<Address, HostTotals>()
+  readonly #earlyMeasurements: ((metrics: Metrics) => void)[] = []
 
   constructor(options: TelemetryOptions) {
     this.#loading = this.#load(options)
@@ -76,7 +76,7 @@ class QueuedTelemetry implements Telemetry {
   }
 
   observe(agent: Address, totals: HostTotals): void {
-    if (this.#sdk === undefined) this.#latest.set(agent, totals)
+    if (this.#sdk === undefined) this.#earlyTotals.set(agent, totals)
     else this.#sdk.metrics.observe(agent, totals)
   }
 
@@ -119,7 +119,7 @@ class QueuedTelemetry implements Telemetry {
     await this.#loading
     if (this.#head < this.#queue.length) {
       await new Promise<void>((resolve) => {
-        this.#drained = resolve
+        this.#onDrained = resolve
       })
     }
     await this.#sdk?.shutdown()
@@ -131,7 +131,7 @@ class QueuedTelemetry implements Telemetry {
       this.#sdk = startSdk({
         ...options,
         totals: () => this.totals(),
-        settled: () => this.#pump(),
+        settled: () => this.#drainQueue(),
       })
     } catch (error) {
       this.#closed = true
@@ -141,18 +141,19 @@ class QueuedTelemetry implements Telemetry {
       return
     }
     const { metrics } = this.#sdk
-    for (const [agent, totals] of this.#latest) metrics.observe(agent, totals)
-    this.#latest.clear()
-    for (const record of this.#early.splice(0)) record(metrics)
-    this.#pump()
+    for (const [agent, totals] of this.#earlyTotals) metrics.observe(agent, totals)
+    this.#earlyTotals.clear()
+    for (const record of this.#earlyMeasurements.splice(0)) record(metrics)
+    this.#drainQueue()
   }
 
   #measure(record: (metrics: Metrics) => void): void {
     if (this.#sdk !== undefined) record(this.#sdk.metrics)
-    else if (!this.#closed && this.#early.length < EARLY_MAX) this.#early.push(record)
+    else if (!this.#closed && this.#earlyMeasurements.length < EARLY_MEASUREMENTS_MAX)
+      this.#earlyMeasurements.push(record)
   }
 
-  #pump(): void {
+  #drainQueue(): void {
     const sdk = this.#sdk
     if (sdk === undefined || this.#closed) return
     for (; this.#head < this.#queue.length && sdk.hasRoom(); this.#head++) {
@@ -162,6 +163,6 @@ class QueuedTelemetry implements Telemetry {
     if (this.#head < this.#queue.length && this.#head < this.#queue.length / 2) return
     this.#queue.splice(0, this.#head)
     this.#head = 0
-    if (this.#queue.length === 0) this.#drained?.()
+    if (this.#queue.length === 0) this.#onDrained?.()
   }
 }

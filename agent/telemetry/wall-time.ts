@@ -23,8 +23,8 @@ export class WallTime {
 
   /** Seconds and nanoseconds as whole numbers: the SDK takes such a time as it is, without rounding. */
   at(monotonicNs: number): HrTime {
-    const sinceS = this.#anchorWallNs + (monotonicNs - this.#anchorNs)
-    const carryS = Math.floor(sinceS / NS_PER_S)
-    return [this.#anchorWallS + carryS, sinceS - carryS * NS_PER_S]
+    const sinceAnchorSecondNs = this.#anchorWallNs + (monotonicNs - this.#anchorNs)
+    const carryS = Math.floor(sinceAnchorSecondNs / NS_PER_S)
+    return [this.#anchorWallS + carryS, sinceAnchorSecondNs - carryS * NS_PER_S]
   }
 }

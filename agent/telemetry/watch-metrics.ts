@@ -12,9 +12,10 @@ import type { Environment } from './environment.ts'
 import { metricReaders } from './metric-readers.ts'
 import { PrometheusServer } from './prometheus-server.ts'
 
-/** `made` by a member on this host, `got` by one, or between members `elsewhere`. */
+/** Where a probe or suspicion belongs: a member on this host is its source (`made`), its target (`got`), or neither. */
 export type Side = 'made' | 'got' | 'elsewhere'
 
+/** A snapshot of the watched cluster. `understood` and `unread` count the datagrams that were and were not decoded. */
 export type Standing = {
   readonly byState: Readonly<Record<string, number>>
   readonly understood: number
@@ -45,7 +46,7 @@ export type WatchMetricsOptions = {
 
 const SIDES: readonly Side[] = ['made', 'got', 'elsewhere']
 const CAUSE = 'swim.cause'
-const END_MS_MAX = 1000
+const SHUTDOWN_MS_MAX = 1000
 /** In seconds: round trips within a rack, between continents, and timeouts. */
 const BUCKETS = [
   ...[0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01],
@@ -91,7 +92,7 @@ export async function startWatchMetrics(options: WatchMetricsOptions): Promise<W
     async shutdown() {
       // An unreachable collector is retried for seconds; do not wait for that.
       const { promise: timeout, resolve } = Promise.withResolvers<void>()
-      const timer = setTimeout(resolve, END_MS_MAX)
+      const timer = setTimeout(resolve, SHUTDOWN_MS_MAX)
       await Promise.race([Promise.allSettled([provider.shutdown()]), timeout])
       clearTimeout(timer)
     },
@@ -117,20 +118,20 @@ function observeStanding(meter: Meter, standing: () => Standing): void {
   })
   meter.addBatchObservableCallback(
     (result) => {
-      const now = standing()
-      for (const [state, count] of Object.entries(now.byState)) {
+      const snapshot = standing()
+      for (const [state, count] of Object.entries(snapshot.byState)) {
         result.observe(members, count, { [ATTRIBUTES.memberState]: state })
       }
-      for (const [cause, count] of Object.entries(now.findings ?? {})) {
+      for (const [cause, count] of Object.entries(snapshot.findings ?? {})) {
         result.observe(findings, count, { [CAUSE]: cause })
       }
       for (const side of SIDES) {
-        for (const [outcome, count] of Object.entries(now.probes?.[side] ?? {})) {
+        for (const [outcome, count] of Object.entries(snapshot.probes?.[side] ?? {})) {
           result.observe(probes, count, { [ATTRIBUTES.side]: side, [ATTRIBUTES.outcome]: outcome })
         }
       }
-      result.observe(packets, now.understood, { [ATTRIBUTES.isRead]: true })
-      result.observe(packets, now.unread, { [ATTRIBUTES.isRead]: false })
+      result.observe(packets, snapshot.understood, { [ATTRIBUTES.isRead]: true })
+      result.observe(packets, snapshot.unread, { [ATTRIBUTES.isRead]: false })
     },
     [members, packets, probes, findings],
   )

@@ -12,18 +12,18 @@ export type Endpoint = { readonly host: string; readonly port: number; readonly 
 export class AddressBook {
   readonly #byHost = new Map<string, Map<number, Address>>()
   readonly #endpoints = new Map<Address, Endpoint>()
-  #entries = 0
+  #entryCount = 0
 
   /** Empty for an address that messages cannot carry: one with an IPv6 zone. */
   address(host: string, port: number): Address {
-    const known = this.#byHost.get(host)?.get(port)
-    return known ?? this.#add(host, port)
+    const cached = this.#byHost.get(host)?.get(port)
+    return cached ?? this.#add(host, port)
   }
 
   /** Undefined when the text is not a numeric address. */
   endpoint(address: Address): Endpoint | undefined {
-    const known = this.#endpoints.get(address)
-    if (known !== undefined) return known
+    const cached = this.#endpoints.get(address)
+    if (cached !== undefined) return cached
     const parsed = parseAddress(address)
     if (parsed === undefined) return undefined
     if (this.#endpoints.size >= ENTRIES_MAX) this.#endpoints.clear()
@@ -32,9 +32,9 @@ export class AddressBook {
   }
 
   #add(host: string, port: number): Address {
-    if (this.#entries >= ENTRIES_MAX) {
+    if (this.#entryCount >= ENTRIES_MAX) {
       this.#byHost.clear()
-      this.#entries = 0
+      this.#entryCount = 0
     }
     const text = formatAddress(host, port)
     const address = parseAddress(text) === undefined ? '' : text
@@ -44,7 +44,7 @@ export class AddressBook {
       this.#byHost.set(host, byPort)
     }
     byPort.set(port, address)
-    this.#entries++
+    this.#entryCount++
     return address
   }
 }

@@ -13,7 +13,7 @@ export class Admission {
   /** Streams that have not yet proved the cluster key, the oldest first. */
   readonly #unauthenticated = new Set<Stream>()
   readonly #admitted = new Map<Stream, string>()
-  readonly #perHost = new Map<string, number>()
+  readonly #countByHost = new Map<string, number>()
 
   add(stream: Stream): void {
     const [oldest] = this.#unauthenticated
@@ -25,12 +25,12 @@ export class Admission {
   admit(stream: Stream): void {
     this.#unauthenticated.delete(stream)
     const { host } = stream
-    const fromHost = this.#perHost.get(host) ?? 0
+    const streamsFromHost = this.#countByHost.get(host) ?? 0
     if (this.#admitted.size >= STREAMS_MAX) stream.fail('too-many-streams')
-    else if (fromHost >= STREAMS_PER_HOST_MAX) stream.fail('too-many-streams-of-a-host')
+    else if (streamsFromHost >= STREAMS_PER_HOST_MAX) stream.fail('too-many-streams-of-a-host')
     else {
       this.#admitted.set(stream, host)
-      this.#perHost.set(host, fromHost + 1)
+      this.#countByHost.set(host, streamsFromHost + 1)
     }
   }
 
@@ -40,8 +40,8 @@ export class Admission {
     const host = this.#admitted.get(stream)
     if (host === undefined) return
     this.#admitted.delete(stream)
-    const left = (this.#perHost.get(host) ?? 1) - 1
-    if (left === 0) this.#perHost.delete(host)
-    else this.#perHost.set(host, left)
+    const remainingStreams = (this.#countByHost.get(host) ?? 1) - 1
+    if (remainingStreams === 0) this.#countByHost.delete(host)
+    else this.#countByHost.set(host, remainingStreams)
   }
 }

@@ -20,8 +20,8 @@ export class DatagramSocket {
   readonly #addresses: AddressBook
   readonly #nowMs: () => number
   readonly #sizeBytes: number
-  /** Buffers that are free; the last one is the next to be filled. */
-  readonly #free: Uint8Array[] = []
+  /** Buffers that are not in use. The last buffer is the next to be filled. */
+  readonly #freeBuffers: Uint8Array[] = []
   #receiver: Pick<Receiver, 'sendFailed' | 'sent'> | undefined
   #closed = false
 
@@ -64,24 +64,24 @@ export class DatagramSocket {
   }
 
   buffer(): Uint8Array {
-    const last = this.#free.at(-1)
+    const last = this.#freeBuffers.at(-1)
     if (last !== undefined) return last
     const buffer = new Uint8Array(this.#sizeBytes)
-    this.#free.push(buffer)
+    this.#freeBuffers.push(buffer)
     return buffer
   }
 
   send(sizeBytes: number, to: Address): void {
     const endpoint = this.#addresses.endpoint(to)
-    const buffer = this.#free.pop()
+    const buffer = this.#freeBuffers.pop()
     if (this.#closed || buffer === undefined) return
     if (endpoint === undefined) {
-      this.#free.push(buffer)
+      this.#freeBuffers.push(buffer)
       this.#receiver?.sendFailed('ERR_ADDRESS')
       return
     }
     const sent = (error: Error | null): void => {
-      this.#free.push(buffer)
+      this.#freeBuffers.push(buffer)
       if (error !== null) this.#receiver?.sendFailed(codeOf(error))
     }
     const atMs = this.#nowMs()

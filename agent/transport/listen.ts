@@ -11,10 +11,10 @@ import { BindError } from './transport.ts'
 /** A port that is free for UDP may be in use for TCP, so up to this many are tried. */
 const PORT_ATTEMPTS = 16
 
-type Datagrams = { readonly port: number; close(): void | Promise<void> }
+type BoundSocket = { readonly port: number; close(): void | Promise<void> }
 
 /** Rejects with a `BindError` that says what to do. `bind` rejects with an error that has a `code`. */
-export async function listen<Bound extends Datagrams>(
+export async function listen<Bound extends BoundSocket>(
   host: string,
   port: number,
   key: SipHash,
@@ -23,21 +23,21 @@ export async function listen<Bound extends Datagrams>(
   const addresses = new AddressBook()
   const attempts = port === 0 ? PORT_ATTEMPTS : 1
   for (let attempt = 1; ; attempt++) {
-    const datagrams = await bound('UDP', host, port, async () => bind(addresses))
+    const datagrams = await bindOrExplain('UDP', host, port, async () => bind(addresses))
     try {
-      const streams = await bound('TCP', host, datagrams.port, () =>
+      const streams = await bindOrExplain('TCP', host, datagrams.port, () =>
         StreamExchange.listen(host, datagrams.port, { addresses, key }),
       )
       return { datagrams, streams }
     } catch (error) {
       await datagrams.close()
-      const another = error instanceof BindError && error.code === 'port-taken'
-      if (!another || attempt === attempts) throw error
+      const isPortTaken = error instanceof BindError && error.code === 'port-taken'
+      if (!isPortTaken || attempt === attempts) throw error
     }
   }
 }
 
-async function bound<T>(
+async function bindOrExplain<T>(
   protocol: 'UDP' | 'TCP',
   host: string,
   port: number,

@@ -40,18 +40,18 @@ export class SealedStream {
   readonly #socket: Socket
   readonly #key: SipHash
   /** The last tag on this stream, of either side. */
-  #low = 0
-  #high = 0
+  #tagLow = 0
+  #tagHigh = 0
   #failure: StreamFailure | undefined
   /** Called when there may be more to read, or the stream has ended. */
-  #changed = (): void => {}
+  #onChange = (): void => {}
 
   /** The stream fails if it has not finished within `deadlineMs`. */
   constructor(socket: Socket, key: SipHash, deadlineMs: number) {
     this.#socket = socket
     this.#key = key
     const deadline = setTimeout(() => this.fail('deadline'), deadlineMs)
-    socket.on('readable', () => this.#changed())
+    socket.on('readable', () => this.#onChange())
     socket.on('end', () => this.fail('closed'))
     socket.on('error', (error) => this.fail(codeOf(error)))
     socket.on('close', () => {
@@ -69,7 +69,7 @@ export class SealedStream {
   fail(reason: string): void {
     this.#failure ??= new StreamFailure(reason)
     this.#socket.destroy()
-    this.#changed()
+    this.#onChange()
   }
 
   /** The client's handshake. When it resolves, the server has proved the key. */
@@ -110,21 +110,22 @@ export class SealedStream {
   }
 
   #write(piece: Uint8Array): void {
-    this.#chain(piece)
+    this.#advanceTag(piece)
     const tag = Buffer.alloc(TAG_BYTES)
-    tag.writeInt32BE(this.#low, 0)
-    tag.writeInt32BE(this.#high, 4)
+    tag.writeInt32BE(this.#tagLow, 0)
+    tag.writeInt32BE(this.#tagHigh, 4)
     this.#socket.write(Buffer.concat([piece, tag]))
   }
 
   /** Reads the next piece and verifies its tag. */
   async #read(sizeBytes: number): Promise<Buffer> {
-    const sealed = await this.#take(sizeBytes + TAG_BYTES)
+    const sealed = await this.#readExactly(sizeBytes + TAG_BYTES)
     const piece = sealed.subarray(0, sizeBytes)
-    this.#chain(piece)
-    const wrong =
-      (sealed.readInt32BE(sizeBytes) ^ this.#low) | (sealed.readInt32BE(sizeBytes + 4) ^ this.#high)
-    return wrong === 0 ? piece : this.#refuse('wrong-key')
+    this.#advanceTag(piece)
+    const tagDifference =
+      (sealed.readInt32BE(sizeBytes) ^ this.#tagLow) |
+      (sealed.readInt32BE(sizeBytes + 4) ^ this.#tagHigh)
+    return tagDifference === 0 ? piece : this.#refuse('wrong-key')
   }
 
   #refuse(reason: string): never {
@@ -132,21 +133,21 @@ export class SealedStream {
     throw this.#failure
   }
 
-  async #take(sizeBytes: number): Promise<Buffer> {
+  async #readExactly(sizeBytes: number): Promise<Buffer> {
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure
       const bytes: Buffer | null = this.#socket.read(sizeBytes)
       // Once it has ended, a socket returns whatever remains, even if that is less than requested.
       if (bytes?.length === sizeBytes) return bytes
       await new Promise<void>((resolve) => {
-        this.#changed = resolve
+        this.#onChange = resolve
       })
     }
   }
 
-  #chain(piece: Uint8Array): void {
-    this.#key.run(this.#low, this.#high, piece, 0, piece.length)
-    this.#low = this.#key.low
-    this.#high = this.#key.high
+  #advanceTag(piece: Uint8Array): void {
+    this.#key.run(this.#tagLow, this.#tagHigh, piece, 0, piece.length)
+    this.#tagLow = this.#key.low
+    this.#tagHigh = this.#key.high
   }
 }

@@ -22,7 +22,7 @@ const REQUEST_GROWTH_MAX = 4
 const REQUEST_BYTES_MIN = 1024 * 1024
 /** Replies have a higher limit: they were requested, and they are how an agent learns of a much larger cluster. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
-/** An agent that predates TCP pings answers with its member list. This holds that of several thousand members. */
+/** An agent that predates TCP pings answers with its member list. This size fits several thousand members. */
 const PING_ANSWER_BYTES_MAX = 64 * 1024
 
 type StreamReceiver = Pick<Receiver, 'request' | 'answer' | 'exchangeFailed' | 'streamMalformed'>
@@ -39,10 +39,10 @@ export class StreamExchange {
   readonly #options: StreamOptions
   readonly #admission = new Admission()
   /** Inbound streams that wait for our reply, by number. */
-  readonly #waiting = new Map<number, SealedStream>()
-  readonly #open = new Set<SealedStream>()
+  readonly #awaitingReply = new Map<number, SealedStream>()
+  readonly #openStreams = new Set<SealedStream>()
   /** The functions that close each TCP ping's sockets, by its id. */
-  readonly #pings = new Map<number, (() => void)[]>()
+  readonly #pingClosers = new Map<number, (() => void)[]>()
   #receiver: StreamReceiver | undefined
   #nextStream = 1
   /** The size of the last state sent. */
@@ -69,7 +69,7 @@ export class StreamExchange {
 
   start(receiver: StreamReceiver): void {
     this.#receiver = receiver
-    this.#server.on('connection', (socket) => void this.#answer(socket, receiver))
+    this.#server.on('connection', (socket) => void this.#serve(socket, receiver))
     this.#server.on('error', (error) => receiver.streamMalformed(`accept-${codeOf(error)}`))
   }
 
@@ -84,10 +84,10 @@ export class StreamExchange {
     const endpoint = this.#options.addresses.endpoint(ping.to)
     if (endpoint === undefined) return
     const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true })
-    const stream = this.#stream(socket)
+    const stream = this.#openStream(socket)
     const closers = [() => stream.fail('closed')]
-    this.#pings.set(ping.id, closers)
-    const isOpen = (): boolean => this.#pings.has(ping.id)
+    this.#pingClosers.set(ping.id, closers)
+    const isOpen = (): boolean => this.#pingClosers.has(ping.id)
     socket.once('connect', () => isOpen() && ping.progressed('connected'))
     const request = async (): Promise<Uint8Array> => {
       await stream.handshakeAsClient()
@@ -108,24 +108,24 @@ export class StreamExchange {
   }
 
   endTcpPing(id: number): void {
-    for (const close of this.#pings.get(id) ?? []) close()
-    this.#pings.delete(id)
+    for (const close of this.#pingClosers.get(id) ?? []) close()
+    this.#pingClosers.delete(id)
   }
 
   reply(stream: number, state: Uint8Array): void {
     this.#sentStateBytes = state.length
-    this.#waiting.get(stream)?.finish(state)
-    this.#waiting.delete(stream)
+    this.#awaitingReply.get(stream)?.finish(state)
+    this.#awaitingReply.delete(stream)
   }
 
   refuse(stream: number): void {
-    this.#waiting.get(stream)?.fail('refused')
-    this.#waiting.delete(stream)
+    this.#awaitingReply.get(stream)?.fail('refused')
+    this.#awaitingReply.delete(stream)
   }
 
   close(): Promise<void> {
-    for (const id of this.#pings.keys()) this.endTcpPing(id)
-    for (const stream of this.#open) stream.fail('closed')
+    for (const id of this.#pingClosers.keys()) this.endTcpPing(id)
+    for (const stream of this.#openStreams) stream.fail('closed')
     return new Promise((resolve) => this.#server.close(() => resolve()))
   }
 
@@ -133,7 +133,7 @@ export class StreamExchange {
     const endpoint = this.#options.addresses.endpoint(to)
     if (endpoint === undefined) throw new StreamFailure('ERR_ADDRESS')
     const { host, port } = endpoint
-    const stream = this.#stream(connect({ host, port, noDelay: true }))
+    const stream = this.#openStream(connect({ host, port, noDelay: true }))
     try {
       await stream.handshakeAsClient()
       this.#sentStateBytes = state.length
@@ -144,13 +144,13 @@ export class StreamExchange {
     }
   }
 
-  async #answer(socket: Socket, receiver: StreamReceiver): Promise<void> {
+  async #serve(socket: Socket, receiver: StreamReceiver): Promise<void> {
     const number = this.#nextStream++
-    const stream = this.#stream(socket)
+    const stream = this.#openStream(socket)
     this.#admission.add(stream)
     socket.on('close', () => {
       this.#admission.forget(stream)
-      this.#waiting.delete(number)
+      this.#awaitingReply.delete(number)
     })
     try {
       await stream.handshakeAsServer()
@@ -158,7 +158,7 @@ export class StreamExchange {
       this.#admission.admit(stream)
       const sizeBytesMax = Math.max(REQUEST_BYTES_MIN, REQUEST_GROWTH_MAX * this.#sentStateBytes)
       const state = await stream.receive(sizeBytes, sizeBytesMax)
-      this.#waiting.set(number, stream)
+      this.#awaitingReply.set(number, stream)
       receiver.request(number, state)
     } catch (error) {
       const reason = reasonOf(error)
@@ -167,11 +167,11 @@ export class StreamExchange {
     }
   }
 
-  #stream(socket: Socket): SealedStream {
+  #openStream(socket: Socket): SealedStream {
     const { key, deadlineMs = DEADLINE_MS } = this.#options
     const stream = new SealedStream(socket, key, deadlineMs)
-    this.#open.add(stream)
-    socket.on('close', () => this.#open.delete(stream))
+    this.#openStreams.add(stream)
+    socket.on('close', () => this.#openStreams.delete(stream))
     return stream
   }
 }

@@ -10,11 +10,11 @@ import { codeOf } from './datagram-socket.ts'
 export function checkUdpPort(
   ownHost: string,
   { host, port, family }: Endpoint,
-  closed: () => void,
+  onPortClosed: () => void,
 ): () => void {
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4')
   socket.on('error', (error) => {
-    if (codeOf(error) === 'ECONNREFUSED') closed()
+    if (codeOf(error) === 'ECONNREFUSED') onPortClosed()
   })
   socket.once('connect', () => socket.send(new Uint8Array(0)))
   socket.bind({ address: ownHost, exclusive: true })

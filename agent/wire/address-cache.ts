@@ -8,30 +8,30 @@ import { addressBytes, addressFromBytes } from './address.ts'
 
 const ENTRIES_MAX = 16_384
 
-const bytesBy = new Map<Address, Uint8Array>()
-const ipv4By = new Map<number, Address>()
+const bytesByAddress = new Map<Address, Uint8Array>()
+const ipv4ByNumber = new Map<number, Address>()
 
 /** As `addressBytes`, but the bytes are shared: do not change them. */
 export function bytesOf(address: Address): Uint8Array | undefined {
-  const known = bytesBy.get(address)
-  if (known !== undefined) return known
+  const cached = bytesByAddress.get(address)
+  if (cached !== undefined) return cached
   const bytes = addressBytes(address)
   if (bytes === undefined) return undefined
-  if (bytesBy.size >= ENTRIES_MAX) bytesBy.clear()
-  bytesBy.set(address, bytes)
+  if (bytesByAddress.size >= ENTRIES_MAX) bytesByAddress.clear()
+  bytesByAddress.set(address, bytes)
   return bytes
 }
 
 /** The text of an IPv4 address, given as one number: four bytes of host and two of port. */
 export function ipv4Address(hostAndPort: number): Address {
-  const known = ipv4By.get(hostAndPort)
-  if (known !== undefined) return known
+  const cached = ipv4ByNumber.get(hostAndPort)
+  if (cached !== undefined) return cached
   const bytes = new Uint8Array(6)
   for (let at = 5, rest = hostAndPort; at >= 0; at--, rest = Math.floor(rest / 256)) {
     bytes[at] = rest % 256
   }
   const address = addressFromBytes(bytes)
-  if (ipv4By.size >= ENTRIES_MAX) ipv4By.clear()
-  ipv4By.set(hostAndPort, address)
+  if (ipv4ByNumber.size >= ENTRIES_MAX) ipv4ByNumber.clear()
+  ipv4ByNumber.set(hostAndPort, address)
   return address
 }

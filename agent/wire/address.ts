@@ -63,9 +63,9 @@ function ipv6Bytes(text: string): Uint8Array | undefined {
   if (2 < halves.length) return undefined
   const [head, tail] = halves.map((half, at) => ipv6Groups(half, at === halves.length - 1))
   if (head === undefined || (halves.length === 2 && tail === undefined)) return undefined
-  const given = head.length + (tail?.length ?? 0)
-  if (halves.length === 1 ? given !== 8 : 7 < given) return undefined
-  const groups = [...head, ...new Array<number>(8 - given).fill(0), ...(tail ?? [])]
+  const explicitGroups = head.length + (tail?.length ?? 0)
+  if (halves.length === 1 ? explicitGroups !== 8 : 7 < explicitGroups) return undefined
+  const groups = [...head, ...new Array<number>(8 - explicitGroups).fill(0), ...(tail ?? [])]
   const bytes = new Uint8Array(16)
   for (const [at, group] of groups.entries()) {
     bytes[2 * at] = group >> 8

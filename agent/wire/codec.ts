@@ -93,14 +93,14 @@ export function readMessage(bytes: Uint8Array, from: Address, isWhole = true): D
     else if (reader.failed && !isWhole) break
     else return problem(reader.failed ? 'truncated' : 'bad-update', reader.offset)
   }
-  const carried = { ...(context && { context }), updates }
+  const commonFields = { ...(context && { context }), updates }
   switch (kind) {
     case 'ping-req':
-      return { ok: true, value: { kind, sequence, target, ...carried } }
+      return { ok: true, value: { kind, sequence, target, ...commonFields } }
     case 'gossip':
-      return { ok: true, value: { kind, ...carried } }
+      return { ok: true, value: { kind, ...commonFields } }
     default:
-      return { ok: true, value: { kind, sequence, ...carried } }
+      return { ok: true, value: { kind, sequence, ...commonFields } }
   }
 }
 

@@ -21,12 +21,12 @@ export function describeDatagram(
 ): DatagramDescription | undefined {
   if (bytes.length < HEADER_BYTES || bytes[0] !== MARK || bytes[1] !== VERSION) return undefined
   const isWhole = sizeBytes <= bytes.length
-  const read = readMessage(bytes, '', isWhole)
-  if (!read.ok) return undefined
-  const { kind, updates } = read.value
-  const numbered = read.value.kind === 'gossip' ? {} : { sequence: read.value.sequence }
-  const targeted = read.value.kind === 'ping-req' ? { target: read.value.target } : {}
-  return { kind, ...numbered, ...targeted, text: textOf(read.value, isWhole), updates }
+  const decoded = readMessage(bytes, '', isWhole)
+  if (!decoded.ok) return undefined
+  const { kind, updates } = decoded.value
+  const sequenceField = decoded.value.kind === 'gossip' ? {} : { sequence: decoded.value.sequence }
+  const targetField = decoded.value.kind === 'ping-req' ? { target: decoded.value.target } : {}
+  return { kind, ...sequenceField, ...targetField, text: textOf(decoded.value, isWhole), updates }
 }
 
 function textOf(message: Message, isWhole: boolean): string {

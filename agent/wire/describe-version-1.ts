@@ -23,18 +23,18 @@ const DEFAULT_CLUSTER = 'swimbench'
 const CANDIDATES_MAX = 1024
 
 /**
- * Version 1 has no magic number. A datagram is recognized by its checksum's seed, which is either that of
- * a known cluster name or shared with a different datagram. A truncated datagram cannot be verified, so it
- * is decoded only if `clusters` are given or another one was recognized.
+ * Version 1 has no magic number, so a datagram is recognized by the seed of its checksum: the seed must belong to a
+ * known cluster name, or also appear in a different datagram. A truncated datagram cannot be verified. It is decoded
+ * only if `clusters` are given or an earlier datagram was recognized.
  */
 export function version1Describer(clusters: readonly string[] = []): Describer {
   const seeds = new Set([DEFAULT_CLUSTER, ...clusters].map(seedOfName))
   const firstChecksums = new Map<number, number>()
-  let isExpected = clusters.length > 0
+  let expectsVersion1 = clusters.length > 0
   return (bytes, sizeBytes = bytes.length) => {
     const head = bytes[0] ?? 0
     if (bytes.length < HEADER_BYTES || head >> 5 !== 1) return undefined
-    if (sizeBytes > bytes.length) return isExpected ? describe(bytes, false) : undefined
+    if (sizeBytes > bytes.length) return expectsVersion1 ? describe(bytes, false) : undefined
     const checksum = new Reader(bytes, 1).u32()
     const seed = (recoverSeed(checksum, bytes.subarray(CHECKED_FROM)) ^ head) >>> 0
     if (!seeds.has(seed) && (firstChecksums.get(seed) ?? checksum) === checksum) {
@@ -42,7 +42,7 @@ export function version1Describer(clusters: readonly string[] = []): Describer {
       return undefined
     }
     seeds.add(seed)
-    isExpected = true
+    expectsVersion1 = true
     return describe(bytes, true)
   }
 }

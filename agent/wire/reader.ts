@@ -3,12 +3,12 @@
  * only once, when it is done.
  */
 export class Reader {
-  readonly #from: Uint8Array
+  readonly #source: Uint8Array
   #offset: number
   #failed = false
 
-  constructor(from: Uint8Array, offset: number) {
-    this.#from = from
+  constructor(source: Uint8Array, offset: number) {
+    this.#source = source
     this.#offset = offset
   }
 
@@ -22,11 +22,11 @@ export class Reader {
   }
 
   get atEnd(): boolean {
-    return this.#from.length <= this.#offset
+    return this.#source.length <= this.#offset
   }
 
   byte(): number {
-    const value = this.#from[this.#offset]
+    const value = this.#source[this.#offset]
     if (value === undefined) {
       this.#failed = true
       return 0
@@ -50,12 +50,12 @@ export class Reader {
 
   /** A view into the bytes, not a copy. Empty when there are not that many left. */
   bytes(count: number): Uint8Array {
-    if (this.#from.length - this.#offset < count) {
+    if (this.#source.length - this.#offset < count) {
       this.#failed = true
-      return this.#from.subarray(0, 0)
+      return this.#source.subarray(0, 0)
     }
     this.#offset += count
-    return this.#from.subarray(this.#offset - count, this.#offset)
+    return this.#source.subarray(this.#offset - count, this.#offset)
   }
 
   hex(count: number): string {
@@ -66,13 +66,13 @@ export class Reader {
 
   #number(sizeBytes: number): number {
     const end = this.#offset + sizeBytes
-    if (this.#from.length < end) {
+    if (this.#source.length < end) {
       this.#failed = true
-      this.#offset = this.#from.length
+      this.#offset = this.#source.length
       return 0
     }
     let value = 0
-    for (let at = this.#offset; at < end; at++) value = value * 0x100 + (this.#from[at] as number)
+    for (let at = this.#offset; at < end; at++) value = value * 0x100 + (this.#source[at] as number)
     this.#offset = end
     return value
   }

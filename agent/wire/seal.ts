@@ -33,8 +33,9 @@ export function seal(bytes: Uint8Array, sizeBytes: number, { host, port }: Origi
 export function isSealed(bytes: Uint8Array, host: number, port: number, key: SipHash): boolean {
   key.run(host, port, bytes, SEALED_AT, bytes.length)
   // Compare both halves at once, so that timing does not reveal how much of a forged tag is correct.
-  const wrong = (bigEndian(bytes, TAG_AT) ^ key.low) | (bigEndian(bytes, TAG_AT + 4) ^ key.high)
-  return wrong === 0
+  const tagDifference =
+    (bigEndian(bytes, TAG_AT) ^ key.low) | (bigEndian(bytes, TAG_AT + 4) ^ key.high)
+  return tagDifference === 0
 }
 
 function bigEndian(bytes: Uint8Array, at: number): number {

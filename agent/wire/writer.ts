@@ -1,10 +1,10 @@
 /** Writes big-endian fields into a buffer that the caller has made large enough. */
 export class Writer {
-  readonly #into: Uint8Array
+  readonly #buffer: Uint8Array
   #offset: number
 
-  constructor(into: Uint8Array, offset: number) {
-    this.#into = into
+  constructor(buffer: Uint8Array, offset: number) {
+    this.#buffer = buffer
     this.#offset = offset
   }
 
@@ -13,8 +13,8 @@ export class Writer {
   }
 
   byte(value: number): void {
-    if (this.#into.length <= this.#offset) throw tooLarge()
-    this.#into[this.#offset++] = value
+    if (this.#buffer.length <= this.#offset) throw tooLarge()
+    this.#buffer[this.#offset++] = value
   }
 
   /** Leaves room for what is written later. */
@@ -29,17 +29,17 @@ export class Writer {
 
   u32(value: number): void {
     const at = this.#offset
-    if (this.#into.length < at + 4) throw tooLarge()
-    this.#into[at] = value >>> 24
-    this.#into[at + 1] = value >>> 16
-    this.#into[at + 2] = value >>> 8
-    this.#into[at + 3] = value
+    if (this.#buffer.length < at + 4) throw tooLarge()
+    this.#buffer[at] = value >>> 24
+    this.#buffer[at + 1] = value >>> 16
+    this.#buffer[at + 2] = value >>> 8
+    this.#buffer[at + 3] = value
     this.#offset = at + 4
   }
 
   bytes(bytes: Uint8Array): void {
-    if (this.#into.length < this.#offset + bytes.length) throw tooLarge()
-    this.#into.set(bytes, this.#offset)
+    if (this.#buffer.length < this.#offset + bytes.length) throw tooLarge()
+    this.#buffer.set(bytes, this.#offset)
     this.#offset += bytes.length
   }
 

@@ -13,7 +13,10 @@ type Attempt = {
   readonly response?: IncomingMessage
 }
 
-/** Calls `listener` with the reason a request failed, or with undefined after a success. Returns how to stop. */
+/**
+ * Calls `listener` with the reason a request failed, or with undefined after a success. Returns a function that stops
+ * the observation.
+ */
 export function observeHttpAttempts(
   url: string,
   listener: (failure: string | undefined) => void,

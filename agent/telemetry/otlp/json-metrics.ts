@@ -65,9 +65,9 @@ const OTLP_DELTA = 1
 export function resourceMetrics(group: JsonResourceMetrics): ResourceMetrics {
   return {
     resource: resourceOf(group),
-    scopeMetrics: (group.scopeMetrics ?? []).map((scoped) => ({
-      scope: scopeOf(scoped),
-      metrics: (scoped.metrics ?? []).map(metricOf),
+    scopeMetrics: (group.scopeMetrics ?? []).map((scopeGroup) => ({
+      scope: scopeOf(scopeGroup),
+      metrics: (scopeGroup.metrics ?? []).map(metricOf),
     })),
   }
 }

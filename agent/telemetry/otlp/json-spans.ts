@@ -45,9 +45,9 @@ const IS_REMOTE_MASK = 0x200
 
 export function readableSpans(group: JsonResourceSpans): ReadableSpan[] {
   const resource = resourceOf(group)
-  return (group.scopeSpans ?? []).flatMap((scoped) => {
-    const instrumentationScope = scopeOf(scoped)
-    return (scoped.spans ?? []).map((span) => ({
+  return (group.scopeSpans ?? []).flatMap((scopeGroup) => {
+    const instrumentationScope = scopeOf(scopeGroup)
+    return (scopeGroup.spans ?? []).map((span) => ({
       ...fieldsOf(span),
       resource,
       instrumentationScope,

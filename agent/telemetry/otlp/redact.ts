@@ -13,9 +13,9 @@ export function redact(text: string, destination: Destination): string {
     .flatMap((secret) => [secret, encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1)])
     .filter((secret) => secret !== '')
     .sort((a, b) => b.length - a.length)
-  return spellings.reduce((rest, secret) => {
+  return spellings.reduce((redactedText, secret) => {
     const pattern = SHORT_WORD.test(secret) ? new RegExp(`\\b${secret}\\b`, 'g') : secret
-    return rest.replaceAll(pattern, '***')
+    return redactedText.replaceAll(pattern, '***')
   }, text)
 }
 

@@ -10,7 +10,7 @@ import { observeHttpAttempts } from './http-attempts.ts'
 import { officialExporter } from './official-exporter.ts'
 import { redact } from './redact.ts'
 
-/** What became of one batch. Every `problem` is safe to print and to store. */
+/** The outcome of sending one batch. Every `problem` is safe to print and to store. */
 export type Delivery =
   | { readonly outcome: 'accepted' }
   /** `rejected` counts spans or data points. The specification forbids sending them again. */
@@ -63,7 +63,7 @@ export class OtlpSender<Batch> {
 
   /** Why batches still in flight have not been delivered, for a caller that stops waiting. */
   get pendingProblem(): string {
-    return this.#cannotExport(this.#quote(this.#lastFailure ?? 'no response in time'))
+    return this.#failureMessage(this.#sanitize(this.#lastFailure ?? 'no response in time'))
   }
 
   /** Retries transient failures until the destination's timeout. Never rejects. */
@@ -71,12 +71,12 @@ export class OtlpSender<Batch> {
     const deadlineMs = performance.now() + this.#destination.timeoutMs
     for (let backoffMs = FIRST_BACKOFF_MS; ; backoffMs *= 2) {
       const { error, response } = await this.#attempt(batch)
-      if (error === undefined) return this.#delivered(response?.partialSuccess)
+      if (error === undefined) return this.#deliveryOf(response?.partialSuccess)
       // Over HTTP the exporter has already retried.
       const waitMs = backoffMs * (0.8 + 0.4 * Math.random())
       if (!GRPC_RETRYABLE.has(error.code) || performance.now() + waitMs > deadlineMs) {
         const outcome = UNSUPPORTED.has(error.code) ? 'unsupported' : 'failed'
-        return { outcome, problem: this.#cannotExport(this.#reasonFor(error)) }
+        return { outcome, problem: this.#failureMessage(this.#reasonFor(error)) }
       }
       this.#lastFailure = error.message
       await sleep(waitMs)
@@ -99,28 +99,28 @@ export class OtlpSender<Batch> {
     }).catch((error: Error) => ({ error }))
   }
 
-  #delivered(partial: OtlpResponse['partialSuccess']): Delivery {
+  #deliveryOf(partial: OtlpResponse['partialSuccess']): Delivery {
     this.#lastFailure = undefined
     const rejected = Number(partial?.rejectedSpans ?? partial?.rejectedDataPoints)
     if (!Number.isInteger(rejected) || rejected <= 0) return { outcome: 'accepted' }
     const { label, signal } = this.#destination
-    const reason = this.#quote(String(partial?.errorMessage || 'no reason given'))
+    const reason = this.#sanitize(String(partial?.errorMessage || 'no reason given'))
     const problem = `the collector at ${label} accepted only part of the ${signal}: ${reason}`
     return { outcome: 'partial', rejected, problem }
   }
 
   #reasonFor({ name, code, message, data = '' }: ExportError): string {
-    if (name !== 'OTLPExporterError') return this.#quote(message || String(code))
-    if (code === undefined) return this.#quote(this.#lastFailure ?? message)
-    return `HTTP ${code} ${this.#quote(/\w/.test(data) ? data : message)}`
+    if (name !== 'OTLPExporterError') return this.#sanitize(message || String(code))
+    if (code === undefined) return this.#sanitize(this.#lastFailure ?? message)
+    return `HTTP ${code} ${this.#sanitize(/\w/.test(data) ? data : message)}`
   }
 
-  #cannotExport(reason: string): string {
+  #failureMessage(reason: string): string {
     return `cannot export ${this.#destination.signal} to ${this.#destination.label}: ${reason}`
   }
 
-  /** Foreign text as one short line without credentials. */
-  #quote(text: string): string {
+  /** Reduces text from a collector or library to one short line without credentials. */
+  #sanitize(text: string): string {
     const line = redact(text, this.#destination).replace(/[\p{C}\s]+/gu, ' ')
     return line.trim().slice(0, QUOTED_CHARS_MAX)
   }

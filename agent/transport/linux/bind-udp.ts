@@ -19,7 +19,7 @@ import { PORT_AT, SOCKET_ADDRESS_BYTES, type SocketAddresses } from './socket-ad
 
 export type UdpSocket = { readonly fd: number; readonly port: number; close(): void }
 
-/** `host` is numeric; port 0 takes a free one. Throws an error with a `code`, such as EADDRINUSE. */
+/** `host` is numeric, and port 0 selects a free port. Throws an error with a `code`, such as EADDRINUSE. */
 export function bindUdp(
   host: string,
   port: number,
@@ -30,14 +30,14 @@ export function bindUdp(
   if (fd < 0) throw failure(libc, 'socket')
   try {
     const scratch = new Memory(SOCKET_ADDRESS_BYTES + 4, addressOf)
-    const option = (level: number, name: number): void => {
+    const enableOption = (level: number, name: number): void => {
       scratch.setU32(0, 1)
       if (libc.setsockopt(fd, level, name, scratch.address, 4) !== 0) {
         throw failure(libc, 'setsockopt')
       }
     }
-    if (isIPv6(host)) option(IPPROTO_IPV6, IPV6_V6ONLY)
-    option(SOL_SOCKET, SO_TIMESTAMPNS)
+    if (isIPv6(host)) enableOption(IPPROTO_IPV6, IPV6_V6ONLY)
+    enableOption(SOL_SOCKET, SO_TIMESTAMPNS)
     const address = socketAddresses.of(formatAddress(host, port))
     if (address === undefined)
       throw Object.assign(new Error(`${host} is not a valid IP address`), NO_ADDRESS)

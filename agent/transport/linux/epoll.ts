@@ -31,7 +31,7 @@ const [EVENT_BYTES, DATA_AT] = arch() === 'x64' ? [12, 4] : [16, 8]
 const TIMESPEC_BYTES = 16
 /** struct itimerspec: the interval, which stays 0, and the first expiry. */
 const ITIMERSPEC_BYTES = 32
-const FIRST_AT = 16
+const FIRST_EXPIRY_AT = 16
 const NS_MAX = 999_999_999
 const EINTR = 4
 /** Up to this duration, epoll's own timeout is accurate enough and needs no extra system call. */
@@ -45,7 +45,7 @@ export class Epoll {
   readonly #libc: Libc
   readonly #fd: number
   readonly #events: Memory
-  readonly #change: Memory
+  readonly #controlEvent: Memory
   readonly #timeout: Memory
   readonly #timer: Memory
   readonly #timerFd: number
@@ -57,15 +57,15 @@ export class Epoll {
   constructor(libc: Libc, addressOf: (bytes: Uint8Array) => number) {
     this.#libc = libc
     this.#events = new Memory(EVENTS_MAX * EVENT_BYTES, addressOf)
-    this.#change = new Memory(EVENT_BYTES, addressOf)
+    this.#controlEvent = new Memory(EVENT_BYTES, addressOf)
     this.#timeout = new Memory(TIMESPEC_BYTES, addressOf)
     this.#timer = new Memory(ITIMERSPEC_BYTES, addressOf)
     this.#fd = libc.epollCreate1(EPOLL_CLOEXEC)
     this.#timerFd = libc.timerfdCreate(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)
     if (this.#timerFd < 0 || !this.#setTimer(TEST_EXPIRY_MS))
-      throw this.#failed('a timer descriptor')
+      throw this.#closeWithError('a timer descriptor')
     this.#control(EPOLL_CTL_ADD, this.#timerFd, EPOLLIN | EPOLLET)
-    if (this.poll() < 0) throw this.#failed('epoll_pwait2')
+    if (this.poll() < 0) throw this.#closeWithError('epoll_pwait2')
   }
 
   add(fd: number): void {
@@ -112,7 +112,7 @@ export class Epoll {
     this.#libc.close(this.#fd)
   }
 
-  #failed(operation: string): Error {
+  #closeWithError(operation: string): Error {
     const code = errorName(this.#libc.errno())
     this.close()
     return new Error(`${operation} failed (${code})`)
@@ -122,7 +122,7 @@ export class Epoll {
   #setTimer(dueMs: number): boolean {
     if (dueMs === this.#timerMs) return true
     this.#timerMs = dueMs
-    setTimespec(this.#timer, FIRST_AT, dueMs)
+    setTimespec(this.#timer, FIRST_EXPIRY_AT, dueMs)
     const { address } = this.#timer
     return this.#libc.timerfdSettime(this.#timerFd, TFD_TIMER_ABSTIME, address, 0) === 0
   }
@@ -140,9 +140,9 @@ export class Epoll {
   }
 
   #control(operation: number, fd: number, events: number): void {
-    this.#change.setU32(0, events)
-    this.#change.setPointer(DATA_AT, fd)
-    this.#libc.epollCtl(this.#fd, operation, fd, this.#change.address)
+    this.#controlEvent.setU32(0, events)
+    this.#controlEvent.setPointer(DATA_AT, fd)
+    this.#libc.epollCtl(this.#fd, operation, fd, this.#controlEvent.address)
   }
 }
 

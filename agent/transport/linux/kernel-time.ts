@@ -8,7 +8,7 @@ import type { Libc } from './libc.ts'
 import type { Memory } from './memory.ts'
 
 /** How long a measured offset is valid. Clocks are slewed by at most 500 ppm, or half a microsecond in this time. */
-const FRESH_MS = 1
+const OFFSET_VALID_MS = 1
 /** CLOCK_REALTIME is read between two monotonic readings, and is discarded if they are further apart than this. */
 const READING_MS_MAX = 0.02
 
@@ -31,7 +31,7 @@ export class KernelTime {
   /** Measures the difference between the clocks again, if that is due. */
   refresh(): void {
     const beforeMs = this.#nowMs()
-    if (beforeMs - this.#measuredMs < FRESH_MS) return
+    if (beforeMs - this.#measuredMs < OFFSET_VALID_MS) return
     this.#libc.clockGettime(CLOCK_REALTIME, this.#scratch.address)
     const afterMs = this.#nowMs()
     if (afterMs - beforeMs > READING_MS_MAX && !Number.isNaN(this.#baseMs)) return

@@ -4,7 +4,7 @@
  * it, too.
  *
  * Node does not expose the descriptor, but /proc/self/fdinfo lists the descriptors that each epoll instance watches.
- * So a socket is given to libuv, and the instance that then watches it is libuv's.
+ * This file therefore gives libuv a socket, and looks for the epoll instance that starts watching that socket.
  */
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -22,21 +22,21 @@ const TURNS_MAX = 8
 export async function findLibuvEpoll(libc: Libc, scratch: Memory): Promise<number | undefined> {
   const type = SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC
   if (libc.socketpair(AF_UNIX, type, 0, scratch.address) !== 0) return undefined
-  const [ours, other] = [scratch.getI32(0), scratch.getI32(4)]
-  const socket = new Socket({ fd: ours })
+  const [watchedFd, peerFd] = [scratch.getI32(0), scratch.getI32(4)]
+  const socket = new Socket({ fd: watchedFd })
   socket.on('error', () => {})
   socket.resume()
   try {
     for (let turn = 0; turn < TURNS_MAX; turn++) {
       await setImmediate()
-      const found = epollWatching(ours)
-      if (found !== undefined) return found
+      const epollFd = epollWatching(watchedFd)
+      if (epollFd !== undefined) return epollFd
     }
     return undefined
   } finally {
     const closed = once(socket, 'close')
     socket.destroy()
-    libc.close(other)
+    libc.close(peerFd)
     await closed
   }
 }

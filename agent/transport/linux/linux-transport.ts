@@ -41,16 +41,16 @@ class LinuxTransport implements Transport {
   readonly #thread: LinuxThread
   readonly #socket: UdpSocket
   readonly #streams: StreamExchange
-  readonly #failed = (code: string): void => this.#receiver?.sendFailed(code)
+  readonly #onSendFailed = (code: string): void => this.#receiver?.sendFailed(code)
   #receiver: Receiver | undefined
   /** Datagrams of the current receive batch that have yet to be delivered. */
-  #undelivered = 0
+  #undeliveredCount = 0
   #closed = false
   /** How many datagrams of this socket are in the thread's send batch. */
-  #unsent = 0
+  #unsentCount = 0
   /** When the last send call began; NaN once that has been reported to the receiver. */
   #sentMs = Number.NaN
-  readonly #held: HeldSend = {
+  readonly #heldSend: HeldSend = {
     send: () => this.#sendBatch(),
     report: () => this.#reportSent(),
   }
@@ -71,7 +71,7 @@ class LinuxTransport implements Transport {
 
   buffer(): Uint8Array {
     const { sending, loop } = this.#thread
-    loop.makeRoomFor(this.#held)
+    loop.makeRoomFor(this.#heldSend)
     if (sending.isFull) this.#sendNow()
     return sending.buffer()
   }
@@ -79,14 +79,14 @@ class LinuxTransport implements Transport {
   send(sizeBytes: number, to: Address): void {
     if (this.#closed) return
     const address = this.#thread.socketAddresses.of(to)
-    if (address === undefined) this.#failed('ERR_ADDRESS')
+    if (address === undefined) this.#onSendFailed('ERR_ADDRESS')
     else this.#add(sizeBytes, address.memory.address, address.sizeBytes)
   }
 
   flush(): boolean {
-    if (this.#undelivered > 0) return false
-    if (this.#unsent === 0) return true
-    if (this.#thread.loop.holdBack(this.#held)) return false
+    if (this.#undeliveredCount > 0) return false
+    if (this.#unsentCount === 0) return true
+    if (this.#thread.loop.holdBack(this.#heldSend)) return false
     this.#sendNow()
     return true
   }
@@ -118,7 +118,7 @@ class LinuxTransport implements Transport {
 
   async close(): Promise<void> {
     if (!this.#closed) {
-      this.#undelivered = 0
+      this.#undeliveredCount = 0
       this.#sendNow()
       this.#closed = true
       if (this.#receiver !== undefined) this.#thread.loop.unwatch(this.#socket.fd)
@@ -129,7 +129,7 @@ class LinuxTransport implements Transport {
 
   #add(sizeBytes: number, name: number, nameBytes: number): void {
     this.#thread.sending.add(sizeBytes, name, nameBytes)
-    this.#unsent++
+    this.#unsentCount++
   }
 
   #sendNow(): void {
@@ -139,10 +139,10 @@ class LinuxTransport implements Transport {
 
   #sendBatch(): void {
     const { sending, nowMs } = this.#thread
-    if (this.#unsent === 0) return
-    this.#unsent = 0
+    if (this.#unsentCount === 0) return
+    this.#unsentCount = 0
     this.#sentMs = nowMs()
-    sending.send(this.#socket.fd, this.#failed)
+    sending.send(this.#socket.fd, this.#onSendFailed)
   }
 
   #reportSent(): void {
@@ -159,10 +159,10 @@ class LinuxTransport implements Transport {
       const atMs = nowMs()
       this.#reportSent()
       for (let slot = 0; slot < count && !this.#closed; slot++) {
-        this.#undelivered = count - slot - 1
+        this.#undeliveredCount = count - slot - 1
         this.#deliver(receiver, slot, awakeMs, atMs)
       }
-      this.#undelivered = 0
+      this.#undeliveredCount = 0
       this.flush()
       receiving.release(count)
       if (count < DATAGRAMS_MAX) return
@@ -178,8 +178,8 @@ class LinuxTransport implements Transport {
     let kernelMs = stamp < 0 ? Number.NaN : kernelTime.monotonicMs(receiving.stamps, stamp)
     if (kernelMs > atMs) kernelMs = kernelMs - atMs < KERNEL_TIME_ERROR_MS_MAX ? atMs : Number.NaN
     // A datagram that arrived after the thread woke had no wake-up delay.
-    const seenMs = kernelMs > awakeMs ? kernelMs : awakeMs
-    receiver.datagram(bytes, from, atMs, kernelMs, seenMs, early)
+    const noticedMs = kernelMs > awakeMs ? kernelMs : awakeMs
+    receiver.datagram(bytes, from, atMs, kernelMs, noticedMs, early)
   }
 
   /**

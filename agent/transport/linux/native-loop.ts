@@ -55,12 +55,12 @@ export class NativeLoop {
   readonly #alarms = new Timers<() => void>()
   readonly #beforeWait: () => void
   /** How many watched sockets keep the loop running. */
-  #watched = 0
+  #watchedCount = 0
   #deferred: (() => void)[] = []
   /** The deferred work has been postponed once, so that a reply is handled first. */
   #isPostponed = false
-  #isFiring = false
-  #held: HeldSend | undefined
+  #isFiringAlarms = false
+  #heldSend: HeldSend | undefined
   /** The turns still owed to libuv. */
   #libuvTurns = 0
   #awakeMs = 0
@@ -78,16 +78,16 @@ export class NativeLoop {
     this.#epoll.add(libuvEpoll)
   }
 
-  /** Calls `readable` whenever `fd` has something to read. Keeps the loop running. */
-  watch(fd: number, readable: Watcher): void {
-    this.#watchers[fd] = readable
-    this.#watched++
+  /** Calls `onReadable` whenever `fd` has something to read. Keeps the loop running. */
+  watch(fd: number, onReadable: Watcher): void {
+    this.#watchers[fd] = onReadable
+    this.#watchedCount++
     this.#epoll.add(fd)
   }
 
   unwatch(fd: number): void {
     this.#watchers[fd] = undefined
-    this.#watched--
+    this.#watchedCount--
     this.#epoll.delete(fd)
     this.letLibuvRun()
   }
@@ -95,24 +95,24 @@ export class NativeLoop {
   /** Creates an alarm that fires once when it is due, after any datagrams that arrived before it. */
   alarm(fire: () => void): { set(dueMs: number): void } {
     let timer: ReturnType<Timers<() => void>['schedule']> | undefined
-    let setMs = Number.POSITIVE_INFINITY
+    let scheduledMs = Number.POSITIVE_INFINITY
     const onDue = (): void => {
-      setMs = Number.POSITIVE_INFINITY
+      scheduledMs = Number.POSITIVE_INFINITY
       fire()
     }
     return {
       set: (dueMs) => {
-        if (dueMs === setMs) return
+        if (dueMs === scheduledMs) return
         this.#alarms.cancel(timer)
-        setMs = dueMs
+        scheduledMs = dueMs
         timer = dueMs === Number.POSITIVE_INFINITY ? undefined : this.#alarms.schedule(dueMs, onDue)
       },
     }
   }
 
-  /** Runs `act` once, after all received datagrams have been answered. */
-  defer(act: () => void): void {
-    this.#deferred.push(act)
+  /** Runs `task` once, after all received datagrams have been answered. */
+  defer(task: () => void): void {
+    this.#deferred.push(task)
   }
 
   /**
@@ -124,15 +124,15 @@ export class NativeLoop {
    * instead of sleeping tripled the RTT.
    * To check: put `return false` first here, then `swimbench compare HEAD --probe-interval 1s` ("wake-up at the peer").
    */
-  holdBack(held: HeldSend): boolean {
-    if (!this.#isFiring) return false
-    this.#held = held
+  holdBack(heldSend: HeldSend): boolean {
+    if (!this.#isFiringAlarms) return false
+    this.#heldSend = heldSend
     return true
   }
 
   /** A thread's sockets share one send batch. Sends another socket's held datagrams before `next` writes into it. */
   makeRoomFor(next: HeldSend): void {
-    if (this.#held !== undefined && this.#held !== next) this.#sendHeld()
+    if (this.#heldSend !== undefined && this.#heldSend !== next) this.#sendHeld()
   }
 
   /** To be called after libuv was given something to do, such as a stream to open. */
@@ -149,9 +149,9 @@ export class NativeLoop {
 
   /** Runs inside a callback of libuv, and returns to let libuv have a turn. */
   readonly #run = (): void => {
-    while (this.#watched > 0 || this.#deferred.length > 0) {
-      const isDue = this.#turn()
-      if (!isDue) continue
+    while (this.#watchedCount > 0 || this.#deferred.length > 0) {
+      const isLibuvTurn = this.#turn()
+      if (!isLibuvTurn) continue
       this.#libuvRanMs = this.#nowMs()
       if (this.#libuvTurns > 0) this.#libuvTurns--
       setImmediate(this.#run)
@@ -163,9 +163,9 @@ export class NativeLoop {
   /** Waits, reads sockets, then fires alarms. Returns whether it is libuv's turn. */
   #turn(): boolean {
     this.#beforeWait()
-    const held = this.#held
+    const heldSend = this.#heldSend
     const datagrams = this.#read(this.#wait())
-    held?.report()
+    heldSend?.report()
     this.#fireDue()
     this.#runDeferred()
     if (this.#isLibuvDue(datagrams)) {
@@ -201,10 +201,10 @@ export class NativeLoop {
   #wait(): number {
     const nowMs = this.#nowMs()
     this.#epoll.arm(this.#dueMs(nowMs), nowMs)
-    const held = this.#held
-    this.#held = undefined
+    const heldSend = this.#heldSend
+    this.#heldSend = undefined
     // Nothing may come between this and the wait: see `holdBack`.
-    held?.send()
+    heldSend?.send()
     return this.#epoll.wait()
   }
 
@@ -219,31 +219,31 @@ export class NativeLoop {
 
   #fireDue(): void {
     const nowMs = this.#nowMs()
-    this.#isFiring = true
+    this.#isFiringAlarms = true
     for (;;) {
       const fire = this.#alarms.takeDue(nowMs)
       if (fire === undefined) break
       fire()
     }
-    this.#isFiring = false
+    this.#isFiringAlarms = false
   }
 
   /** If a datagram is about to be sent, deferred work is postponed once: until the reply, or for `DEFERRED_MS_MAX`. */
   #runDeferred(): void {
     if (this.#deferred.length === 0) return
-    this.#isPostponed = !this.#isPostponed && this.#held !== undefined
+    this.#isPostponed = !this.#isPostponed && this.#heldSend !== undefined
     if (this.#isPostponed) return
     this.#sendHeld()
     const deferred = this.#deferred
     this.#deferred = []
-    for (const act of deferred) act()
+    for (const task of deferred) task()
   }
 
   #sendHeld(): void {
-    const held = this.#held
-    if (held === undefined) return
-    this.#held = undefined
-    held.send()
-    held.report()
+    const heldSend = this.#heldSend
+    if (heldSend === undefined) return
+    this.#heldSend = undefined
+    heldSend.send()
+    heldSend.report()
   }
 }

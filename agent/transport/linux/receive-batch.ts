@@ -65,8 +65,8 @@ export class ReceiveBatch {
   /** The datagram in a slot, until the next `receive`. */
   datagram(slot: number): Uint8Array {
     const sizeBytes = this.#headers.getU32(slot * HEADER_BYTES + MSG_LEN)
-    const last = this.#views[slot]
-    if (last?.length === sizeBytes) return last
+    const previousView = this.#views[slot]
+    if (previousView?.length === sizeBytes) return previousView
     const start = slot * DATAGRAM_BYTES
     const view = this.#data.bytes.subarray(start, start + sizeBytes)
     this.#views[slot] = view
@@ -90,11 +90,11 @@ export class ReceiveBatch {
   /** The offset of the datagram's kernel timestamp, a timespec, or −1 if the kernel supplied none. */
   stampOffset(slot: number): number {
     const at = slot * CONTROL_BYTES
-    const isGiven = this.#headers.getU32(slot * HEADER_BYTES + MSG_CONTROLLEN) > CMSG_DATA
-    const isStamp =
+    const hasControlMessage = this.#headers.getU32(slot * HEADER_BYTES + MSG_CONTROLLEN) > CMSG_DATA
+    const isTimestamp =
       this.#control.getU32(at + CMSG_LEVEL) === SOL_SOCKET &&
       this.#control.getU32(at + CMSG_TYPE) === SO_TIMESTAMPNS
-    return isGiven && isStamp ? at + CMSG_DATA : -1
+    return hasControlMessage && isTimestamp ? at + CMSG_DATA : -1
   }
 
   #layOut(slot: number): void {

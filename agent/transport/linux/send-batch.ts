@@ -63,15 +63,15 @@ export class SendBatch {
     this.#vectors.setU32(slot * VECTOR_BYTES + 8, sizeBytes)
   }
 
-  /** Sends everything. `failed` is called for each datagram that the kernel refused. */
-  send(fd: number, failed: (code: string) => void): void {
+  /** Sends everything. `onFailure` is called for each datagram that the kernel refused. */
+  send(fd: number, onFailure: (code: string) => void): void {
     const count = this.#count
     this.#count = 0
-    if (count === 1) this.#sendOne(fd, failed)
-    else this.#sendMany(fd, count, failed)
+    if (count === 1) this.#sendOne(fd, onFailure)
+    else this.#sendMany(fd, count, onFailure)
   }
 
-  #sendOne(fd: number, failed: (code: string) => void): void {
+  #sendOne(fd: number, onFailure: (code: string) => void): void {
     const sent = this.#libc.sendto(
       fd,
       this.#data.address,
@@ -80,10 +80,10 @@ export class SendBatch {
       this.#names[0] as number,
       this.#nameBytes[0] as number,
     )
-    if (sent < 0) failed(errorName(this.#libc.errno()))
+    if (sent < 0) onFailure(errorName(this.#libc.errno()))
   }
 
-  #sendMany(fd: number, count: number, failed: (code: string) => void): void {
+  #sendMany(fd: number, count: number, onFailure: (code: string) => void): void {
     for (let slot = 0; slot < count; slot++) {
       const header = slot * HEADER_BYTES
       this.#headers.setPointer(header + MSG_NAME, this.#names[slot] as number)
@@ -97,7 +97,7 @@ export class SendBatch {
         continue
       }
       // The error applies to the first datagram only, so the rest are still tried.
-      failed(errorName(this.#libc.errno()))
+      onFailure(errorName(this.#libc.errno()))
       slot++
     }
   }

@@ -30,11 +30,11 @@ export class SocketAddresses {
   readonly #addressOf: (bytes: Uint8Array) => number
   #outgoing = new Map<Address, SocketAddress>()
   /** The previous cache, which filled up. It is kept because unsent datagrams may point into its memory. */
-  #older: ReadonlyMap<Address, SocketAddress> = new Map()
+  #previousOutgoing: ReadonlyMap<Address, SocketAddress> = new Map()
   /** Keyed by host and port combined into one number. Keys can collide, so a hit has to be compared. */
   readonly #ipv4 = new Map<number, Ipv4Peer>()
   /** The sender of the last datagram, which is the most likely next destination. */
-  #last: Ipv4Peer | undefined
+  #lastSender: Ipv4Peer | undefined
   readonly #ipv6 = new Map<string, Address>()
 
   constructor(addressOf: (bytes: Uint8Array) => number) {
@@ -43,9 +43,11 @@ export class SocketAddresses {
 
   /** The socket address for a send call; undefined when the text is not a numeric address. */
   of(address: Address): SocketAddress | undefined {
-    const last = this.#last
-    if (last !== undefined && last.address === address) return last.socketAddress
-    return this.#outgoing.get(address) ?? this.#older.get(address) ?? this.#build(address)
+    const lastSender = this.#lastSender
+    if (lastSender !== undefined && lastSender.address === address) return lastSender.socketAddress
+    return (
+      this.#outgoing.get(address) ?? this.#previousOutgoing.get(address) ?? this.#build(address)
+    )
   }
 
   /** The text form of a received socket address; empty for one that messages cannot carry. */
@@ -54,10 +56,10 @@ export class SocketAddresses {
     if (family === AF_INET) {
       const port = memory.getPort(offset + PORT_AT)
       const host = memory.getHost(offset + HOST_AT)
-      const known = this.#ipv4.get(host ^ (port << 16))
-      const isSame = known !== undefined && known.host === host && known.port === port
-      const peer = isSame ? known : this.#addIpv4(host, port, memory.bytes, offset)
-      this.#last = peer
+      const cached = this.#ipv4.get(host ^ (port << 16))
+      const isCacheHit = cached !== undefined && cached.host === host && cached.port === port
+      const peer = isCacheHit ? cached : this.#addIpv4(host, port, memory.bytes, offset)
+      this.#lastSender = peer
       return peer.address
     }
     return family === AF_INET6 ? this.#readIpv6(memory, offset) : ''
@@ -74,7 +76,7 @@ export class SocketAddresses {
     const built = { memory, sizeBytes: isIpv4 ? IPV4_ADDRESS_BYTES : SOCKET_ADDRESS_BYTES }
     // The cache is bounded, so that unauthenticated peers cannot exhaust memory.
     if (this.#outgoing.size >= ENTRIES_MAX) {
-      this.#older = this.#outgoing
+      this.#previousOutgoing = this.#outgoing
       this.#outgoing = new Map()
     }
     this.#outgoing.set(address, built)
@@ -96,8 +98,8 @@ export class SocketAddresses {
     if (memory.getU32(offset + 24) !== 0) return ''
     const { bytes } = memory
     const key = String.fromCharCode(...bytes.subarray(offset + 2, offset + 24))
-    const known = this.#ipv6.get(key)
-    if (known !== undefined) return known
+    const cached = this.#ipv6.get(key)
+    if (cached !== undefined) return cached
     if (this.#ipv6.size >= ENTRIES_MAX) this.#ipv6.clear()
     const text = addressFromBytes(
       Uint8Array.of(...bytes.subarray(offset + 8, offset + 24), ...portBytes(bytes, offset)),

@@ -4,7 +4,7 @@
  *
  * Without real-time priority, which needs privileges, the protocol thread keeps the normal scheduling class and time
  * slice. A slice of 100 µs made the peer preempt the prober that had just woken it, adding 90 µs to every idle RTT.
- * To check: give THIS_THREAD a slice as the telemetry thread gets one below, then
+ * To check: give THIS_THREAD a time slice in the same way as the telemetry thread below, then
  * `swimbench compare HEAD --probe-interval 1s`.
  */
 import { errorName, PR_SET_TIMERSLACK, SCHED_FIFO, SCHED_FLAG_RESET_ON_FORK } from './constants.ts'
