@@ -20,19 +20,22 @@ import {
 export function deprioritizeBystanders(): Disposable {
   if (isHostProcess()) return { [Symbol.dispose]() {} }
   const launcher = findLauncher()
-  const undo = [
+  const restorers = [
     ...(launcher === undefined ? [] : [deprioritizeThreads(launcher)]),
     ...deprioritizeSelf(),
   ]
-  const end = () => {
-    process.off('exit', end)
-    for (const each of undo.splice(0)) each()
+  const restoreAll = () => {
+    process.off('exit', restoreAll)
+    for (const restore of restorers.splice(0)) restore()
   }
-  process.on('exit', end)
-  return { [Symbol.dispose]: end }
+  process.on('exit', restoreAll)
+  return { [Symbol.dispose]: restoreAll }
 }
 
-/** A child inherits its parent thread's policy, and members need the normal one, so it is restored for each spawn. */
+/**
+ * Deprioritizes the harness. A child inherits its parent thread's policy, and members need the normal policy, so that
+ * policy is restored for the duration of each spawn.
+ */
 function deprioritizeSelf(): (() => void)[] {
   const { pid } = process
   const self = readProcess(pid)
@@ -52,18 +55,18 @@ function deprioritizeSelf(): (() => void)[] {
 
 /** Deprioritizes a process's threads, except those with a non-default policy. Returns a function that undoes it. */
 function deprioritizeThreads(target: ProcessInfo): () => void {
-  const untouched = new Set<number>()
+  const unchangedThreads = new Set<number>()
   for (const { tid } of readThreads(target.pid)) {
     const { policy, nice } = readScheduling(target.pid, tid) ?? {}
     const isOrdinary = policy === SCHED_OTHER && nice !== undefined
-    if (!isOrdinary || !standBack(tid, nice)) untouched.add(tid)
+    if (!isOrdinary || !standBack(tid, nice)) unchangedThreads.add(tid)
   }
   return () => {
     if (!isRunning(target)) return
     // Threads started in the meantime have inherited the lower priority, so they are restored too.
     for (const { tid } of readThreads(target.pid)) {
       const { policy, nice } = readScheduling(target.pid, tid) ?? {}
-      if (!untouched.has(tid) && policy === SCHED_BATCH && nice !== undefined)
+      if (!unchangedThreads.has(tid) && policy === SCHED_BATCH && nice !== undefined)
         comeForward(tid, nice)
     }
   }

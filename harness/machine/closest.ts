@@ -20,26 +20,26 @@ export function closest(word: string, candidates: Iterable<string>): string | un
  * into `to`.
  */
 export function editDistance(from: string, to: string): number {
-  let beforeLast: number[] = []
-  let last = Array.from({ length: to.length + 1 }, (_, column) => column)
+  let rowBeforePrevious: number[] = []
+  let previousRow = Array.from({ length: to.length + 1 }, (_, column) => column)
   for (let row = 1; row <= from.length; row++) {
-    const current = [row]
+    const currentRow = [row]
     for (let column = 1; column <= to.length; column++) {
-      const same = from[row - 1] === to[column - 1]
-      const swapped =
+      const isSameLetter = from[row - 1] === to[column - 1]
+      const isTransposition =
         row > 1 &&
         column > 1 &&
         from[row - 1] === to[column - 2] &&
         from[row - 2] === to[column - 1]
-      current[column] = Math.min(
-        (last[column] ?? 0) + 1,
-        (current[column - 1] ?? 0) + 1,
-        (last[column - 1] ?? 0) + (same ? 0 : 1),
-        swapped ? (beforeLast[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY,
+      currentRow[column] = Math.min(
+        (previousRow[column] ?? 0) + 1,
+        (currentRow[column - 1] ?? 0) + 1,
+        (previousRow[column - 1] ?? 0) + (isSameLetter ? 0 : 1),
+        isTransposition ? (rowBeforePrevious[column - 2] ?? 0) + 1 : Number.POSITIVE_INFINITY,
       )
     }
-    beforeLast = last
-    last = current
+    rowBeforePrevious = previousRow
+    previousRow = currentRow
   }
-  return last[to.length] ?? 0
+  return previousRow[to.length] ?? 0
 }

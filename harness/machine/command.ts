@@ -21,15 +21,15 @@ export type CommandOptions = {
   /** Added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: 'pipe' | 'ignore'
-  /** Starts it in its own session, so that Ctrl-C in the terminal does not reach it and the harness ends it instead. */
+  /** Starts the program in its own session, so that the terminal's Ctrl-C misses it and the harness ends it instead. */
   readonly bound?: boolean
-  /** Signals reach everything it starts, and it counts as exited once all of that is gone. Implies `bound`. */
+  /** Signals reach all of the program's descendants, and it counts as exited once they are gone. Implies `bound`. */
   readonly wholeTree?: boolean
-  /** It may outlive this process, as a browser does, so the guard does not kill it. */
+  /** The program may outlive this process, as a browser does, so the guard does not kill it. */
   readonly outlives?: boolean
-  /** A fourth descriptor: a pipe for more output, or an IPC channel over which it can pass a socket. */
+  /** A fourth descriptor: a pipe for more output, or an IPC channel over which the program can pass a socket. */
   readonly fourth?: 'pipe' | 'ipc'
-  /** How to get the program when it is missing. */
+  /** Installation advice, shown when the program is missing. */
   readonly install?: string
 }
 
@@ -45,7 +45,7 @@ export type CommandResult = {
   readonly stdout: string
   readonly stderr: string
   readonly exit: Exit
-  /** It was stopped because it took too long, or wrote more than allowed. */
+  /** The program was stopped because it took too long, or wrote more than allowed. */
   readonly cutShort: boolean
 }
 
@@ -71,16 +71,16 @@ export async function startCommand(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<RunningCommand> {
-  const mark = options.outlives ? { [MARK]: undefined } : guarded()
-  const marker = options.wholeTree ? randomUUID() : undefined
+  const guardVariable = options.outlives ? { [GUARD_VARIABLE]: undefined } : guardEnvironment()
+  const treeMarker = options.wholeTree ? randomUUID() : undefined
   const child = wrapSpawn(() =>
     spawn(file, args, {
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
       env: {
         ...process.env,
         ...options.environment,
-        ...mark,
-        ...(marker && { [TREE_MARKER]: marker }),
+        ...guardVariable,
+        ...(treeMarker && { [TREE_MARKER]: treeMarker }),
       },
       detached: options.bound === true || options.wholeTree === true,
       stdio: [
@@ -91,7 +91,8 @@ export async function startCommand(
       ],
     }),
   )
-  const tree = marker && child.pid ? new ProcessTree(child.pid, marker, announceToGuard) : undefined
+  const tree =
+    treeMarker && child.pid ? new ProcessTree(child.pid, treeMarker, announceToGuard) : undefined
   const running = new RunningCommand(child, tree)
   await new Promise<void>((resolve, reject) => {
     child.once('spawn', resolve)
@@ -112,17 +113,17 @@ export async function runCommand(
   const running = await startCommand(file, args, options)
   const outputBytesMax = options.outputBytesMax ?? 16 * 1024 * 1024
   let cutShort = false
-  const cut = () => {
+  const stopEarly = () => {
     cutShort = true
     void running.stop(500)
   }
-  using _timer = setTimeout(cut, options.timeoutMs ?? 60_000)
+  using _timer = setTimeout(stopEarly, options.timeoutMs ?? 60_000)
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of running.stdout as AsyncIterable<Buffer>) {
     bytes += chunk.length
     if (bytes <= outputBytesMax) chunks.push(chunk)
-    else if (!cutShort) cut()
+    else if (!cutShort) stopEarly()
   }
   const exit = await running.exited
   const stdout = Buffer.concat(chunks).toString('utf8')
@@ -134,7 +135,7 @@ export class RunningCommand implements AsyncDisposable {
   readonly pid: number
   readonly stdout: Readable
   readonly stdin: Writable | undefined
-  /** What it writes to its fourth descriptor, if that is a pipe. */
+  /** The program's output on its fourth descriptor, if that is a pipe. */
   readonly fourth: Readable | undefined
   readonly exited: Promise<Exit>
   #child: ChildProcess
@@ -180,9 +181,9 @@ export class RunningCommand implements AsyncDisposable {
   async lastWords(): Promise<string> {
     const pipes = [this.stdout, this.#child.stderr].filter((pipe) => pipe !== null)
     const closing = pipes.filter(({ closed }) => !closed).map((pipe) => once(pipe, 'close'))
-    const { promise: isLate, resolve } = Promise.withResolvers<void>()
+    const { promise: drainTimeout, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, PIPE_DRAIN_MS_MAX)
-    await Promise.race([Promise.all(closing), isLate])
+    await Promise.race([Promise.all(closing), drainTimeout])
     clearTimeout(timer)
     for (const pipe of pipes) pipe.destroy()
     return this.#stderrTail
@@ -195,13 +196,13 @@ export class RunningCommand implements AsyncDisposable {
 
   /** The server that the program passes with `process.send`. Rejects if the program exits without sending one. */
   async server(): Promise<Server> {
-    const handedOver = new Promise<Server>((resolve) => {
+    const receivedServer = new Promise<Server>((resolve) => {
       this.#child.once('message', (_, server) => resolve(server as Server))
     })
     const ended = this.exited.then(() => {
       throw new Error(`the process did not open a socket: ${this.stderrTail}`)
     })
-    return Promise.race([handedOver, ended])
+    return Promise.race([receivedServer, ended])
   }
 
   /** Returns whether there still was a process to signal. */
@@ -240,20 +241,20 @@ export async function endWithin(
 /** Splits a stream into lines. An overlong line is yielded in pieces, so that it cannot exhaust memory. */
 async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
   const decoder = new StringDecoder('utf8')
-  let rest = ''
+  let partialLine = ''
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     // Only the new chunk is split, so that the buffered text is not scanned again.
     const lines = decoder.write(chunk).split('\n')
-    lines[0] = rest + lines[0]
-    rest = lines.pop() ?? ''
+    lines[0] = partialLine + lines[0]
+    partialLine = lines.pop() ?? ''
     yield* lines
-    if (rest.length > LINE_CHARS_MAX) {
-      yield rest
-      rest = ''
+    if (partialLine.length > LINE_CHARS_MAX) {
+      yield partialLine
+      partialLine = ''
     }
   }
-  rest += decoder.end()
-  if (rest !== '') yield rest
+  partialLine += decoder.end()
+  if (partialLine !== '') yield partialLine
 }
 
 function startFailure(file: string, error: Error, install: string | undefined): UserError {
@@ -266,8 +267,8 @@ function startFailure(file: string, error: Error, install: string | undefined): 
   return new UserError(`${file} could not be started: ${error.message}`, { cause: error })
 }
 
-const MARK = 'SWIMBENCH_STARTED_BY'
-let ownMark: string | undefined
+const GUARD_VARIABLE = 'SWIMBENCH_STARTED_BY'
+let guardId: string | undefined
 let guardInput: Socket | undefined
 
 /** A process for the guard to kill, or a change to the folders that it removes. */
@@ -276,7 +277,7 @@ export type GuardMessage = ProcessInfo | { readonly folder: string; readonly exi
 /** Has the guard remove a folder if this process is killed. Call the result once the folder is gone. */
 export function guardFolder(path: string): () => void {
   const folder = resolvePath(path)
-  guarded()
+  guardEnvironment()
   announceToGuard({ folder, exists: true })
   return () => announceToGuard({ folder, exists: false })
 }
@@ -289,12 +290,12 @@ function announceToGuard(message: GuardMessage): void {
  * The environment variable that marks a child to be killed with this process. The first call starts the guard. Only
  * Linux lets the guard read other processes' environments; elsewhere, agents still exit when their stdin closes.
  */
-function guarded(): Readonly<Record<string, string>> {
-  if (ownMark === undefined) {
-    ownMark = randomUUID()
-    if (process.platform === 'linux') startGuard(`${MARK}=${ownMark}`)
+function guardEnvironment(): Readonly<Record<string, string>> {
+  if (guardId === undefined) {
+    guardId = randomUUID()
+    if (process.platform === 'linux') startGuard(`${GUARD_VARIABLE}=${guardId}`)
   }
-  return { [MARK]: ownMark }
+  return { [GUARD_VARIABLE]: guardId }
 }
 
 function startGuard(variable: string): void {
@@ -302,7 +303,7 @@ function startGuard(variable: string): void {
   const guard = spawn(process.execPath, [entry, variable], {
     cwd: '/',
     // The guard must not inherit this process's Node options, or be killed by a guard of this process's parent.
-    env: { ...process.env, NODE_OPTIONS: undefined, [MARK]: undefined },
+    env: { ...process.env, NODE_OPTIONS: undefined, [GUARD_VARIABLE]: undefined },
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })

@@ -20,13 +20,13 @@ export class CpuDemand implements Disposable {
 
   watch(pid: number): void {
     if (this.#readings.has(pid) || this.#readings.size >= PROCESSES_MAX) return
-    const first = read(pid)
+    const first = takeReading(pid)
     if (first === undefined) return
     this.#readings.set(pid, { first, last: first })
     this.#timer ??= setInterval(() => this.#sample(), INTERVAL_MS)
   }
 
-  /** The load of the busiest process, if that one is CPU-bound. */
+  /** The load of the busiest process, if that process is CPU-bound. */
   get saturation(): Saturation | undefined {
     const loads = [...this.#readings.values()].flatMap(({ first, last }) => {
       const windowS = last.atS - first.atS
@@ -46,14 +46,14 @@ export class CpuDemand implements Disposable {
 
   #sample(): void {
     for (const [pid, readings] of this.#readings) {
-      const now = read(pid)
+      const reading = takeReading(pid)
       // The sum drops when threads exit, as they do in a process that is shutting down.
-      if (now !== undefined && now.usedS >= readings.last.usedS) readings.last = now
+      if (reading !== undefined && reading.usedS >= readings.last.usedS) readings.last = reading
     }
   }
 }
 
-function read(pid: number): Reading | undefined {
+function takeReading(pid: number): Reading | undefined {
   const times = readTreeTimes(pid)
   return times && { ...times, atS: nowNs() / 1e9 }
 }

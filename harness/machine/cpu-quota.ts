@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path'
 
 /** Returns undefined for a file that cannot be read. */
-type Read = (path: string) => string | undefined
+type FileReader = (path: string) => string | undefined
 
 export type CpuQuota = {
   readonly cores: number
@@ -13,7 +13,7 @@ export type CpuQuota = {
 const ROOT = '/sys/fs/cgroup'
 
 /** The tightest quota of this process's group and its ancestors; undefined if there is none. */
-export function findCpuQuota(read: Read): CpuQuota | undefined {
+export function findCpuQuota(read: FileReader): CpuQuota | undefined {
   const groups = read('/proc/self/cgroup') ?? ''
   const v1 = /^\d+:(?:\w+,)*cpu(?:,\w+)*:(\/.*)$/m.exec(groups)?.[1]
   const group = v1 ?? /^0::(\/.*)$/m.exec(groups)?.[1] ?? '/'
@@ -27,7 +27,7 @@ function withAncestors(path: string): string[] {
   return path === '/' ? [path] : [path, ...withAncestors(dirname(path))]
 }
 
-function quotaV1(folder: string, read: Read): CpuQuota {
+function quotaV1(folder: string, read: FileReader): CpuQuota {
   const setting = (name: string) => Number(read(join(folder, name)))
   return {
     cores: setting('cpu.cfs_quota_us') / setting('cpu.cfs_period_us'),
@@ -35,7 +35,7 @@ function quotaV1(folder: string, read: Read): CpuQuota {
   }
 }
 
-function quotaV2(folder: string, read: Read): CpuQuota {
+function quotaV2(folder: string, read: FileReader): CpuQuota {
   const [quota, period] = (read(join(folder, 'cpu.max')) ?? '').split(' ')
   return {
     cores: Number(quota) / Number(period),

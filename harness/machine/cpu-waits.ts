@@ -20,8 +20,8 @@ const SAMPLE_GAP_S_MIN = 2.5
 export class CpuWaits {
   readonly #pids: () => readonly number[]
   /** The last two samples of each process. */
-  readonly #past = new Map<number, readonly [older: Sample, newer: Sample]>()
-  #threadsLeft = 0
+  readonly #samplesByPid = new Map<number, readonly [older: Sample, newer: Sample]>()
+  #threadBudget = 0
   #timer: NodeJS.Timeout | undefined
 
   /** `pids` is called each time, because processes come and go. */
@@ -40,9 +40,9 @@ export class CpuWaits {
 
   /** The wait up to now, or up to the last sample if the budget is used up. Undefined if it is unknown. */
   of(pid: number): CpuWait | undefined {
-    const past = this.#past.get(pid)
-    if (past === undefined) return undefined
-    const [older, newer] = past
+    const samples = this.#samplesByPid.get(pid)
+    if (samples === undefined) return undefined
+    const [older, newer] = samples
     const last = this.#sample(pid) ?? newer
     const usedS = last.usedS - older.usedS
     const waitedS = last.waitedS - older.waitedS
@@ -53,25 +53,25 @@ export class CpuWaits {
 
   /** Samples the processes that are due, the least recently sampled first. The map is kept in that order. */
   #sampleDue(): void {
-    this.#threadsLeft = THREADS_PER_SECOND_MAX
+    this.#threadBudget = THREADS_PER_SECOND_MAX
     const pids = new Set(this.#pids())
-    for (const pid of this.#past.keys()) if (!pids.has(pid)) this.#past.delete(pid)
-    const unseen = [...pids].filter((pid) => !this.#past.has(pid))
-    for (const pid of [...unseen, ...this.#past.keys()]) {
-      const newer = this.#past.get(pid)?.[1]
+    for (const pid of this.#samplesByPid.keys()) if (!pids.has(pid)) this.#samplesByPid.delete(pid)
+    const newPids = [...pids].filter((pid) => !this.#samplesByPid.has(pid))
+    for (const pid of [...newPids, ...this.#samplesByPid.keys()]) {
+      const newer = this.#samplesByPid.get(pid)?.[1]
       const isDue = newer === undefined || nowS() - newer.atS >= SAMPLE_GAP_S_MIN
-      if (!isDue || this.#threadsLeft <= THREADS_PER_SECOND_MAX / 2) return
+      if (!isDue || this.#threadBudget <= THREADS_PER_SECOND_MAX / 2) return
       const sample = this.#sample(pid)
       if (sample === undefined) continue
-      this.#past.delete(pid)
-      this.#past.set(pid, [newer ?? sample, sample])
+      this.#samplesByPid.delete(pid)
+      this.#samplesByPid.set(pid, [newer ?? sample, sample])
     }
   }
 
   #sample(pid: number): Sample | undefined {
-    if (this.#threadsLeft <= 0) return undefined
+    if (this.#threadBudget <= 0) return undefined
     const times = readTreeTimes(pid)
-    this.#threadsLeft -= times?.threads ?? 1
+    this.#threadBudget -= times?.threads ?? 1
     return times && { ...times, atS: nowS() }
   }
 }

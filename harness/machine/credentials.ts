@@ -34,26 +34,26 @@ export function rememberSecrets(command: string): void {
   const values = [...command.matchAll(SECRET_OPTION)].map(([all, option = '']) =>
     all.slice(option.length).replace(/^(['"])(.*)\1$/s, '$2'),
   )
-  const secrets = longestFirst([...values, ...secretsIn(literal)])
-  const masked = replaced(maskForms(command), secrets)
+  const secrets = withPartsLongestFirst([...values, ...secretsIn(literal)])
+  const masked = maskAll(maskByPattern(command), secrets)
   if (masked === command) return
   knownCommands.set(command, masked)
-  knownSecrets = longestFirst([...knownSecrets, ...secrets])
+  knownSecrets = withPartsLongestFirst([...knownSecrets, ...secrets])
 }
 
 /** Masks remembered commands, the user, password and query of URLs, and the values of options named like secrets. */
 export function maskCommand(text: string): string {
-  return maskForms(maskKnownCommands(text))
+  return maskByPattern(maskKnownCommands(text))
 }
 
 /** Masks remembered secrets in what another program printed, and changes nothing else. */
 export function maskOutput(text: string): string {
-  return replaced(maskKnownCommands(text), knownSecrets)
+  return maskAll(maskKnownCommands(text), knownSecrets)
 }
 
 /**
- * Masks remembered secrets in swimbench's own text. One that is a plain word, such as `regression`, is masked only after
- * the name of a secret, so that it cannot corrupt a result.
+ * Masks remembered secrets in swimbench's own text. A secret that is a plain word, such as `regression`, is masked only
+ * where it follows a name such as `password`, so that masking cannot corrupt a result.
  */
 export function maskSecrets(text: string): string {
   return knownSecrets.reduce(
@@ -74,7 +74,7 @@ export function maskedJson(value: unknown, indent?: number): string {
   return JSON.stringify(value, knownCommands.size > 0 ? mask : undefined, indent)
 }
 
-function maskForms(command: string): string {
+function maskByPattern(command: string): string {
   return command
     .replace(USER_INFO, `$1${MASK}@`)
     .replace(QUERY, `$1${MASK}`)
@@ -88,25 +88,26 @@ function maskKnownCommands(text: string): string {
 }
 
 /** Adds the parts that a program may print alone: the password of `user:password`, and the items of a list. */
-function longestFirst(secrets: readonly string[]): string[] {
+function withPartsLongestFirst(secrets: readonly string[]): string[] {
   const parts = secrets.flatMap((one) => [one, one.slice(one.indexOf(':') + 1), ...one.split(',')])
   return [...new Set(parts)]
     .filter((one) => one.length >= SECRET_CHARS_MIN)
     .sort((a, b) => b.length - a.length)
 }
 
-function replaced(text: string, secrets: readonly string[]): string {
+function maskAll(text: string, secrets: readonly string[]): string {
   return secrets.reduce((masked, secret) => masked.replaceAll(secret, MASK), text)
 }
 
-const NAME = '(?:pass(?:word|wd|phrase)?|secret|token|key(?:_base)?|credential|encrypt|auth)s?'
-const ASSIGNMENT = `${NAME}["']?(?: *[=:] *| +)`
+const CONFIGURATION_NAME =
+  '(?:pass(?:word|wd|phrase)?|secret|token|key(?:_base)?|credential|encrypt|auth)s?'
+const ASSIGNMENT = `${CONFIGURATION_NAME}["']?(?: *[=:] *| +)`
 /** In a configuration, any word after such a name is its value. In a log it could be prose. */
-const FORMS = [
+const CONFIGURATION_PATTERNS = [
   // --token=VALUE, -encrypt VALUE, password: VALUE
   String.raw`${ASSIGNMENT}["']?(?:Bearer |Basic )?(?!-)([^\s"',]+)`,
   // A whole variable or argument, or the argument after an option
-  String.raw`^(?:[-\w.]*${NAME}=|-[-\w.]*${NAME}\n(?!-))(.+)$`,
+  String.raw`^(?:[-\w.]*${CONFIGURATION_NAME}=|-[-\w.]*${CONFIGURATION_NAME}\n(?!-))(.+)$`,
 ].map((source) => new RegExp(source, 'gim'))
 
 /**
@@ -115,9 +116,11 @@ const FORMS = [
  */
 export function redactor(configuration: readonly string[]): (text: string) => string {
   const all = configuration.join('\n')
-  const values = FORMS.flatMap((form) => [...all.matchAll(form)]).map(([, value = '']) => value)
-  const secrets = longestFirst([...values, ...secretsIn(all), ...knownSecrets])
-  return (text) => replaced(text, secrets)
+  const values = CONFIGURATION_PATTERNS.flatMap((pattern) => [...all.matchAll(pattern)]).map(
+    ([, value = '']) => value,
+  )
+  const secrets = withPartsLongestFirst([...values, ...secretsIn(all), ...knownSecrets])
+  return (text) => maskAll(text, secrets)
 }
 
 /** Whether a stored value, of any type, had credentials. */

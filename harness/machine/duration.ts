@@ -17,8 +17,8 @@ const UNIT_NS: Readonly<Record<string, number>> = {
   m: 60e9,
   h: 3600e9,
 }
-const WHOLE = /^(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/
-const PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g
+const DURATION = /^(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/
+const DURATION_PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g
 
 /** Reads a duration as milliseconds, which are exact to the nanosecond up to eleven days. */
 export function parseDuration(text: string): ParsedDuration {
@@ -28,14 +28,14 @@ export function parseDuration(text: string): ParsedDuration {
   if (/^\d+\.?\d*$/.test(trimmed)) {
     return { ok: false, problem: `${text} has no unit: write ${trimmed}s or ${trimmed}ms` }
   }
-  if (!WHOLE.test(trimmed)) {
+  if (!DURATION.test(trimmed)) {
     return {
       ok: false,
       problem: `${JSON.stringify(text)} is not a duration such as 30s, 1m30s or 500ms`,
     }
   }
   let totalNs = 0
-  for (const [, amount, unit] of trimmed.matchAll(PART)) {
+  for (const [, amount, unit] of trimmed.matchAll(DURATION_PART)) {
     totalNs += Number(amount) * (UNIT_NS[unit ?? ''] ?? 0)
   }
   if (totalNs > Number.MAX_SAFE_INTEGER) return { ok: false, problem: `${text} is over 100 days` }

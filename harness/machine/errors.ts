@@ -4,7 +4,7 @@
  */
 import { maskSecrets } from './credentials.ts'
 
-/** Its texts may quote a command or that command's output, so they are masked. */
+/** The message and the suggestion may quote a command or its output, so credentials in both are masked. */
 export class UserError extends Error {
   override readonly name: string = 'UserError'
   /** The remedy: a sentence or a command. */
@@ -26,7 +26,7 @@ export class UserError extends Error {
   }
 }
 
-/** What shells report for a program ended by Ctrl-C. */
+/** The exit code that shells report for a program ended by Ctrl-C. */
 export const INTERRUPTED_EXIT_CODE = 130
 
 /** There is not enough data for a verdict. */

@@ -1,8 +1,8 @@
 /**
- * A separate process that cleans up after the one that started it, however that one ends. It kills every process
- * that inherited a marker variable, and those announced on stdin (one `GuardMessage` per line) with their
- * descendants, which may have cleared their environment. Stopped processes are killed too. It then removes
- * the temporary folders that were announced and not withdrawn, because they can hold a cluster's key.
+ * A watchdog process that cleans up after its parent, however the parent ends. It kills every process that inherited a
+ * marker variable. It also kills the processes announced on stdin (one `GuardMessage` per line) and their descendants,
+ * which may have cleared their environment. Stopped processes are killed too. It then removes the temporary folders
+ * that were announced and not withdrawn, because they can hold a cluster's key.
  */
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -18,31 +18,31 @@ import {
   readVariable,
 } from './process-info.ts'
 
-/** A process that was just being started appears a little later. */
+/** /proc is scanned several times, because a process that was just being started appears a little later. */
 const SCANS = 4
 const SCAN_EVERY_MS = 100
 
 const [name = '', value = ''] = (process.argv[2] ?? '').split('=')
 
-// A signal sent to all processes must end the guarded one first.
+// The guard ignores these signals so that it outlives its parent when a signal is sent to all processes.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
-const announced = new Map<number, ProcessInfo>()
+const announcedProcesses = new Map<number, ProcessInfo>()
 const folders = new Set<string>()
 // Stdin closes when the guarded process ends.
 for await (const line of createInterface({ input: process.stdin })) {
   if (!line.endsWith('}')) continue
   const message = JSON.parse(line) as GuardMessage
-  if ('pid' in message) announced.set(message.pid, message)
+  if ('pid' in message) announcedProcesses.set(message.pid, message)
   else if (message.exists) folders.add(message.folder)
   else folders.delete(message.folder)
 }
-const running = [...announced.values()].filter(isRunning)
-for (const one of [...running, ...running.flatMap(({ pid }) => descendantsOf(pid))])
-  killProcess(one)
+const running = [...announcedProcesses.values()].filter(isRunning)
+for (const target of [...running, ...running.flatMap(({ pid }) => descendantsOf(pid))])
+  killProcess(target)
 for (let scan = 0; scan < SCANS; scan++) {
-  const marked = listPids().filter((pid) => readVariable(pid, name) === value)
-  for (const one of marked.flatMap((pid) => readProcess(pid) ?? [])) killProcess(one)
+  const markedPids = listPids().filter((pid) => readVariable(pid, name) === value)
+  for (const target of markedPids.flatMap((pid) => readProcess(pid) ?? [])) killProcess(target)
   await sleep(SCAN_EVERY_MS)
   // This is repeated because a process that was still running may have written to a folder again.
   await Promise.allSettled([...folders].map(removeFolder))

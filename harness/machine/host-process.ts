@@ -1,6 +1,7 @@
 /**
- * The command line tunes its process for measuring: V8 flags, forced garbage collections and thread
- * scheduling. During a library call the process belongs to another program, and all of that is off.
+ * Tracks whether swimbench is running as a library inside another program, the host process. The command line tunes its
+ * own process for measuring, with V8 flags, forced garbage collections and thread scheduling. During a library call the
+ * process belongs to the host, so that tuning is disabled.
  */
 let libraryCalls = 0
 

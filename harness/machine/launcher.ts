@@ -11,17 +11,17 @@ import {
 } from './process-info.ts'
 
 /** Between npm and the program there may be a shell. */
-const GENERATIONS = 2
-const STARTING = 'exec|x|run|run-script'
+const ANCESTORS_MAX = 2
+const LAUNCH_COMMANDS = 'exec|x|run|run-script'
 /** The process title that npm sets once it has parsed its command. */
-const TITLE = new RegExp(`^npm (?:${STARTING})(?: |$)`)
+const TITLE = new RegExp(`^npm (?:${LAUNCH_COMMANDS})(?: |$)`)
 const SCRIPT = /(?:^|\/)(npm|npx)(?:-cli\.js)?$/
 const POLL_MS = 250
 
 export function findLauncher(): ProcessInfo | undefined {
   const uid = process.getuid?.()
   let pid = process.ppid
-  for (let generation = 0; generation < GENERATIONS; generation++) {
+  for (let generation = 0; generation < ANCESTORS_MAX; generation++) {
     const ancestor = readProcess(pid)
     if (ancestor === undefined) return undefined
     const isOwnNode = ancestor.uid === uid && runsNode(pid)
@@ -52,7 +52,7 @@ export function isNpmStarting(args: readonly string[]): boolean {
   const [first = '', script = '', command = ''] = args
   if (TITLE.test(first)) return true
   const name = SCRIPT.exec(script)?.[1]
-  return name === 'npx' || (name === 'npm' && STARTING.split('|').includes(command))
+  return name === 'npx' || (name === 'npm' && LAUNCH_COMMANDS.split('|').includes(command))
 }
 
 function runsNode(pid: number): boolean {

@@ -7,8 +7,8 @@ export type CommandLine = { readonly file: string; readonly args: readonly strin
 
 /** Runs a program, without an intermediate process, with full privileges over the namespaces that it creates. */
 export function withOwnNetworks(isRoot: boolean, program: readonly string[]): CommandLine {
-  const ownUsers = isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']
-  return { file: 'unshare', args: [...ownUsers, '--', ...program] }
+  const userNamespaceArgs = isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']
+  return { file: 'unshare', args: [...userNamespaceArgs, '--', ...program] }
 }
 
 /** Runs a program, without an intermediate process, in the namespace that `pid` holds open as `descriptor`. */
@@ -17,10 +17,10 @@ export function inNetworkOf(
   isRoot: boolean,
   program: readonly string[],
 ): CommandLine {
-  const itsUsers = isRoot ? [] : ['--preserve-credentials', `--user=/proc/${pid}/ns/user`]
+  const userNamespaceArgs = isRoot ? [] : ['--preserve-credentials', `--user=/proc/${pid}/ns/user`]
   return {
     file: 'nsenter',
-    args: [...itsUsers, `--net=/proc/${pid}/fd/${descriptor}`, '--', ...program],
+    args: [...userNamespaceArgs, `--net=/proc/${pid}/fd/${descriptor}`, '--', ...program],
   }
 }
 
@@ -34,10 +34,10 @@ const SETTINGS = [
 
 /** What to do where namespaces are forbidden. `read` returns a file's text, or undefined when there is none. */
 export function namespaceAdvice(read: (path: string) => string | undefined): string {
-  const found = SETTINGS.find(
+  const blockingSetting = SETTINGS.find(
     ({ name, forbids }) => read(`/proc/sys/${name.replaceAll('.', '/')}`)?.trim() === forbids,
   )
-  return found === undefined
+  return blockingSetting === undefined
     ? 'Run as root to create network namespaces. A container must be started with --privileged.'
-    : `sudo sysctl ${found.name}=${found.allows}`
+    : `sudo sysctl ${blockingSetting.name}=${blockingSetting.allows}`
 }

@@ -12,7 +12,7 @@ export type OpenDescriptor = { readonly pid: number; readonly fd: number; readon
 export async function openDescriptors(pids: readonly number[]): Promise<OpenDescriptor[]> {
   // Members in the virtual network and processes in containers have socket tables of their own.
   const tables = new Map<string, Promise<BoundSocket[]>>()
-  const opened = pids.map(async (pid) => {
+  const descriptorLists = pids.map(async (pid) => {
     const namespace = await readlink(`/proc/${pid}/ns/net`).catch(() => `of ${pid}`)
     const table = tables.get(namespace) ?? boundSockets(pid)
     tables.set(namespace, table)
@@ -24,7 +24,7 @@ export async function openDescriptors(pids: readonly number[]): Promise<OpenDesc
       target === '' ? [] : [{ pid, fd: Number(names[at]), what: nameOf(target, sockets) }],
     )
   })
-  return (await Promise.all(opened)).flat().sort((one, other) => one.fd - other.fd)
+  return (await Promise.all(descriptorLists)).flat().sort((one, other) => one.fd - other.fd)
 }
 
 function nameOf(target: string, sockets: ReadonlyMap<string, BoundSocket>): string {

@@ -43,7 +43,7 @@ export type OptionTable = Readonly<Record<string, Option>>
 /** Options as a caller gave them, before validation. */
 export type Input = Readonly<Record<string, unknown>>
 
-type ValueOf<One> = One extends Option<infer Value> ? Value : never
+type ValueOf<Definition> = Definition extends Option<infer Value> ? Value : never
 
 /** Validated options. Those that are not set are absent. */
 export type Given<Table> = { readonly [Name in keyof Table]?: ValueOf<Table[Name]> }
@@ -55,17 +55,17 @@ export type Values<Table> = {
     : ValueOf<Table[Name]> | undefined
 }
 
-type Define<Value> = <More extends Details = Record<never, never>>(
+type Define<Value> = <ExtraDetails extends Details = Record<never, never>>(
   summary: string,
-  details?: More,
-) => Option<Value> & More
+  details?: ExtraDetails,
+) => Option<Value> & ExtraDetails
 
 /** Makes a function that defines options of one type. */
 export function optionType<Value>(
   parse: (text: string, details: Details) => Value,
   common: Details & Partial<Pick<Option, 'kind' | 'unit'>> = {},
 ): Define<Value> {
-  return <More extends Details>(summary: string, details = {} as More) => ({
+  return <ExtraDetails extends Details>(summary: string, details = {} as ExtraDetails) => ({
     kind: 'single' as const,
     summary,
     ...common,
@@ -138,13 +138,13 @@ export function choice<const Name extends string>(
   rename = (text: string): string => text,
 ): Define<Name> {
   const parse = (text: string): Name => {
-    const found = choices.find((name) => name === rename(text))
-    if (found !== undefined) return found
-    const near = closest(text, choices)
-    const meant = near === undefined ? '' : ` Did you mean ${near}?`
+    const match = choices.find((name) => name === rename(text))
+    if (match !== undefined) return match
+    const nearestName = closest(text, choices)
+    const suggestion = nearestName === undefined ? '' : ` Did you mean ${nearestName}?`
     return refuse(
       `does not accept ${JSON.stringify(text)}`,
-      `Known: ${choices.join(', ')}.${meant}`,
+      `Known: ${choices.join(', ')}.${suggestion}`,
     )
   }
   return optionType(parse, { choices })
@@ -212,9 +212,12 @@ export function findOption(table: OptionTable, name: string): Option {
   return refuseUnknown(name, Object.keys(table))
 }
 
-export function refuseUnknown(name: string, known: readonly string[]): never {
-  const near = closest(name, known)
-  const advice = near === undefined ? `Options: ${known.join(', ')}.` : `Did you mean ${near}?`
+export function refuseUnknown(name: string, knownNames: readonly string[]): never {
+  const nearestName = closest(name, knownNames)
+  const advice =
+    nearestName === undefined
+      ? `Options: ${knownNames.join(', ')}.`
+      : `Did you mean ${nearestName}?`
   return refuse(`unknown option ${name}`, advice)
 }
 

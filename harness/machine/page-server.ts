@@ -31,11 +31,11 @@ export class PageServer implements AsyncDisposable {
   readonly #content: PageContent
   readonly #host: string
   readonly #server: Server
-  readonly #listeners = new Set<ServerResponse>()
+  readonly #eventStreams = new Set<ServerResponse>()
   /** All responses in progress, including the event streams. */
-  readonly #answering = new Set<ServerResponse>()
+  readonly #openResponses = new Set<ServerResponse>()
   /** The latest event, which is sent first to browsers that connect later. */
-  #newest = ''
+  #latestEvent = ''
 
   static async open(content: PageContent, at: ServerAddress = LOOPBACK): Promise<PageServer> {
     const server = new PageServer(content, at.host)
@@ -52,8 +52,8 @@ export class PageServer implements AsyncDisposable {
     this.#content = content
     this.#host = host
     this.#server = createServer((request, response) => {
-      this.#answering.add(response)
-      response.on('close', () => this.#answering.delete(response))
+      this.#openResponses.add(response)
+      response.on('close', () => this.#openResponses.delete(response))
       this.#answer(request, response).catch((error) => refuse(response, 500, messageOf(error)))
     })
     this.#server.headersTimeout = HEADERS_MS_MAX
@@ -68,25 +68,27 @@ export class PageServer implements AsyncDisposable {
 
   /** The number of connected event streams. */
   get listening(): number {
-    return this.#listeners.size
+    return this.#eventStreams.size
   }
 
   send(event: 'message' | 'finishing' | 'end', data: unknown): void {
     const text = `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`
-    this.#newest = text
-    for (const listener of this.#listeners) {
-      // Updates are skipped for a browser that has not yet read the previous one.
-      if (event !== 'message' || !listener.writableNeedDrain) listener.write(text)
+    this.#latestEvent = text
+    for (const stream of this.#eventStreams) {
+      // Updates are skipped for a browser that has not yet read the previous update.
+      if (event !== 'message' || !stream.writableNeedDrain) stream.write(text)
     }
   }
 
   /** Lets responses in progress finish, then closes the server. */
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const listener of this.#listeners) listener.end()
+    for (const stream of this.#eventStreams) stream.end()
     const closeAll = () => this.#server.closeAllConnections()
     const timer = setTimeout(closeAll, LAST_ANSWERS_MS_MAX)
     const closed = new Promise((resolve) => this.#server.close(resolve))
-    const answers = [...this.#answering].map((one) => new Promise((done) => one.on('close', done)))
+    const answers = [...this.#openResponses].map(
+      (one) => new Promise((done) => one.on('close', done)),
+    )
     await Promise.race([closed, Promise.all(answers)])
     // Browsers keep idle connections open.
     closeAll()
@@ -97,15 +99,15 @@ export class PageServer implements AsyncDisposable {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = '', headers } = request
     const [, token, path = ''] = /^\/([^/]*)\/(.*)$/.exec(url) ?? []
-    // Browsers leave out port 80, and so does this.
+    // Browsers omit port 80 from these headers, and `URL` omits it too.
     const { host, origin } = new URL(this.address)
     // Reject other host names that resolve here (DNS rebinding), and requests from other origins.
     const isSameOrigin = headers.host === host && (headers.origin ?? origin) === origin
     if (!isSameOrigin || token !== this.#token) return refuse(response, 404, 'not found')
     if (method === 'POST') return this.#receive(request, response)
     if (method !== 'GET') return refuse(response, 405, 'GET and POST only')
-    if (path === 'events') return this.#listen(response)
-    const file = this.#content.file(decoded(path))
+    if (path === 'events') return this.#openEventStream(response)
+    const file = this.#content.file(decodePath(path))
     if (file === undefined) return refuse(response, 404, 'not found')
     response.writeHead(200, {
       'content-type': `${file.type}; charset=utf-8`,
@@ -116,11 +118,11 @@ export class PageServer implements AsyncDisposable {
     response.end(file.text)
   }
 
-  #listen(response: ServerResponse): void {
+  #openEventStream(response: ServerResponse): void {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-    response.write(`retry: 1000\n\n${this.#newest}`)
-    this.#listeners.add(response)
-    response.on('close', () => this.#listeners.delete(response))
+    response.write(`retry: 1000\n\n${this.#latestEvent}`)
+    this.#eventStreams.add(response)
+    response.on('close', () => this.#eventStreams.delete(response))
   }
 
   async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -140,7 +142,7 @@ export class PageServer implements AsyncDisposable {
 }
 
 /** Decodes a URL path. An invalid encoding yields `/`, which matches no file. */
-function decoded(path: string): string {
+function decodePath(path: string): string {
   try {
     return decodeURIComponent(path)
   } catch {

@@ -44,31 +44,31 @@ export async function boundSockets(pid: number | 'self' = 'self'): Promise<Bound
 /** The bound sockets of all other network namespaces that this user may inspect, such as those of containers. */
 export async function socketsElsewhere(): Promise<BoundSocket[]> {
   const namespaceOf = (pid: number | 'self') => readlink(`/proc/${pid}/ns/net`).catch(() => '')
-  const seen = new Set(['', await namespaceOf('self')])
-  const found: BoundSocket[] = []
-  for (const pid of await pidsOfAll()) {
+  const visitedNamespaces = new Set(['', await namespaceOf('self')])
+  const sockets: BoundSocket[] = []
+  for (const pid of await allPids()) {
     const namespace = await namespaceOf(pid)
-    if (!seen.has(namespace)) found.push(...(await boundSockets(pid)))
-    seen.add(namespace)
+    if (!visitedNamespaces.has(namespace)) sockets.push(...(await boundSockets(pid)))
+    visitedNamespaces.add(namespace)
   }
-  return found
+  return sockets
 }
 
 /** The processes that hold any of `sockets`, as far as this user may see them. */
 export async function holdersOf(sockets: readonly BoundSocket[]): Promise<Holder[]> {
   if (sockets.length === 0) return []
-  const holders = await holdersBy(openIn, sockets)
+  const holders = await holdersBy(processSocketInodes, sockets)
   // Threads usually share their descriptors, but not after the main thread has exited or a thread has unshared them.
-  return holders.length > 0 ? holders : holdersBy(openInThreads, sockets)
+  return holders.length > 0 ? holders : holdersBy(threadSocketInodes, sockets)
 }
 
-/** Those of `sockets` that a process holds. */
+/** The sockets in `sockets` that a process holds. */
 export async function heldBy(
   pid: number,
   sockets: readonly BoundSocket[],
 ): Promise<readonly BoundSocket[]> {
-  const open = await openInThreads(pid)
-  return sockets.filter(({ inode }) => open.has(inode))
+  const inodes = await threadSocketInodes(pid)
+  return sockets.filter(({ inode }) => inodes.has(inode))
 }
 
 /** The command line of a process, on one line, shortened and without credentials. A process can write anything there. */
@@ -83,35 +83,39 @@ export async function commandOf(pid: number): Promise<string> {
     : command
 }
 
-type OpenSockets = (pid: number) => Promise<ReadonlySet<string>>
+type InodeReader = (pid: number) => Promise<ReadonlySet<string>>
 
-async function holdersBy(open: OpenSockets, sockets: readonly BoundSocket[]): Promise<Holder[]> {
+async function holdersBy(
+  readInodes: InodeReader,
+  sockets: readonly BoundSocket[],
+): Promise<Holder[]> {
   const holders: Holder[] = []
-  for (const pid of await pidsOfAll()) {
-    const inodes = await open(pid)
-    const held = sockets.filter(({ inode }) => inodes.has(inode))
-    if (held.length > 0) holders.push({ pid, command: await commandOf(pid), sockets: held })
+  for (const pid of await allPids()) {
+    const inodes = await readInodes(pid)
+    const heldSockets = sockets.filter(({ inode }) => inodes.has(inode))
+    if (heldSockets.length > 0)
+      holders.push({ pid, command: await commandOf(pid), sockets: heldSockets })
   }
   return holders
 }
 
-async function pidsOfAll(): Promise<number[]> {
+async function allPids(): Promise<number[]> {
   const names = await readdir('/proc').catch(() => [])
   return names.filter((name) => /^\d+$/.test(name)).map(Number)
 }
 
 /** Inodes of the sockets that a process has open. */
-function openIn(pid: number): Promise<ReadonlySet<string>> {
-  return socketsAmong(`/proc/${pid}/fd`)
+function processSocketInodes(pid: number): Promise<ReadonlySet<string>> {
+  return socketInodesIn(`/proc/${pid}/fd`)
 }
 
-async function openInThreads(pid: number): Promise<ReadonlySet<string>> {
+async function threadSocketInodes(pid: number): Promise<ReadonlySet<string>> {
   const tids = await readdir(`/proc/${pid}/task`).catch(() => [])
-  const sets = await Promise.all(tids.map((tid) => socketsAmong(`/proc/${pid}/task/${tid}/fd`)))
+  const sets = await Promise.all(tids.map((tid) => socketInodesIn(`/proc/${pid}/task/${tid}/fd`)))
   return new Set(sets.flatMap((inodes) => [...inodes]))
 }
 
-async function socketsAmong(folder: string): Promise<ReadonlySet<string>> {
+async function socketInodesIn(folder: string): Promise<ReadonlySet<string>> {
   const names = await readdir(folder).catch(() => [])
   const targets = await Promise.all(
     names.map((name) => readlink(`${folder}/${name}`).catch(() => '')),

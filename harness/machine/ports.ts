@@ -15,12 +15,12 @@ const FREE_PORT_FIRST = 10_000
 const FREE_PORT_LAST = 32_000
 const FREE_PORT_ATTEMPTS = 10_000
 
-/** The default. If its range is in use, free ports are chosen instead, because the user did not ask for this one. */
+/** If the default range is in use, free ports are chosen instead, because the user did not ask for this range. */
 export const DEFAULT_BASE_PORT = 9000
 
 /**
  * Ports are checked some time before members bind them, so simultaneous clusters would all find the default range
- * free. The UDP port just below the range is a lock: its holder gets the range, and the others get `basePort` 0.
+ * free. The UDP port just below the range is a lock: its holder gets the range, and other clusters get `basePort` 0.
  * An explicit `basePort` is returned unchanged.
  */
 export async function reserveDefaultPorts(
@@ -50,15 +50,15 @@ export async function takePorts(
     return takePorts(host, DEFAULT_BASE_PORT, count).catch(() => freePorts(host, count))
   }
   if (basePort === 0) return freePorts(host, count)
-  const last = basePort + count - 1
-  if (last > PORT_MAX) {
+  const lastPort = basePort + count - 1
+  if (lastPort > PORT_MAX) {
     refuse(
-      `ports ${basePort} to ${last} do not exist; the highest is ${PORT_MAX}`,
+      `ports ${basePort} to ${lastPort} do not exist; the highest is ${PORT_MAX}`,
       `Use --base-port ${PORT_MAX + 1 - count} or lower, or --base-port 0 for free ports.`,
     )
   }
   const ports: number[] = []
-  for (let port = basePort; port <= last; port++) {
+  for (let port = basePort; port <= lastPort; port++) {
     const problem = await bindProblem(host, port)
     if (problem !== undefined) throw await portError(host, port, problem)
     ports.push(port)
@@ -109,11 +109,11 @@ async function bindProblem(host: string, port: number): Promise<string | undefin
 async function portError(host: string, port: number, code: string): Promise<UserError> {
   if (code === 'EADDRINUSE') {
     const owner = await portOwner(port)
-    const by =
+    const usage =
       owner === undefined
         ? 'in use by a process that you lack permission to inspect'
         : `in use (${owner.protocol}) by pid ${owner.pid}: ${owner.command}`
-    return new UserError(`port ${port} is ${by}`, {
+    return new UserError(`port ${port} is ${usage}`, {
       suggestion: 'Use --base-port 0 for free ports, or stop that process.',
     })
   }

@@ -16,13 +16,13 @@ export type ProcessInfo = {
 
 export function readProcess(pid: number): ProcessInfo | undefined {
   const status = readText(`/proc/${pid}/status`)
-  const owner = Number(/^Tgid:\s+(\d+)$/m.exec(status)?.[1])
+  const processId = Number(/^Tgid:\s+(\d+)$/m.exec(status)?.[1])
   const uid = Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])
-  const [state = '', ...fields] = statFields(`/proc/${owner}/stat`)
+  const [state = '', ...fields] = statFields(`/proc/${processId}/stat`)
   const startTicks = Number(fields[18])
-  if (Number.isNaN(owner) || !Number.isFinite(startTicks)) return undefined
+  if (Number.isNaN(processId) || !Number.isFinite(startTicks)) return undefined
   const [parentPid, sessionId] = [Number(fields[0]), Number(fields[2])]
-  return { pid: owner, parentPid, sessionId, uid, isZombie: 'ZXx'.includes(state), startTicks }
+  return { pid: processId, parentPid, sessionId, uid, isZombie: 'ZXx'.includes(state), startTicks }
 }
 
 export function listPids(): number[] {
@@ -44,8 +44,8 @@ export function readVariable(pid: number, name: string): string | undefined {
 
 /** Whether this process is still running, as opposed to another that has since reused its pid. */
 export function isRunning({ pid, startTicks }: Pick<ProcessInfo, 'pid' | 'startTicks'>): boolean {
-  const now = readProcess(pid)
-  return now !== undefined && now.startTicks === startTicks && !now.isZombie
+  const current = readProcess(pid)
+  return current !== undefined && current.startTicks === startTicks && !current.isZombie
 }
 
 /** The arguments that the process started with, or the title with which it has overwritten them. */
@@ -83,10 +83,10 @@ export function descendantsOf(pid: number): ProcessInfo[] {
 }
 
 /** Signals this process, and never another that has since reused its pid. */
-export function killProcess(one: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'): void {
-  if (!isRunning(one)) return
+export function killProcess(target: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'): void {
+  if (!isRunning(target)) return
   try {
-    process.kill(one.pid, signal)
+    process.kill(target.pid, signal)
   } catch {
     // It has exited since the check.
   }

@@ -82,18 +82,18 @@ export class ProcessSampler implements CostSampler {
     clearInterval(this.#timer)
     this.#timer = undefined
     this.#sample(true)
-    const now = readCpuTime(this.#ticksPerSecond)
-    if (this.#machineAtStart === undefined || now === undefined) return
-    this.#machine = cpuTimeBetween(this.#machineAtStart, now)
+    const machineAtEnd = readCpuTime(this.#ticksPerSecond)
+    if (this.#machineAtStart === undefined || machineAtEnd === undefined) return
+    this.#machine = cpuTimeBetween(this.#machineAtStart, machineAtEnd)
   }
 
   usageOf({ pid }: { readonly pid: number }): ProcessUsage | undefined {
-    const seen = this.#samples.get(pid)
-    if (seen === undefined) return undefined
+    const samples = this.#samples.get(pid)
+    if (samples === undefined) return undefined
     return {
-      cpuS: seen.lastCpuS - seen.firstCpuS,
-      wallS: (seen.lastAtNs - seen.firstAtNs) / 1e9,
-      rssBytes: seen.rssBytesMax,
+      cpuS: samples.lastCpuS - samples.firstCpuS,
+      wallS: (samples.lastAtNs - samples.firstAtNs) / 1e9,
+      rssBytes: samples.rssBytesMax,
     }
   }
 
@@ -104,34 +104,35 @@ export class ProcessSampler implements CostSampler {
   #sample(isFirstOrLast: boolean): void {
     for (const pid of this.#pids()) {
       const readings = new Map<number, Reading>()
-      for (const one of pidsOfTree(pid)) {
-        const reading = readProcess(one, this.#ticksPerSecond, isFirstOrLast)
-        if (reading !== undefined) readings.set(one, reading)
+      for (const treePid of pidsOfTree(pid)) {
+        const reading = readProcess(treePid, this.#ticksPerSecond, isFirstOrLast)
+        if (reading !== undefined) readings.set(treePid, reading)
       }
-      if (readings.has(pid)) this.#samples.set(pid, updated(this.#samples.get(pid), readings))
+      if (readings.has(pid)) this.#samples.set(pid, addSample(this.#samples.get(pid), readings))
     }
   }
 }
 
-function updated(before: Samples | undefined, readings: ReadonlyMap<number, Reading>): Samples {
+function addSample(previous: Samples | undefined, readings: ReadonlyMap<number, Reading>): Samples {
   const atNs = Number(process.hrtime.bigint())
   const sum = (key: 'cpuS' | 'rssBytes') =>
     [...readings.values()].reduce((total, reading) => total + reading[key], 0)
-  let orphansCpuS = before?.orphansCpuS ?? 0
-  for (const [pid, { cpuS }] of before?.readings ?? []) {
-    let heir: number | undefined = pid
-    while (heir !== undefined && !readings.has(heir)) heir = before?.readings.get(heir)?.parentPid
-    if (heir === undefined) orphansCpuS += cpuS
+  let orphansCpuS = previous?.orphansCpuS ?? 0
+  for (const [pid, { cpuS }] of previous?.readings ?? []) {
+    let liveAncestor: number | undefined = pid
+    while (liveAncestor !== undefined && !readings.has(liveAncestor))
+      liveAncestor = previous?.readings.get(liveAncestor)?.parentPid
+    if (liveAncestor === undefined) orphansCpuS += cpuS
   }
   const cpuS = sum('cpuS') + orphansCpuS
   return {
     readings,
     orphansCpuS,
-    firstCpuS: before?.firstCpuS ?? cpuS,
-    firstAtNs: before?.firstAtNs ?? atNs,
-    lastCpuS: Math.max(before?.lastCpuS ?? 0, cpuS),
+    firstCpuS: previous?.firstCpuS ?? cpuS,
+    firstAtNs: previous?.firstAtNs ?? atNs,
+    lastCpuS: Math.max(previous?.lastCpuS ?? 0, cpuS),
     lastAtNs: atNs,
-    rssBytesMax: Math.max(before?.rssBytesMax ?? 0, sum('rssBytes')),
+    rssBytesMax: Math.max(previous?.rssBytesMax ?? 0, sum('rssBytes')),
   }
 }
 

@@ -19,14 +19,14 @@ export const TREE_MARKER = 'SWIMBENCH_PROCESS_TREE'
 /** Sampling many trees in a row shares one scan of /proc. */
 const SCAN_VALID_MS = 100
 const POLL_MS = 10
-/** Bounds the work on processes that ignore us, such as those of another user. */
+/** These limits bound the work spent on processes that cannot be signalled, such as those of another user. */
 const STOP_ROUNDS_MAX = 20
 const KILL_WAIT_MS_MAX = 2000
 
 /** By the pid of the root. */
 const trees = new Map<number, ProcessTree>()
 /** Each process on the machine is examined only once. */
-let examined: ReadonlySet<number> = new Set()
+let examinedPids: ReadonlySet<number> = new Set()
 let scannedVersion: string | undefined
 let scannedAtMs = Number.NEGATIVE_INFINITY
 
@@ -38,14 +38,14 @@ export function pidsOfTree(pid: number): readonly number[] {
 export class ProcessTree {
   readonly #rootPid: number
   readonly #marker: string
-  readonly #onFound: (found: ProcessInfo) => void
+  readonly #onFound: (info: ProcessInfo) => void
   /** Parents come before their children. */
   readonly #processes = new Map<number, ProcessInfo>()
   #isTerminating = false
   #killedAtMs = Number.POSITIVE_INFINITY
 
   /** The root has just been started, in a new session and with `TREE_MARKER` set to `marker`. */
-  constructor(rootPid: number, marker: string, onFound: (found: ProcessInfo) => void) {
+  constructor(rootPid: number, marker: string, onFound: (info: ProcessInfo) => void) {
     this.#rootPid = rootPid
     this.#marker = marker
     this.#onFound = onFound
@@ -72,12 +72,12 @@ export class ProcessTree {
     else if (signal !== 'SIGCONT') ProcessTree.#scan()
     if (signal === 'SIGSTOP') return
     // Children first: a wrapper with job control must not wake up to find its child stopped.
-    for (const one of [...this.#processes.values()].reverse()) killProcess(one, signal)
+    for (const info of [...this.#processes.values()].reverse()) killProcess(info, signal)
   }
 
   /**
-   * Call when the root has exited; resolves when the rest is gone. The rest is killed unless it was signalled to
-   * terminate: a wrapper dies of SIGTERM at once, while its child may still be leaving gracefully.
+   * Call when the root has exited. Resolves when the remaining processes are gone. They are killed unless the tree was
+   * signalled to terminate: a wrapper dies of SIGTERM at once, while its child may still be leaving gracefully.
    */
   async close(): Promise<void> {
     if (!this.#isTerminating) this.signal('SIGKILL')
@@ -96,12 +96,12 @@ export class ProcessTree {
   #stopAll(): void {
     const stopped = new Set<ProcessInfo>()
     for (let round = 0; round < STOP_ROUNDS_MAX; round++) {
-      for (const one of this.#processes.values()) {
-        if (!stopped.has(one)) killProcess(one, 'SIGSTOP')
-        stopped.add(one)
+      for (const info of this.#processes.values()) {
+        if (!stopped.has(info)) killProcess(info, 'SIGSTOP')
+        stopped.add(info)
       }
       ProcessTree.#scan()
-      if ([...this.#processes.values()].every((one) => stopped.has(one))) return
+      if ([...this.#processes.values()].every((info) => stopped.has(info))) return
     }
   }
 
@@ -113,18 +113,18 @@ export class ProcessTree {
     }
   }
 
-  #add(found: ProcessInfo): void {
-    if (this.#processes.get(found.pid)?.startTicks === found.startTicks) return
-    this.#processes.set(found.pid, found)
-    this.#onFound(found)
+  #add(info: ProcessInfo): void {
+    if (this.#processes.get(info.pid)?.startTicks === info.startTicks) return
+    this.#processes.set(info.pid, info)
+    this.#onFound(info)
   }
 
   #isAncestorOf({ parentPid, sessionId }: ProcessInfo): boolean {
     return (
       sessionId === this.#rootPid ||
       [parentPid, sessionId].some((pid) => {
-        const known = this.#processes.get(pid)
-        return known !== undefined && isRunning(known)
+        const relative = this.#processes.get(pid)
+        return relative !== undefined && isRunning(relative)
       })
     )
   }
@@ -139,19 +139,20 @@ export class ProcessTree {
 
   /** Assigns new processes to their trees, and forgets those that are gone. */
   static #update(): void {
-    const present = new Set(listPids())
-    const all = [...trees.values()]
-    const fresh = [...present]
-      .filter((pid) => !examined.has(pid) && !trees.has(pid))
+    const currentPids = new Set(listPids())
+    const allTrees = [...trees.values()]
+    const newProcesses = [...currentPids]
+      .filter((pid) => !examinedPids.has(pid) && !trees.has(pid))
       .flatMap((pid) => readProcess(pid) ?? [])
-    for (const one of fresh.sort((a, b) => a.startTicks - b.startTicks)) {
-      const marker = readVariable(one.pid, TREE_MARKER)
-      const owner = all.find((tree) => tree.#marker === marker || tree.#isAncestorOf(one))
-      if (owner !== undefined) owner.#add(one)
+    for (const info of newProcesses.sort((a, b) => a.startTicks - b.startTicks)) {
+      const marker = readVariable(info.pid, TREE_MARKER)
+      const owner = allTrees.find((tree) => tree.#marker === marker || tree.#isAncestorOf(info))
+      if (owner !== undefined) owner.#add(info)
     }
-    for (const tree of all) {
-      for (const pid of tree.#processes.keys()) if (!present.has(pid)) tree.#processes.delete(pid)
+    for (const tree of allTrees) {
+      for (const pid of tree.#processes.keys())
+        if (!currentPids.has(pid)) tree.#processes.delete(pid)
     }
-    examined = present
+    examinedPids = currentPids
   }
 }

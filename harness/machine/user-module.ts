@@ -16,12 +16,13 @@ export async function importUserModule(path: string): Promise<unknown> {
   return await loader.import(resolve(path), { default: true })
 }
 
-/** The same, synchronously, so without top-level await. The module runs as if its file were at `place`. */
-export function requireUserModule(path: string, place: string = path): unknown {
+/** Like `importUserModule`, but synchronous (no top-level await). The module runs as if it were at `virtualPath`. */
+export function requireUserModule(path: string, virtualPath: string = path): unknown {
   const { createJiti }: typeof import('jiti') = createRequire(import.meta.url)('jiti')
   const loader = createJiti(import.meta.url, { fsCache: false, interopDefault: false })
-  preload(loader, resolve(path), false, resolve(place))
-  const module = place === path ? loader(resolve(path)) : loader.cache[resolve(place)]?.exports
+  preload(loader, resolve(path), false, resolve(virtualPath))
+  const module =
+    virtualPath === path ? loader(resolve(path)) : loader.cache[resolve(virtualPath)]?.exports
   const isEsm = module?.__esModule === true || module?.[Symbol.toStringTag] === 'Module'
   if (!isEsm) return module
   if (module.default === undefined) throw new Error('it has no default export')

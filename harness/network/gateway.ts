@@ -20,27 +20,27 @@ export async function openGateway(host: VirtualHost, port: number): Promise<Gate
   await using command = await startCommand(file, args, { bound: true, fourth: 'ipc' })
   const server = await command.server()
   const connections = new Set<Socket>()
-  server.on('connection', (outer) => {
-    const inner = connect(port, '127.0.0.1')
-    for (const [one, other] of [
-      [outer, inner],
-      [inner, outer],
+  server.on('connection', (memberSocket) => {
+    const loopbackSocket = connect(port, '127.0.0.1')
+    for (const [socket, counterpart] of [
+      [memberSocket, loopbackSocket],
+      [loopbackSocket, memberSocket],
     ] as const) {
-      connections.add(one)
-      one.pipe(other)
+      connections.add(socket)
+      socket.pipe(counterpart)
       // When either side closes, for any reason, close the other.
-      one
+      socket
         .on('error', () => {})
         .on('close', () => {
-          connections.delete(one)
-          other.destroy()
+          connections.delete(socket)
+          counterpart.destroy()
         })
     }
   })
   return {
     address: `${host.address}:${(server.address() as AddressInfo).port}`,
     async [Symbol.asyncDispose]() {
-      for (const one of connections) one.destroy()
+      for (const socket of connections) socket.destroy()
       await new Promise((resolve) => server.close(resolve))
     },
   }

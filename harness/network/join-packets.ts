@@ -22,9 +22,9 @@ const CLOCK_OFFSET_NS_MIN = 5e6
 const SILENT_AFTER_NS = 700e6
 
 type Source<Packet> = {
-  /** The switch's queued reports. Those before index `first` have been processed. */
-  readonly waiting: (Packet | Crossing)[]
-  first: number
+  /** The switch's queued reports. Those before index `head` have been processed. */
+  readonly queue: (Packet | Crossing)[]
+  head: number
   /** The switch's watermark: everything that it has yet to report happened after this time. */
   untilNs: number
   /** The error bound of its clock. */
@@ -39,13 +39,13 @@ export class JoinedPackets<Packet extends SentPacket> {
   readonly #sources: readonly Source<Packet>[]
   readonly #emit: (packet: Packet, switchIndex: number) => void
   /** The earliest and the latest watermark from any switch. */
-  #beganNs = Number.POSITIVE_INFINITY
-  #newestNs = Number.NEGATIVE_INFINITY
+  #earliestWatermarkNs = Number.POSITIVE_INFINITY
+  #latestWatermarkNs = Number.NEGATIVE_INFINITY
 
   constructor(switchCount: number, emit: (packet: Packet, switchIndex: number) => void) {
     this.#sources = Array.from({ length: switchCount }, () => ({
-      waiting: [],
-      first: 0,
+      queue: [],
+      head: 0,
       untilNs: Number.NEGATIVE_INFINITY,
       boundNs: 0,
       crossing: new Set<number>(),
@@ -56,12 +56,12 @@ export class JoinedPackets<Packet extends SentPacket> {
 
   sent(switchIndex: number, packet: Packet): void {
     const source = this.#source(switchIndex)
-    source.waiting.push(packet)
+    source.queue.push(packet)
     if (packet.crossing !== undefined) source.crossing.add(packet.crossing)
   }
 
   crossed(switchIndex: number, crossing: Crossing): void {
-    this.#source(switchIndex).waiting.push(crossing)
+    this.#source(switchIndex).queue.push(crossing)
     this.#source(crossing.from).arrivals.set(crossing.number, crossing.arrivesNs)
   }
 
@@ -73,54 +73,63 @@ export class JoinedPackets<Packet extends SentPacket> {
     const source = this.#source(switchIndex)
     source.untilNs = untilNs
     source.boundNs = Math.max(source.boundNs, boundNs)
-    this.#beganNs = Math.min(this.#beganNs, untilNs)
-    if (untilNs < Number.POSITIVE_INFINITY) this.#newestNs = Math.max(this.#newestNs, untilNs)
+    this.#earliestWatermarkNs = Math.min(this.#earliestWatermarkNs, untilNs)
+    if (untilNs < Number.POSITIVE_INFINITY)
+      this.#latestWatermarkNs = Math.max(this.#latestWatermarkNs, untilNs)
   }
 
-  /** Emits every packet that is ready. Read all switches' pending input first, or one may wrongly count as silent. */
+  /** Emits every packet that is ready. Read all pending input first, or a switch may wrongly count as silent. */
   emitDue(): void {
     while (this.#emitNext());
   }
 
-  /** Emits the earliest packet, unless an earlier one may still be reported. */
+  /** Emits the earliest packet, unless an earlier packet may still be reported. */
   #emitNext(): boolean {
-    let [first, firstNs, quietNs, untilNs] = [-1, Infinity, Infinity, Infinity]
+    let [earliestSwitch, earliestSentNs, idleWatermarkNs, untilNs] = [
+      -1,
+      Infinity,
+      Infinity,
+      Infinity,
+    ]
     for (const [switchIndex, source] of this.#sources.entries()) {
       const next = this.#nextOf(source)
-      if (next !== undefined && !('from' in next) && next.sentNs < firstNs) {
-        ;[first, firstNs] = [switchIndex, next.sentNs]
+      if (next !== undefined && !('from' in next) && next.sentNs < earliestSentNs) {
+        ;[earliestSwitch, earliestSentNs] = [switchIndex, next.sentNs]
       }
       if (this.#isSilent(source)) continue
       untilNs = Math.min(untilNs, source.untilNs)
-      if (next === undefined) quietNs = Math.min(quietNs, source.untilNs)
+      if (next === undefined) idleWatermarkNs = Math.min(idleWatermarkNs, source.untilNs)
     }
-    const source = this.#sources[first]
-    const packet = source?.waiting[source.first] as Packet | undefined
+    const source = this.#sources[earliestSwitch]
+    const packet = source?.queue[source.head] as Packet | undefined
     if (source === undefined || packet === undefined) return false
-    if (quietNs < firstNs) return false
+    if (idleWatermarkNs < earliestSentNs) return false
     const { crossing } = packet
     const arrivesNs = crossing === undefined ? packet.arrivesNs : source.arrivals.get(crossing)
-    if (arrivesNs === undefined && untilNs < firstNs + LOST_AFTER_NS) return false
-    this.#take(source)
+    if (arrivesNs === undefined && untilNs < earliestSentNs + LOST_AFTER_NS) return false
+    this.#dequeue(source)
     if (crossing !== undefined) {
       source.crossing.delete(crossing)
       source.arrivals.delete(crossing)
     }
-    this.#emit({ ...packet, arrivesNs: arrivesNs ?? this.#unconfirmedArrival(packet) }, first)
+    this.#emit(
+      { ...packet, arrivesNs: arrivesNs ?? this.#unconfirmedArrival(packet) },
+      earliestSwitch,
+    )
     return true
   }
 
   /** A switch's next packet, or the arrival that blocks it until the sending switch's packet has been emitted. */
   #nextOf(source: Source<Packet>): Packet | Crossing | undefined {
     for (;;) {
-      const next = source.waiting[source.first]
+      const next = source.queue[source.head]
       if (next === undefined || !('from' in next)) return next
       const from = this.#source(next.from)
       if (from.crossing.has(next.number)) return next
       const offsetNs = Math.max(CLOCK_OFFSET_NS_MIN, from.boundNs + source.boundNs)
       const isPending = from.arrivals.has(next.number) && from.untilNs < next.atNs + offsetNs
       if (isPending && !this.#isSilent(from)) return next
-      this.#take(source)
+      this.#dequeue(source)
       if (!isPending) from.arrivals.delete(next.number)
     }
   }
@@ -131,14 +140,14 @@ export class JoinedPackets<Packet extends SentPacket> {
   }
 
   #isSilent({ untilNs }: Source<Packet>): boolean {
-    return Math.max(untilNs, this.#beganNs) < this.#newestNs - SILENT_AFTER_NS
+    return Math.max(untilNs, this.#earliestWatermarkNs) < this.#latestWatermarkNs - SILENT_AFTER_NS
   }
 
-  #take(source: Source<Packet>): void {
+  #dequeue(source: Source<Packet>): void {
     // Compact only once half is consumed, because shifting a long array on every call would be slow.
-    if (++source.first * 2 <= source.waiting.length) return
-    source.waiting.splice(0, source.first)
-    source.first = 0
+    if (++source.head * 2 <= source.queue.length) return
+    source.queue.splice(0, source.head)
+    source.head = 0
   }
 
   #source(switchIndex: number): Source<Packet> {

@@ -49,17 +49,18 @@ const HEADER_BYTES = 8
 const BLOCK_BYTES_MIN = 12
 const BLOCK_BYTES_MAX = 2 ** 17
 const WORD = 2 ** 32
-const NOT_FOR_FILES: ReadonlySet<number> = new Set([UNKEPT_PACKET, CROSSED, WATERMARK])
+const STREAM_ONLY_BLOCKS: ReadonlySet<number> = new Set([UNKEPT_PACKET, CROSSED, WATERMARK])
 
 export class PacketReader {
   /** The start of an incomplete block. */
-  #rest: Buffer = Buffer.alloc(0)
+  #partialBlock: Buffer = Buffer.alloc(0)
   /** The wall-clock time at which CLOCK_MONOTONIC was 0, as two 32-bit words, because a double would lose digits. */
   #epoch = { high: 0, low: 0 }
 
   /** Parses the next chunk, which may end anywhere. Returns the blocks that belong in a capture file. */
   take(piece: Buffer, listener: CaptureListener = {}): Buffer {
-    const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece])
+    const bytes =
+      this.#partialBlock.length === 0 ? piece : Buffer.concat([this.#partialBlock, piece])
     const kept: Buffer[] = []
     let start = 0
     while (start + HEADER_BYTES <= bytes.length) {
@@ -71,7 +72,7 @@ export class PacketReader {
       if (bytes.length < start + sizeBytes) break
       const block = bytes.subarray(start, start + sizeBytes)
       start += sizeBytes
-      if (!NOT_FOR_FILES.has(type)) kept.push(block)
+      if (!STREAM_ONLY_BLOCKS.has(type)) kept.push(block)
       if (type === SECTION) this.#epoch = epochOf(block)
       if (type === INTERFACE) listener.interface?.(block)
       if (type === STATISTICS) listener.statistics?.(block)
@@ -81,7 +82,7 @@ export class PacketReader {
       if (type === CROSSED) listener.crossed?.(readCrossed(block))
       if (type === WATERMARK) listener.watermark?.(block.readDoubleLE(HEADER_BYTES))
     }
-    this.#rest = bytes.subarray(start)
+    this.#partialBlock = bytes.subarray(start)
     return Buffer.concat(kept)
   }
 
@@ -92,13 +93,14 @@ export class PacketReader {
     const options = 28 + Math.ceil(sizeBytes / 4) * 4
     const heldNs = block.readUInt32LE(options + 4)
     const isCrossing = block.readUInt16LE(options + 2) === 8
-    const afterHeld = options + (isCrossing ? 12 : 8)
-    const commentBytes = block.readUInt16LE(afterHeld + 2)
-    const comment = block.toString('latin1', afterHeld + 4, afterHeld + 4 + commentBytes)
-    const wayMs = transitMs(comment)
+    const commentOption = options + (isCrossing ? 12 : 8)
+    const commentBytes = block.readUInt16LE(commentOption + 2)
+    const comment = block.toString('latin1', commentOption + 4, commentOption + 4 + commentBytes)
+    const transitTimeMs = transitMs(comment)
     const packet = {
       sentNs,
-      arrivesNs: wayMs === null ? null : sentNs + Math.max(heldNs, Math.round(wayMs * 1e6)),
+      arrivesNs:
+        transitTimeMs === null ? null : sentNs + Math.max(heldNs, Math.round(transitTimeMs * 1e6)),
       bytes: block.subarray(28, 28 + sizeBytes),
       ...(isCrossing && { crossing: block.readUInt32LE(options + 8) }),
     }

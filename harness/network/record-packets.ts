@@ -31,21 +31,24 @@ export async function recordPackets(
   if (switches.length === 1 && switches[0]?.isHere) {
     const reader = new PacketReader()
     const listener = onPacket && { packet: onPacket }
-    await read(switches, (_, piece = EMPTY) => reader.take(piece, listener), capture)
+    await drainStreams(switches, (_, piece = EMPTY) => reader.take(piece, listener), capture)
     return
   }
-  const joined = new JoinedRecord(switches, onPacket)
-  await read(switches, (index, piece) => joined.take(index, piece), capture)
+  const merged = new MergedCapture(switches, onPacket)
+  await drainStreams(switches, (index, piece) => merged.take(index, piece), capture)
 }
 
-/** Writes what `take` returns. After a failure it keeps draining, because a switch blocks on its pipe at exit. */
-async function read(
+/**
+ * Passes each switch's stream to `take`, and writes the returned bytes. After a failure it keeps draining the streams,
+ * because a switch blocks on its pipe at exit.
+ */
+async function drainStreams(
   switches: readonly VirtualSwitch[],
   take: (index: number, piece: Buffer | undefined) => Buffer | Promise<Buffer>,
   capture: Capture | undefined,
 ): Promise<void> {
   let failure: unknown
-  const keep = async (index: number, piece: Buffer | undefined) => {
+  const writeChunk = async (index: number, piece: Buffer | undefined) => {
     try {
       if (failure !== undefined) return
       const kept = await take(index, piece)
@@ -56,26 +59,26 @@ async function read(
   }
   await Promise.all(
     switches.map(async ({ packets }, index) => {
-      for await (const piece of packets) await keep(index, piece)
-      await keep(index, undefined)
+      for await (const piece of packets) await writeChunk(index, piece)
+      await writeChunk(index, undefined)
     }),
   )
   if (failure !== undefined) throw failure
 }
 
-type Joined = SeenPacket & Kept
+type MergedPacket = SeenPacket & Kept
 
 /** Merges the captures of several switches into one, with times on the harness's clock. */
-class JoinedRecord {
+class MergedCapture {
   readonly #switches: readonly VirtualSwitch[]
   readonly #onPacket: PacketOptions['onPacket']
   readonly #readers: readonly PacketReader[]
   readonly #epochNs = monotonicEpochNs()
-  readonly #packets: JoinedPackets<Joined>
+  readonly #packets: JoinedPackets<MergedPacket>
   /** For each switch, the numbers of its interfaces in the merged capture. */
   readonly #interfaces: readonly number[][]
   #interfaceCount = 0
-  #written: Buffer[] = [sectionBlock('swimbench', this.#epochNs)]
+  #pendingBlocks: Buffer[] = [sectionBlock('swimbench', this.#epochNs)]
 
   constructor(switches: readonly VirtualSwitch[], onPacket: PacketOptions['onPacket']) {
     this.#switches = switches
@@ -92,7 +95,7 @@ class JoinedRecord {
     // If this process has stalled, every switch has pending input. Read it first, so that none appears silent.
     await pendingInputRead()
     this.#packets.emitDue()
-    return Buffer.concat(this.#written.splice(0))
+    return Buffer.concat(this.#pendingBlocks.splice(0))
   }
 
   #listener(number: number): CaptureListener {
@@ -100,13 +103,13 @@ class JoinedRecord {
     return {
       interface: (block) => {
         this.#interfaces[number]?.push(this.#interfaceCount++)
-        this.#written.push(Buffer.from(block))
+        this.#pendingBlocks.push(Buffer.from(block))
       },
       statistics: (block) => {
         const renumbered = Buffer.from(block)
-        const own = block.readUInt32LE(INTERFACE_AT)
-        renumbered.writeUInt32LE(this.#interfaces[number]?.[own] ?? 0, INTERFACE_AT)
-        this.#written.push(renumbered)
+        const localInterface = block.readUInt32LE(INTERFACE_AT)
+        renumbered.writeUInt32LE(this.#interfaces[number]?.[localInterface] ?? 0, INTERFACE_AT)
+        this.#pendingBlocks.push(renumbered)
       },
       packet: ({ sentNs, arrivesNs, bytes, ...packet }, kept) =>
         this.#packets.sent(number, {
@@ -128,7 +131,7 @@ class JoinedRecord {
     }
   }
 
-  #emit(packet: Joined, index: number): void {
+  #emit(packet: MergedPacket, index: number): void {
     this.#onPacket?.(packet)
     const { interfaceId, sentNs, arrivesNs, bytes, crossing, comment } = packet
     if (interfaceId === undefined) return
@@ -144,7 +147,7 @@ class JoinedRecord {
     const heldNs = Math.min(HELD_NS_MAX, Math.max(0, (arrivesNs ?? sentNs) - sentNs))
     const block = Buffer.alloc(bytes.length + finalComment.length + PACKET_OVERHEAD_BYTES)
     const number = this.#interfaces[index]?.[interfaceId] ?? 0
-    this.#written.push(
+    this.#pendingBlocks.push(
       block.subarray(0, writePacket(block, 0, number, captured, heldNs, finalComment)),
     )
   }

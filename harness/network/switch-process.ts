@@ -61,7 +61,7 @@ export class SwitchProcess implements VirtualSwitch {
     this.failed = promise
     this.#fail = reject
     this.failed.catch(() => {})
-    void this.#listen()
+    void this.#readReplies()
   }
 
   get pid(): number {
@@ -75,7 +75,7 @@ export class SwitchProcess implements VirtualSwitch {
   async ask<Ask extends Request['ask']>(
     request: Extract<Request, { ask: Ask }>,
   ): Promise<Replies[Ask]> {
-    if (this.#isEnding || this.#command.exit !== undefined) throw this.#ended()
+    if (this.#isEnding || this.#command.exit !== undefined) throw this.#exitError()
     const reply = Promise.withResolvers<Replies[Ask]>()
     this.#pending.push(reply)
     this.#command.stdin?.write(`${JSON.stringify(request)}\n`)
@@ -101,7 +101,7 @@ export class SwitchProcess implements VirtualSwitch {
     await this.#command.endWithin(END_MS)
   }
 
-  async #listen(): Promise<void> {
+  async #readReplies(): Promise<void> {
     for await (const line of this.#command.lines()) {
       const reply = JSON.parse(line) as Reply<never>
       const pending = this.#pending.shift()
@@ -109,18 +109,18 @@ export class SwitchProcess implements VirtualSwitch {
       else pending?.reject(new Error(`virtual network error: ${reply.problem}`))
     }
     await this.#command.exited
-    for (const { reject } of this.#pending.splice(0)) reject(this.#ended())
-    if (!this.#isEnding) this.#fail(this.#ended())
+    for (const { reject } of this.#pending.splice(0)) reject(this.#exitError())
+    if (!this.#isEnding) this.#fail(this.#exitError())
   }
 
-  /** The reason for its exit, from stderr. For an exception this is the message, without the stack trace. */
+  /** The reason for the switch's exit, from stderr. For an exception this is the message, without the stack trace. */
   get #exitReason(): string {
-    const written = this.#command.stderrTail.trim()
-    const [, reason] = /^\w*Error: (.+)$/m.exec(written) ?? []
-    return reason ?? (written.split('\n').at(-1) || 'no error output')
+    const stderr = this.#command.stderrTail.trim()
+    const [, reason] = /^\w*Error: (.+)$/m.exec(stderr) ?? []
+    return reason ?? (stderr.split('\n').at(-1) || 'no error output')
   }
 
-  #ended(): UserError {
+  #exitError(): UserError {
     return new UserError(`the virtual switch exited: ${this.#exitReason}`)
   }
 }

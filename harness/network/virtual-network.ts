@@ -87,17 +87,18 @@ export class VirtualNetwork implements AsyncDisposable {
     if (this.#hosts.has(address)) throw new UserError(`host ${address} already exists`)
     const number = this.#hosts.size % this.#switches.length
     this.#hosts.set(address, number)
-    const [made] = await this.#askAll(async (vswitch, other) => {
-      if (other !== number) return await vswitch.ask({ ask: 'neighbour', address, wire: number })
+    const [host] = await this.#askAll(async (vswitch, switchIndex) => {
+      if (switchIndex !== number)
+        return await vswitch.ask({ ask: 'neighbour', address, wire: number })
       return virtualHost(
         address,
         await vswitch.ask({ ask: 'host', address, isExempt: false }),
         number,
       )
     })
-    if (made === undefined)
+    if (host === undefined)
       throw new UserError(`lost the connection to the machine that runs host ${address}`)
-    return made
+    return host
   }
 
   /** The switch processes on this machine. */
@@ -131,16 +132,17 @@ export class VirtualNetwork implements AsyncDisposable {
       atNs: Math.min(...beganNs),
       end: async () => Math.max(...(await this.#askAll(end))),
       counts: async () => {
-        const all = await this.#askAll((vswitch) =>
+        const countsBySwitch = await this.#askAll((vswitch) =>
           vswitch.ask({ ask: 'counts', id: ids.get(vswitch) ?? 0 }),
         )
-        const sum = (name: keyof FaultCounts) => all.reduce((total, one) => total + one[name], 0)
+        const sum = (name: keyof FaultCounts) =>
+          countsBySwitch.reduce((total, one) => total + one[name], 0)
         return { cut: sum('cut'), lost: sum('lost'), held: sum('held') }
       },
     }
   }
 
-  /** What each host has sent so far. */
+  /** The traffic that each host has sent so far. */
   async traffic(): Promise<MemberTraffic[]> {
     return (await this.#askAll((vswitch) => vswitch.ask({ ask: 'traffic' }))).flat()
   }
@@ -169,7 +171,7 @@ export class VirtualNetwork implements AsyncDisposable {
   async #askAll<T>(
     ask: (vswitch: VirtualSwitch, number: number) => Promise<T>,
   ): Promise<NonNullable<T>[]> {
-    const asked = this.#switches.map(async (vswitch, number) => {
+    const pendingReplies = this.#switches.map(async (vswitch, number) => {
       try {
         return (await ask(vswitch, number)) ?? []
       } catch (error) {
@@ -177,7 +179,7 @@ export class VirtualNetwork implements AsyncDisposable {
         throw error
       }
     })
-    const answers = (await Promise.all(asked)).flat() as NonNullable<T>[]
+    const answers = (await Promise.all(pendingReplies)).flat() as NonNullable<T>[]
     if (this.#switches.some(({ isLost }) => !isLost)) return answers
     throw new UserError('lost the connection to every machine in the virtual network')
   }

@@ -5,13 +5,13 @@ import type { HostNamespace, Replies, Request } from './messages.ts'
 export interface VirtualSwitch extends AsyncDisposable {
   /** Rejects if the switch exits unexpectedly. Never resolves. */
   readonly failed: Promise<never>
-  /** The packets that it carries, as pcapng. */
+  /** The packets that the switch carries, as pcapng. */
   readonly packets: AsyncIterable<Buffer>
-  /** Whether it runs on this machine, and so shares the harness's clock. */
+  /** Whether the switch runs on this machine, and so shares the harness's clock. */
   readonly isHere: boolean
-  /** Its process, if that is on this machine. */
+  /** The switch's process id, if it runs on this machine. */
   readonly pid?: number
-  /** Its machine is permanently unreachable, and its hosts are gone. The other switches continue. */
+  /** The switch's machine is permanently unreachable, and its hosts are gone. The other switches continue. */
   readonly isLost: boolean
   ask<Ask extends Request['ask']>(request: Extract<Request, { ask: Ask }>): Promise<Replies[Ask]>
   /**

@@ -4,10 +4,10 @@ export type Finding = {
   readonly name: string
   /** `missing`: not available. `warn`: available, but with a limitation. */
   readonly status: 'ok' | 'warn' | 'missing'
-  /** Whether runs are impossible without it. */
+  /** Whether runs are impossible if this check fails. */
   readonly required: boolean
   readonly detail: string
-  /** What to do about it: a command or a sentence. Null when all is well or nothing can be done. */
+  /** The remedy: a command or a sentence. Null if the check passed or there is no remedy. */
   readonly advice: string | null
 }
 

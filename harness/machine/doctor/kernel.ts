@@ -26,7 +26,7 @@ function typeInformation(machine: Machine) {
     : finding('BTF', 'ok', 'kernel type information')
 }
 
-/** Only root can see them, and only root can use them. */
+/** Checks for system call tracepoints, which only root can see and use. */
 function tracepoints(machine: Machine) {
   if (!machine.isRoot) return finding('tracepoints', 'ok', 'only root can see them')
   return machine.read('/sys/kernel/tracing/events/syscalls/sys_enter_sendto/id') === undefined
@@ -82,11 +82,15 @@ function openFiles(machine: Machine) {
   )
 }
 
-/** Creates a namespace inside a new one, because some systems allow the first but grant no privileges in it. */
+/** Creates two nested namespaces, because some systems allow the outer namespace but grant no privileges in it. */
 export async function virtualNetwork(machine: Machine): Promise<Finding> {
   const name = 'virtual network'
-  const inNew = ['unshare', '--net', '--']
-  const { file, args } = withOwnNetworks(machine.isRoot, [...inNew, ...inNew, 'true'])
+  const inNewNamespace = ['unshare', '--net', '--']
+  const { file, args } = withOwnNetworks(machine.isRoot, [
+    ...inNewNamespace,
+    ...inNewNamespace,
+    'true',
+  ])
   const output = await machine.run(file, args)
   if (output === undefined) {
     return finding(name, 'missing', `no ${file}`, installCommand(machine, 'util-linux'))

@@ -5,12 +5,12 @@ import { packageManager, packageNames } from './package-manager.ts'
 const FIRST_VERSION = /\d+(?:\.\d+)+/
 
 export const PORTABLE_TOOL_CHECKS: readonly Check[] = [
-  (machine) => tool(machine, 'tcpdump', ['tcpdump'], ['--version'], 'tcpdump'),
+  (machine) => checkTool(machine, 'tcpdump', ['tcpdump'], ['--version'], 'tcpdump'),
   clinic,
 ]
 
 export const TOOL_CHECKS: readonly Check[] = [
-  (machine) => tool(machine, 'strace', ['strace'], ['--version'], 'strace'),
+  (machine) => checkTool(machine, 'strace', ['strace'], ['--version'], 'strace'),
   perf,
   bpftrace,
   chromium,
@@ -26,14 +26,14 @@ export function installCommand(machine: Machine, debianPackages: string): string
 
 async function chromium(machine: Machine): Promise<Finding> {
   const programs = ['chromium', 'chromium-browser', 'google-chrome']
-  const found = await tool(machine, 'Chromium', programs, ['--version'], 'chromium')
-  return found.status === 'ok'
-    ? found
-    : { ...found, detail: "not installed; only swimbench's tests need it" }
+  const installation = await checkTool(machine, 'Chromium', programs, ['--version'], 'chromium')
+  return installation.status === 'ok'
+    ? installation
+    : { ...installation, detail: "not installed; only swimbench's tests need it" }
 }
 
 /** Finds the first of `programs` that is installed. */
-async function tool(
+async function checkTool(
   machine: Machine,
   name: string,
   programs: readonly string[],
@@ -50,32 +50,37 @@ async function tool(
 }
 
 async function perf(machine: Machine): Promise<Finding> {
-  const found = await tool(machine, 'perf', ['perf'], ['--version'], 'linux-perf')
-  if (found.status === 'missing') return found
-  const counted = await machine.run('perf', ['stat', '-e', 'cycles', '--', 'true'])
-  const text = counted?.text ?? ''
-  if (counted?.code === 0 && !text.includes('<not supported>')) {
-    return finding('perf', 'ok', `${found.detail}, hardware counters`)
+  const installation = await checkTool(machine, 'perf', ['perf'], ['--version'], 'linux-perf')
+  if (installation.status === 'missing') return installation
+  const statOutput = await machine.run('perf', ['stat', '-e', 'cycles', '--', 'true'])
+  const text = statOutput?.text ?? ''
+  if (statOutput?.code === 0 && !text.includes('<not supported>')) {
+    return finding('perf', 'ok', `${installation.detail}, hardware counters`)
   }
   return text.includes('<not supported>')
     ? finding(
         'perf',
         'warn',
-        `${found.detail}, software events only`,
+        `${installation.detail}, software events only`,
         'This virtual machine shows no hardware counters; only its host can change that.',
       )
     : finding(
         'perf',
         'warn',
-        `${found.detail}, not permitted to count events`,
+        `${installation.detail}, not permitted to count events`,
         'sudo sysctl kernel.perf_event_paranoid=1',
       )
 }
 
 async function bpftrace(machine: Machine): Promise<Finding> {
-  const found = await tool(machine, 'bpftrace', ['bpftrace'], ['--version'], 'bpftrace')
-  if (found.status === 'missing' || machine.isRoot) return found
-  return finding('bpftrace', 'warn', `${found.detail}, needs root`, 'Run captures with sudo.')
+  const installation = await checkTool(machine, 'bpftrace', ['bpftrace'], ['--version'], 'bpftrace')
+  if (installation.status === 'missing' || machine.isRoot) return installation
+  return finding(
+    'bpftrace',
+    'warn',
+    `${installation.detail}, needs root`,
+    'Run captures with sudo.',
+  )
 }
 
 function clinic(machine: Machine): Finding {

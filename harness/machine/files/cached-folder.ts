@@ -6,23 +6,24 @@ import { guardFolder } from '../command.ts'
 import { writeFailure } from './capture.ts'
 import { makeFolder, removeFolder } from './write.ts'
 
-const UNFINISHED = '.unfinished-'
+const STAGING_PREFIX = '.unfinished-'
 /** Much longer than any build may take. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000
 
 type Fill = (folders: { readonly output: string; readonly scratch: string }) => Promise<void>
 
-const filling = new Map<string, Promise<void>>()
+const fillsInProgress = new Map<string, Promise<void>>()
 
 /**
- * Creates `path` from what `fill` puts in `output`, unless it exists. Callers in one process share the work.
- * Processes take no lock, which a killed one would leave behind: the first to finish wins.
+ * Unless `path` exists, creates it from the files that `fill` writes to `output`. Callers in one process share the work.
+ * Processes take no lock, because a killed process would leave it behind: the first process to finish wins.
  */
 export async function cachedFolder(path: string, fill: Fill): Promise<void> {
   if (existsSync(path)) return
-  const done = filling.get(path) ?? create(path, fill).finally(() => filling.delete(path))
-  filling.set(path, done)
-  await done
+  const completion =
+    fillsInProgress.get(path) ?? create(path, fill).finally(() => fillsInProgress.delete(path))
+  fillsInProgress.set(path, completion)
+  await completion
 }
 
 /** Copies files, given by their relative paths, from one folder to another. */
@@ -38,26 +39,29 @@ async function create(path: string, fill: Fill): Promise<void> {
   const cache = dirname(path)
   await makeFolder(cache)
   await removeAbandoned(cache)
-  const unfinished = await mkdtemp(join(cache, UNFINISHED)).catch((error: unknown) => {
+  const stagingFolder = await mkdtemp(join(cache, STAGING_PREFIX)).catch((error: unknown) => {
     throw writeFailure(cache, error)
   })
-  const release = guardFolder(unfinished)
+  const release = guardFolder(stagingFolder)
   try {
-    const folders = { output: join(unfinished, 'output'), scratch: join(unfinished, 'scratch') }
+    const folders = {
+      output: join(stagingFolder, 'output'),
+      scratch: join(stagingFolder, 'scratch'),
+    }
     await Promise.all(Object.values(folders).map(makeFolder))
     await fill(folders)
     await rename(folders.output, path).catch((error: unknown) => {
       if (!existsSync(path)) throw writeFailure(path, error)
     })
   } finally {
-    await removeFolder(unfinished)
+    await removeFolder(stagingFolder)
     release()
   }
 }
 
 async function removeAbandoned(cache: string): Promise<void> {
   for (const name of await readdir(cache)) {
-    if (!name.startsWith(UNFINISHED)) continue
+    if (!name.startsWith(STAGING_PREFIX)) continue
     const path = join(cache, name)
     // Another process may be removing it too.
     const info = await stat(path).catch(() => undefined)

@@ -18,7 +18,7 @@ export class Capture implements AsyncDisposable {
   readonly failed: Promise<never>
   #stream: WriteStream
   #failure: UserError | undefined
-  #room: Promise<unknown> | undefined
+  #drained: Promise<unknown> | undefined
   #reject: (error: UserError) => void
 
   constructor(path: string) {
@@ -40,9 +40,9 @@ export class Capture implements AsyncDisposable {
   async write(piece: string | Uint8Array): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#stream.write(piece)) return
-    this.#room ??= once(this.#stream, 'drain')
-    await Promise.race([this.#room, this.failed])
-    this.#room = undefined
+    this.#drained ??= once(this.#stream, 'drain')
+    await Promise.race([this.#drained, this.failed])
+    this.#drained = undefined
   }
 
   /** The write failure, if any. After disposal, undefined means that everything has been written. */
@@ -64,10 +64,10 @@ export class Capture implements AsyncDisposable {
 
 /** The error for a path that cannot be written. Its advice names the setting that moves this kind of file. */
 export function writeFailure(path: string, error: unknown): UserError {
-  const other = `choose another folder with ${settingFor(path)}.`
+  const relocationAdvice = `choose another folder with ${settingFor(path)}.`
   const remedy = REMEDIES[systemCode(error) ?? ''] ?? 'Check the path, or'
   return new UserError(`${path} cannot be written: ${messageOf(error)}`, {
-    suggestion: `${remedy} ${other}`,
+    suggestion: `${remedy} ${relocationAdvice}`,
     cause: error,
   })
 }

@@ -1,6 +1,7 @@
 /**
- * Keeps two processes from writing to one folder. Each creates a file that names it, and then looks for others. No
- * file is ever shared or taken over, so at most one process wins, and the file of a killed process blocks nobody.
+ * Keeps two processes from writing to one folder. Each process creates a lock file named after itself, and then looks
+ * for the lock files of other processes. No file is ever shared or taken over, so at most one process wins, and the
+ * file of a killed process does not block later processes.
  */
 import { randomUUID } from 'node:crypto'
 import { readdir, rmdir } from 'node:fs/promises'
@@ -19,17 +20,17 @@ export type LockHolder = { readonly pid: number; readonly path: string }
 export async function lockFolder(folder: string): Promise<AsyncDisposable | LockHolder> {
   const host = encodeURIComponent(hostname())
   const startTicks = readProcess(process.pid)?.startTicks ?? 0
-  const own = `.lock-${process.pid}-${startTicks}-${randomUUID().slice(0, 8)}@${host}`
+  const ownLockName = `.lock-${process.pid}-${startTicks}-${randomUUID().slice(0, 8)}@${host}`
   const release = async (): Promise<void> => {
-    await removeLeftovers([join(folder, own)])
+    await removeLeftovers([join(folder, ownLockName)])
     // This succeeds only if the lock was the folder's only file.
     await rmdir(folder).catch(() => {})
   }
-  await writeWhole(folder, own, '')
+  await writeWhole(folder, ownLockName, '')
   for (const name of await readdir(folder)) {
-    const [, pid, ticks, itsHost] = LOCK_FILE.exec(name) ?? []
+    const [, pid, ticks, holderHost] = LOCK_FILE.exec(name) ?? []
     // There is no way to check a process on another host.
-    if (name === own || itsHost !== host) continue
+    if (name === ownLockName || holderHost !== host) continue
     const holder = { pid: Number(pid), path: join(folder, name) }
     if (isAlive(holder.pid, Number(ticks))) {
       await release()

@@ -47,14 +47,14 @@ export async function readGzippedText(path: string): Promise<string> {
 /** Streams the lines of a file of any size. */
 export async function* linesIn(path: string): AsyncGenerator<string, void> {
   await using file = await openRegular(path)
-  let rest = ''
+  let partialLine = ''
   for await (const chunk of decodeChunks(file.createReadStream())) {
     const lines = chunk.split('\n')
-    lines[0] = rest + lines[0]
-    rest = lines.pop() ?? ''
+    lines[0] = partialLine + lines[0]
+    partialLine = lines.pop() ?? ''
     yield* lines
   }
-  if (rest !== '') yield rest
+  if (partialLine !== '') yield partialLine
 }
 
 export function isRegular(path: string): boolean {
@@ -64,11 +64,11 @@ export function isRegular(path: string): boolean {
 export async function openRegular(path: string): Promise<FileHandle> {
   // Without O_NONBLOCK, even opening a pipe would block.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch((error) => {
-    throw systemCode(error) === 'ENXIO' ? new Error(IRREGULAR) : error
+    throw systemCode(error) === 'ENXIO' ? new Error(NOT_A_REGULAR_FILE) : error
   })
   if ((await file.stat()).isFile()) return file
   await file.close()
-  throw new Error(IRREGULAR)
+  throw new Error(NOT_A_REGULAR_FILE)
 }
 
-const IRREGULAR = 'it is not a regular file'
+const NOT_A_REGULAR_FILE = 'it is not a regular file'

@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
 import { writeFailure } from './capture.ts'
 
-const existing = new Set<string>()
+const liveFolders = new Set<string>()
 
-function removeExisting(): void {
-  for (const path of existing) rmSync(path, { recursive: true, force: true })
+function removeLiveFolders(): void {
+  for (const path of liveFolders) rmSync(path, { recursive: true, force: true })
 }
 
 /** The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. */
@@ -18,14 +18,14 @@ export async function temporaryFolder(): Promise<AsyncDisposable & { readonly pa
   const path = await mkdtemp(join(parent, 'swimbench-')).catch((error: unknown) => {
     throw writeFailure(parent, error)
   })
-  if (existing.size === 0) process.on('exit', removeExisting)
-  existing.add(path)
+  if (liveFolders.size === 0) process.on('exit', removeLiveFolders)
+  liveFolders.add(path)
   const release = guardFolder(path)
   return {
     path,
     async [Symbol.asyncDispose]() {
-      existing.delete(path)
-      if (existing.size === 0) process.off('exit', removeExisting)
+      liveFolders.delete(path)
+      if (liveFolders.size === 0) process.off('exit', removeLiveFolders)
       await rm(path, { recursive: true, force: true })
       release()
     },

@@ -5,10 +5,10 @@ import { messageOf, systemCode, UserError } from '../errors.ts'
 import { writeFailure } from './capture.ts'
 import { removeLeftovers, writeWhole } from './write.ts'
 
-/** A tool that has just filled a disk may have removed a little again. */
+/** A disk with less free space counts as full: a tool that has just filled it may have deleted a little data again. */
 const FULL_BELOW_BYTES = 64 * 1024
 
-/** Does not touch a file that is already there. */
+/** Throws a usage error if no file can be created at `path`. An existing file is left untouched. */
 export async function refuseUnwritable(path: string, flag: string): Promise<void> {
   const refusal = (problem: string) =>
     new UserError(`${flag} ${path}: ${problem}`, {

@@ -65,15 +65,15 @@ const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['results', 'traces'])
  * large, and because measuring a working tree must not change it.
  */
 async function makeIgnoredFolder(path: string): Promise<void> {
-  const first = await makeWithParents(path)
+  const firstCreated = await makeWithParents(path)
   if (
-    first === undefined ||
-    !OUTPUT_FOLDERS.has(basename(first)) ||
-    !isInCheckout(dirname(resolve(first)))
+    firstCreated === undefined ||
+    !OUTPUT_FOLDERS.has(basename(firstCreated)) ||
+    !isInCheckout(dirname(resolve(firstCreated)))
   )
     return
   await writeFile(
-    join(first, '.gitignore'),
+    join(firstCreated, '.gitignore'),
     '# Created by swimbench. Delete this file to track the folder in git.\n*\n',
   )
 }

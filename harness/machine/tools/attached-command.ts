@@ -31,9 +31,9 @@ export type AttachedCommand = {
   readonly install: string
   /** Whether the tool with this pid has attached to all its targets. */
   readonly isWatching: (pid: number) => boolean
-  /** The advice to show if it fails to attach. */
+  /** The advice to show if the tool fails to attach. */
   readonly suggestion: string
-  /** How long it may take to flush its data, if longer than the default. */
+  /** How long the tool may take to flush its data, if longer than the default. */
   readonly detachMs?: number
   /** Applied to each line of the capture once the tool has ended. */
   readonly maskLine?: (line: string) => string
@@ -49,7 +49,7 @@ export async function attachCommand(
   running.stdout.resume()
   const attachment = new RunningAttachment(command, running, pids, capturePath)
   try {
-    await untilWatching(command, running, signal)
+    await waitUntilAttached(command, running, signal)
   } catch (error) {
     await attachment.stop()
     await refuseFullDisk(capturePath)
@@ -58,7 +58,7 @@ export async function attachCommand(
   return attachment
 }
 
-async function untilWatching(
+async function waitUntilAttached(
   { file, isWatching, suggestion }: AttachedCommand,
   running: RunningCommand,
   signal: AbortSignal,
@@ -84,7 +84,7 @@ class RunningAttachment implements Attachment {
   readonly #running: RunningCommand
   readonly #pids: readonly number[]
   readonly #capturePath: string
-  #stopped: Promise<readonly string[]> | undefined
+  #stopResult: Promise<readonly string[]> | undefined
 
   constructor(
     command: AttachedCommand,
@@ -104,19 +104,19 @@ class RunningAttachment implements Attachment {
   }
 
   stop(): Promise<readonly string[]> {
-    this.#stopped ??= this.#stop().then(async (problems) => [
+    this.#stopResult ??= this.#stop().then(async (problems) => [
       ...problems,
       ...(await this.#diskProblems()),
       ...(await this.#mask()),
     ])
-    return this.#stopped
+    return this.#stopResult
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop()
   }
 
-  get #isAllGone(): boolean {
+  get #haveTargetsExited(): boolean {
     return this.#pids.every((pid) => GONE.includes(stateOf(pid)))
   }
 
@@ -141,14 +141,16 @@ class RunningAttachment implements Attachment {
     const { file, detachMs = DETACH_MS } = this.#command
     const running = this.#running
     // If strace is interrupted while a killed process's threads are exiting, it waits forever for the first of them.
-    if (this.#isAllGone) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
+    if (this.#haveTargetsExited) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
     const wasRunning = running.signal('SIGINT')
     const exit = await running.endWithin(detachMs)
     // strace first tests tracing on a child. If it ends just then, that child stays stopped and holds the pipes open.
     await running.lastWords()
     if (!wasRunning) {
       // A tool normally exits once all its targets have exited.
-      return this.#isAllGone ? [] : [`${file} exited unexpectedly: ${errorSummary(running)}`]
+      return this.#haveTargetsExited
+        ? []
+        : [`${file} exited unexpectedly: ${errorSummary(running)}`]
     }
     if (exit.signal !== 'SIGKILL') return []
     // The kernel detaches a killed tool, but a process that the tool has stopped may stay stopped.

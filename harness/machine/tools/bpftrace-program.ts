@@ -58,8 +58,8 @@ export function bpftraceProgram(request: BpftraceRequest): string {
   const { pids, names, wanted, clock } = request
   const now = clock === 'monotonic' ? 'nsecs(monotonic)' : 'nsecs'
   const calls = [...names].filter(([, name]) => wanted?.has(name) ?? true)
-  const isWatched = pids.length === 1 ? `pid == ${pids[0]}` : '@watched[pid]'
-  const isWanted =
+  const pidCondition = pids.length === 1 ? `pid == ${pids[0]}` : '@watched[pid]'
+  const callCondition =
     wanted === undefined
       ? '1'
       : anyOf(
@@ -73,13 +73,13 @@ export function bpftraceProgram(request: BpftraceRequest): string {
     ...watched,
     ...headerOf(request, calls).map((line) => `printf("${line}\\n");`),
     '}',
-    `tracepoint:raw_syscalls:sys_enter /${isWatched}/ {`,
+    `tracepoint:raw_syscalls:sys_enter /${pidCondition}/ {`,
     // The time is read first, because what follows takes time itself.
     `$from = ${now}; $id = (int64)args->id;`,
-    `if (${isWanted}) { @call[tid] = ($from, args->args[0], args->args[1], args->args[4], $id); }`,
+    `if (${callCondition}) { @call[tid] = ($from, args->args[0], args->args[1], args->args[4], $id); }`,
     '}',
     // A call that had begun before the tool attached has no start time, and is left out.
-    `tracepoint:raw_syscalls:sys_exit /${isWatched}/ {`,
+    `tracepoint:raw_syscalls:sys_exit /${pidCondition}/ {`,
     `$to = ${now}; $result = (int64)args->ret; $id = (int64)args->id; $call = @call[tid];`,
     'if ($call.0 != 0) {',
     'delete(@call[tid]);',
@@ -105,11 +105,11 @@ function headerOf(
 ): string[] {
   const lines = [`${CAPTURE_MARK} clock=${clock}`]
   for (let from = 0; from < calls.length; from += CALLS_PER_LINE) {
-    const some = calls.slice(from, from + CALLS_PER_LINE)
-    lines.push(`# calls ${some.map(([number, name]) => `${number}=${name}`).join(' ')}`)
+    const lineCalls = calls.slice(from, from + CALLS_PER_LINE)
+    lines.push(`# calls ${lineCalls.map(([number, name]) => `${number}=${name}`).join(' ')}`)
   }
-  const known = descriptors.filter(({ what }) => SAFE_IN_PROGRAM.test(what))
-  return [...lines, ...known.map(({ pid, fd, what }) => `# fd ${pid} ${fd} ${what}`)]
+  const safeDescriptors = descriptors.filter(({ what }) => SAFE_IN_PROGRAM.test(what))
+  return [...lines, ...safeDescriptors.map(({ pid, fd, what }) => `# fd ${pid} ${fd} ${what}`)]
 }
 
 /** Text that is safe inside a string literal of the program, and that printf does not interpret. */

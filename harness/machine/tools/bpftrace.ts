@@ -15,7 +15,7 @@ import { tracepointsMissing } from './tracepoints.ts'
 const INSTALL = 'sudo apt-get install bpftrace'
 /** The first version whose programs can read CLOCK_MONOTONIC. Older ones read CLOCK_BOOTTIME. */
 const MONOTONIC_SINCE = [0, 19] as const
-/** How long printing what is left in the maps may take on a busy machine. */
+/** How long bpftrace may take on a busy machine to print the calls that remain in its maps. */
 const PRINTING_MS_MAX = 20_000
 /** The capacity of a map, under the option's old and new name. Calls beyond it are counted but not recorded. */
 const MAP_CAPACITY = { BPFTRACE_MAP_KEYS_MAX: '65536', BPFTRACE_MAX_MAP_KEYS: '65536' }
@@ -70,8 +70,8 @@ export const bpftrace: Tool = {
 function clockOf(version: string): 'monotonic' | 'boot' {
   const [major = 0, minor = 0] = versionIn(version)
   const [sinceMajor, sinceMinor] = MONOTONIC_SINCE
-  const isNew = major > sinceMajor || (major === sinceMajor && minor >= sinceMinor)
-  return isNew ? 'monotonic' : 'boot'
+  const hasMonotonicClock = major > sinceMajor || (major === sinceMajor && minor >= sinceMinor)
+  return hasMonotonicClock ? 'monotonic' : 'boot'
 }
 
 function versionIn(text: string): number[] {

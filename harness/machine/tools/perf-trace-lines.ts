@@ -27,7 +27,7 @@ type OpenCall = {
 export class PerfTraceLines {
   readonly #names: ReadonlyMap<number, string>
   /** The call in progress on each thread. */
-  readonly #begun = new Map<number, OpenCall>()
+  readonly #openCalls = new Map<number, OpenCall>()
   readonly #lines = new TextLines()
 
   constructor(names: ReadonlyMap<number, string>) {
@@ -41,11 +41,11 @@ export class PerfTraceLines {
 
   /** Returns the remaining lines, including those for calls that have not returned. */
   end(): string {
-    const last = this.#convert(this.#lines.end())
-    const open = [...this.#begun.values()].map(({ atNs, thread, invocation }) => {
+    const lastLines = this.#convert(this.#lines.end())
+    const unfinishedLines = [...this.#openCalls.values()].map(({ atNs, thread, invocation }) => {
       return `${milliseconds(atNs)} ${NO_TIME}: ${thread} ${invocation} ...\n`
     })
-    return last + open.join('')
+    return lastLines + unfinishedLines.join('')
   }
 
   #convert(lines: readonly string[]): string {
@@ -59,9 +59,9 @@ export class PerfTraceLines {
     if (event === 'PERF_RECORD_LOST') return `LOST ${LOST.exec(detail)?.[1] ?? 1} events!\n`
     const call = CALL.exec(detail)
     if (call === null) return ''
-    const [, printed, args, result] = call
+    const [, printedNumber, args, result] = call
     // rt_sigreturn ends without a number.
-    const number = printed === '-1' ? this.#begun.get(tid)?.number : printed
+    const number = printedNumber === '-1' ? this.#openCalls.get(tid)?.number : printedNumber
     if (number === undefined) return ''
     const name = this.#names.get(Number(number)) ?? `syscall_${number}`
     const atNs = head.timeS * 1e9
@@ -70,18 +70,18 @@ export class PerfTraceLines {
       const invocation = `${name}(${argumentsOf(name, args)})`
       if (NO_RETURN.has(name))
         return `${milliseconds(atNs)} ${NO_TIME}: ${thread} ${invocation} = ?\n`
-      this.#begun.set(tid, { number, atNs, thread, invocation })
+      this.#openCalls.set(tid, { number, atNs, thread, invocation })
       return ''
     }
-    const begun = this.#begun.get(tid)
-    this.#begun.delete(tid)
-    const returned = ` = ${returnedBy(Number(result))}\n`
+    const openCall = this.#openCalls.get(tid)
+    this.#openCalls.delete(tid)
+    const resultText = ` = ${formatResult(Number(result))}\n`
     // The call's entry came before perf attached, or was lost.
-    if (begun === undefined || begun.number !== number) {
-      return `? ${NO_TIME}: ${thread}  ... [continued]: ${name}())${returned}`
+    if (openCall === undefined || openCall.number !== number) {
+      return `? ${NO_TIME}: ${thread}  ... [continued]: ${name}())${resultText}`
     }
-    const took = `(${milliseconds(atNs - begun.atNs)} ms)`
-    return `${milliseconds(begun.atNs)} ${took}: ${begun.thread} ${begun.invocation}${returned}`
+    const duration = `(${milliseconds(atNs - openCall.atNs)} ms)`
+    return `${milliseconds(openCall.atNs)} ${duration}: ${openCall.thread} ${openCall.invocation}${resultText}`
   }
 }
 
@@ -91,11 +91,11 @@ function milliseconds(ns: number): string {
 
 /** Arguments are raw register values in hexadecimal. A descriptor uses only the lower 32 bits of its register. */
 function argumentsOf(name: string, args: string): string {
-  const others = args.indexOf(',')
-  if (others < 0 || !callName(name).takesDescriptor) return args
-  return `fd: ${Number.parseInt(args.slice(0, others).slice(-8), 16) | 0}${args.slice(others)}`
+  const firstComma = args.indexOf(',')
+  if (firstComma < 0 || !callName(name).takesDescriptor) return args
+  return `fd: ${Number.parseInt(args.slice(0, firstComma).slice(-8), 16) | 0}${args.slice(firstComma)}`
 }
 
-function returnedBy(result: number): string {
+function formatResult(result: number): string {
   return result < 0 && result >= -ERRNO_MAX ? `-1 ${errnoName(-result)} ()` : String(result)
 }

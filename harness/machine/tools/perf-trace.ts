@@ -78,7 +78,7 @@ class PerfAttachment implements Attachment {
   readonly #dataPath: string
   readonly #capturePath: string
   readonly #descriptors: readonly OpenDescriptor[]
-  #stopped: Promise<readonly string[]> | undefined
+  #stopResult: Promise<readonly string[]> | undefined
 
   constructor(
     recording: Attachment,
@@ -98,8 +98,8 @@ class PerfAttachment implements Attachment {
   }
 
   stop(): Promise<readonly string[]> {
-    this.#stopped ??= this.#stop()
-    return this.#stopped
+    this.#stopResult ??= this.#stop()
+    return this.#stopResult
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -113,8 +113,8 @@ class PerfAttachment implements Attachment {
     for (const { pid, fd, what } of this.#descriptors) {
       await capture.append(`# fd ${pid} ${fd} ${printable(what)}`)
     }
-    const shown = ['--fields', 'comm,tid,time,event,trace', '--ns']
-    await using script = await startPerfScript(this.#dataPath, shown)
+    const fieldArgs = ['--fields', 'comm,tid,time,event,trace', '--ns']
+    await using script = await startPerfScript(this.#dataPath, fieldArgs)
     const calls = new PerfTraceLines(namesOfCalls())
     script.stdout.setEncoding('utf8')
     for await (const text of script.stdout as AsyncIterable<string>) {

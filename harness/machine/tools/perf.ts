@@ -27,7 +27,7 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
     const advice = installCommand(machine, 'linux-perf')
     return { ok: false, reason: 'perf is not installed, or does not match this kernel', advice }
   }
-  const level = paranoia(machine)
+  const level = paranoidLevel(machine)
   if (!machine.isRoot && level > USER_SPACE_ONLY) {
     return {
       ok: false,
@@ -42,8 +42,8 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
 export async function perfTracingMissing(
   machine: Machine,
 ): Promise<Extract<Availability, { ok: false }> | undefined> {
-  const built = await machine.run('perf', ['version', '--build-options'])
-  if (!/libtraceevent: \[ OFF/.test(built?.text ?? '')) return undefined
+  const buildOptions = await machine.run('perf', ['version', '--build-options'])
+  if (!/libtraceevent: \[ OFF/.test(buildOptions?.text ?? '')) return undefined
   return {
     ok: false,
     reason: 'this perf was built without tracepoints (libtraceevent)',
@@ -53,7 +53,7 @@ export async function perfTracingMissing(
 
 /** Whether samples may include kernel stacks. */
 export function perfSeesKernel(machine: Machine): boolean {
-  return machine.isRoot || paranoia(machine) < USER_SPACE_ONLY
+  return machine.isRoot || paranoidLevel(machine) < USER_SPACE_ONLY
 }
 
 /** Whether perf can trace context switches. */
@@ -87,16 +87,18 @@ export async function perfStackCopies(
   machine: Machine,
   isOffCpu: boolean,
 ): Promise<StackCopies | undefined> {
-  const built = (await machine.run('perf', ['version', '--build-options']))?.text ?? ''
-  if (!/(?:libunwind|dwarf-unwind): \[ on/.test(built)) return undefined
+  const buildOptions = (await machine.run('perf', ['version', '--build-options']))?.text ?? ''
+  if (!/(?:libunwind|dwarf-unwind): \[ on/.test(buildOptions)) return undefined
   const cpuCount = Math.max(1, cpus().length)
-  const lockable = /^Max locked memory +(\d+)/m.exec(machine.read('/proc/self/limits') ?? '')?.[1]
+  const lockableBytes = /^Max locked memory +(\d+)/m.exec(
+    machine.read('/proc/self/limits') ?? '',
+  )?.[1]
   const allowedKiB =
-    machine.isRoot || lockable === undefined ? BUFFER_KIB.total : Number(lockable) / 1024
+    machine.isRoot || lockableBytes === undefined ? BUFFER_KIB.total : Number(lockableBytes) / 1024
   const perCpuKiB = Math.min(BUFFER_KIB.perCpu, Math.min(allowedKiB, BUFFER_KIB.total) / cpuCount)
   // The kernel always allows 512 KiB per CPU, and needs a power of two.
   const bufferKiB = 2 ** Math.floor(Math.log2(Math.max(512, perCpuKiB)))
-  const isCompressed = /zstd: \[ on/.test(built)
+  const isCompressed = /zstd: \[ on/.test(buildOptions)
   const isLarge = isCompressed && !isOffCpu && bufferKiB >= BUFFER_KIB.forLargeStacks
   return { bytes: isLarge ? STACK_BYTES_MAX : STACK_BYTES_SMALL, bufferKiB, isCompressed }
 }
@@ -145,22 +147,22 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
 /** The fields that PerfScriptParser expects, with symbol names for addresses. */
 const STACKS = ['--fields', 'comm,tid,time,event,period,ip,sym,dso,trace']
 
-/** Starts `perf script`, which prints what `perf record` wrote. `shown` are the arguments that select its fields. */
+/** Starts `perf script`, which prints what `perf record` wrote. `fieldArgs` are the arguments that select its fields. */
 export function startPerfScript(
   capturePath: string,
-  shown: readonly string[] = STACKS,
+  fieldArgs: readonly string[] = STACKS,
 ): Promise<RunningCommand> {
   const args = [
     'script',
     // `--force`, because V8's map of compiled functions belongs to the profiled process's user, who may be different.
     ...['--force', '--input', capturePath],
-    ...shown,
+    ...fieldArgs,
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
   return startCommand('perf', args, { bound: true, install: INSTALL, environment: OFFLINE })
 }
 
-function paranoia(machine: Machine): number {
+function paranoidLevel(machine: Machine): number {
   return Number(machine.read('/proc/sys/kernel/perf_event_paranoid') ?? 0)
 }
 
@@ -170,10 +172,10 @@ function paranoia(machine: Machine): number {
  */
 export function isRecording(pid: number): boolean {
   if (!hasEvents(pid)) return false
-  const waitsIn = readText(`/proc/${pid}/wchan`)
+  const waitChannel = readText(`/proc/${pid}/wchan`)
   // wchan is 0 for a running process, and always 0 if this user may not read it. It then suffices that perf sleeps.
   const isWaiting = () => / S /.test(readText(`/proc/${pid}/stat`))
-  return waitsIn.includes('poll') || (waitsIn === '0' && isWaiting())
+  return waitChannel.includes('poll') || (waitChannel === '0' && isWaiting())
 }
 
 /** Whether perf has opened its events. `perf stat` counts from then on. */

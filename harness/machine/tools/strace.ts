@@ -96,17 +96,17 @@ function scopeAdvice(scope: number): string {
 
 /** Whether `tracer` traces every thread of the process. Threads that have ended do not matter. */
 function isTraced(pid: number, tracer: number): boolean {
-  const traced = new RegExp(`^TracerPid:\\s+${tracer}$`, 'm')
+  const tracerLine = new RegExp(`^TracerPid:\\s+${tracer}$`, 'm')
   const tasks = `/proc/${pid}/task`
   return unlessGone([], () => readdirSync(tasks)).every((tid) =>
-    unlessGone(true, () => traced.test(readFileSync(`${tasks}/${tid}/status`, 'utf8'))),
+    unlessGone(true, () => tracerLine.test(readFileSync(`${tasks}/${tid}/status`, 'utf8'))),
   )
 }
 
-function unlessGone<T>(otherwise: T, read: () => T): T {
+function unlessGone<T>(fallback: T, read: () => T): T {
   try {
     return read()
   } catch {
-    return otherwise
+    return fallback
   }
 }

@@ -6,7 +6,7 @@ export type Due<Packet> = { readonly packet: Packet; readonly atMs: number }
 
 /** One member's receive queue. It delivers packets one at a time, in order of arrival. */
 export class Inbox<Packet> {
-  readonly #waiting: Due<Packet>[] = []
+  readonly #queue: Due<Packet>[] = []
   #starvedMs = 0
   #starvedSinceMs = Number.NEGATIVE_INFINITY
 
@@ -23,16 +23,16 @@ export class Inbox<Packet> {
 
   /** Whether an arriving packet is delivered at once. */
   get isOpen(): boolean {
-    return this.#starvedMs === 0 && this.#waiting.length === 0
+    return this.#starvedMs === 0 && this.#queue.length === 0
   }
 
   put(arrival: Due<Packet>): void {
-    this.#waiting.push(arrival)
+    this.#queue.push(arrival)
   }
 
   /** When the first queued packet is due; Infinity if the queue is empty. */
   nextMs(): number {
-    const [first] = this.#waiting
+    const [first] = this.#queue
     if (first === undefined) return Number.POSITIVE_INFINITY
     return Math.max(first.atMs + this.#starvedMs, this.#starvedSinceMs)
   }
@@ -40,7 +40,7 @@ export class Inbox<Packet> {
   /** Removes and returns the first packet, if it is due. */
   takeDue(nowMs: number): Due<Packet> | undefined {
     const atMs = this.nextMs()
-    const first = atMs <= nowMs ? this.#waiting.shift() : undefined
+    const first = atMs <= nowMs ? this.#queue.shift() : undefined
     return first === undefined ? undefined : { packet: first.packet, atMs }
   }
 }

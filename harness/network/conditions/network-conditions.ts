@@ -36,7 +36,7 @@ type ActiveFault = {
   readonly counts: FaultCounts
   readonly kept: Release[]
   readonly conditions: Conditions
-  readonly isEverywhere: boolean
+  readonly isGlobal: boolean
   readonly delaysSelectively: boolean
   readonly isFrom: (member: string) => boolean
   readonly isTo: (member: string) => boolean
@@ -44,15 +44,15 @@ type ActiveFault = {
 
 export class NetworkConditions<Packet> {
   readonly #seed: number
-  readonly #active = new Map<number, ActiveFault>()
+  readonly #activeFaults = new Map<number, ActiveFault>()
   /** Includes conditions that have ended. */
   readonly #counts = new Map<number, FaultCounts>()
-  #newest = 0
+  #lastId = 0
   /** The combined conditions of all links, and the conditions that apply only to some links or packets. */
-  #everywhere = NO_FAULTS
-  #somewhere: readonly ActiveFault[] = []
+  #globalConditions = NO_FAULTS
+  #selectiveFaults: readonly ActiveFault[] = []
   #interfacesDown: readonly ActiveFault[] = []
-  #keeping: readonly ActiveFault[] = []
+  #holdAndReplayFaults: readonly ActiveFault[] = []
   /** The longest transit time of any packet. Infinity while any fault other than a uniform delay is active. */
   longestMs = 0
   /** Whether any member is a slow receiver. */
@@ -66,30 +66,30 @@ export class NetworkConditions<Packet> {
 
   /** Activates the conditions, and returns the id to pass to `end`. */
   begin(conditions: Conditions, nowMs: number): number {
-    const id = ++this.#newest
+    const id = ++this.#lastId
     const { from, to, delayMs, jitterMs, bytesPerSecond } = conditions
-    const isEverywhere = from === undefined && to === undefined && !isFiltered(conditions)
+    const isGlobal = from === undefined && to === undefined && !isFiltered(conditions)
     const delaysSelectively =
       isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
     const counts = { cut: 0, lost: 0, held: 0 }
     this.#counts.set(id, counts)
-    this.#active.set(id, {
+    this.#activeFaults.set(id, {
       counts,
       kept: [],
       conditions,
-      isEverywhere,
+      isGlobal,
       delaysSelectively,
-      isFrom: oneOf(from),
-      isTo: oneOf(to),
+      isFrom: memberMatcher(from),
+      isTo: memberMatcher(to),
     })
-    this.#changed(nowMs)
+    this.#recompute(nowMs)
     return id
   }
 
   end(id: number, nowMs: number): void {
-    const kept = this.#active.get(id)?.kept ?? []
-    this.#active.delete(id)
-    this.#changed(nowMs)
+    const kept = this.#activeFaults.get(id)?.kept ?? []
+    this.#activeFaults.delete(id)
+    this.#recompute(nowMs)
     for (const [index, release] of kept.entries()) release(nowMs + index * APART_MS)
   }
 
@@ -98,17 +98,17 @@ export class NetworkConditions<Packet> {
   }
 
   countDrop(packet: PacketHeader, { because }: Extract<Fate, { arrives: false }>): void {
-    for (const one of this.#active.values()) {
-      if (!matches(one, packet)) continue
-      const { cut, interfaceDown, loss } = one.conditions
-      if (because === 'cut' && (cut || interfaceDown)) one.counts.cut++
-      if (because === 'lost' && loss) one.counts.lost++
+    for (const fault of this.#activeFaults.values()) {
+      if (!matches(fault, packet)) continue
+      const { cut, interfaceDown, loss } = fault.conditions
+      if (because === 'cut' && (cut || interfaceDown)) fault.counts.cut++
+      if (because === 'lost' && loss) fault.counts.lost++
     }
   }
 
   /** Whether any `hold` or `replay` is active. */
   get isKeeping(): boolean {
-    return this.#keeping.length > 0
+    return this.#holdAndReplayFaults.length > 0
   }
 
   /**
@@ -117,13 +117,13 @@ export class NetworkConditions<Packet> {
    */
   keep(packet: PacketHeader, copy: () => Release | undefined): boolean {
     let isHeld = false
-    for (const one of this.#keeping) {
-      if (!matches(one, packet) || (isHeld && one.conditions.hold)) continue
-      if (one.conditions.hold) isHeld = true
+    for (const fault of this.#holdAndReplayFaults) {
+      if (!matches(fault, packet) || (isHeld && fault.conditions.hold)) continue
+      if (fault.conditions.hold) isHeld = true
       const release = copy()
       if (release === undefined) continue
-      one.kept.push(release)
-      one.counts.held++
+      fault.kept.push(release)
+      fault.counts.held++
     }
     return isHeld
   }
@@ -131,9 +131,9 @@ export class NetworkConditions<Packet> {
   /** The link from one member to another. Repeated calls return the same object. */
   link(from: string, to: string): Link {
     const name = `${from} ${to}`
-    const known = this.#links.get(name)
-    if (known !== undefined) return known
-    // Each link has its own random sequence, so with one seed its n-th packet has the same fate whatever others send.
+    const existing = this.#links.get(name)
+    if (existing !== undefined) return existing
+    // Each link has its own random sequence, so traffic on other links cannot change the fate of its n-th packet.
     const random = seededRandom(this.#seed, hashOf(name))
     const link = new Link(
       (protocol, sizeBytes) => this.between(from, to, protocol, sizeBytes),
@@ -144,8 +144,8 @@ export class NetworkConditions<Packet> {
   }
 
   inbox(member: string): Inbox<Packet> {
-    const known = this.#inboxes.get(member)
-    if (known !== undefined) return known
+    const existing = this.#inboxes.get(member)
+    if (existing !== undefined) return existing
     const inbox = new Inbox<Packet>()
     inbox.starve(this.#starvedMs(member), Number.NEGATIVE_INFINITY)
     this.#inboxes.set(member, inbox)
@@ -155,13 +155,13 @@ export class NetworkConditions<Packet> {
   /** The current conditions for a packet. `protocol` is undefined if it is neither UDP nor TCP. */
   between(from: string, to: string, protocol?: Protocol, sizeBytes = 0): PacketConditions {
     if (this.isInterfaceDown(from) || this.isInterfaceDown(to)) return { ...NO_FAULTS, cut: true }
-    let conditions = this.#everywhere
+    let conditions = this.#globalConditions
     let isSingledOut = false
-    for (const one of this.#somewhere) {
-      if (!one.isFrom(from) || !one.isTo(to) || !selects(one.conditions, protocol, sizeBytes))
+    for (const fault of this.#selectiveFaults) {
+      if (!fault.isFrom(from) || !fault.isTo(to) || !selects(fault.conditions, protocol, sizeBytes))
         continue
-      conditions = combine(conditions, one.conditions)
-      isSingledOut ||= one.delaysSelectively
+      conditions = combine(conditions, fault.conditions)
+      isSingledOut ||= fault.delaysSelectively
     }
     return isSingledOut ? { ...conditions, isSingledOut } : conditions
   }
@@ -171,23 +171,23 @@ export class NetworkConditions<Packet> {
     return false
   }
 
-  #changed(nowMs: number): void {
-    const all = [...this.#active.values()]
-    this.#interfacesDown = all.filter(({ conditions }) => conditions.interfaceDown)
-    this.#keeping = all.filter(({ conditions }) => keepsPackets(conditions))
-    const active = all.filter(({ conditions }) => affectsLinks(conditions))
-    this.#somewhere = active.filter(({ isEverywhere }) => !isEverywhere)
-    this.#everywhere = active
-      .filter(({ isEverywhere }) => isEverywhere)
+  #recompute(nowMs: number): void {
+    const faults = [...this.#activeFaults.values()]
+    this.#interfacesDown = faults.filter(({ conditions }) => conditions.interfaceDown)
+    this.#holdAndReplayFaults = faults.filter(({ conditions }) => keepsPackets(conditions))
+    const linkFaults = faults.filter(({ conditions }) => affectsLinks(conditions))
+    this.#selectiveFaults = linkFaults.filter(({ isGlobal }) => !isGlobal)
+    this.#globalConditions = linkFaults
+      .filter(({ isGlobal }) => isGlobal)
       .reduce((sum, { conditions }) => combine(sum, conditions), NO_FAULTS)
-    const { delayMs, jitterMs } = this.#everywhere
-    const isDelayAlone =
-      this.#somewhere.length === 0 &&
+    const { delayMs, jitterMs } = this.#globalConditions
+    const hasOnlyUniformDelay =
+      this.#selectiveFaults.length === 0 &&
       this.#interfacesDown.length === 0 &&
       !this.isKeeping &&
-      isDeepStrictEqual(this.#everywhere, { ...NO_FAULTS, delayMs, jitterMs })
-    this.longestMs = isDelayAlone ? delayMs + jitterMs : Number.POSITIVE_INFINITY
-    this.hasSlowReceiver = all.some(({ conditions }) => conditions.starvedMs)
+      isDeepStrictEqual(this.#globalConditions, { ...NO_FAULTS, delayMs, jitterMs })
+    this.longestMs = hasOnlyUniformDelay ? delayMs + jitterMs : Number.POSITIVE_INFINITY
+    this.hasSlowReceiver = faults.some(({ conditions }) => conditions.starvedMs)
     for (const [member, inbox] of this.#inboxes) {
       const starvedMs = this.#starvedMs(member)
       if (starvedMs !== inbox.starvedMs) inbox.starve(starvedMs, nowMs)
@@ -195,14 +195,14 @@ export class NetworkConditions<Packet> {
   }
 
   #starvedMs(member: string): number {
-    return [...this.#active.values()]
+    return [...this.#activeFaults.values()]
       .filter(({ isTo }) => isTo(member))
       .reduce((sum, { conditions }) => sum + (conditions.starvedMs ?? 0), 0)
   }
 }
 
-function matches(one: ActiveFault, { from, to, protocol, sizeBytes }: PacketHeader): boolean {
-  return one.isFrom(from) && one.isTo(to) && selects(one.conditions, protocol, sizeBytes)
+function matches(fault: ActiveFault, { from, to, protocol, sizeBytes }: PacketHeader): boolean {
+  return fault.isFrom(from) && fault.isTo(to) && selects(fault.conditions, protocol, sizeBytes)
 }
 
 function selects(filter: Conditions, protocol: Protocol | undefined, sizeBytes: number): boolean {
@@ -210,7 +210,7 @@ function selects(filter: Conditions, protocol: Protocol | undefined, sizeBytes: 
   return filter.largerThanBytes === undefined || sizeBytes > filter.largerThanBytes
 }
 
-function oneOf(members: Members): (member: string) => boolean {
+function memberMatcher(members: Members): (member: string) => boolean {
   if (members === undefined) return () => true
   const set = new Set(typeof members === 'string' ? [members] : members)
   return (member) => set.has(member)

@@ -57,7 +57,7 @@ export class Link {
   readonly #conditions: ConditionsFor
   readonly #randomAt: (nowMs: number) => () => number
   /** When the last rate-limited packet finishes transmitting. */
-  #freeMs = Number.NEGATIVE_INFINITY
+  #busyUntilMs = Number.NEGATIVE_INFINITY
   #lastArrivalMs = Number.NEGATIVE_INFINITY
 
   /** `randomAt` returns this link's own random source, uniform in [0, 1), for a packet sent at the given time. */
@@ -68,28 +68,28 @@ export class Link {
 
   /** Whether all its packets have arrived, in which case it is equivalent to a new link. */
   isIdle(nowMs: number): boolean {
-    return this.#freeMs <= nowMs && this.#lastArrivalMs < nowMs
+    return this.#busyUntilMs <= nowMs && this.#lastArrivalMs < nowMs
   }
 
   /** The fate of the next packet, which is sent at `nowMs`. */
   fate(sizeBytes: number, nowMs: number, protocol?: Protocol): Fate {
     const conditions = this.#conditions(protocol, sizeBytes)
-    const alone = unqueuedFate(conditions, this.#randomAt(nowMs), nowMs)
-    if (!alone.arrives) return alone
-    const waitsMs = this.#leavesMs(sizeBytes, nowMs, conditions.bytesPerSecond) - nowMs
-    if (waitsMs > QUEUE_MS_MAX) return QUEUE_FULL
-    if (alone.isHeldBack || conditions.isSingledOut) {
-      return { ...alone, atMs: alone.atMs + waitsMs, isHeldBack: true }
+    const unqueued = unqueuedFate(conditions, this.#randomAt(nowMs), nowMs)
+    if (!unqueued.arrives) return unqueued
+    const queueingMs = this.#departureMs(sizeBytes, nowMs, conditions.bytesPerSecond) - nowMs
+    if (queueingMs > QUEUE_MS_MAX) return QUEUE_FULL
+    if (unqueued.isHeldBack || conditions.isSingledOut) {
+      return { ...unqueued, atMs: unqueued.atMs + queueingMs, isHeldBack: true }
     }
-    const atMs = Math.max(alone.atMs + waitsMs, this.#lastArrivalMs + APART_MS)
+    const atMs = Math.max(unqueued.atMs + queueingMs, this.#lastArrivalMs + APART_MS)
     this.#lastArrivalMs = atMs
-    return { ...alone, atMs }
+    return { ...unqueued, atMs }
   }
 
-  #leavesMs(sizeBytes: number, nowMs: number, bytesPerSecond: number): number {
+  #departureMs(sizeBytes: number, nowMs: number, bytesPerSecond: number): number {
     if (bytesPerSecond === Number.POSITIVE_INFINITY) return nowMs
-    const leavesMs = Math.max(nowMs, this.#freeMs) + (sizeBytes / bytesPerSecond) * 1000
-    if (leavesMs - nowMs <= QUEUE_MS_MAX) this.#freeMs = leavesMs
-    return leavesMs
+    const departureMs = Math.max(nowMs, this.#busyUntilMs) + (sizeBytes / bytesPerSecond) * 1000
+    if (departureMs - nowMs <= QUEUE_MS_MAX) this.#busyUntilMs = departureMs
+    return departureMs
   }
 }

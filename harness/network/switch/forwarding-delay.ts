@@ -31,10 +31,10 @@ export class ForwardingDelay {
   }
 
   #percentileMs(share: number): number {
-    let left = Math.ceil(share * this.#count)
+    let remainingCount = Math.ceil(share * this.#count)
     for (const [microseconds, count] of this.#counts.entries()) {
-      left -= count
-      if (left <= 0) return microseconds / 1000
+      remainingCount -= count
+      if (remainingCount <= 0) return microseconds / 1000
     }
     return MICROSECONDS_MAX / 1000
   }

@@ -25,9 +25,9 @@ import {
 } from './system-calls.ts'
 import { TUNNEL_MTU, Tunnel } from './tunnel.ts'
 
-const REQUESTS = 0
-const REPLIES = 1
-const PACKETS = 3
+const REQUESTS_FD = 0
+const REPLIES_FD = 1
+const PACKETS_FD = 3
 /** Lower interface indexes are reserved for the namespace's own interfaces. */
 const FIRST_INTERFACE = 10
 /** Sleeps end on time, and not up to 50 µs later. */
@@ -37,16 +37,16 @@ const LOWEST_PRIORITY = 1
 
 const options = JSON.parse(process.argv[2] ?? '') as SwitchProcessOptions
 const { seed, packetBytesMax, listensAt } = options
-// The tunnel is opened first, so that its socket stays in the machine's real network. The rest uses a new namespace.
+// The tunnel is opened before the new namespace is created, so that its socket stays in the machine's real network.
 const tunnel = listensAt === null ? undefined : new Tunnel(listensAt)
 checked(unshare(CLONE_NEWNET), 'unshare')
 const namespace = openNamespace()
 const clock = new SwitchClock()
 const ring = new PacketRing()
 const log =
-  packetBytesMax === null ? undefined : new PacketLog(PACKETS, clock, packetBytesMax, options)
+  packetBytesMax === null ? undefined : new PacketLog(PACKETS_FD, clock, packetBytesMax, options)
 const vswitch = new Switch({ ring, clock, seed, log, tunnel })
-const poller = new Poller(REQUESTS, ring.fd, tunnel?.fd)
+const poller = new Poller(REQUESTS_FD, ring.fd, tunnel?.fd)
 let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 
@@ -114,13 +114,13 @@ prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
 // and the cost shows in `heldMs`.
 schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
 const chunk = Buffer.alloc(64 * 1024)
-for (let text = ''; ; ) {
+for (let partialLine = ''; ; ) {
   vswitch.turn()
   if (!poller.until(vswitch.nextMs(), clock.nowMs())) continue
-  const sizeBytes = readSync(REQUESTS, chunk)
+  const sizeBytes = readSync(REQUESTS_FD, chunk)
   if (sizeBytes === 0) break
-  const lines = (text + chunk.toString('latin1', 0, sizeBytes)).split('\n')
-  text = lines.pop() ?? ''
-  for (const line of lines) writeSync(REPLIES, `${JSON.stringify(answer(line))}\n`)
+  const lines = (partialLine + chunk.toString('latin1', 0, sizeBytes)).split('\n')
+  partialLine = lines.pop() ?? ''
+  for (const line of lines) writeSync(REPLIES_FD, `${JSON.stringify(answer(line))}\n`)
 }
 log?.close()

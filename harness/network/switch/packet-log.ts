@@ -18,12 +18,12 @@ import {
 import type { SwitchClock } from './switch-clock.ts'
 import { MSG_DONTWAIT, MSG_NOSIGNAL, send } from './system-calls.ts'
 
-const WAITING_BYTES_MAX = 4 * 1024 * 1024
+const BUFFER_BYTES = 4 * 1024 * 1024
 /** Leaves buffer space for arrival records. Without its arrival record, a tunnelled packet would count as lost. */
-const PACKET_BYTES_MAX = (WAITING_BYTES_MAX * 3) / 4
-/** Every write wakes the harness, so packets are batched: for this long, or until they fill `MANY_BYTES`. */
+const PACKET_BYTES_MAX = (BUFFER_BYTES * 3) / 4
+/** Every write wakes the harness, so packets are batched: for this long, or until they fill `FLUSH_BYTES`. */
 const FLUSH_INTERVAL_MS = 100
-const MANY_BYTES = 64 * 1024
+const FLUSH_BYTES = 64 * 1024
 const HELD_NS_MAX = 0xffff_ffff
 /** The retry delay when the pipe is full. */
 const RETRY_MS = 1
@@ -34,16 +34,16 @@ export class PacketLog {
   /** When `flush` has something to do next; Infinity when nothing waits. */
   nextMs = Number.POSITIVE_INFINITY
   readonly #fd: number
-  readonly #waiting = Buffer.allocUnsafeSlow(WAITING_BYTES_MAX)
-  #waitingBytes = 0
+  readonly #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES)
+  #bufferedBytes = 0
   /** The bytes that the capture file may still grow by. */
   #budgetBytes: number
   readonly #isWatched: boolean
   /** Whether the harness merges this stream with those of other switches. */
   readonly #isMerged: boolean
   /** The total number of omitted packets, by interface. */
-  readonly #leftOut: number[] = []
-  #leftOutNow = 0
+  readonly #omittedByInterface: number[] = []
+  #recentlyOmitted = 0
 
   constructor(
     fd: number,
@@ -66,7 +66,7 @@ export class PacketLog {
   /** Returns the number of the interface. */
   addInterface(name: string): number {
     this.#append(interfaceBlock(name))
-    return this.#leftOut.push(0) - 1
+    return this.#omittedByInterface.push(0) - 1
   }
 
   /** `comment` describes how the conditions affected the packet. `sentMs` is on the same clock as `nowMs`. */
@@ -80,20 +80,20 @@ export class PacketLog {
   ): void {
     const sizeMax = packet.sizeBytes + comment.length + PACKET_OVERHEAD_BYTES
     const isKept = sizeMax <= this.#budgetBytes
-    const hasRoom = sizeMax <= PACKET_BYTES_MAX - this.#waitingBytes
+    const hasRoom = sizeMax <= PACKET_BYTES_MAX - this.#bufferedBytes
     if (!isKept || !hasRoom) {
-      this.#leftOutNow++
-      this.#leftOut[interfaceId] = (this.#leftOut[interfaceId] ?? 0) + 1
+      this.#recentlyOmitted++
+      this.#omittedByInterface[interfaceId] = (this.#omittedByInterface[interfaceId] ?? 0) + 1
     }
     if (!hasRoom || !(isKept || this.#isWatched)) return
-    const start = this.#waitingBytes
+    const start = this.#bufferedBytes
     const heldNs = Math.min(HELD_NS_MAX, Math.round((nowMs - sentMs) * 1e6))
-    const end = writePacket(this.#waiting, start, interfaceId, packet, heldNs, comment, crossing)
-    this.#waitingBytes = end
+    const end = writePacket(this.#buffer, start, interfaceId, packet, heldNs, comment, crossing)
+    this.#bufferedBytes = end
     if (isKept) this.#budgetBytes -= end - start
-    else this.#waiting.writeUInt32LE(UNKEPT_PACKET, start)
+    else this.#buffer.writeUInt32LE(UNKEPT_PACKET, start)
     this.nextMs = Math.min(this.nextMs, nowMs + FLUSH_INTERVAL_MS)
-    if (start < MANY_BYTES && MANY_BYTES <= end) this.nextMs = nowMs
+    if (start < FLUSH_BYTES && FLUSH_BYTES <= end) this.nextMs = nowMs
   }
 
   /** Records a packet from another switch, which reaches its receiver at `arrivesMs`. */
@@ -103,47 +103,47 @@ export class PacketLog {
     nowMs: number,
   ): void {
     const times = { atNs: nanoseconds(nowMs), arrivesNs: nanoseconds(arrivesMs) }
-    if (!this.#appendWhereRoom(crossedBlock({ from, number, ...times }))) this.#leftOutNow++
+    if (!this.#tryAppend(crossedBlock({ from, number, ...times }))) this.#recentlyOmitted++
   }
 
   /** The number of records omitted since the last call. */
   takeLeftOut(): number {
-    const leftOut = this.#leftOutNow
-    this.#leftOutNow = 0
-    return leftOut
+    const omitted = this.#recentlyOmitted
+    this.#recentlyOmitted = 0
+    return omitted
   }
 
   flush(nowMs: number, flags = MSG_DONTWAIT): void {
-    if (this.#isMerged) this.#appendWhereRoom(watermarkBlock(nanoseconds(nowMs)))
-    const bytes = this.#waiting
-    const sent = Math.max(0, send(this.#fd, bytes, this.#waitingBytes, flags | MSG_NOSIGNAL))
-    bytes.copyWithin(0, sent, this.#waitingBytes)
-    this.#waitingBytes -= sent
-    const isQuiet = this.#waitingBytes === 0
+    if (this.#isMerged) this.#tryAppend(watermarkBlock(nanoseconds(nowMs)))
+    const bytes = this.#buffer
+    const sent = Math.max(0, send(this.#fd, bytes, this.#bufferedBytes, flags | MSG_NOSIGNAL))
+    bytes.copyWithin(0, sent, this.#bufferedBytes)
+    this.#bufferedBytes -= sent
+    const isDrained = this.#bufferedBytes === 0
     const idleMs = this.#isMerged ? nowMs + FLUSH_INTERVAL_MS : Number.POSITIVE_INFINITY
-    this.nextMs = isQuiet ? idleMs : nowMs + RETRY_MS
+    this.nextMs = isDrained ? idleMs : nowMs + RETRY_MS
   }
 
   /** Writes the counts of omitted packets, and blocks until everything has been written. */
   close(): void {
     this.flush(0, WAIT_FOR_ROOM)
     const nowMs = Date.now()
-    for (const [id, count] of this.#leftOut.entries()) {
+    for (const [id, count] of this.#omittedByInterface.entries()) {
       this.#append(statisticsBlock(id, nowMs, count))
     }
     this.flush(0, WAIT_FOR_ROOM)
   }
 
-  #appendWhereRoom(block: Buffer): boolean {
-    if (this.#waitingBytes + block.length > WAITING_BYTES_MAX) return false
-    block.copy(this.#waiting, this.#waitingBytes)
-    this.#waitingBytes += block.length
+  #tryAppend(block: Buffer): boolean {
+    if (this.#bufferedBytes + block.length > BUFFER_BYTES) return false
+    block.copy(this.#buffer, this.#bufferedBytes)
+    this.#bufferedBytes += block.length
     return true
   }
 
   #append(block: Buffer): void {
-    if (WAITING_BYTES_MAX < this.#waitingBytes + block.length) this.flush(0, WAIT_FOR_ROOM)
-    this.#appendWhereRoom(block)
+    if (BUFFER_BYTES < this.#bufferedBytes + block.length) this.flush(0, WAIT_FOR_ROOM)
+    this.#tryAppend(block)
     this.nextMs = 0
   }
 }

@@ -28,7 +28,7 @@ const FRAME_BYTES = 2048
 const BLOCK_BYTES = 32_768
 /** Enough for a sixth of a second at 50,000 packets per second. */
 const FRAMES = 8192
-const FOR_KERNEL = 0
+const OWNED_BY_KERNEL = 0
 /** Offsets in struct tpacket2_hdr, and in the sockaddr_ll behind it. */
 const STATUS = 0
 const CAPTURED = 8
@@ -45,8 +45,8 @@ export class PacketRing {
   readonly #words: Int32Array
   readonly #view: DataView
   /** The total number of packets taken, and how many of their frames have been returned to the kernel. */
-  #taken = 0
-  #released = 0
+  #takenCount = 0
+  #releasedCount = 0
 
   /** The packet that was taken last: its position in `bytes`, and the kernel's metadata. */
   start = 0
@@ -59,9 +59,9 @@ export class PacketRing {
   /** Listens in the current namespace. */
   constructor() {
     this.fd = checked(socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, IPV4), 'socket')
-    this.#option(PACKET_VERSION, [TPACKET_V2])
+    this.#setOption(PACKET_VERSION, [TPACKET_V2])
     const blocks = (FRAMES * FRAME_BYTES) / BLOCK_BYTES
-    this.#option(PACKET_RX_RING, [BLOCK_BYTES, blocks, FRAME_BYTES, FRAMES])
+    this.#setOption(PACKET_RX_RING, [BLOCK_BYTES, blocks, FRAME_BYTES, FRAMES])
     const { address, buffer } = mapShared(this.fd, FRAMES * FRAME_BYTES)
     this.#address = address
     this.bytes = Buffer.from(buffer)
@@ -76,15 +76,15 @@ export class PacketRing {
 
   /** Whether `take` would find a packet. */
   get hasNext(): boolean {
-    const frame = (this.#taken % FRAMES) * FRAME_BYTES
+    const frame = (this.#takenCount % FRAMES) * FRAME_BYTES
     // The load is atomic so that, once the kernel marks the frame as ready, its earlier writes are visible too.
-    const isFull = Atomics.load(this.#words, (frame + STATUS) / 4) !== FOR_KERNEL
-    return isFull && this.#taken - this.#released < FRAMES
+    const isFrameReady = Atomics.load(this.#words, (frame + STATUS) / 4) !== OWNED_BY_KERNEL
+    return isFrameReady && this.#takenCount - this.#releasedCount < FRAMES
   }
 
   /** Reads the next packet. Its bytes stay where they are until `release`. */
   take(): void {
-    const frame = (this.#taken++ % FRAMES) * FRAME_BYTES
+    const frame = (this.#takenCount++ % FRAMES) * FRAME_BYTES
     const view = this.#view
     this.start = frame + view.getUint16(frame + PACKET_AT, true)
     this.sizeBytes = view.getUint32(frame + CAPTURED, true)
@@ -95,9 +95,9 @@ export class PacketRing {
 
   /** Gives the memory of all packets that were taken back to the kernel. */
   release(): void {
-    while (this.#released < this.#taken) {
-      const frame = (this.#released++ % FRAMES) * FRAME_BYTES
-      Atomics.store(this.#words, (frame + STATUS) / 4, FOR_KERNEL)
+    while (this.#releasedCount < this.#takenCount) {
+      const frame = (this.#releasedCount++ % FRAMES) * FRAME_BYTES
+      Atomics.store(this.#words, (frame + STATUS) / 4, OWNED_BY_KERNEL)
     }
   }
 
@@ -109,7 +109,7 @@ export class PacketRing {
     return counts.readUInt32LE(4)
   }
 
-  #option(name: number, numbers: readonly number[]): void {
+  #setOption(name: number, numbers: readonly number[]): void {
     const value = Buffer.from(Uint32Array.from(numbers).buffer)
     checked(setsockopt(this.fd, SOL_PACKET, name, value, value.length), 'setsockopt')
   }

@@ -3,7 +3,7 @@ import { monotonicClock } from '../../../agent/runtime/clock.ts'
 import { addressOf, CLOCK_REALTIME, clockGettime } from './system-calls.ts'
 
 /** How long a measured offset is valid. Clocks are slewed by at most 500 ppm, or half a microsecond in this time. */
-const FRESH_MS = 1
+const OFFSET_VALID_MS = 1
 const READINGS = 32
 
 export class SwitchClock {
@@ -21,7 +21,7 @@ export class SwitchClock {
 
   /** Converts a recent kernel timestamp to CLOCK_MONOTONIC. */
   monotonicMs(realtimeS: number, ns: number, nowMs: number): number {
-    if (nowMs - this.#measuredMs > FRESH_MS) this.#measure()
+    if (nowMs - this.#measuredMs > OFFSET_VALID_MS) this.#measure()
     return this.#baseMs + (realtimeS - this.#baseS) * 1000 + ns / 1e6
   }
 
@@ -30,9 +30,9 @@ export class SwitchClock {
     let narrowestMs = Number.POSITIVE_INFINITY
     let epochNs = 0n
     for (let reading = 0; reading < READINGS; reading++) {
-      const tookMs = this.#measure()
-      if (narrowestMs <= tookMs) continue
-      narrowestMs = tookMs
+      const durationMs = this.#measure()
+      if (narrowestMs <= durationMs) continue
+      narrowestMs = durationMs
       epochNs = BigInt(this.#baseS) * 1_000_000_000n - BigInt(Math.round(this.#baseMs * 1e6))
     }
     return epochNs

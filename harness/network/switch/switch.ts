@@ -1,7 +1,7 @@
 /**
  * Forwards packets between hosts: reads each packet, applies the conditions, and delivers it when it is due. One turn
  * handles the pending packets, and the thread sleeps between turns. For a packet to a host on another switch, this
- * switch decides the fate, and the other one applies the remaining delay.
+ * switch decides whether and when it arrives, and the receiving switch applies the remaining delay.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
@@ -39,17 +39,18 @@ export type Host = {
 type KnownHost = {
   readonly address: string
   readonly number: number
-  readonly inbox: Inbox<Delayed>
+  readonly inbox: Inbox<DelayedPacket>
 }
 
 /** A host attached to this switch, with its forwarding state. */
 type Port = KnownHost &
   Host & {
+    /** Null marks a host on this switch. A `Neighbour` has the index of its switch here. */
     readonly wire: null
     /** The links to other hosts, by their numbers. */
     readonly links: Link[]
     /** The arrival time of the last packet from each host on another switch, by address. */
-    readonly lastMs: Map<number, number>
+    readonly lastArrivalMs: Map<number, number>
     readonly logInterface: number
     readonly sent: MemberTraffic
   }
@@ -57,7 +58,7 @@ type Port = KnownHost &
 /** A host on another switch. */
 type Neighbour = KnownHost & { readonly wire: number; readonly isExempt: false }
 
-type Delayed = {
+type DelayedPacket = {
   readonly to: Port
   readonly slot: Slot
   readonly sizeBytes: number
@@ -88,8 +89,8 @@ export type SwitchOptions = {
 const ZERO_COUNTS = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0 }
 
 export class Switch {
-  readonly conditions: NetworkConditions<Delayed>
-  /** What each local host has sent so far. */
+  readonly conditions: NetworkConditions<DelayedPacket>
+  /** The traffic that each local host has sent so far. */
   readonly traffic: MemberTraffic[] = []
   readonly #ring: PacketRing
   readonly #clock: SwitchClock
@@ -97,7 +98,7 @@ export class Switch {
   readonly #tunnel: Tunnel | undefined
   readonly #batch: SendBatch
   readonly #store = new PacketStore()
-  readonly #inFlight = new InFlight<Delayed>()
+  readonly #inFlight = new InFlight<DelayedPacket>()
   readonly #byInterface: Port[] = []
   readonly #byAddress = new Map<number, Port | Neighbour>()
   readonly #forwardingDelay = new ForwardingDelay()
@@ -121,7 +122,7 @@ export class Switch {
       ...this.#register(host.address),
       wire: null,
       links: [],
-      lastMs: new Map(),
+      lastArrivalMs: new Map(),
       logInterface: host.isExempt ? -1 : (this.#log?.addInterface(host.address) ?? -1),
       sent: { member: host.address, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } },
     }
@@ -153,7 +154,7 @@ export class Switch {
       }
       this.#forward(Math.min(sentMs, nowMs), nowMs)
     }
-    if (this.#tunnel !== undefined) this.#receive(this.#tunnel)
+    if (this.#tunnel !== undefined) this.#serveTunnel(this.#tunnel)
     this.#send()
     this.#ring.release()
     if (this.#log !== undefined && this.#log.nextMs <= nowMs) this.#log.flush(nowMs)
@@ -185,7 +186,7 @@ export class Switch {
     const to = this.#byAddress.get(ring.bytes.readInt32LE(ring.start + DESTINATION))
     if (from === undefined) return
     if (from.isExempt || to?.isExempt === true) {
-      if (to?.wire === null) this.#add(to, ring, Number.NaN)
+      if (to?.wire === null) this.#addToBatch(to, ring, Number.NaN)
       return
     }
     this.#counts.packets++
@@ -200,7 +201,7 @@ export class Switch {
       this.#log?.add(from.logInterface, ring, 'no such host', sentMs, nowMs)
       return
     }
-    const fate = this.#fate(from, to, protocol, sentMs)
+    const fate = this.#decideFate(from, to, protocol, sentMs)
     const comment = describeFate(fate, sentMs, to.inbox.starvedMs)
     let crossing: number | undefined
     if (!fate.arrives) this.#counts[fate === ON_HOLD ? 'delayed' : 'lost']++
@@ -210,7 +211,12 @@ export class Switch {
   }
 
   /** Applies the conditions to the current packet. */
-  #fate(from: Port, to: Port | Neighbour, protocol: Protocol | undefined, sentMs: number): Fate {
+  #decideFate(
+    from: Port,
+    to: Port | Neighbour,
+    protocol: Protocol | undefined,
+    sentMs: number,
+  ): Fate {
     const { conditions } = this
     const { sizeBytes } = this.#ring
     let link = from.links[to.number]
@@ -221,13 +227,13 @@ export class Switch {
     const fate = link.fate(sizeBytes, sentMs, protocol)
     if (fate.arrives && !conditions.isKeeping) return fate
     const header = { from: from.address, to: to.address, protocol, sizeBytes }
-    if (fate.arrives) return conditions.keep(header, () => this.#copyFor(to)) ? ON_HOLD : fate
+    if (fate.arrives) return conditions.keep(header, () => this.#storeCopyFor(to)) ? ON_HOLD : fate
     conditions.countDrop(header, fate)
     return fate
   }
 
   /** Stores the current packet until a `hold` or `replay` ends. */
-  #copyFor(to: Port | Neighbour): Release | undefined {
+  #storeCopyFor(to: Port | Neighbour): Release | undefined {
     const { bytes, start, sizeBytes } = this.#ring
     const slot = this.#store.keep(bytes, start, sizeBytes)
     if (slot === undefined) {
@@ -247,15 +253,15 @@ export class Switch {
   }
 
   /** Sends the tunnel's pending packets, and delivers those that have arrived from other switches. */
-  #receive(tunnel: Tunnel): void {
+  #serveTunnel(tunnel: Tunnel): void {
     this.#send(tunnel.batch)
     for (let count = 0; count < TURN_PACKETS && tunnel.take(); count++) {
       const nowMs = this.#clock.nowMs()
       this.#deliverDue(nowMs)
       const to = this.#byAddress.get(tunnel.bytes.readInt32LE(tunnel.start + DESTINATION))
       if (to === undefined || to.wire !== null) continue
-      const cameMs = this.#clock.monotonicMs(tunnel.cameS, tunnel.cameNs, nowMs)
-      const atMs = arrivalMs(to, tunnel, Math.min(cameMs, nowMs))
+      const receivedMs = this.#clock.monotonicMs(tunnel.cameS, tunnel.cameNs, nowMs)
+      const atMs = arrivalMs(to, tunnel, Math.min(receivedMs, nowMs))
       this.#log?.addCrossed(tunnel, Math.max(nowMs, atMs + to.inbox.starvedMs), nowMs)
       this.#deliver(to, tunnel, { atMs, copies: tunnel.copies }, nowMs)
     }
@@ -263,7 +269,7 @@ export class Switch {
 
   #deliver(to: Port, packet: Packet, { atMs, copies }: Arrival, nowMs: number): void {
     if (nowMs < atMs || !to.inbox.isOpen) this.#delay(to, packet, { atMs, copies })
-    else for (let copy = 0; copy < copies; copy++) this.#add(to, packet, atMs)
+    else for (let copy = 0; copy < copies; copy++) this.#addToBatch(to, packet, atMs)
   }
 
   #delay(to: Port, { bytes, start, sizeBytes }: Packet, { atMs, copies }: Arrival): void {
@@ -284,7 +290,7 @@ export class Switch {
       const { to, slot, sizeBytes, copies, isReleased } = due.packet
       const dueMs = isReleased ? Number.NaN : due.atMs
       const packet = { pointer: slot.pointer, sizeBytes }
-      for (let copy = 0; copy < copies; copy++) this.#add(to, packet, dueMs)
+      for (let copy = 0; copy < copies; copy++) this.#addToBatch(to, packet, dueMs)
       slots.push(slot)
     }
     if (slots.length === 0) return
@@ -292,7 +298,11 @@ export class Switch {
     for (const slot of slots) this.#store.free(slot)
   }
 
-  #add(to: Port, { pointer, sizeBytes }: Pick<Packet, 'pointer' | 'sizeBytes'>, dueMs: number) {
+  #addToBatch(
+    to: Port,
+    { pointer, sizeBytes }: Pick<Packet, 'pointer' | 'sizeBytes'>,
+    dueMs: number,
+  ) {
     // The kernel would reject the packet, which would count as an overrun of the switch.
     if (this.conditions.isInterfaceDown(to.address)) return
     if (this.#batch.isFull) this.#send()
@@ -317,12 +327,12 @@ export class Switch {
 }
 
 /** The delivery time of a tunnelled packet. It preserves each sender's order despite varying tunnel latency. */
-function arrivalMs({ lastMs }: Port, packet: Tunnel, cameMs: number): number {
-  const atMs = cameMs + packet.waitMs
+function arrivalMs({ lastArrivalMs }: Port, packet: Tunnel, receivedMs: number): number {
+  const atMs = receivedMs + packet.waitMs
   if (packet.isHeldBack) return atMs
   const from = packet.bytes.readInt32LE(packet.start + SOURCE)
-  const inOrderMs = Math.max(atMs, (lastMs.get(from) ?? 0) + APART_MS)
-  lastMs.set(from, inOrderMs)
+  const inOrderMs = Math.max(atMs, (lastArrivalMs.get(from) ?? 0) + APART_MS)
+  lastArrivalMs.set(from, inOrderMs)
   return inOrderMs
 }
 

@@ -35,7 +35,7 @@ const SLOT_BYTES = 1536
  * it, its number, and its remaining delay.
  */
 const HEADER_BYTES = 24
-const COVERED_AT = 8
+const AUTHENTICATED_AT = 8
 
 /** The members' MTU. With the IP, UDP and tunnel headers added, a packet still fits into the usual 1500 bytes. */
 export const TUNNEL_MTU = 1500 - 28 - HEADER_BYTES
@@ -54,7 +54,7 @@ export class Tunnel {
   waitMs = 0
   copies = 1
   isHeldBack = false
-  /** When the kernel got it, CLOCK_REALTIME. */
+  /** When this machine's kernel received the packet, on CLOCK_REALTIME. */
   cameS = 0
   cameNs = 0
   readonly #address = addressOf(this.bytes)
@@ -65,28 +65,28 @@ export class Tunnel {
   /** struct timespec. */
   readonly #time = new Uint32Array(4)
   readonly #timeAt = addressOf(new Uint8Array(this.#time.buffer))
-  #taken = 0
-  #sent = 0
-  #missed = 0
+  #takenCount = 0
+  #lastSentNumber = 0
+  #missedTotal = 0
   #switches: readonly LinkAddress[] = []
-  #own = 0
+  #ownIndex = 0
   #key: SipHash | undefined
 
   /** Listens in the current namespace, and stays in it. */
   constructor({ address, port }: TunnelAddress) {
     this.fd = checked(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), 'socket')
-    this.#option(SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES)
+    this.#setOption(SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES)
     // Allow fragmentation, in case the path's MTU is smaller.
-    this.#option(IPPROTO_IP, IP_MTU_DISCOVER, 0)
-    const own = internetAddress(address, port)
-    checked(bind(this.fd, own.bytes, own.bytes.length), `bind to ${address}, UDP port ${port},`)
+    this.#setOption(IPPROTO_IP, IP_MTU_DISCOVER, 0)
+    const local = internetAddress(address, port)
+    checked(bind(this.fd, local.bytes, local.bytes.length), `bind to ${address}, UDP port ${port},`)
     this.batch = new SendBatch(this.fd)
   }
 
   /** Sets the peer switches and the key. Until then, nothing is sent or accepted. */
-  join(switches: readonly TunnelAddress[], own: number, key: Uint8Array): void {
+  join(switches: readonly TunnelAddress[], ownIndex: number, key: Uint8Array): void {
     this.#switches = switches.map(({ address, port }) => internetAddress(address, port))
-    this.#own = own
+    this.#ownIndex = ownIndex
     this.#key = new SipHash(key)
   }
 
@@ -105,9 +105,9 @@ export class Tunnel {
     const at = this.batch.count * SLOT_BYTES
     const frame = this.#frames
     const end = at + HEADER_BYTES + packet.sizeBytes
-    this.#sent = (this.#sent + 1) >>> 0
-    const number = this.#sent
-    frame.writeUInt16LE(this.#own, at + 8)
+    this.#lastSentNumber = (this.#lastSentNumber + 1) >>> 0
+    const number = this.#lastSentNumber
+    frame.writeUInt16LE(this.#ownIndex, at + 8)
     frame.writeUInt8(copies, at + 10)
     frame.writeUInt8(isHeldBack ? 1 : 0, at + 11)
     frame.writeUInt32LE(number, at + 12)
@@ -115,7 +115,7 @@ export class Tunnel {
     packet.bytes.copy(frame, at + HEADER_BYTES, packet.start, packet.start + packet.sizeBytes)
     const receiver = this.#switches[to]
     if (receiver === undefined || this.#key === undefined) return number
-    this.#key.run(this.#own, to, frame, at + COVERED_AT, end)
+    this.#key.run(this.#ownIndex, to, frame, at + AUTHENTICATED_AT, end)
     frame.writeInt32LE(this.#key.low, at)
     frame.writeInt32LE(this.#key.high, at + 4)
     this.batch.add(receiver, this.#framesAt + at, end - at, atMs)
@@ -127,10 +127,10 @@ export class Tunnel {
    * until `SENDS_MAX` more have been read.
    */
   take(): boolean {
-    const at = (this.#taken % SENDS_MAX) * SLOT_BYTES
+    const at = (this.#takenCount % SENDS_MAX) * SLOT_BYTES
     const sizeBytes = recvAt(this.fd, this.#address + at, SLOT_BYTES, MSG_DONTWAIT)
     if (!this.#isAuthentic(at, at + sizeBytes)) return false
-    this.#taken++
+    this.#takenCount++
     this.start = at + HEADER_BYTES
     this.sizeBytes = sizeBytes - HEADER_BYTES
     this.from = this.bytes.readUInt16LE(at + 8)
@@ -150,20 +150,26 @@ export class Tunnel {
     const size = Uint32Array.of(counts.length)
     checked(getsockopt(this.fd, SOL_SOCKET, SO_MEMINFO, counts, size), 'getsockopt')
     const missed = counts.readUInt32LE(32)
-    const since = missed - this.#missed
-    this.#missed = missed
-    return since
+    const newlyMissed = missed - this.#missedTotal
+    this.#missedTotal = missed
+    return newlyMissed
   }
 
   #isAuthentic(at: number, end: number): boolean {
     // The payload must hold at least an IP header.
     if (end - at < HEADER_BYTES + 20 || this.#key === undefined) return false
-    this.#key.run(this.bytes.readUInt16LE(at + 8), this.#own, this.bytes, at + COVERED_AT, end)
+    this.#key.run(
+      this.bytes.readUInt16LE(at + 8),
+      this.#ownIndex,
+      this.bytes,
+      at + AUTHENTICATED_AT,
+      end,
+    )
     const { low, high } = this.#key
     return ((this.bytes.readInt32LE(at) ^ low) | (this.bytes.readInt32LE(at + 4) ^ high)) === 0
   }
 
-  #option(level: number, name: number, value: number): void {
+  #setOption(level: number, name: number, value: number): void {
     const bytes = Buffer.from(Uint32Array.of(value).buffer)
     checked(setsockopt(this.fd, level, name, bytes, bytes.length), 'setsockopt')
   }
