@@ -27,14 +27,14 @@ export function keyEvents(
   reports: readonly StateReport[],
   { atS, pairs = [] }: Verdict,
 ): CaseEvent[] {
-  const last = (events: CaseEvent[], count: number) =>
+  const lastBeforeViolation = (events: CaseEvent[], count: number) =>
     events.filter((event) => event.atS <= atS).slice(-count)
-  const relevant = reports.filter(
+  const pairReports = reports.filter(
     (report) => report.agent === pairs[0]?.agent && report.member === pairs[0].member,
   )
   return [
-    ...last(allEvents(faults, []), KEY_FAULTS),
-    ...last(allEvents([], relevant), KEY_REPORTS),
+    ...lastBeforeViolation(allEvents(faults, []), KEY_FAULTS),
+    ...lastBeforeViolation(allEvents([], pairReports), KEY_REPORTS),
   ].sort(byTime)
 }
 

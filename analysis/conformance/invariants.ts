@@ -22,11 +22,11 @@ function unexpectedExit({ lives }: History, { leavesBySignal }: Limits): Finding
     outcome === 'died' ||
     CRASH_SIGNALS.includes(signal ?? '') ||
     (outcome === 'stopped' && !leavesBySignal && !ORDERLY_CODES.includes(code ?? 0))
-  const [first] = lives
+  const [firstCrash] = lives
     .flatMap(({ member, exit }) => (exit !== null && isCrash(exit) ? { member, ...exit } : []))
     .sort((one, other) => one.atS - other.atS)
-  if (first === undefined) return undefined
-  const { member, signal, code, atS } = first
+  if (firstCrash === undefined) return undefined
+  const { member, signal, code, atS } = firstCrash
   return exited(
     `${member} exited with ${signal === null ? `code ${code}` : `signal ${signal}`}`,
     atS,
@@ -51,12 +51,15 @@ export function hungAtStart({ lives, endS }: History): Finding | undefined {
   }
 }
 
-/** By default it ignores start-up, when members compete for the CPU. */
+/**
+ * Finds a removal between two members that no fault affected. By default, start-up is ignored, because members compete
+ * for the CPU then.
+ */
 export function bystanderRemoved(history: History, fromS = 0): Finding | undefined {
-  const affected = history.marks.filter(({ name }) => name === MARKS.affected)
+  const affectedMarks = history.marks.filter(({ name }) => name === MARKS.affected)
   const isBystander = (member: string, atS: number) =>
     runningAt(history, atS).includes(member) &&
-    !affected.some((mark) => mark.atS <= atS && mark.members.includes(member))
+    !affectedMarks.some((mark) => mark.atS <= atS && mark.members.includes(member))
   const removal = transitionsOf(history, history.endS).find(
     ({ atS, agent, member, before, after }) =>
       atS >= fromS &&

@@ -18,31 +18,37 @@ export type CaseRecord = Pick<
   'outcome' | 'durationS' | 'faults' | 'marks' | 'timeline' | 'warnings' | 'cpuDelay'
 > & { readonly perAgent: readonly Pick<AgentRecord, 'outcome'>[] }
 
-/** These come from the steps that all cases share, which no implementation can opt out of. */
-const COMMON: readonly ViolationReason[] = ['not-formed', 'flood', 'unresponsive']
+/** These violations come from the steps that all cases share, which no implementation can opt out of. */
+const MANDATORY_REASONS: readonly ViolationReason[] = ['not-formed', 'flood', 'unresponsive']
 /** With these warnings, the record does not show what the members did. */
 const HARNESS_FAILURES = ['network-lost', 'captures-cut-off', 'adapter-failed']
 const NO_VIOLATION = { expected: null, exemption: null, events: [], wrongViews: [] }
 
 export const INTERRUPTED = inconclusive('interrupted', 'interrupted before the case finished')
 
-/** `declared` is the implementation's reason for not guaranteeing this case. */
-export function judgeCase(record: CaseRecord, limits: Limits, declared?: string): Judgement {
+/** `declaredExemption` is the implementation's reason for not guaranteeing this case. */
+export function judgeCase(
+  record: CaseRecord,
+  limits: Limits,
+  declaredExemption?: string,
+): Judgement {
   const { timeline, marks = [], durationS, outcome } = record
   if (outcome === 'interrupted') return INTERRUPTED
   if (warningOf(record, ...HARNESS_FAILURES) !== undefined) return unfinished(record)
   const judgement =
     timeline === undefined
       ? neverStarted(record)
-      : judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declared)
+      : judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declaredExemption)
   // A flood causes a CPU shortage, rather than the other way round.
   if (judgement.reason === 'flood') return judgement
   const shortage = cpuShortage(record)
   if (shortage !== undefined)
     return inconclusive('cpu-shortage', `the machine was short of CPU: ${shortage}`)
-  const unmatched = warningOf(record, 'pattern-unmatched')
+  const unmatchedWarning = warningOf(record, 'pattern-unmatched')
   const missedDeath = judgement.reason === 'not-detected' || judgement.reason === 'unresponsive'
-  return unmatched !== undefined && missedDeath ? inconclusive('incomplete', unmatched) : judgement
+  return unmatchedWarning !== undefined && missedDeath
+    ? inconclusive('incomplete', unmatchedWarning)
+    : judgement
 }
 
 export function inconclusive(reason: Reason, observed: string): Judgement {
@@ -53,14 +59,14 @@ export function inconclusive(reason: Reason, observed: string): Judgement {
 export function exemptionFor(
   reason: ViolationReason,
   limits: Limits,
-  declared: string | undefined,
+  declaredExemption: string | undefined,
 ): string | undefined {
-  if (COMMON.includes(reason)) return undefined
+  if (MANDATORY_REASONS.includes(reason)) return undefined
   if ((reason === 'not-detected' || reason === 'resurrected') && !limits.isCrashExempt)
     return undefined
   const isRetained = reason === 'leak' && limits.retentionS === null
   return (
-    declared ??
+    declaredExemption ??
     (isRetained ? 'Departed members are kept for longer than the case waits.' : undefined)
   )
 }
@@ -69,18 +75,21 @@ function judgeHistory(
   record: CaseRecord,
   history: History,
   limits: Limits,
-  declared: string | undefined,
+  declaredExemption: string | undefined,
 ): Judgement {
-  const hung = warningOf(record, 'scenario-failed') === undefined ? undefined : hungAtStart(history)
-  const broken = brokenInvariant(history, limits) ?? hung
-  if (broken !== undefined) return violation(record, broken)
+  const startupHang =
+    warningOf(record, 'scenario-failed') === undefined ? undefined : hungAtStart(history)
+  const invariantViolation = brokenInvariant(history, limits) ?? startupHang
+  if (invariantViolation !== undefined) return violation(record, invariantViolation)
   if (history.isTruncated) {
     return inconclusive('incomplete', 'members reported more state changes than a record holds')
   }
   const findings = judgeExpectations(history, limits)
   const violations = findings
     .filter(({ state }) => state === 'violated')
-    .map((finding) => violation(record, finding, exemptionFor(finding.reason, limits, declared)))
+    .map((finding) =>
+      violation(record, finding, exemptionFor(finding.reason, limits, declaredExemption)),
+    )
   const failure = violations.find(({ result }) => result === 'failed')
   if (history.reports.length === 0 || failure?.reason === 'not-formed')
     return neverFormed(record, history, failure)
@@ -89,7 +98,9 @@ function judgeHistory(
     history.marks.some(({ name }) => name === MARKS.finished) &&
     findings.every(({ state }) => state !== 'pending')
   if (failure === undefined && !isFinished) return unfinished(record)
-  return withoutEffect(record, declared) ?? failure ?? violations[0] ?? passed(record, findings)
+  return (
+    withoutEffect(record, declaredExemption) ?? failure ?? violations[0] ?? passed(record, findings)
+  )
 }
 
 function violation(record: CaseRecord, finding: Finding, exemption?: string): Judgement {
@@ -128,22 +139,30 @@ function neverFormed(
   return { ...inconclusive('not-formed', observed), wrongViews: failure?.wrongViews ?? [] }
 }
 
-/** One direction of a cut may carry nothing, so faults that overlap in time count together. */
+/**
+ * Judges a run in which a fault affected no packets. One direction of a cut may carry no traffic, so faults that overlap
+ * in time count together.
+ */
 function withoutEffect(
   { faults }: CaseRecord,
-  declared: string | undefined,
+  declaredExemption: string | undefined,
 ): Judgement | undefined {
-  const counted = faults.filter(({ packets }) => packets !== undefined)
+  const packetFaults = faults.filter(({ packets }) => packets !== undefined)
   const precedes = ({ endedAtS }: Fault, { startedAtS }: Fault) =>
     endedAtS !== null && endedAtS <= startedAtS
-  const idle = counted.find((one) =>
-    counted.every((other) => other.packets === 0 || precedes(one, other) || precedes(other, one)),
+  const ineffectiveFault = packetFaults.find((fault) =>
+    packetFaults.every(
+      (other) => other.packets === 0 || precedes(fault, other) || precedes(other, fault),
+    ),
   )
-  if (idle === undefined) return undefined
-  const judgement = inconclusive('no-effect', `the fault affected no packets (${faultText(idle)})`)
-  return declared === undefined
+  if (ineffectiveFault === undefined) return undefined
+  const judgement = inconclusive(
+    'no-effect',
+    `the fault affected no packets (${faultText(ineffectiveFault)})`,
+  )
+  return declaredExemption === undefined
     ? judgement
-    : { ...judgement, result: 'not-guaranteed', exemption: declared }
+    : { ...judgement, result: 'not-guaranteed', exemption: declaredExemption }
 }
 
 /** The length of a pause may have been measured rather than stated, so the result gives it. */
@@ -157,8 +176,8 @@ function pauseNote({ faults }: CaseRecord): string {
 function passed(record: CaseRecord, findings: readonly Finding[]): Judgement {
   // The case's own expectations lie between formation and the shared test for a flood.
   const sharedFrom = findings.findIndex(({ reason }) => reason === 'flood')
-  const own = findings.slice(1, sharedFrom)
-  const lastOfEachKind = new Map(own.map(({ reason, observed }) => [reason, observed]))
+  const caseFindings = findings.slice(1, sharedFrom)
+  const lastOfEachKind = new Map(caseFindings.map(({ reason, observed }) => [reason, observed]))
   return {
     result: 'passed',
     reason: null,

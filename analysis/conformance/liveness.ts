@@ -13,7 +13,7 @@ import type { Expectation, History, Period, Verdict } from './verdict.ts'
 
 type Goal = {
   readonly expected: string
-  /** Followed by the time taken. */
+  /** The text for a goal that was met. The time taken is appended to it. */
   readonly reached: string
   readonly deadlineS: number
   /** How long the state must last. It may be lost and regained until the deadline. */
@@ -47,7 +47,10 @@ export const isolationNoticed: Expectation = (history, period, { detectionS }) =
     reached: 'the isolated member removed all peers',
   })
 
-/** The first member was killed, and the others listed it until then. One that misses this has hung or gone silent. */
+/**
+ * The first member was killed, and the others listed it until then. An observer that does not report the crash has hung
+ * or gone silent.
+ */
 export const responsive: Expectation = (history, period, { detectionS }) => {
   const [victim = '', ...observers] = period.members
   return eventually(history, period, {
@@ -103,7 +106,7 @@ function removal(pairs: readonly Pair[], deadlineS: number): Omit<Goal, 'expecte
 
 function agreement(history: History, { fromS }: Period, deadlineS: number, settleS: number): Goal {
   const running = runningAt(history, fromS)
-  const former = new Map(
+  const formerIdentitiesByMember = new Map(
     running.map((member) => [member, formerIdentities(history, member, fromS)]),
   )
   return {
@@ -114,10 +117,14 @@ function agreement(history: History, { fromS }: Period, deadlineS: number, settl
     pairs: pairsOf(running, [...new Set(history.lives.map(({ member }) => member))]),
     problem(views, pair) {
       if (!running.includes(pair.member)) return unlessRemoved(views, pair)
-      const listed = views.listedIdentities(pair)
-      const stale = listed.find((identity) => former.get(pair.member)?.has(identity))
-      if (stale !== undefined) return `still listed ${stale}, the former member at ${pair.member}`
-      if (listed.length > 1) return `listed both ${listed.join(' and ')} at ${pair.member}`
+      const listedIdentities = views.listedIdentities(pair)
+      const staleIdentity = listedIdentities.find((identity) =>
+        formerIdentitiesByMember.get(pair.member)?.has(identity),
+      )
+      if (staleIdentity !== undefined)
+        return `still listed ${staleIdentity}, the former member at ${pair.member}`
+      if (listedIdentities.length > 1)
+        return `listed both ${listedIdentities.join(' and ')} at ${pair.member}`
       return unlessAlive(views, pair)
     },
   }
@@ -127,10 +134,12 @@ function agreement(history: History, { fromS }: Period, deadlineS: number, settl
 function formerIdentities(history: History, member: string, atS: number): Set<string | null> {
   const life = lifeAt(history, member, atS)
   if (life === undefined || life.identity === null) return new Set()
-  const earlier = history.reports.filter(
-    (one) => one.member === member && one.atS < life.startedAtS,
+  const earlierReports = history.reports.filter(
+    (report) => report.member === member && report.atS < life.startedAtS,
   )
-  return new Set(earlier.map(({ identity }) => identity).filter((one) => one !== life.identity))
+  return new Set(
+    earlierReports.map(({ identity }) => identity).filter((identity) => identity !== life.identity),
+  )
 }
 
 function unlessRemoved(views: Views, pair: Pair): string | undefined {
@@ -149,21 +158,24 @@ function unlessAlive(views: Views, pair: Pair): string | undefined {
 function eventually(history: History, { fromS, toS }: Period, goal: Goal): Verdict {
   const expected = `${goal.expected} within ${formatDurationShort(goal.deadlineS)}`
   const after = (atS: number) => `after ${formatDurationShort(atS - fromS)}`
-  const dueS = fromS + goal.deadlineS
-  let rightSinceS: number | undefined
+  const deadlineAtS = fromS + goal.deadlineS
+  let metSinceS: number | undefined
   for (const span of spansOf(history, fromS, toS, goal)) {
-    const [first, ...others] = span.wrong
-    if (first === undefined) {
-      rightSinceS ??= span.fromS
-      if (span.toS - rightSinceS < goal.settleS) continue
-      const observed = `${goal.reached} ${rightSinceS === fromS ? 'at once' : after(rightSinceS)}`
-      return { state: 'met', expected, observed, atS: rightSinceS }
+    const [firstWrongView, ...otherWrongViews] = span.wrong
+    if (firstWrongView === undefined) {
+      metSinceS ??= span.fromS
+      if (span.toS - metSinceS < goal.settleS) continue
+      const observed = `${goal.reached} ${metSinceS === fromS ? 'at once' : after(metSinceS)}`
+      return { state: 'met', expected, observed, atS: metSinceS }
     }
-    rightSinceS = undefined
-    if (span.toS <= dueS) continue
-    const atS = Math.max(dueS, span.fromS)
-    const more = others.length === 0 ? '' : ` (and ${plural(others.length, 'more wrong view')})`
-    const observed = `${after(atS)}, ${first.agent} ${first.problem}${more}`
+    metSinceS = undefined
+    if (span.toS <= deadlineAtS) continue
+    const atS = Math.max(deadlineAtS, span.fromS)
+    const more =
+      otherWrongViews.length === 0
+        ? ''
+        : ` (and ${plural(otherWrongViews.length, 'more wrong view')})`
+    const observed = `${after(atS)}, ${firstWrongView.agent} ${firstWrongView.problem}${more}`
     return { state: 'violated', expected, observed, atS, pairs: span.wrong }
   }
   return { state: 'pending', expected, observed: `undecided ${after(toS)}`, atS: toS }
@@ -183,10 +195,10 @@ function* spansOf(history: History, fromS: number, toS: number, goal: Goal): Gen
     })
     return pairs.length - wrong.length >= quorum ? [] : wrong
   }
-  let open = { fromS, wrong: wrongViews() }
+  let currentSpan = { fromS, wrong: wrongViews() }
   for (const { atS } of views.advance(toS)) {
-    yield { ...open, toS: atS }
-    open = { fromS: atS, wrong: wrongViews() }
+    yield { ...currentSpan, toS: atS }
+    currentSpan = { fromS: atS, wrong: wrongViews() }
   }
-  yield { ...open, toS }
+  yield { ...currentSpan, toS }
 }

@@ -12,21 +12,25 @@ import { type Expectation, type History, MARKS, type Period, type Verdict } from
 
 type Rule = {
   readonly expected: string
-  readonly kept: string
+  readonly successText: string
   /** Describes how a report breaks the rule, if it does. */
   problem(transition: Transition): string | undefined
 }
 
 export const stable: Expectation = (history, period) => {
   const running = runningAt(history, period.fromS)
-  const earlier = history.reports.filter(({ atS }) => atS < period.fromS)
-  const known = new Set([null, ...[...earlier, ...history.lives].map(({ identity }) => identity)])
+  const earlierReports = history.reports.filter(({ atS }) => atS < period.fromS)
+  const knownIdentities = new Set([
+    null,
+    ...[...earlierReports, ...history.lives].map(({ identity }) => identity),
+  ])
   return never(history, period, {
     expected: 'no running member is declared dead or has to change its identity',
-    kept: `no member removed in ${formatDurationShort(period.toS - period.fromS)}`,
+    successText: `no member removed in ${formatDurationShort(period.toS - period.fromS)}`,
     problem({ member, identity, before, after }) {
       if (!running.includes(member)) return undefined
-      if (!known.has(identity)) return `reported ${member} under the new identity ${identity}`
+      if (!knownIdentities.has(identity))
+        return `reported ${member} under the new identity ${identity}`
       return isListed(before) && !isListed(after) ? `reported ${member} as ${after}` : undefined
     },
   })
@@ -48,7 +52,7 @@ export const staysRemoved: Expectation = (history, period) => {
     { ...period, fromS: revival?.atS ?? period.fromS },
     {
       expected: `${period.members.join(', ')} stays removed`,
-      kept: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
+      successText: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
       problem: (transition) => describeRevival(transition, period),
     },
   )
@@ -61,7 +65,7 @@ export const neverRevived: Expectation = (history, period) =>
     { ...sinceFault(history, period), toS: history.endS },
     {
       expected: `no member lists ${period.members.join(', ')} again after removing it`,
-      kept: `not revived in ${formatDurationShort(history.endS - period.fromS)}`,
+      successText: `not revived in ${formatDurationShort(history.endS - period.fromS)}`,
       problem: (transition) =>
         isListed(transition.before) ? undefined : describeRevival(transition, period),
     },
@@ -70,7 +74,7 @@ export const neverRevived: Expectation = (history, period) =>
 export const reportedAsDead: Expectation = (history, period) =>
   never(history, sinceFault(history, period), {
     expected: `the crash of ${period.members.join(', ')} is not reported as a graceful leave`,
-    kept: 'reported as dead',
+    successText: 'reported as dead',
     problem: ({ member, before, after }) =>
       period.members.includes(member) && isListed(before) && after === 'left'
         ? `reported the killed member ${member} as left`
@@ -80,7 +84,7 @@ export const reportedAsDead: Expectation = (history, period) =>
 export const reportedAsLeft: Expectation = (history, period) =>
   never(history, sinceFault(history, period), {
     expected: `every member reports ${period.members.join(', ')} as left, not as dead`,
-    kept: 'reported as left',
+    successText: 'reported as left',
     problem: ({ member, before, after }) =>
       period.members.includes(member) &&
       (after === 'dead' || (isListed(before) && after === 'reaped'))
@@ -101,7 +105,7 @@ function sinceFault({ marks }: History, period: Period): Period {
 }
 
 function never(history: History, { fromS, toS }: Period, rule: Rule): Verdict {
-  const { expected, kept } = rule
+  const { expected, successText } = rule
   for (const transition of transitionsOf(history, toS)) {
     const { atS, agent } = transition
     const problem = atS < fromS ? undefined : rule.problem(transition)
@@ -114,5 +118,5 @@ function never(history: History, { fromS, toS }: Period, rule: Rule): Verdict {
       pairs: [transition],
     }
   }
-  return { state: 'met', expected, observed: kept, atS: toS }
+  return { state: 'met', expected, observed: successText, atS: toS }
 }

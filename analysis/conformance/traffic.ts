@@ -8,7 +8,7 @@ import { type Expectation, type History, MARKS, type Period, type Verdict } from
 type Rate = { packets: number; bytes: number }
 type Rates = Readonly<Record<'udp' | 'tcp' | 'all', Rate>>
 
-type Bound = {
+type TrafficLimit = {
   readonly expected: string
   readonly windowS: number
   /** The latest start of a normal window. */
@@ -45,9 +45,9 @@ export const forgotten: Expectation = (history, period, { trafficWindowS, retent
       excessRate(rates.all, baseline.all, LEAK) ?? excessSize(rates, baseline),
   })
 
-function returnsToBaseline(history: History, { fromS, toS }: Period, bound: Bound): Verdict {
-  const { windowS, deadlineS } = bound
-  const expected = `${bound.expected} within ${formatDurationShort(deadlineS)}`
+function returnsToBaseline(history: History, { fromS, toS }: Period, limit: TrafficLimit): Verdict {
+  const { windowS, deadlineS } = limit
+  const expected = `${limit.expected} within ${formatDurationShort(deadlineS)}`
   const firstFaultS = Math.min(
     history.marks.find(({ name }) => name === MARKS.affected)?.atS ?? fromS,
     history.lives.find(({ startedAtS }) => startedAtS > 0)?.startedAtS ?? fromS,
@@ -55,7 +55,7 @@ function returnsToBaseline(history: History, { fromS, toS }: Period, bound: Boun
   const baseline = ratesIn(history, Math.max(0, firstFaultS - windowS), firstFaultS)
   for (let waitedS = 0; fromS + waitedS + windowS + SAMPLE_LAG_S <= toS; waitedS++) {
     const atS = fromS + waitedS + windowS
-    const excess = bound.excess(ratesIn(history, atS - windowS, atS), baseline)
+    const excess = limit.excess(ratesIn(history, atS - windowS, atS), baseline)
     if (excess === undefined)
       return { state: 'met', expected, observed: 'traffic back to normal', atS }
     if (waitedS < deadlineS) continue
@@ -99,13 +99,13 @@ function excessRate(rate: Rate, baseline: Rate, allowed: typeof STORM): string |
 
 function excessSize(rates: Rates, baseline: Rates): string | undefined {
   for (const protocol of PROTOCOLS) {
-    const [now, before] = [rates[protocol], baseline[protocol]]
-    if (now.packets === 0 || before.packets === 0) continue
+    const [currentRate, baselineRate] = [rates[protocol], baseline[protocol]]
+    if (currentRate.packets === 0 || baselineRate.packets === 0) continue
     const payload = ({ bytes, packets }: Rate) =>
       Math.max(0, bytes / packets - HEADER_BYTES[protocol])
-    const [size, usual] = [payload(now), payload(before)]
-    if (size <= PAYLOAD_GROWTH.factor * usual + PAYLOAD_GROWTH.bytes) continue
-    return `${protocol.toUpperCase()} payloads averaged ${formatBytes(size)}, up from ${formatBytes(usual)}`
+    const [size, baselineSize] = [payload(currentRate), payload(baselineRate)]
+    if (size <= PAYLOAD_GROWTH.factor * baselineSize + PAYLOAD_GROWTH.bytes) continue
+    return `${protocol.toUpperCase()} payloads averaged ${formatBytes(size)}, up from ${formatBytes(baselineSize)}`
   }
   return undefined
 }

@@ -19,7 +19,7 @@ const [SECOND_HAND_MAX, SECOND_HAND_BURSTS_MAX] = [4, 2]
 /** One failed probe and its suspicion. Waiting for a faulty member occasionally delays a probe of a healthy one. */
 const COLLATERAL_MAX = 2
 /** A member with one of these faults misses acks and membership updates from healthy peers. */
-const IMPAIRING: readonly Cause[] = [
+const IMPAIRING_CAUSES: readonly Cause[] = [
   'udp-blocked',
   'tcp-blocked',
   'partition',
@@ -29,10 +29,10 @@ const IMPAIRING: readonly Cause[] = [
   'send-failure',
 ]
 
-/** `others` are the findings so far. A period with too little evidence for a finding is kept without a cause. */
+/** `earlierDrafts` are the findings so far. A period with too little evidence for a finding is kept without a cause. */
 export function withoutSecondaryReports(
   periods: readonly Period[],
-  others: readonly Draft[],
+  earlierDrafts: readonly Draft[],
 ): Period[] {
   const faults = periods
     .filter(
@@ -40,40 +40,41 @@ export function withoutSecondaryReports(
         !hasFewSecondHandReports(memberFailures) && !isGossipOnly(memberFailures),
     )
     .flatMap(({ draft }) => draft ?? [])
-    .concat(others)
+    .concat(earlierDrafts)
     .map(({ member, cause, symptoms }) => ({
       member,
       cause,
       ...widened(spanOf(symptoms), 2 * AFTERMATH_S),
     }))
   if (faults.length === 0) {
-    return periods.map((one) =>
-      isLoneRefutation(one.memberFailures) ? { ...one, draft: undefined } : one,
+    return periods.map((period) =>
+      isLoneRefutation(period.memberFailures) ? { ...period, draft: undefined } : period,
     )
   }
-  const impairing = faults.filter(({ cause }) => IMPAIRING.includes(cause))
-  const impaired = Map.groupBy(impairing, ({ member }) => member)
+  const impairingFaults = faults.filter(({ cause }) => IMPAIRING_CAUSES.includes(cause))
+  const faultsByMember = Map.groupBy(impairingFaults, ({ member }) => member)
   return periods.flatMap((period): Period | [] => {
     const { memberFailures, draft } = period
     const { member, symptoms, outages, history } = memberFailures
     const withoutCause = { memberFailures, draft: undefined }
     const span = spanOf(symptoms)
-    const isNear = (fault: Span & Pick<Draft, 'member'>): boolean =>
+    const isConcurrentFault = (fault: Span & Pick<Draft, 'member'>): boolean =>
       fault.member !== member && overlaps(fault, span)
-    const isImpaired = (one: string): boolean => impaired.get(one)?.some(isNear) === true
-    if (isGossipOnly(memberFailures) && faults.some(isNear)) return []
+    const isImpaired = (peer: string): boolean =>
+      faultsByMember.get(peer)?.some(isConcurrentFault) === true
+    if (isGossipOnly(memberFailures) && faults.some(isConcurrentFault)) return []
     if (draft !== undefined && !isShallow(draft.cause))
       return hasFewSecondHandReports(memberFailures) ? withoutCause : period
     if (hasOnlyImpairedReporters(memberFailures, isImpaired)) {
       return [...history.writers].every(isImpaired) ? withoutCause : []
     }
     // Over TCP, pings wait for the same few writers as the connections to the faulty member.
-    const isHeldUp =
+    const mayBeDelayedByFault =
       history.profile.transport === 'tcp' && only(symptoms, 'suspicion').length === symptoms.length
     const isCollateral =
       outages.length === 0 &&
-      (symptoms.length <= COLLATERAL_MAX || isHeldUp) &&
-      impairing.some(isNear)
+      (symptoms.length <= COLLATERAL_MAX || mayBeDelayedByFault) &&
+      impairingFaults.some(isConcurrentFault)
     return isCollateral || hasFewSecondHandReports(memberFailures) ? withoutCause : period
   })
 }
@@ -91,17 +92,17 @@ function isLoneRefutation({ symptoms: [first, second], history }: MemberFailures
   )
 }
 
-/** Whether no member is known to have failed to reach this one, and it was never considered dead for long. */
+/** Whether no peer is known to have failed to reach the member, and the member was never considered dead for long. */
 function isGossipOnly({ symptoms, outages, history }: MemberFailures): boolean {
   return (
-    outages.every((one) => durationOf(one).toS - (one.death?.atS ?? 0) <= REFUTED_S) &&
+    outages.every((outage) => durationOf(outage).toS - (outage.death?.atS ?? 0) <= REFUTED_S) &&
     symptoms.every(
-      (one) => isDeath(one) || (one.signal === 'suspicion' && !history.isFirstHand(one)),
+      (event) => isDeath(event) || (event.signal === 'suspicion' && !history.isFirstHand(event)),
     )
   )
 }
 
-/** Whether only impaired members failed to reach this one or considered it dead for long. */
+/** Whether only impaired peers failed to reach the member or considered it dead for long. */
 function hasOnlyImpairedReporters(
   { member, symptoms, outages, history }: MemberFailures,
   isImpaired: (member: string) => boolean,
@@ -112,7 +113,7 @@ function hasOnlyImpairedReporters(
     isDeath(event) || (event.signal === 'suspicion' && !history.isFirstHand(event))
   if (
     !symptoms.some(isByImpaired) ||
-    !symptoms.every((one) => isByImpaired(one) || isSecondHand(one))
+    !symptoms.every((event) => isByImpaired(event) || isSecondHand(event))
   )
     return false
   return outages.every((outage) => {
@@ -124,7 +125,7 @@ function hasOnlyImpairedReporters(
     )
     return (
       outage.confirmations === 0 &&
-      deaths.every((one) => one.subject !== member || isByImpaired(one))
+      deaths.every((event) => event.subject !== member || isByImpaired(event))
     )
   })
 }
@@ -133,8 +134,10 @@ function hasFewSecondHandReports({ symptoms, outages, history }: MemberFailures)
   return (
     symptoms.length <= SECOND_HAND_MAX &&
     burstsOf(symptoms, AFTERMATH_S).length <= SECOND_HAND_BURSTS_MAX &&
-    symptoms.every((one) =>
-      isDeath(one) ? outages.length === 0 : one.signal === 'suspicion' && !history.isFirstHand(one),
+    symptoms.every((event) =>
+      isDeath(event)
+        ? outages.length === 0
+        : event.signal === 'suspicion' && !history.isFirstHand(event),
     )
   )
 }

@@ -34,8 +34,8 @@ export class Suspicion {
   }
 
   get endedAtS(): number | null {
-    const ending = this.episode.death ?? this.episode.end
-    return ending === undefined ? null : Math.max(this.startedAtS, ending.atS)
+    const lastEvent = this.episode.death ?? this.episode.end
+    return lastEvent === undefined ? null : Math.max(this.startedAtS, lastEvent.atS)
   }
 
   /** `confirmed`: declared dead. `superseded`: the member left or restarted. `open`: no outcome was seen. */
@@ -61,8 +61,10 @@ export function suspicionsOf(
   return episodes
     .flatMap((episode) => {
       const { suspicions, death } = episode
-      const raised = suspicions.filter((event, index) => index === 0 || !isConfirmation(event))
-      return (raised.length === 0 && death ? [death] : raised).map(
+      const independentSuspicions = suspicions.filter(
+        (event, index) => index === 0 || !isConfirmation(event),
+      )
+      return (independentSuspicions.length === 0 && death ? [death] : independentSuspicions).map(
         (event) => new Suspicion(event, episode, findingOf(event)),
       )
     })

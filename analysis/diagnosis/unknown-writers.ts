@@ -7,7 +7,7 @@ import type { Cause, Draft } from './model/finding.ts'
 import { UNKNOWN_WRITER } from './model/observation-base.ts'
 
 /** Log messages name these causes directly, so the member that logged them need not be known. */
-const STATED: readonly Cause[] = [
+const EXPLICIT_CAUSES: readonly Cause[] = [
   'name-conflict',
   'key-mismatch',
   'foreign-cluster',
@@ -23,7 +23,7 @@ const STATED: readonly Cause[] = [
   'bind-failure',
 ]
 /** These break one transport, while the other prevents suspicions. */
-const ONE_TRANSPORT: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu']
+const SINGLE_TRANSPORT_CAUSES: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu']
 /** Up to this many deaths of one member may all have different reporters by chance. */
 const REPORTERS_MAX = 3
 
@@ -41,7 +41,7 @@ export function withoutUnknownWriters(
 /** Weakens a finding about a file's assumed writer, because the file may hold lines of several members. */
 function limitForAssumedWriter(draft: Draft): Draft | [] {
   const { cause, evidence, member } = draft
-  if (STATED.includes(cause) || draft.variant === 'no-advertise') return draft
+  if (EXPLICIT_CAUSES.includes(cause) || draft.variant === 'no-advertise') return draft
   // In a rolling restart, each member refutes its own leave once, and may find a seed down.
   const symptoms = draft.symptoms.filter((event) => !hasPurpose(event, 'join'))
   const mayBeRestarts =
@@ -50,11 +50,13 @@ function limitForAssumedWriter(draft: Draft): Draft | [] {
     peersIn(symptoms, member).size === symptoms.length
   if (mayBeRestarts) return []
   // A fault of the writer would affect all its peers alike.
-  const failed = evidence.filter(({ observer, subject }) => observer === member && subject !== '')
-  const [target, ...others] = peersIn(failed, member)
-  if (draft.variant === 'outbound' && target !== undefined && others.length === 0)
+  const outboundFailures = evidence.filter(
+    ({ observer, subject }) => observer === member && subject !== '',
+  )
+  const [target, ...otherTargets] = peersIn(outboundFailures, member)
+  if (draft.variant === 'outbound' && target !== undefined && otherTargets.length === 0)
     return { ...draft, member: target, variant: undefined, isCertain: false }
-  const isSpread = ONE_TRANSPORT.includes(cause) && peersIn(evidence, member).size > 1
+  const isSpread = SINGLE_TRANSPORT_CAUSES.includes(cause) && peersIn(evidence, member).size > 1
   const peer = isSpread ? mostMentioned(evidence) : undefined
   return { ...draft, member: peer ?? member, isCertain: false }
 }
@@ -69,13 +71,13 @@ function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
   return drafts.flatMap((draft): Draft | [] => {
     const { member, cause, variant, evidence } = draft
     const isWriter = member === UNKNOWN_WRITER
-    const unlabelled = evidence.filter(({ observer, subject }) =>
+    const fromUnknownWriters = evidence.filter(({ observer, subject }) =>
       [observer, subject].includes(UNKNOWN_WRITER),
     )
-    if (!isWriter && (cause === 'name-conflict' || unlabelled.length * 2 < evidence.length))
+    if (!isWriter && (cause === 'name-conflict' || fromUnknownWriters.length * 2 < evidence.length))
       return draft
     const unconfirmed = { ...draft, isCertain: false, group: undefined }
-    if (STATED.includes(cause) || variant === 'reused' || variant === 'no-advertise') {
+    if (EXPLICIT_CAUSES.includes(cause) || variant === 'reused' || variant === 'no-advertise') {
       // A rejected join names the seed, not the member that tried to join.
       const isSeed = evidence.every(
         ({ traits }) => traits.kind === 'rejection' && traits.isOutbound,
@@ -89,11 +91,13 @@ function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
       : member === suspect
     if (suspect === undefined || !isAboutSuspect) return []
     // The other causes can be distinguished only by each writer's own counts and timing.
-    const isShown = ONE_TRANSPORT.includes(cause) ? !hasSuspicions : cause === 'down'
+    const hasEnoughEvidence = SINGLE_TRANSPORT_CAUSES.includes(cause)
+      ? !hasSuspicions
+      : cause === 'down'
     return {
       ...unconfirmed,
       member: suspect,
-      cause: isShown ? cause : 'unreachable',
+      cause: hasEnoughEvidence ? cause : 'unreachable',
       variant: undefined,
     }
   })
@@ -104,10 +108,10 @@ function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
  * them.
  */
 function mostMentioned(events: readonly Event[]): string | undefined {
-  const named = events.filter(({ subject }) => subject !== '' && subject !== UNKNOWN_WRITER)
-  const [first = [], second] = [...Map.groupBy(named, ({ subject }) => subject).values()].sort(
-    (one, other) => other.length - one.length,
-  )
+  const withSubject = events.filter(({ subject }) => subject !== '' && subject !== UNKNOWN_WRITER)
+  const [first = [], second] = [
+    ...Map.groupBy(withSubject, ({ subject }) => subject).values(),
+  ].sort((one, other) => other.length - one.length)
   const isDominant = second === undefined || first.length >= 2 * (second.length + 1)
   return isDominant ? first[0]?.subject : undefined
 }

@@ -41,13 +41,15 @@ export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] 
     .filter(({ records }) => records.length > 0)
     .map((point) => {
       const { side, settings, records } = point
-      const changed = Object.entries(settings).filter(([, value]) => value !== DEFAULT_SETTING)
-      const words = changed.map(([flag, value]) => settingText(flag, value))
+      const changedSettings = Object.entries(settings).filter(
+        ([, value]) => value !== DEFAULT_SETTING,
+      )
+      const words = changedSettings.map(([flag, value]) => settingText(flag, value))
       const crashes = records.flatMap(({ detection }) => detection)
       return {
         ...point,
         name: [...(sides.size > 1 || words.length === 0 ? [side] : []), ...words].join(', '),
-        isAtDefaults: changed.length === 0,
+        isAtDefaults: changedSettings.length === 0,
         figures: runsFigures(records),
         crashes: crashes.length,
         missed: crashes.filter(({ allDeadS }) => allDeadS === null).length,
@@ -57,9 +59,9 @@ export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] 
 
 /** Formats a setting as `loss 5%`, or a switch as `no lifeguard` or `with lifeguard`. */
 function settingText(flag: string, value: string): string {
-  const [, what = flag] = /^no-(.*)/.exec(flag) ?? []
+  const [, feature = flag] = /^no-(.*)/.exec(flag) ?? []
   if (value !== 'yes' && value !== 'no') return `${flag} ${value}`
-  return (value === 'yes') === (what === flag) ? `with ${what}` : `no ${what}`
+  return (value === 'yes') === (feature === flag) ? `with ${feature}` : `no ${feature}`
 }
 
 /**
@@ -69,28 +71,30 @@ function settingText(flag: string, value: string): string {
 export function soonest(
   points: readonly MeasuredPoint[],
 ): { readonly isBetter: boolean; readonly text: string } | undefined {
-  const timed = points.flatMap((point) => {
+  const timedPoints = points.flatMap((point) => {
     const { lastVerdict } = point.figures
     return lastVerdict === undefined ? [] : [{ point, lastVerdict }]
   })
-  const [first, ...others] = timed.toSorted(
+  const [fastest, ...others] = timedPoints.toSorted(
     (one, other) => one.lastVerdict.mean - other.lastVerdict.mean,
   )
-  if (first === undefined || others.length === 0) return undefined
-  const isClear = others.every(({ lastVerdict }) => isBelow(first.lastVerdict, lastVerdict))
-  if (!isClear) return { isBetter: false, text: 'No configuration is significantly fastest' }
-  const { name, figures, missed } = first.point
-  const sooner = `${name} has the shortest full detection time`
-  if (missed > 0) return { isBetter: false, text: `${sooner}, and missed ${missed}` }
-  const rarer = others.filter(({ point }) => hasMoreFalseDeaths(figures, point.figures))
-  if (rarer.length === 0) {
-    return { isBetter: true, text: `${sooner}, and no more false positives than the others` }
+  if (fastest === undefined || others.length === 0) return undefined
+  const isSignificant = others.every(({ lastVerdict }) => isBelow(fastest.lastVerdict, lastVerdict))
+  if (!isSignificant) return { isBetter: false, text: 'No configuration is significantly fastest' }
+  const { name, figures, missed } = fastest.point
+  const fastestText = `${name} has the shortest full detection time`
+  if (missed > 0) return { isBetter: false, text: `${fastestText}, and missed ${missed}` }
+  const withFewerFalseDeaths = others.filter(({ point }) =>
+    hasMoreFalseDeaths(figures, point.figures),
+  )
+  if (withFewerFalseDeaths.length === 0) {
+    return { isBetter: true, text: `${fastestText}, and no more false positives than the others` }
   }
-  const rarerNames =
-    rarer.length === others.length
+  const rivalNames =
+    withFewerFalseDeaths.length === others.length
       ? 'all others'
-      : rarer.map(({ point }) => `“${point.name}”`).join(' and ')
-  return { isBetter: false, text: `${sooner}, but more false positives than ${rarerNames}` }
+      : withFewerFalseDeaths.map(({ point }) => `“${point.name}”`).join(' and ')
+  return { isBetter: false, text: `${fastestText}, but more false positives than ${rivalNames}` }
 }
 
 function isBelow({ interval }: RunsFigure, other: RunsFigure): boolean {
@@ -102,6 +106,6 @@ function hasMoreFalseDeaths(
   one: MeasuredPoint['figures'],
   other: MeasuredPoint['figures'],
 ): boolean {
-  const [its, theirs] = [one.falseDeaths, other.falseDeaths]
-  return its === undefined || theirs === undefined || its.mean > theirs.mean
+  const [rate, otherRate] = [one.falseDeaths, other.falseDeaths]
+  return rate === undefined || otherRate === undefined || rate.mean > otherRate.mean
 }

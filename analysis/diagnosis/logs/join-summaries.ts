@@ -11,10 +11,11 @@ export function dropJoinSummaries(events: readonly LogEvent[]): void {
           ? fact.purpose === 'join'
           : fact.kind === 'rejection' && fact.isOutbound),
     )
-  const detailed = new Set(events.filter(isDetailed).map(({ atS }) => Math.round(atS)))
+  const detailedSeconds = new Set(events.filter(isDetailed).map(({ atS }) => Math.round(atS)))
   for (const event of events) {
     const stream = factOf(event, 'stream')
     if (stream?.purpose !== 'join' || stream.outcome !== 'failed' || stream.subject !== '') continue
-    if ([-1, 0, 1].some((step) => detailed.has(Math.round(event.atS) + step))) event.facts = []
+    if ([-1, 0, 1].some((step) => detailedSeconds.has(Math.round(event.atS) + step)))
+      event.facts = []
   }
 }

@@ -11,8 +11,10 @@ export type KubernetesOrigin = {
 const NAMESPACE_FIELDS = ['namespace', 'namespace_name', 'namespace.name', 'kube_namespace']
 
 export function namespaceOf({ marks }: LogRecord): string | undefined {
-  const outer = marks.filter((fields) => !fields.has('caller'))
-  return outer.flatMap((fields) => NAMESPACE_FIELDS.flatMap((name) => fields.get(name) ?? []))[0]
+  const envelopeFields = marks.filter((fields) => !fields.has('caller'))
+  return envelopeFields.flatMap((fields) =>
+    NAMESPACE_FIELDS.flatMap((name) => fields.get(name) ?? []),
+  )[0]
 }
 
 /** `names`: a member's name and aliases. Undefined if no input came from Kubernetes. */
@@ -20,25 +22,25 @@ export function kubernetesOf(
   coverage: readonly SourceCoverage[],
   names: readonly string[],
 ): KubernetesOrigin | undefined {
-  const { pods, unknown } = indexOf(coverage)
+  const { pods, fallback } = indexOf(coverage)
   const [first] = names
     .flatMap((name) => [name, withoutRandomSuffix(name)])
     .flatMap((name) => pods.get(name) ?? [])
     .sort((a, b) => a.rank - b.rank)
-  return first?.origin ?? unknown
+  return first?.origin ?? fallback
 }
 
 type PodIndex = {
   readonly pods: ReadonlyMap<string, { readonly origin: KubernetesOrigin; readonly rank: number }>
-  readonly unknown: KubernetesOrigin | undefined
+  readonly fallback: KubernetesOrigin | undefined
 }
 
 const INDEXES = new WeakMap<readonly SourceCoverage[], PodIndex>()
 
 /** Inputs that name their namespace rank first. Cached, because a large cluster can have a finding for every pod. */
 function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
-  const known = INDEXES.get(coverage)
-  if (known !== undefined) return known
+  const cached = INDEXES.get(coverage)
+  if (cached !== undefined) return cached
   const origins = coverage
     .flatMap(({ kubernetes }) => kubernetes ?? [])
     .sort((a, b) => Number(a.namespace === undefined) - Number(b.namespace === undefined))
@@ -47,7 +49,10 @@ function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
     for (const pod of names)
       if (!pods.has(pod)) pods.set(pod, { origin: { namespace, pod }, rank: pods.size })
   }
-  const index = { pods, unknown: origins[0] && { namespace: origins[0].namespace, pod: undefined } }
+  const index = {
+    pods,
+    fallback: origins[0] && { namespace: origins[0].namespace, pod: undefined },
+  }
   INDEXES.set(coverage, index)
   return index
 }

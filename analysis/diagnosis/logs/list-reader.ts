@@ -7,7 +7,7 @@ import type { Listings } from './listings.ts'
 import type { LogCoverage } from './log-coverage.ts'
 
 /** Nearly every value is a short name or an address, which cannot hold a recognizable secret. */
-const PLAIN = /^[a-z\d.-]{0,63}$|^[\d.:]{0,21}$/
+const PLAIN_VALUE = /^[a-z\d.-]{0,63}$|^[\d.:]{0,21}$/
 
 export class ListReader {
   readonly #source: string
@@ -31,7 +31,7 @@ export class ListReader {
     if (rows === undefined && this.#kind !== undefined && (!isText || /\w/.test(content)))
       this.#kind = undefined
     if (rows?.length === 0) this.#coverage.skip('unrelated')
-    for (const row of rows ?? []) this.#add(cleaned(row), line)
+    for (const row of rows ?? []) this.#add(redactRow(row), line)
     return rows !== undefined
   }
 
@@ -49,11 +49,11 @@ export class ListReader {
   }
 }
 
-function cleaned(row: Row): Row {
+function redactRow(row: Row): Row {
   const fields: Record<string, unknown> = { ...row }
   for (const key in fields) {
     const value = fields[key]
-    if (typeof value === 'string' && !PLAIN.test(value)) fields[key] = quotable(value)
+    if (typeof value === 'string' && !PLAIN_VALUE.test(value)) fields[key] = quotable(value)
   }
   if (row.kind === 'pod' && row.exit)
     fields['exit'] = { ...row.exit, reason: quotable(row.exit.reason) }

@@ -13,14 +13,14 @@ const CRASH_LOOP_RESTARTS = 3
 
 export function withListings(drafts: readonly Draft[], history: History): readonly Draft[] {
   const exits = only(history.events, 'terminated:oom', 'terminated:error')
-  const failed = only(history.events, 'listed:dead')
-  if (exits.length + failed.length === 0) return drafts
+  const listedAsDead = only(history.events, 'listed:dead')
+  if (exits.length + listedAsDead.length === 0) return drafts
   const byMember = Map.groupBy(drafts, ({ member }) => member)
-  for (const [member, own] of Map.groupBy(exits, ({ subject }) => subject))
-    byMember.set(member, withExit(byMember.get(member) ?? [], own.at(-1) as Event))
-  const grouped = new Set(drafts.flatMap(({ group = [] }) => group))
-  for (const [member, evidence] of Map.groupBy(failed, ({ subject }) => subject)) {
-    if (byMember.has(member) || grouped.has(member)) continue
+  for (const [member, memberExits] of Map.groupBy(exits, ({ subject }) => subject))
+    byMember.set(member, withExit(byMember.get(member) ?? [], memberExits.at(-1) as Event))
+  const membersInGroups = new Set(drafts.flatMap(({ group = [] }) => group))
+  for (const [member, evidence] of Map.groupBy(listedAsDead, ({ subject }) => subject)) {
+    if (byMember.has(member) || membersInGroups.has(member)) continue
     const isMisaddressed =
       hasLocalAddress(member, history) ||
       evidence.some(({ traits }) => traits.kind === 'listed' && traits.isMisaddressed)
@@ -41,17 +41,17 @@ export function withListings(drafts: readonly Draft[], history: History): readon
 function withExit(drafts: readonly Draft[], exit: Event): Draft[] {
   const { traits, subject: member, atS } = exit
   if (traits.kind !== 'terminated') return [...drafts]
-  const related = drafts.filter(({ symptoms }) => {
+  const concurrentDrafts = drafts.filter(({ symptoms }) => {
     const { fromS, toS } = spanOf(symptoms)
     return traits.isDown || (fromS - NOTICED_S <= atS && atS <= toS + NOTICED_S)
   })
-  const silences = related.filter(({ cause }) => SILENCES.includes(cause))
+  const silences = concurrentDrafts.filter(({ cause }) => SILENCES.includes(cause))
   // A member that exits because it cannot bind or join has its cause already.
-  if (traits.reason === 'error' && silences.length < related.length) return [...drafts]
+  if (traits.reason === 'error' && silences.length < concurrentDrafts.length) return [...drafts]
   const isLoop =
     silences.some(({ cause }) => cause === 'flapping') ||
     (traits.isDown && traits.restarts >= CRASH_LOOP_RESTARTS)
-  const explained: Draft = {
+  const exitDraft: Draft = {
     cause: isLoop ? 'flapping' : 'down',
     variant: traits.reason === 'oom' ? 'oom' : 'exited',
     member,
@@ -59,5 +59,5 @@ function withExit(drafts: readonly Draft[], exit: Event): Draft[] {
     evidence: [exit, ...silences.flatMap(({ evidence }) => evidence)].sort(byTime),
     symptoms: [exit, ...silences.flatMap(({ symptoms }) => symptoms)].sort(byTime),
   }
-  return [...drafts.filter((draft) => !silences.includes(draft)), explained]
+  return [...drafts.filter((draft) => !silences.includes(draft)), exitDraft]
 }

@@ -68,32 +68,32 @@ export class Listings {
   finish(fromS: number, toS: number): void {
     const members = this.#rows.filter((one): one is ListedRow<MemberRow> => one.row.kind !== 'pod')
     const lists = [...Map.groupBy(members, ({ list }) => list).values()]
-    const gossip = lists.filter(([first]) => first?.row.kind !== 'ring')
-    for (const list of gossip) this.#readList(list, toS, ({ name }) => name)
-    warnOfDifferences(gossip)
+    const gossipLists = lists.filter(([first]) => first?.row.kind !== 'ring')
+    for (const list of gossipLists) this.#readList(list, toS, ({ name }) => name)
+    warnOfDifferences(gossipLists)
     const byPod = Map.groupBy(this.#firstS.keys(), withoutRandomSuffix)
     for (const list of lists.filter(([first]) => first?.row.kind === 'ring'))
       this.#readList(list, toS, ({ name }) => byPod.get(name)?.at(-1) ?? name)
     const pods = this.#rows.filter((one): one is ListedRow<PodRow> => one.row.kind === 'pod')
     // A pod that is listed again, as by `kubectl get pods -w`, has its last state.
-    const latest = new Map(pods.map((one) => [one.row.name, one]))
-    this.#readPods([...latest.values()], fromS, toS)
+    const latestByPod = new Map(pods.map((one) => [one.row.name, one]))
+    this.#readPods([...latestByPod.values()], fromS, toS)
   }
 
   #learn(observation: Observation): void {
     const { observer, subject, atS } = observation
-    this.#note(subject, atS)
+    this.#recordFirstUse(subject, atS)
     const name = observation.kind === 'self' ? subject : ''
     if (name !== '' || !this.#writers.has(observer)) this.#writers.set(copy(observer), copy(name))
     if (!('address' in observation) || !observation.address) return
     const address = observation.address
-    this.#note(address, atS)
+    this.#recordFirstUse(address, atS)
     if (subject === '' || this.#namesByAddress.get(address)?.has(subject)) return
     const names = this.#namesByAddress.get(address) ?? new Set()
     this.#namesByAddress.set(copy(address), names.add(copy(subject)))
   }
 
-  #note(label: string, atS: number): void {
+  #recordFirstUse(label: string, atS: number): void {
     const firstS = this.#firstS.get(label)
     if (label !== '' && (firstS === undefined || atS < firstS)) this.#firstS.set(copy(label), atS)
   }
@@ -103,10 +103,12 @@ export class Listings {
     endS: number,
     nameOf: (row: MemberRow) => string,
   ): void {
-    const alive = new Set(list.flatMap(({ row }) => (row.state === 'alive' ? row.address : [])))
+    const aliveAddresses = new Set(
+      list.flatMap(({ row }) => (row.state === 'alive' ? row.address : [])),
+    )
     // dskit's page omits dead members, and shows suspects as alive.
     const isMemberlist = list[0]?.row.kind === 'memberlist'
-    const hasPeers = alive.size > 1 && !isMemberlist
+    const hasPeers = aliveAddresses.size > 1 && !isMemberlist
     const byAddress = Map.groupBy(list, ({ row }) => row.address)
     for (const listed of list) {
       const { kind, name, state, zone, datacenter, atS = endS } = listed.row
@@ -127,7 +129,7 @@ export class Listings {
       ]
       if (state === 'unhealthy') facts.push({ kind: 'ring', reason: 'unhealthy', subject })
       // The address of a departed member may belong to another one now.
-      const isTaken = state !== 'alive' && alive.has(listed.row.address)
+      const isTaken = state !== 'alive' && aliveAddresses.has(listed.row.address)
       if (!isTaken) facts.push({ kind: 'identity', subject, address, zone, datacenter, isWan })
       this.#emit(listed, facts, atS, text)
     }
@@ -178,7 +180,7 @@ export class Listings {
         )
       } else if (restarts > 0) append(notes, RESTARTED, listed)
     }
-    for (const [reason, own] of notes) own[0]?.warn(podWarning(reason, own))
+    for (const [reason, notedPods] of notes) notedPods[0]?.warn(podWarning(reason, notedPods))
   }
 
   #matchPods(pods: readonly ListedRow<PodRow>[]): PodMatch[] {
@@ -191,16 +193,18 @@ export class Listings {
 
       // Pods on the host network share an address.
       const isShared = podsByHost.get(host)?.length !== 1
-      const seen = (!isShared && byHost.get(host)) || []
-      const isReused = seen.some((one) => (this.#firstS.get(one) ?? startS) < startS - SLACK_S)
+      const hostAddresses = (!isShared && byHost.get(host)) || []
+      const isReused = hostAddresses.some(
+        (address) => (this.#firstS.get(address) ?? startS) < startS - SLACK_S,
+      )
 
-      const addresses = isReused ? [] : seen
-      const named = addresses
-        .flatMap((one) => [...(this.#namesByAddress.get(one) ?? [])])
+      const addresses = isReused ? [] : hostAddresses
+      const nameAtAddress = addresses
+        .flatMap((address) => [...(this.#namesByAddress.get(address) ?? [])])
         .find((name) => !isGeneratedId(name))
       return {
         listed,
-        subject: this.#writers.get(pod) || byPod.get(pod)?.at(-1) || named || pod,
+        subject: this.#writers.get(pod) || byPod.get(pod)?.at(-1) || nameAtAddress || pod,
         addresses: isReused || isShared ? [''] : [...new Set([host, ...addresses])],
         isKnown: this.#writers.has(pod) || byPod.has(pod) || addresses.length > 0,
       }
@@ -253,13 +257,13 @@ function podWarning(note: string, pods: readonly ListedRow<PodRow>[]): CoverageW
 function warnOfDifferences(lists: readonly (readonly ListedRow<MemberRow>[])[]): void {
   const poolOf = ([first]: readonly ListedRow<MemberRow>[]): string =>
     `${first?.row.kind} ${first?.row.address.endsWith(':8302') || first?.row.datacenter}`
-  for (const same of Map.groupBy(lists, poolOf).values()) {
-    const alive = Map.groupBy(
-      same.flat().filter(({ row }) => row.state === 'alive'),
+  for (const poolLists of Map.groupBy(lists, poolOf).values()) {
+    const aliveByName = Map.groupBy(
+      poolLists.flat().filter(({ row }) => row.state === 'alive'),
       ({ row }) => row.name,
     )
-    const missing = [...alive.values()].flatMap((own) =>
-      own.length < same.length ? own.slice(0, 1) : [],
+    const missing = [...aliveByName.values()].flatMap((rows) =>
+      rows.length < poolLists.length ? rows.slice(0, 1) : [],
     )
     missing[0]?.warn({
       message: `the member lists differ: not all have ${namesOf(missing)} as alive`,

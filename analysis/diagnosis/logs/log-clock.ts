@@ -4,7 +4,7 @@ import { COMPLETENESS, inNearestYear, type Timestamp } from '../../readers/logs/
 import { isBanner, type LogEvent } from './log-event.ts'
 
 const DAY_S = 86_400
-/** Zones differ by multiples of this. */
+/** Time zones differ by multiples of 15 minutes. */
 const ZONE_STEP_S = 900
 
 export class LogClock {

@@ -19,7 +19,7 @@ const GROUPS_MAX = 50
 const GROUP_WORDS = 8
 const PODS_MAX = 5000
 const KUBERNETES_NAME = /^[a-z\d][a-z\d.-]{0,252}$/
-/** A product shows itself early, and testing every record would slow down long logs. */
+/** Only this many records are tested for product markers, which appear early. Testing all would slow down long logs. */
 const MARKED_RECORDS_MAX = 5000
 
 export class LogCoverage {
@@ -27,16 +27,16 @@ export class LogCoverage {
   readonly #skipped: Partial<Record<SkipReason, number>> = {}
   readonly #products = new Set<Product>()
   readonly #levels: Set<LogRecord['level']>
-  readonly #groups = new Map<string, { count: number; example: Reference }>()
+  readonly #unrecognizedGroups = new Map<string, { count: number; example: Reference }>()
   /** Products that only their non-gossip messages distinguish from the gossip code that they embed. */
-  readonly #marked = new Set<Profile>()
+  readonly #markedProfiles = new Set<Profile>()
   /** Products that the messages suggest, used if no logger names the product. */
-  readonly #traced = new Set<Profile>()
+  readonly #suggestedProfiles = new Set<Profile>()
   #records = 0
   #largestSize = 0
   readonly #pods = new Set<string>()
   readonly #namespaces = new Set<string>()
-  readonly #added: CoverageWarning[] = []
+  readonly #addedWarnings: CoverageWarning[] = []
   #rows = 0
   #understood = 0
   #untimed = 0
@@ -45,10 +45,10 @@ export class LogCoverage {
    * The evidence in the mixed lines. If there are no failures, a completed join or a change that several members logged
    * proves contact.
    */
-  #mixedShow: 'nothing' | 'contact' | 'trouble' = 'nothing'
+  #mixedEvidence: 'nothing' | 'contact' | 'trouble' = 'nothing'
   #writerField: string | undefined
   #assumedWriter: string | undefined
-  #bestTime = -1
+  #bestCompleteness = -1
   #fromS: number | undefined
   #toS: number | undefined
 
@@ -64,8 +64,8 @@ export class LogCoverage {
 
   addMessage({ facts, product, text }: MessageMatch, line: number): void {
     if (product !== undefined) this.#products.add(product)
-    const traced = this.#understood < MARKED_RECORDS_MAX && profileTracedIn(text)
-    if (traced) this.#traced.add(traced)
+    const suggestedProfile = this.#understood < MARKED_RECORDS_MAX && profileTracedIn(text)
+    if (suggestedProfile) this.#suggestedProfiles.add(suggestedProfile)
     if (facts !== undefined) {
       this.#understood += 1
       for (const fact of facts)
@@ -74,22 +74,24 @@ export class LogCoverage {
     }
     this.skip('unrecognized')
     const shape = shapeOf(text)
-    const key = this.#groups.has(shape) || this.#groups.size < GROUPS_MAX ? shape : ''
-    const group = this.#groups.get(key) ?? {
+    const key =
+      this.#unrecognizedGroups.has(shape) || this.#unrecognizedGroups.size < GROUPS_MAX ? shape : ''
+    const group = this.#unrecognizedGroups.get(key) ?? {
       count: 0,
       example: { source: this.#source, line, text: quotable(text) },
     }
     group.count += 1
-    this.#groups.set(key, group)
+    this.#unrecognizedGroups.set(key, group)
   }
 
   /** Notes the level and time of any record, related or not. */
   addRecord({ level, time, logger, message }: LogRecord, atS: number): void {
-    const marked = this.#records++ < MARKED_RECORDS_MAX && profileMarkedIn(`${logger} ${message}`)
-    if (marked) this.#marked.add(marked)
+    const markedProfile =
+      this.#records++ < MARKED_RECORDS_MAX && profileMarkedIn(`${logger} ${message}`)
+    if (markedProfile) this.#markedProfiles.add(markedProfile)
     this.#levels.add(level)
     if (time === undefined) return
-    this.#bestTime = Math.max(this.#bestTime, time.completeness)
+    this.#bestCompleteness = Math.max(this.#bestCompleteness, time.completeness)
     if (time.completeness === COMPLETENESS.noDate) return
     this.#fromS = Math.min(this.#fromS ?? atS, atS)
     this.#toS = Math.max(this.#toS ?? atS, atS)
@@ -108,7 +110,7 @@ export class LogCoverage {
   }
 
   warn(warning: CoverageWarning): void {
-    this.#added.push(warning)
+    this.#addedWarnings.push(warning)
   }
 
   addUntimed(): void {
@@ -127,28 +129,28 @@ export class LogCoverage {
     this.#isMixed = true
     const facts = events.flatMap((event) => event.facts)
     const joins = facts.filter((fact) => 'state' in fact)
-    if (!facts.every(isRoutine)) this.#mixedShow = 'trouble'
+    if (!facts.every(isRoutine)) this.#mixedEvidence = 'trouble'
     else if (
-      this.#mixedShow === 'nothing' &&
+      this.#mixedEvidence === 'nothing' &&
       (new Set(joins.map(({ subject }) => subject)).size * 2 < joins.length ||
         facts.some(({ kind }) => kind === 'stream'))
     )
-      this.#mixedShow = 'contact'
+      this.#mixedEvidence = 'contact'
   }
 
   /** A Serf agent may use any port, but it is not a product that embeds only memberlist. */
-  #addTraced(): void {
+  #addSuggestedProduct(): void {
     const products = this.#products
-    if ([...products].some((one) => one !== 'memberlist' && one !== 'serf')) return
-    const [only, other] = [...this.#traced].filter(
+    if ([...products].some((product) => product !== 'memberlist' && product !== 'serf')) return
+    const [profile, secondProfile] = [...this.#suggestedProfiles].filter(
       ({ embeds }) => embeds === 'serf' || !products.has('serf'),
     )
-    if (only !== undefined && other === undefined) products.add(only.product)
+    if (profile !== undefined && secondProfile === undefined) products.add(profile.product)
   }
 
   result(): SourceCoverage {
-    this.#addTraced()
-    for (const { product, embeds } of this.#marked)
+    this.#addSuggestedProduct()
+    for (const { product, embeds } of this.#markedProfiles)
       if (embeds !== undefined && this.#products.has(embeds)) this.#products.add(product)
     const understood = this.#understood + this.#rows
     const [namespace] = this.#namespaces.size === 1 ? this.#namespaces : []
@@ -159,8 +161,8 @@ export class LogCoverage {
       understood,
       skipped: this.#skipped,
       products: [...this.#products].sort(),
-      unrecognized: [...this.#groups.values()].sort((a, b) => b.count - a.count),
-      warnings: [...this.#warnings(), ...this.#added],
+      unrecognized: [...this.#unrecognizedGroups.values()].sort((a, b) => b.count - a.count),
+      warnings: [...this.#warnings(), ...this.#addedWarnings],
       ...(this.#pods.size > 0 && { kubernetes: { namespace, pods: [...this.#pods] } }),
       assumedWriter: this.#assumedWriter,
       fromS: this.#fromS,
@@ -189,7 +191,7 @@ export class LogCoverage {
       yield warning(
         'the lines appear to come from several members, and do not say which wrote each',
         'Pass one file per member, or keep a label on each line (grep -H, kubectl logs --prefix).',
-        this.#mixedShow !== 'contact',
+        this.#mixedEvidence !== 'contact',
       )
     if (this.#writerField !== undefined && !/^(?:program|heading)$/.test(this.#writerField))
       yield warning(
@@ -220,9 +222,9 @@ export class LogCoverage {
         `no timestamp on ${plural(this.#untimed, 'line')}, so durations are unknown`,
         advice,
       )
-    else if (this.#bestTime === COMPLETENESS.noDate)
+    else if (this.#bestCompleteness === COMPLETENESS.noDate)
       yield warning('timestamps have no unambiguous date', advice, false)
-    else if (this.#bestTime === COMPLETENESS.noYear)
+    else if (this.#bestCompleteness === COMPLETENESS.noYear)
       yield warning(
         'timestamps have no year or zone; the year is a guess and the zone is taken as UTC',
         advice,

@@ -57,9 +57,9 @@ export class LogReader {
     return this.#context.listings.observe
   }
 
-  /** Call once, after all input: reads the pasted lists. `others` covers the captures. */
-  finish(others: readonly SourceCoverage[] = []): void {
-    const timesS = [...this.coverage(), ...others]
+  /** Call once, after all input: reads the pasted lists. `captureCoverage` covers the captures. */
+  finish(captureCoverage: readonly SourceCoverage[] = []): void {
+    const timesS = [...this.coverage(), ...captureCoverage]
       .flatMap(({ fromS, toS }) => [fromS ?? [], toS ?? []].flat())
       .sort((a, b) => a - b)
     this.#context.listings.finish(timesS[0] ?? Number.NaN, timesS.at(-1) ?? Number.NaN)
@@ -90,7 +90,7 @@ export class LogFile {
   readonly #coverage: LogCoverage
   readonly #lists: ListReader
   readonly #entries = new EntryReader({
-    entry: (text, line, section) => this.#take(text, line, section),
+    entry: (text, line, section) => this.#addEntry(text, line, section),
     claims: (content, line) => this.#lists.claims(content, line),
     skip: (reason) => this.#coverage.skip(reason),
   })
@@ -121,7 +121,7 @@ export class LogFile {
     this.#flush()
   }
 
-  #take(entry: string, line: number, section: Section | undefined): void {
+  #addEntry(entry: string, line: number, section: Section | undefined): void {
     this.#entryCount += 1
     const isCandidate = mayBeGossip(entry)
     if (entry.length > ENTRY_CHARS_MAX) this.#coverage.skip(isCandidate ? 'too-long' : 'unrelated')
@@ -180,24 +180,28 @@ export class LogFile {
     })
     if (isNewestFirst(events)) events.reverse()
     this.#origins.learn(events.filter(({ facts }) => facts.length > 0).map(({ record }) => record))
-    const labelled = Map.groupBy(events, ({ record }) => this.#origins.labelOf(record))
-    for (const { label, events: own, isMixed } of this.#writerField.regroup(labelled, unrelated)) {
-      fillTimes(own, this.#lastS)
-      dropJoinSummaries(own)
+    const eventsByLabel = Map.groupBy(events, ({ record }) => this.#origins.labelOf(record))
+    for (const { label, events: writerEvents, isMixed } of this.#writerField.regroup(
+      eventsByLabel,
+      unrelated,
+    )) {
+      fillTimes(writerEvents, this.#lastS)
+      dropJoinSummaries(writerEvents)
       if (label === this.#label) this.#coverage.assumeWriter(label)
-      if (own[0]?.record.pod === label) this.#coverage.addPod(label, namespaceOf(own[0].record))
+      if (writerEvents[0]?.record.pod === label)
+        this.#coverage.addPod(label, namespaceOf(writerEvents[0].record))
       if (isMixed) {
-        this.#coverage.addMixed(own)
-        for (const event of own) this.#emit(UNKNOWN_WRITER, event)
+        this.#coverage.addMixed(writerEvents)
+        for (const event of writerEvents) this.#emit(UNKNOWN_WRITER, event)
         continue
       }
       const writers = this.#context.writers.get(label) ?? new Writers(label)
       this.#context.writers.set(label, writers)
-      for (const [writer, run] of writers.attribute(own)) {
+      for (const [writer, run] of writers.attribute(writerEvents)) {
         for (const event of run) this.#emit(writer, event)
       }
     }
-    this.#coverage.inferWriterFrom(this.#writerField.found)
+    this.#coverage.inferWriterFrom(this.#writerField.inferredField)
     this.#lastS = events.at(-1)?.atS ?? this.#lastS
     this.#events = []
     this.#unrelated = []

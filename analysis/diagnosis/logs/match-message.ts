@@ -46,9 +46,9 @@ export function mayBeGossip(entry: string): boolean {
 export function matchMessage(record: LogRecord): MessageMatch | undefined {
   const { fields, logger, level } = record
   const error = fields?.get('err') || fields?.get('error') || fields?.get('last_error')
-  const whole = record.message + (record.message && error ? ': ' : '') + (error ?? '')
+  const fullText = record.message + (record.message && error ? ': ' : '') + (error ?? '')
   // Before any fact is extracted: a seed or a name can contain a secret.
-  const text = redacted(whole.slice(0, MESSAGE_CHARS_MAX))
+  const text = redacted(fullText.slice(0, MESSAGE_CHARS_MAX))
   let quoted = text
   const message: Message = {
     text,
@@ -65,12 +65,13 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
   const result = (facts: readonly Fact[] | undefined, product?: Product): MessageMatch => ({
     facts,
     product:
-      (MESSAGE_TABLES.find(({ logger: own }) => own?.test(logger)) ?? byField)?.product ?? product,
+      (MESSAGE_TABLES.find(({ logger: pattern }) => pattern?.test(logger)) ?? byField)?.product ??
+      product,
     isWan: /\.wan\b|\bnomad\b/.test(logger) || /^\(WAN\)|start WAN Serf/i.test(text),
     text: quoted,
   })
-  const first = firstMatchingRow(text)
-  for (const { row, product } of first < 0 ? [] : ROWS.slice(first)) {
+  const firstRowIndex = firstMatchingRow(text)
+  for (const { row, product } of firstRowIndex < 0 ? [] : ROWS.slice(firstRowIndex)) {
     const match = row[0].exec(text)
     const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
     if (facts) return result('kind' in facts ? [facts] : facts, product)

@@ -8,8 +8,8 @@ export function memoized<Result extends string | number>(
   const results = new Map<string, Result>()
   let keyChars = 0
   return (text) => {
-    const known = results.get(text)
-    if (known !== undefined) return known
+    const cached = results.get(text)
+    if (cached !== undefined) return cached
     keyChars += text.length
     if (keyChars > KEY_CHARS_MAX) {
       results.clear()

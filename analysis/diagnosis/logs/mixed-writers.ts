@@ -22,11 +22,14 @@ export function hasSeveralWriters(events: readonly LogEvent[]): boolean {
   return (
     hasInterleavedStarts(runs) ||
     runs.some((run) => {
-      const timed = run
+      const timedEvents = run
         .filter(({ record, facts }) => record.time && facts.length > 0)
         .sort((a, b) => a.atS - b.atS)
       return (
-        probesItself(run) || repeatsReports(timed) || repeatsTransitions(timed) || hasBothEnds(run)
+        probesItself(run) ||
+        repeatsReports(timedEvents) ||
+        repeatsTransitions(timedEvents) ||
+        hasBothEnds(run)
       )
     })
   )
@@ -49,11 +52,12 @@ function hasInterleavedStarts(runs: readonly (readonly LogEvent[])[]): boolean {
     const timesS = run.filter(({ record }) => record.time).map(({ atS }) => atS)
     if ((timesS[0] ?? lastS) < lastS - SPREAD_S) return false
     lastS = timesS.at(-1) ?? lastS
-    const own = identityIn(run)
-    const isOther = differ(own.name, previous.name) || differ(own.address, previous.address)
-    const isSameAddress = own.address !== '' && own.address === previous.address
-    if (isOther && !isSameAddress && !hasStopped && timesS.length > 0) newNames += 1
-    if (own.name !== '' || own.address !== '') previous = own
+    const identity = identityIn(run)
+    const isOtherMember =
+      differ(identity.name, previous.name) || differ(identity.address, previous.address)
+    const isSameAddress = identity.address !== '' && identity.address === previous.address
+    if (isOtherMember && !isSameAddress && !hasStopped && timesS.length > 0) newNames += 1
+    if (identity.name !== '' || identity.address !== '') previous = identity
     hasStopped = run.some((event) => factOf(event, 'stopping'))
   }
   return newNames >= NEW_NAMES_MIN
@@ -75,46 +79,46 @@ function repeatsReports(events: readonly LogEvent[]): boolean {
     if (kind === undefined) continue
     const key = gistOf(event)
     const sinceS = event.atS - (kind === 'membership' ? SPREAD_S : PROBE_INTERVAL_S)
-    const same = (recent.get(key) ?? []).filter((atS) => atS >= sinceS)
+    const recentTimesS = (recent.get(key) ?? []).filter((atS) => atS >= sinceS)
     // Overlapping exports repeat a line with its timestamp. Only whole seconds coincide by chance.
-    const copies = same.filter((atS) => atS === event.atS).length
+    const copies = recentTimesS.filter((atS) => atS === event.atS).length
     if (copies >= (Number.isInteger(event.atS) ? REPORTS_MIN - 1 : 1)) continue
-    if (same.push(event.atS) >= REPORTS_MIN) return true
-    recent.set(key, same)
+    if (recentTimesS.push(event.atS) >= REPORTS_MIN) return true
+    recent.set(key, recentTimesS)
   }
   return false
 }
 
 /** Whether a member's state changes twice in the same way, and copied lines cannot explain it. */
 function repeatsTransitions(events: readonly LogEvent[]): boolean {
-  type Cluster = { readonly first: LogEvent; count: number; isSpread: boolean }
-  const clusters: Cluster[] = []
-  const latest = new Map<string, Cluster>()
+  type RepeatGroup = { readonly first: LogEvent; count: number; isSpread: boolean }
+  const groups: RepeatGroup[] = []
+  const latestGroups = new Map<string, RepeatGroup>()
   const states = new Map<string, string>()
   for (const event of events) {
     const { subject = '', state = '' } = factOf(event, 'membership') ?? {}
     const key = gistOf(event) + event.record.logger
-    const cluster = latest.get(key)
-    const isRepeat = cluster && event.atS - cluster.first.atS <= SPREAD_S
+    const group = latestGroups.get(key)
+    const isRepeat = group && event.atS - group.first.atS <= SPREAD_S
     if (isRepeat && states.get(subject) === state) {
-      cluster.count += 1
-      cluster.isSpread ||= event.atS !== cluster.first.atS
+      group.count += 1
+      group.isSpread ||= event.atS !== group.first.atS
     } else {
-      clusters.push({ first: event, count: 1, isSpread: false })
-      latest.set(key, clusters.at(-1) as Cluster)
+      groups.push({ first: event, count: 1, isSpread: false })
+      latestGroups.set(key, groups.at(-1) as RepeatGroup)
     }
     states.set(subject, state)
   }
-  const doubled = clusters.filter(({ count }) => count % 2 === 0)
-  if (doubled.length > DOUBLED_SHARE * clusters.length) return false
-  const repeats = clusters.filter(
+  const doubledGroups = groups.filter(({ count }) => count % 2 === 0)
+  if (doubledGroups.length > DOUBLED_SHARE * groups.length) return false
+  const repeats = groups.filter(
     ({ first, count, isSpread }) =>
       count > 1 && TRANSITION.test(first.text) && (isSpread || Number.isInteger(first.atS)),
   )
   if (repeats.some(({ count, isSpread }) => isSpread || count >= REPORTS_MIN)) return true
   // An overlap of two exports doubles every line in it.
   const [fromS = 0, toS = 0] = [repeats[0]?.first.atS, repeats.at(-1)?.first.atS]
-  return clusters.some(({ first, count }) => count === 1 && fromS < first.atS && first.atS < toS)
+  return groups.some(({ first, count }) => count === 1 && fromS < first.atS && first.atS < toS)
 }
 
 /** Whether a host is the local end in one socket error and the remote end in another. */

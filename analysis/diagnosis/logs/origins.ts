@@ -13,18 +13,18 @@ export class Origins {
   readonly #hostCountByPart = new Map<string, number>()
   readonly #fileLabels = new Map<string, string>()
   /** A decision applies to the rest of the file. */
-  readonly #decided = new Map<string, string>()
+  readonly #labelsByOrigin = new Map<string, string>()
 
   /** Host names ignore case; the first spelling is used. */
   readonly #spellings = new Map<string, string>()
-  #previous: string
+  #previousLabel: string
   /** Set if the prefix that looked like a name is a number or id of each line. */
   #ignoresTags = false
 
   /** `fileLabel` names the writer of lines that do not state their origin. */
   constructor(fileLabel: string) {
     this.#fileLabel = fileLabel
-    this.#previous = fileLabel
+    this.#previousLabel = fileLabel
   }
 
   /** Must see records before `labelOf` does: whether a name identifies a writer depends on the other names. */
@@ -54,12 +54,13 @@ export class Origins {
   /** Takes records in order: a line with neither a time nor an origin continues the one before it. */
   labelOf(record: LogRecord): string {
     const { time, pod, host, tag, file } = record
-    if ((time ?? pod ?? host ?? tag ?? file) === undefined) return this.#previous
+    if ((time ?? pod ?? host ?? tag ?? file) === undefined) return this.#previousLabel
     const label = this.#originOf(record).normalize('NFKC').trim() || this.#fileLabel
     const key = label.toLowerCase()
-    this.#previous = this.#spellings.get(key) ?? (label === this.#fileLabel ? label : redact(label))
-    this.#spellings.set(key, this.#previous)
-    return this.#previous
+    this.#previousLabel =
+      this.#spellings.get(key) ?? (label === this.#fileLabel ? label : redact(label))
+    this.#spellings.set(key, this.#previousLabel)
+    return this.#previousLabel
   }
 
   #originOf(record: LogRecord): string {
@@ -68,12 +69,12 @@ export class Origins {
     const part = this.#partOf(record)
     if (part === '') return host || this.#fileLabel
     const key = `${host}/${part}`
-    const label = this.#decided.get(key) ?? this.#decide(host, part)
-    this.#decided.set(key, label)
+    const label = this.#labelsByOrigin.get(key) ?? this.#chooseLabel(host, part)
+    this.#labelsByOrigin.set(key, label)
     return label
   }
 
-  #decide(host: string, part: string): string {
+  #chooseLabel(host: string, part: string): string {
     if (this.#partsByHost.get(host)?.size !== 1) {
       return host === '' || this.#hostCountByPart.get(part) === 1 ? part : `${host}/${part}`
     }

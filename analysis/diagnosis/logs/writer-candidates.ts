@@ -1,5 +1,5 @@
 /**
- * Finds the fields and prefix words that could name the writer of each line. One qualifies only if the lines with
+ * Finds the fields and prefix words that could name the writer of each line. A field qualifies only if the lines with
  * each of its values could come from a single process.
  */
 import { isGenericName } from '../../readers/logs/file-labels.ts'
@@ -18,7 +18,7 @@ export type Candidate = {
   readonly named: number
   /** The most values that are in use at one time. */
   readonly concurrent: number
-  /** A collector added it, and several values that look like names or ids are in use at one time. */
+  /** A collector added the field, and several values that look like names or ids are in use at one time. */
   readonly isPlausible: boolean
   /**
    * The field's name or form suggests a writer, or its values log different messages, which the values of a shard key
@@ -45,15 +45,15 @@ const VALUE_CHARS_MAX = 300
 const KEYS_MAX = 100
 const LAST_WORDS = ['last word 1', 'last word 2', 'last word 3']
 
-/** The best comes first. `groups` are the events of each known label. */
+/** The best candidate comes first. `groups` are the events of each known label. */
 export function candidatesIn(groups: readonly Events[], unrelated: Events): Candidate[] {
   const informative = groups.map((events) => events.filter(({ facts }) => facts.length > 0))
   const events = informative.flat()
-  const others = groups.length === 1 ? [...groups.flat(), ...unrelated] : []
-  const quiet = others.filter(({ facts }) => facts.length === 0)
+  const allEvents = groups.length === 1 ? [...groups.flat(), ...unrelated] : []
+  const nonGossipEvents = allEvents.filter(({ facts }) => facts.length === 0)
   return keysIn(events)
     .filter((key) => isIndependent(events, key))
-    .flatMap((key) => candidateOf(key, informative, quiet) ?? [])
+    .flatMap((key) => candidateOf(key, informative, nonGossipEvents) ?? [])
     .sort((a, b) => b.named - a.named || b.concurrent - a.concurrent || a.values - b.values)
 }
 
@@ -105,11 +105,11 @@ function markOf({ record }: LogEvent, key: string): string | undefined {
 
 /** Whether most lines have the field, and it is not the peer that they are about. */
 function isIndependent(events: Events, key: string): boolean {
-  let [absent, aboutPeer] = [0, 0]
+  let [absentCount, aboutPeerCount] = [0, 0]
   for (const event of events) {
     const value = markOf(event, key)
     if (value === undefined) {
-      if (++absent > ABSENT_SHARE_MAX * events.length) return false
+      if (++absentCount > ABSENT_SHARE_MAX * events.length) return false
       continue
     }
     const isSubject = event.facts.some(
@@ -120,14 +120,18 @@ function isIndependent(events: Events, key: string): boolean {
         ),
     )
     // A member logs its own join, but mostly those of others.
-    if (isSubject && ++aboutPeer > events.length / 2) return false
+    if (isSubject && ++aboutPeerCount > events.length / 2) return false
   }
   return events.length > 0
 }
 
-function candidateOf(key: string, groups: readonly Events[], quiet: Events): Candidate | undefined {
+function candidateOf(
+  key: string,
+  groups: readonly Events[],
+  nonGossipEvents: Events,
+): Candidate | undefined {
   const events = groups.flat()
-  const splits = groups.map((own) => withQuietWriters(splitBy(own, key), quiet, key))
+  const splits = groups.map((group) => withQuietWriters(splitBy(group, key), nonGossipEvents, key))
   if (splits.every(({ size }) => size <= 1)) return undefined
   const values = [...new Set(splits.flatMap((split) => [...split.keys()]))]
   if (values.some((value) => parseLevel(value) ?? leadingTimestamp(value))) return undefined
@@ -164,15 +168,18 @@ function candidateOf(key: string, groups: readonly Events[], quiet: Events): Can
 /** Adds the values without gossip events that run the same program, judged by the messages they share. */
 function withQuietWriters(
   split: Map<string, LogEvent[]>,
-  quiet: Events,
+  nonGossipEvents: Events,
   key: string,
 ): Map<string, LogEvent[]> {
   split.delete('')
-  const byValue = Map.groupBy(quiet, (event) => markOf(event, key) ?? '')
-  const known = new Set([...split.keys()].flatMap((value) => byValue.get(value) ?? []).map(gistOf))
+  const byValue = Map.groupBy(nonGossipEvents, (event) => markOf(event, key) ?? '')
+  const knownGists = new Set(
+    [...split.keys()].flatMap((value) => byValue.get(value) ?? []).map(gistOf),
+  )
   for (const [value, events] of byValue) {
-    const shared = events.filter((event) => known.has(gistOf(event)))
-    if (value !== '' && shared.length > 0) split.set(value, (split.get(value) ?? []).concat(shared))
+    const matchingEvents = events.filter((event) => knownGists.has(gistOf(event)))
+    if (value !== '' && matchingEvents.length > 0)
+      split.set(value, (split.get(value) ?? []).concat(matchingEvents))
   }
   return split
 }
@@ -191,16 +198,18 @@ function dependenceOf(parts: readonly Events[]): { isShared: boolean; bits: numb
   const total = parts.flat().length
   const uses = parts.flatMap((part) => part.map((event) => ({ part, event })))
   let [isShared, bits] = [false, 0]
-  for (const same of Map.groupBy(uses, ({ event }) => gistOf(event)).values()) {
-    const own = same[0]?.part ?? []
-    if (same.some(({ part }) => part !== own)) isShared = true
-    else if (same[0]?.event.facts.length)
-      bits = Math.max(bits, (same.length - 1) * Math.log2(total / own.length))
+  for (const sameGist of Map.groupBy(uses, ({ event }) => gistOf(event)).values()) {
+    const firstPart = sameGist[0]?.part ?? []
+    if (sameGist.some(({ part }) => part !== firstPart)) isShared = true
+    else if (sameGist[0]?.event.facts.length)
+      bits = Math.max(bits, (sameGist.length - 1) * Math.log2(total / firstPart.length))
   }
-  // Or one value has all the gossip events.
-  const [only, ...others] = parts.filter((part) => part.some(({ facts }) => facts.length > 0))
-  if (only !== undefined && others.length === 0) {
-    const count = only.filter(({ facts }) => facts.length > 0).length
+  // The message also depends on the value if the lines of a single value contain all the gossip events.
+  const [gossipPart, ...otherGossipParts] = parts.filter((part) =>
+    part.some(({ facts }) => facts.length > 0),
+  )
+  if (gossipPart !== undefined && otherGossipParts.length === 0) {
+    const count = gossipPart.filter(({ facts }) => facts.length > 0).length
     bits = Math.max(bits, (count - 1) * Math.log2(parts.length))
   }
   return { isShared, bits }
@@ -220,10 +229,10 @@ function concurrencyOf(parts: readonly Events[]): number {
       [timesS.reduce((a, b) => Math.max(a, b), fromS + 1e-3), -1],
     ]
   })
-  let [open, most] = [0, 0]
+  let [activeCount, maxCount] = [0, 0]
   for (const [, step] of edges.sort((a, b) => a[0] - b[0] || a[1] - b[1])) {
-    open += step
-    most = Math.max(most, open)
+    activeCount += step
+    maxCount = Math.max(maxCount, activeCount)
   }
-  return most
+  return maxCount
 }

@@ -17,12 +17,12 @@ type Groups = ReadonlyMap<string, LogEvent[]>
 export class WriterField {
   /** A decision applies to the rest of the file. */
   #key: string | undefined
-  #batches = 0
-  readonly #mixed = new Set<string>()
+  #batchCount = 0
+  readonly #mixedLabels = new Set<string>()
   readonly #labels = new Map<string, string>()
 
   /** The field or position that names the writer, if one had to be found. */
-  get found(): string | undefined {
+  get inferredField(): string | undefined {
     return this.#key?.replace(/^\d+ /, '')
   }
 
@@ -32,58 +32,60 @@ export class WriterField {
    */
   regroup(groups: Groups, unrelated: readonly LogEvent[]): WriterGroup[] {
     if (this.#key === undefined) {
-      const mixedBefore = this.#mixed.size
+      const mixedBefore = this.#mixedLabels.size
       this.#noteMixed(groups)
       // The format of a file rarely changes, so the search is repeated ever less often.
-      const isDue = Number.isInteger(Math.log2(++this.#batches)) || this.#mixed.size > mixedBefore
-      if (isDue) this.#choose(groups, unrelated)
-      if (this.#key === undefined) return this.#listed(groups)
-      this.#mixed.clear()
+      const isDue =
+        Number.isInteger(Math.log2(++this.#batchCount)) || this.#mixedLabels.size > mixedBefore
+      if (isDue) this.#chooseField(groups, unrelated)
+      if (this.#key === undefined) return this.#toWriterGroups(groups)
+      this.#mixedLabels.clear()
     }
     const names = namesIn([...groups.values()].flat())
     const split = new Map<string, LogEvent[]>()
     for (const [label, events] of groups) {
-      for (const [value, own] of splitBy(events, this.#key)) {
+      for (const [value, writerEvents] of splitBy(events, this.#key)) {
         const isComplete = names.has(value) || (groups.size === 1 && !isGenericName(value))
         const writer = this.#labelOf(label, value, isComplete)
-        split.set(writer, split.get(writer)?.concat(own) ?? own)
+        split.set(writer, split.get(writer)?.concat(writerEvents) ?? writerEvents)
       }
     }
     this.#noteMixed(split)
-    return this.#listed(split)
+    return this.#toWriterGroups(split)
   }
 
   #noteMixed(groups: Groups): void {
     for (const [label, events] of groups) {
-      if (!this.#mixed.has(label) && hasSeveralWriters(events)) this.#mixed.add(label)
+      if (!this.#mixedLabels.has(label) && hasSeveralWriters(events)) this.#mixedLabels.add(label)
     }
   }
 
-  #listed(groups: Groups): WriterGroup[] {
+  #toWriterGroups(groups: Groups): WriterGroup[] {
     return Array.from(groups, ([label, events]) => ({
       label,
       events,
       // A pod is one writer, so its repeated lines were collected twice.
-      isMixed: this.#mixed.has(label) && events[0]?.record.pod !== label,
+      isMixed: this.#mixedLabels.has(label) && events[0]?.record.pod !== label,
     }))
   }
 
-  #choose(groups: Groups, unrelated: readonly LogEvent[]): void {
-    const isMixed = [...groups.keys()].some((label) => this.#mixed.has(label))
+  #chooseField(groups: Groups, unrelated: readonly LogEvent[]): void {
+    const isMixed = [...groups.keys()].some((label) => this.#mixedLabels.has(label))
     const hasPods = [...groups.values()].every(([event]) => event?.record.pod !== undefined)
     if (hasPods && !isMixed) return
     const candidates = candidatesIn([...groups.values()], groups.size === 1 ? unrelated : [])
     this.#key = candidates.find((candidate) => isWriter(candidate, isMixed))?.key
     const isAmbiguous = candidates.some(({ isPlausible }) => isPlausible)
-    if (isAmbiguous && groups.size === 1) for (const label of groups.keys()) this.#mixed.add(label)
+    if (isAmbiguous && groups.size === 1)
+      for (const label of groups.keys()) this.#mixedLabels.add(label)
   }
 
   #labelOf(label: string, value: string, isComplete: boolean): string {
     if (value === '') return label
     const key = `${label}/${value}`
-    const decided = this.#labels.get(key) ?? redact(isComplete ? value : key)
-    this.#labels.set(key, decided)
-    return decided
+    const writerLabel = this.#labels.get(key) ?? redact(isComplete ? value : key)
+    this.#labels.set(key, writerLabel)
+    return writerLabel
   }
 }
 

@@ -12,7 +12,7 @@ type Writer = Identity & { readonly label: string }
 
 export class Writers {
   readonly #label: string
-  readonly #known = new Map<string, Writer>()
+  readonly #earlierWriters = new Map<string, Writer>()
   #current: Writer
 
   constructor(label: string) {
@@ -32,9 +32,9 @@ export class Writers {
   #switchTo({ name, address }: Identity): void {
     const current = this.#current
     if (differ(name, current.name) || differ(address, current.address)) {
-      this.#known.set(`${current.name} ${current.address}`, current)
-      this.#current = this.#known.get(`${name} ${address}`) ?? {
-        label: `${this.#label}#${this.#known.size + 1}`,
+      this.#earlierWriters.set(`${current.name} ${current.address}`, current)
+      this.#current = this.#earlierWriters.get(`${name} ${address}`) ?? {
+        label: `${this.#label}#${this.#earlierWriters.size + 1}`,
         name,
         address,
       }
@@ -57,13 +57,13 @@ export function splitAtStarts(events: readonly LogEvent[]): LogEvent[][] {
   let name = ''
   let isPastBanner = false
   for (const event of events) {
-    const stated = isBanner(event) ? (factOf(event, 'self')?.subject ?? '') : ''
-    if ((isPastBanner && factOf(event, 'started')) || differ(stated, name)) {
+    const statedName = isBanner(event) ? (factOf(event, 'self')?.subject ?? '') : ''
+    if ((isPastBanner && factOf(event, 'started')) || differ(statedName, name)) {
       runs.push([])
       name = ''
       isPastBanner = false
     }
-    name ||= stated
+    name ||= statedName
     isPastBanner ||= event.facts.length > 0 && !isBanner(event)
     runs.at(-1)?.push(event)
   }
@@ -73,9 +73,9 @@ export function splitAtStarts(events: readonly LogEvent[]): LogEvent[][] {
 function markOwnJoin(run: readonly LogEvent[]): void {
   const start = run.find((event) => factOf(event, 'started'))
   if (start === undefined) return
-  const selves = run.filter(isBanner).flatMap((event) => factOf(event, 'self') ?? [])
-  const name = selves.find(({ subject }) => subject !== '')?.subject
-  const rest = run.filter(
+  const selfFacts = run.filter(isBanner).flatMap((event) => factOf(event, 'self') ?? [])
+  const name = selfFacts.find(({ subject }) => subject !== '')?.subject
+  const eventsAfterBanner = run.filter(
     (event) =>
       event.facts.length > 0 &&
       !isBanner(event) &&
@@ -84,8 +84,8 @@ function markOwnJoin(run: readonly LogEvent[]): void {
   )
   const event =
     name === undefined
-      ? firstJoin(rest)
-      : rest.find((next) => factOf(next, 'membership')?.subject === name)
+      ? firstJoin(eventsAfterBanner)
+      : eventsAfterBanner.find((next) => factOf(next, 'membership')?.subject === name)
   const join = event && factOf(event, 'membership')
   if (!event || join?.state !== 'alive' || Math.abs(event.atS - start.atS) > OWN_JOIN_WITHIN_S)
     return
@@ -100,11 +100,12 @@ function firstJoin(events: readonly LogEvent[]): LogEvent | undefined {
 }
 
 export function identityIn(run: readonly LogEvent[]): Identity {
-  const selves = run.flatMap((event) =>
+  const selfFacts = run.flatMap((event) =>
     factOf(event, 'refutation') ? [] : (factOf(event, 'self') ?? []),
   )
-  const name = selves.find(({ subject }) => subject !== '')?.subject.replace(RANDOM_PART, '') ?? ''
-  const address = selves.findLast((self) => self.address)?.address ?? ''
+  const name =
+    selfFacts.find(({ subject }) => subject !== '')?.subject.replace(RANDOM_PART, '') ?? ''
+  const address = selfFacts.findLast((self) => self.address)?.address ?? ''
   // Without a lasting name, only the port separates members on one host.
   return { name, address: name === '' ? address : hostOf(address) }
 }

@@ -28,8 +28,8 @@ export class Endpoints {
 
   /** Registers a gossip address and returns its member. */
   add(address: string): string {
-    const known = this.#members.get(address)
-    if (known !== undefined) return known
+    const knownMember = this.#members.get(address)
+    if (knownMember !== undefined) return knownMember
     const host = hostOf(address)
     this.#byHost.set(host, this.#byHost.get(host) === undefined ? address : null)
     return this.#members.set(address, address)
@@ -53,12 +53,12 @@ export class Endpoints {
   clientOf(connection: Connection): string {
     const { client, server, opened } = connection
     const request = client.decoded?.messages[0]
-    const stated = request?.kind === 'ping' ? request.source : joinerOf(connection)
+    const statedSender = request?.kind === 'ping' ? request.source : joinerOf(connection)
     const host = hostOf(client.address)
     const port = portOf(server.address)
     return (
       client.decoded?.framedBy ??
-      stated?.address ??
+      statedSender?.address ??
       this.#members.get(`${host}:${port}`) ??
       this.#members.get(`${hostOf(opened.inside?.from ?? client.address)}:${port}`) ??
       this.#byHost.get(host) ??

@@ -2,11 +2,11 @@
 import type { Sighting } from '../../readers/packets/packet.ts'
 import type { Observation } from '../model/observation.ts'
 
-type Unplaced<Each> = Each extends unknown ? Omit<Each, 'atS' | 'ref'> : never
-export type Evidence = Unplaced<Observation>
+type WithoutTimeAndReference<Each> = Each extends unknown ? Omit<Each, 'atS' | 'ref'> : never
+export type Evidence = WithoutTimeAndReference<Observation>
 
 /** Takes ownership of `evidence`. */
-export type EvidenceSink = (evidence: Evidence, sighting: Sighting) => void
+export type EvidenceSink = (evidence: Evidence, timing: Sighting) => void
 
-/** Every table of members keeps at least this many of the most recently seen. */
+/** Every table of members keeps at least this many of the most recently seen members. */
 export const MEMBERS_MAX = 8192

@@ -9,30 +9,31 @@ export type Delivery = {
   readonly from: string
   readonly to: string
   readonly decoder: Decoder
+  /** When the packet was sent and arrived, and where it is in the capture. */
   readonly seen: Sighting
 }
 
 type Failure = {
   /** The members that reported it, and whether the report only confirmed a suspicion that others had raised. */
   readonly reporters: Map<string, boolean>
-  /** By address: the reporter from whom that member first learned of it. */
+  /** By address: the reporter from whom that member first learned of the failure. */
   readonly learnedFrom: Map<string, string>
 }
 
 type Member = {
-  /** Its name while the address is unknown. */
+  /** Holds the member's name while its address is unknown. */
   address: string
   status: MemberStatus
   /** -1 while unknown. */
   incarnation: number
   changedNs: number
   seenNs: number
-  /** Set while it is suspect or dead. */
+  /** Set while the member is suspect or dead. */
   failure: Failure | undefined
-  /** The number and time of its last ping. */
+  /** The sequence number and time of the member's last ping. */
   sequence: number
   pingedNs: number
-  /** Until then, failures are gossip about the process before a restart. */
+  /** Until this time, reported failures are stale gossip about the process that ran before a restart. */
   staleUntilNs: number
 }
 
@@ -45,13 +46,13 @@ export class MemberTable {
   readonly #report: EvidenceSink
   readonly #members = new RecentMap<string, Member>(MEMBERS_MAX)
   /** By address: the member that was last declared dead there. */
-  readonly #vacated = new RecentMap<string, Member>(MEMBERS_MAX)
+  readonly #lastDeadByAddress = new RecentMap<string, Member>(MEMBERS_MAX)
 
   constructor(report: EvidenceSink) {
     this.#report = report
   }
 
-  /** By address, the status of the members that were seen or mentioned since then. */
+  /** By address, the status of the members that were seen or mentioned since `sinceNs`. */
   statuses(sinceNs: number): Map<string, MemberStatus> {
     const members = this.#members.entries().map(([, member]) => member)
     const recent = members.filter(({ seenNs }) => seenNs >= sinceNs)
@@ -63,7 +64,7 @@ export class MemberTable {
     return this.#members.get(key)?.address ?? key
   }
 
-  /** How many members have reported its current suspicion or death. */
+  /** How many members have reported this member's current suspicion or death. */
   reporterCount(key: string): number {
     return this.#members.get(key)?.failure?.reporters.size ?? 0
   }
@@ -87,40 +88,40 @@ export class MemberTable {
     return member
   }
 
-  /** Takes the number of a ping that the member sent. A number that does not grow reveals a restart. */
-  countPing(key: string, address: string, sequence: number, seen: Sighting): void {
-    const { sentNs } = seen
+  /** Records the sequence number of a ping that the member sent. A number that does not grow reveals a restart. */
+  countPing(key: string, address: string, sequence: number, timing: Sighting): void {
+    const { sentNs } = timing
     const isSameAddress = this.#members.get(key)?.address === address
     const member = this.see(key, address, sentNs)
     if (sequence <= member.sequence) {
       if (sentNs - member.pingedNs < REORDER_NS) return
-      if (isSameAddress || member.status !== 'alive') this.#restart(key, member, seen)
+      if (isSameAddress || member.status !== 'alive') this.#restart(key, member, timing)
     }
     member.sequence = sequence
     member.pingedNs = sentNs
   }
 
   update(update: Update, delivery: Delivery): void {
-    const { from: sender, decoder, seen } = delivery
+    const { from: sender, decoder, seen: timing } = delivery
     const { status, incarnation } = update
     const subject = update.name ?? update.member
-    const member = this.see(subject, update.member, seen.sentNs)
+    const member = this.see(subject, update.member, timing.sentNs)
     const isFailure = status === 'suspect' || status === 'dead'
-    if (isFailure && seen.sentNs < member.staleUntilNs) return
-    const ageS = (seen.sentNs - member.changedNs) / 1e9
+    if (isFailure && timing.sentNs < member.staleUntilNs) return
+    const ageS = (timing.sentNs - member.changedNs) / 1e9
     if (member.incarnation < 0 || decoder.supersedes(update, member, ageS)) {
       const isRestart =
         status === 'alive' && (incarnation < member.incarnation || this.#isSuccessor(member))
-      if (status === 'dead') this.#vacated.set(member.address, member)
+      if (status === 'dead') this.#lastDeadByAddress.set(member.address, member)
       member.status = status
       member.incarnation = incarnation
-      member.changedNs = seen.sentNs
+      member.changedNs = timing.sentNs
       member.failure = isFailure ? { reporters: new Map(), learnedFrom: new Map() } : undefined
       if (isRestart) member.sequence = 0
       if (!isFailure) {
         this.#report(
           { kind: 'membership', observer: sender, subject, state: status, incarnation, isRestart },
-          seen,
+          timing,
         )
       }
     }
@@ -131,13 +132,13 @@ export class MemberTable {
 
   /** Alertmanager and dskit generate a name at each start, so a restart is a new name at a dead member's address. */
   #isSuccessor({ address, incarnation }: Member): boolean {
-    return incarnation < 0 && this.#vacated.get(address)?.status === 'dead'
+    return incarnation < 0 && this.#lastDeadByAddress.get(address)?.status === 'dead'
   }
 
   #reportFailure(
     { reporters, learnedFrom }: Failure,
     update: Update,
-    { from, to, seen }: Delivery,
+    { from, to, seen: timing }: Delivery,
   ): void {
     if (reporters.size + learnedFrom.size >= MEMBERS_MAX) return
     const { status, incarnation } = update
@@ -148,7 +149,7 @@ export class MemberTable {
       reporters.set(observer, false)
       this.#report(
         { kind: 'membership', observer, subject, state: status, incarnation, isTimeout: true },
-        seen,
+        timing,
       )
       return
     }
@@ -159,19 +160,19 @@ export class MemberTable {
     const wasConfirmation = reporters.get(observer)
     if (wasConfirmation === false || wasConfirmation === isConfirmation) return
     reporters.set(observer, isConfirmation)
-    this.#report({ kind: 'suspicion', observer, subject, incarnation, isConfirmation }, seen)
+    this.#report({ kind: 'suspicion', observer, subject, incarnation, isConfirmation }, timing)
   }
 
-  #restart(subject: string, member: Member, seen: Sighting): void {
+  #restart(subject: string, member: Member, timing: Sighting): void {
     if (member.status !== 'alive') {
       member.status = 'alive'
       member.incarnation = -1
       member.failure = undefined
-      member.staleUntilNs = seen.sentNs + STALE_GOSSIP_NS
+      member.staleUntilNs = timing.sentNs + STALE_GOSSIP_NS
     }
     this.#report(
       { kind: 'membership', observer: member.address, subject, state: 'alive', isRestart: true },
-      seen,
+      timing,
     )
   }
 }

@@ -30,7 +30,7 @@ export class NameTracker {
   }
 
   /** `observer` states that the name is at this address. */
-  mention(observer: string, name: string, address: string, seen: Sighting): Name {
+  mention(observer: string, name: string, address: string, timing: Sighting): Name {
     const entry =
       this.#names.get(name) ??
       this.#names.set(name, {
@@ -39,18 +39,18 @@ export class NameTracker {
         user: undefined,
         previousUser: undefined,
       })
-    if (entry.address !== address || seen.sentNs - entry.reportedNs > REPEAT_NS) {
+    if (entry.address !== address || timing.sentNs - entry.reportedNs > REPEAT_NS) {
       entry.address = address
-      entry.reportedNs = seen.sentNs
-      this.#report({ kind: 'identity', observer, subject: name, address }, seen)
+      entry.reportedNs = timing.sentNs
+      this.#report({ kind: 'identity', observer, subject: name, address }, timing)
     }
     return entry
   }
 
   /** The member at this address uses the name itself. One change of address is a move; alternation is a conflict. */
-  use(name: string, address: string, seen: Sighting): void {
-    const { sentNs } = seen
-    const entry = this.mention(address, name, address, seen)
+  use(name: string, address: string, timing: Sighting): void {
+    const { sentNs } = timing
+    const entry = this.mention(address, name, address, timing)
     const occupant = this.#occupants.get(address)
     if (entry.user !== address) {
       const isRecent = sentNs - (occupant?.lastNs ?? -Infinity) < CONFLICT_NS
@@ -61,7 +61,7 @@ export class NameTracker {
         entry.previousUser === address &&
         isRecent
       ) {
-        this.#conflict(address, name, [address, entry.user], seen)
+        this.#conflict(address, name, [address, entry.user], timing)
       }
       entry.previousUser = entry.user
       entry.user = address
@@ -73,15 +73,19 @@ export class NameTracker {
   /** Compares the two member lists of a state sync. */
   compare(
     server: string,
-    own: readonly MemberState[],
-    offered: readonly MemberState[],
-    seen: Sighting,
+    serverList: readonly MemberState[],
+    clientList: readonly MemberState[],
+    timing: Sighting,
   ): void {
-    const established = new Map(own.map((member) => [member.name, member]))
-    for (const { name, address, status } of offered) {
-      const other = established.get(name)
-      if (status === 'alive' && other?.status === 'alive' && other.address !== address) {
-        this.#conflict(server, name, [other.address, address], seen)
+    const serverEntries = new Map(serverList.map((member) => [member.name, member]))
+    for (const { name, address, status } of clientList) {
+      const serverEntry = serverEntries.get(name)
+      if (
+        status === 'alive' &&
+        serverEntry?.status === 'alive' &&
+        serverEntry.address !== address
+      ) {
+        this.#conflict(server, name, [serverEntry.address, address], timing)
       }
     }
   }
@@ -96,7 +100,7 @@ export class NameTracker {
     }
   }
 
-  #conflict(observer: string, name: string, addresses: string[], seen: Sighting): void {
-    this.#report({ kind: 'name-conflict', observer, subject: name, addresses }, seen)
+  #conflict(observer: string, name: string, addresses: string[], timing: Sighting): void {
+    this.#report({ kind: 'name-conflict', observer, subject: name, addresses }, timing)
   }
 }

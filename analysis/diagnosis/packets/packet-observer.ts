@@ -35,7 +35,7 @@ export class PacketObserver {
   readonly saturation = new Saturation()
   readonly probes: ProbeTracker
   readonly members: MemberTable
-  readonly #synced = new RecentMap<string, true>(MEMBERS_MAX)
+  readonly #syncedMembers = new RecentMap<string, true>(MEMBERS_MAX)
   readonly #decoders: readonly Decoder[]
   readonly #listener: ObserverListener
   readonly #report: EvidenceSink
@@ -59,20 +59,20 @@ export class PacketObserver {
     this.members = new MemberTable(this.#report)
     this.probes = new ProbeTracker({
       onCycle: (ping, closedNs) => listener.onCycle?.(ping, closedNs),
-      onSettled: (ping) => this.#settle(ping),
-      onDirectAck: (ping, ack, isSettled) => this.#directAck(ping, ack, isSettled),
+      onSettled: (ping) => this.#onSettled(ping),
+      onDirectAck: (ping, ack, isSettled) => this.#onDirectAck(ping, ack, isSettled),
     })
     this.#connections = new Connections(decoders, {
-      onMessage: (connection, sender, seen) => this.#streamMessage(connection, sender, seen),
+      onMessage: (connection, sender, timing) => this.#onStreamMessage(connection, sender, timing),
       onEnd: (connection, ageNs) => this.#endConnection(connection, ageNs),
     })
   }
 
-  add(packet: Packet, seen: Sighting): void {
-    this.advance(seen.sentNs, false)
-    if (packet.protocol === 'tcp') this.#connections.add(packet, seen)
-    else if (packet.icmp === undefined) this.#udp(packet, seen)
-    else this.#icmp(packet, seen)
+  add(packet: Packet, timing: Sighting): void {
+    this.advance(timing.sentNs, false)
+    if (packet.protocol === 'tcp') this.#connections.add(packet, timing)
+    else if (packet.icmp === undefined) this.#onUdp(packet, timing)
+    else this.#onIcmp(packet, timing)
   }
 
   /** All packets up to `nowNs` have been added. `isEnd`: the capture stops there. */
@@ -85,28 +85,28 @@ export class PacketObserver {
   /** How many alive members took part in no periodic state sync, which is what tests TCP and large packets. */
   unsyncedMembers(): number {
     return [...this.members.statuses(-Infinity)].filter(
-      ([address, status]) => status === 'alive' && !this.#synced.get(address),
+      ([address, status]) => status === 'alive' && !this.#syncedMembers.get(address),
     ).length
   }
 
-  #icmp({ from, to, icmp }: Packet, seen: Sighting): void {
-    const observer = this.#endpoints.memberAt(from, seen.inside?.from)
-    const subject = this.#endpoints.memberAt(to, seen.inside?.to)
+  #onIcmp({ from, to, icmp }: Packet, timing: Sighting): void {
+    const observer = this.#endpoints.memberAt(from, timing.inside?.from)
+    const subject = this.#endpoints.memberAt(to, timing.inside?.to)
     const isGossip = this.#endpoints.has(observer) && this.#endpoints.has(subject)
     this.counts.add(isGossip ? 'understood' : 'unrelated', 1)
     if (isGossip && icmp === 'port-unreachable')
-      this.#report({ kind: 'port-closed', observer, subject }, seen)
+      this.#report({ kind: 'port-closed', observer, subject }, timing)
   }
 
-  #udp(packet: Packet, seen: Sighting): void {
-    const from = this.#endpoints.memberAt(packet.from, seen.inside?.from)
-    const to = this.#endpoints.memberAt(packet.to, seen.inside?.to)
+  #onUdp(packet: Packet, timing: Sighting): void {
+    const from = this.#endpoints.memberAt(packet.from, timing.inside?.from)
+    const to = this.#endpoints.memberAt(packet.to, timing.inside?.to)
     let datagram: Datagram | undefined
     for (const decoder of this.#decoders) {
       const decoded = decoder.datagram(packet.payload, from, to)
       const isRead = decoded.messages.length > 0 || decoded.problem === undefined
       if (isRead || !datagram)
-        datagram = { from, to, decoded, decoder, sizeBytes: packet.length, seen }
+        datagram = { from, to, decoded, decoder, sizeBytes: packet.length, seen: timing }
       if (isRead) break
     }
     if (datagram === undefined || !this.#isGossip(datagram)) {
@@ -115,13 +115,13 @@ export class PacketObserver {
     }
     const isTruncated = packet.payload.length < packet.length
     this.counts.datagram(datagram.decoded, datagram.decoder, isTruncated)
-    this.saturation.add(datagram.decoded, packet.length, seen.sentNs)
+    this.saturation.add(datagram.decoded, packet.length, timing.sentNs)
     const first = datagram.decoded.messages[0]
     if (first?.kind === 'ping' && first.source !== undefined) {
-      const sender = this.#advertise(packet.from, first.source.address, seen)
+      const sender = this.#advertise(packet.from, first.source.address, timing)
       if (sender !== from) datagram = { ...datagram, from: sender }
     }
-    this.#datagram(datagram, isTruncated)
+    this.#onDatagram(datagram, isTruncated)
   }
 
   /** Any bytes can look like application data or ciphertext, so those count only between gossip ports. */
@@ -137,16 +137,16 @@ export class PacketObserver {
   }
 
   /** Returns the sender's member address. */
-  #advertise(source: string, advertised: string, seen: Sighting): string {
-    if (advertised === seen.inside?.from) return advertised
+  #advertise(source: string, advertised: string, timing: Sighting): string {
+    if (advertised === timing.inside?.from) return advertised
     const member = this.#endpoints.advertise(source, advertised)
     if (source !== advertised)
-      this.#report({ kind: 'advertises', observer: source, subject: advertised }, seen)
+      this.#report({ kind: 'advertises', observer: source, subject: advertised }, timing)
     return member
   }
 
-  #datagram(datagram: Datagram, isTruncated: boolean): void {
-    const { from, to, decoded, seen } = datagram
+  #onDatagram(datagram: Datagram, isTruncated: boolean): void {
+    const { from, to, decoded, seen: timing } = datagram
     const { messages, problem, encryption } = decoded
     if (messages.length > 0 && messages[0]?.kind !== 'ack') {
       this.#endpoints.add(from)
@@ -155,50 +155,50 @@ export class PacketObserver {
     const isReply =
       problem === undefined ? messages[0]?.kind === 'ack' : this.probes.unreadable(from, to)
     if (!isTruncated && (messages.length > 0 || encryption !== undefined)) {
-      this.#rejections.datagram(from, to, decoded, isReply, seen)
+      this.#rejections.datagram(from, to, decoded, isReply, timing)
     }
-    for (const message of messages) this.#message(message, datagram)
+    for (const message of messages) this.#onMessage(message, datagram)
     this.#listener.onDatagram?.(datagram)
   }
 
-  #message(message: Message, datagram: Datagram): void {
-    const { from, to, seen } = datagram
+  #onMessage(message: Message, datagram: Datagram): void {
+    const { from, to, seen: timing } = datagram
     switch (message.kind) {
       case 'ping':
-        this.#ping(message, datagram)
+        this.#onPing(message, datagram)
         break
       case 'ping-req':
-        this.probes.pingRequest(from, to, message.sequence, message.target, seen)
+        this.probes.pingRequest(from, to, message.sequence, message.target, timing)
         break
       case 'ack':
       case 'nack':
-        this.probes.reply(message.kind, from, to, message.sequence, seen)
+        this.probes.reply(message.kind, from, to, message.sequence, timing)
         break
       case 'update':
         if (message.name && message.status === 'alive')
-          this.#names.mention(from, message.name, message.member, seen)
+          this.#names.mention(from, message.name, message.member, timing)
         this.members.update(message, datagram)
     }
   }
 
-  #ping(message: PingMessage, { from, to, decoder, seen }: Datagram): void {
+  #onPing(message: PingMessage, { from, to, decoder, seen: timing }: Datagram): void {
     const { name, source, sequence } = message
-    if (source) this.#names.use(source.name, source.address, seen)
-    if (name) this.#names.mention(from, name, to, seen)
-    this.members.see(name || to, to, seen.sentNs)
-    if (decoder.countsPings) this.members.countPing(source?.name ?? from, from, sequence, seen)
-    else this.members.see(from, from, seen.sentNs)
-    this.probes.ping(from, to, message, seen)
+    if (source) this.#names.use(source.name, source.address, timing)
+    if (name) this.#names.mention(from, name, to, timing)
+    this.members.see(name || to, to, timing.sentNs)
+    if (decoder.countsPings) this.members.countPing(source?.name ?? from, from, sequence, timing)
+    else this.members.see(from, from, timing.sentNs)
+    this.probes.ping(from, to, message, timing)
   }
 
-  #settle(ping: Ping): void {
+  #onSettled(ping: Ping): void {
     const evidence = probeEvidence(ping, this.probes.isOneSided || this.probes.missedPings > 0)
     if (evidence !== undefined) this.#report(evidence, ping.transit)
     this.#names.checkTarget(ping)
     this.#listener.onSettled?.(ping)
   }
 
-  #directAck(ping: Ping, ack: Sighting, isSettled: boolean): void {
+  #onDirectAck(ping: Ping, ack: Sighting, isSettled: boolean): void {
     const { prober: observer, target: subject, transit } = ping
     if (isSettled) {
       this.#report(
@@ -209,43 +209,43 @@ export class PacketObserver {
     this.#listener.onDirectAck?.(ping, ack, isSettled)
   }
 
-  #streamMessage(connection: Connection, sender: Side, seen: Sighting): void {
+  #onStreamMessage(connection: Connection, sender: Side, timing: Sighting): void {
     const { decoded, stream } = sender
     const { decoder } = connection
     if (decoded === undefined || decoder === undefined) return
     const [client, server] = this.#membersOf(connection)
     if (decoded.framedBy !== undefined) {
-      this.#datagram(
-        { from: client, to: server, decoded, decoder, sizeBytes: stream.sent, seen },
+      this.#onDatagram(
+        { from: client, to: server, decoded, decoder, sizeBytes: stream.sent, seen: timing },
         false,
       )
       return
     }
     const [message] = decoded.messages
     const request = connection.client.decoded?.messages[0]
-    if (message?.kind === 'ping') this.probes.tcpPing(client, server, message, seen)
+    if (message?.kind === 'ping') this.probes.tcpPing(client, server, message, timing)
     // The prober closes the connection at its deadline.
     if (message?.kind === 'ack' && request && connection.client.closedNs === undefined) {
-      this.probes.tcpAck(client, message.sequence, seen)
+      this.probes.tcpAck(client, message.sequence, timing)
     }
     if (message?.kind !== 'state-sync') return
     const isReply = sender === connection.server
     const joiner = isReply ? undefined : joinerOf(connection)
-    if (joiner) this.#names.use(joiner.name, joiner.address, seen)
+    if (joiner) this.#names.use(joiner.name, joiner.address, timing)
     if (isReply && request?.kind === 'state-sync')
-      this.#names.compare(server, message.members, request.members, seen)
+      this.#names.compare(server, message.members, request.members, timing)
     const [from, to] = isReply ? [server, client] : [client, server]
-    this.#memberList(message.members, { from, to, decoder, seen })
+    this.#onMemberList(message.members, { from, to, decoder, seen: timing })
   }
 
-  #memberList(members: readonly MemberState[], delivery: Delivery): void {
-    const { from: sender, seen } = delivery
+  #onMemberList(members: readonly MemberState[], delivery: Delivery): void {
+    const { from: sender, seen: timing } = delivery
     for (const { name, address, status, incarnation } of members) {
       if (status !== 'alive') continue
       this.#endpoints.add(address)
-      this.#names.mention(sender, name, address, seen)
+      this.#names.mention(sender, name, address, timing)
       // Unlike gossip, a list can be arbitrarily stale. Only a higher incarnation is certainly newer.
-      if (incarnation <= this.members.see(name, address, seen.sentNs).incarnation) continue
+      if (incarnation <= this.members.see(name, address, timing.sentNs).incarnation) continue
       this.members.update({ kind: 'update', member: address, status, incarnation, name }, delivery)
     }
   }
@@ -267,7 +267,8 @@ export class PacketObserver {
     const { understood, unread } = this.counts.datagrams
     if (outcome === 'ok' ? !isReadable : this.probes.isOneSided || (understood === 0 && unread > 0))
       return
-    if (purpose === 'sync') for (const member of [observer, subject]) this.#synced.set(member, true)
+    if (purpose === 'sync')
+      for (const member of [observer, subject]) this.#syncedMembers.set(member, true)
     this.#report({ kind: 'stream', observer, subject, purpose, outcome }, connection.opened)
   }
 

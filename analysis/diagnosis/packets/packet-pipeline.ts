@@ -28,14 +28,14 @@ export class PacketPipeline implements FrameSink {
   readonly #names: readonly string[]
   readonly #options: PipelineOptions
   readonly #gaps: CoverageWarning[] = []
-  readonly #copies = new Deduplicator((packet, seen) => this.observer.add(packet, seen))
+  readonly #deduplicator = new Deduplicator((packet, timing) => this.observer.add(packet, timing))
 
   /** `names` are those of the captures, by index. */
   constructor(names: readonly string[], options: PipelineOptions) {
     const { decoders, listener, ports } = options
     this.#names = names
     this.#options = options
-    const onEvidence = (evidence: Evidence, seen: Sighting) => this.#observe(evidence, seen)
+    const onEvidence = (evidence: Evidence, timing: Sighting) => this.#observe(evidence, timing)
     this.observer = new PacketObserver(decoders, { ...listener, onEvidence }, ports)
   }
 
@@ -46,7 +46,7 @@ export class PacketPipeline implements FrameSink {
       return
     }
     this.#lastS = Math.max(this.#lastS, atS)
-    if (!this.#copies.add(packet, this.nanosecondsAt(atS), capture, number))
+    if (!this.#deduplicator.add(packet, this.nanosecondsAt(atS), capture, number))
       this.observer.counts.add('duplicate', 1)
   }
 
@@ -57,13 +57,13 @@ export class PacketPipeline implements FrameSink {
 
   /** For a live capture: no more frames from before this time will come. */
   advance(atS: number): void {
-    this.observer.advance(this.#copies.advance(this.nanosecondsAt(atS)), false)
+    this.observer.advance(this.#deduplicator.advance(this.nanosecondsAt(atS)), false)
   }
 
   /** Reports everything that is still held back. */
   flush(): void {
     const lastNs = this.nanosecondsAt(this.#lastS)
-    this.#copies.advance(Infinity)
+    this.#deduplicator.advance(Infinity)
     this.observer.probes.closeAnswered(lastNs)
     this.observer.advance(lastNs, true)
   }
@@ -78,9 +78,9 @@ export class PacketPipeline implements FrameSink {
 
   coverage(captures: readonly NamedSummary[]): SourceCoverage {
     const { counts, probes, saturation } = this.observer
-    const { understood, ...rest } = counts.packets
+    const { understood, ...skippedCounts } = counts.packets
     const skipped: Record<string, number> = {}
-    for (const byReason of [rest, ...captures.map((capture) => capture.skipped)]) {
+    for (const byReason of [skippedCounts, ...captures.map((capture) => capture.skipped)]) {
       for (const [reason, count] of Object.entries(byReason)) {
         if (count > 0) skipped[reason] = (skipped[reason] ?? 0) + count
       }

@@ -22,7 +22,7 @@ type Prober = {
   current: Ping | undefined
   /** Unsettled pings, oldest first. */
   readonly pings: Ping[]
-  /** Ping-reqs that it has received and not yet acted on. */
+  /** Ping-reqs that the member has received as a relay and not yet acted on. */
   readonly requests: RelayAttempt[]
 }
 
@@ -39,9 +39,9 @@ const MISSED_SHARE_MAX = 0.005
 export class ProbeTracker {
   readonly #listener: ProbeListener
   readonly #probers = new RecentMap<string, Prober>(MEMBERS_MAX)
-  readonly #unsettled = new Queue<Ping>()
+  readonly #unsettledPings = new Queue<Ping>()
   /** Settled without an ack. A paused member answers them when it resumes. */
-  readonly #overdue = new RecentMap<string, Ping>(OVERDUE_MAX)
+  readonly #overduePings = new RecentMap<string, Ping>(OVERDUE_MAX)
   #matchedAcks = 0
   #unmatchedAcks = 0
   #missedPings = 0
@@ -60,43 +60,51 @@ export class ProbeTracker {
     return this.#missedPings > MISSED_SHARE_MAX * this.#matchedAcks ? this.#missedPings : 0
   }
 
-  ping(from: string, target: string, { sequence, name }: PingMessage, seen: Sighting): void {
+  ping(from: string, target: string, { sequence, name }: PingMessage, timing: Sighting): void {
     const prober = this.#prober(from)
-    const ping = this.#open(from, target, name, sequence, 'ping', seen)
-    ping.request = takeRequest(prober, target, seen.sentNs)
+    const ping = this.#startPing(from, target, name, sequence, 'ping', timing)
+    ping.request = takeRequest(prober, target, timing.sentNs)
     if (ping.request !== undefined) {
       ping.request.ping = ping
       return
     }
-    this.#closeCycle(prober, seen.sentNs)
+    this.#closeCycle(prober, timing.sentNs)
     ping.cycle = ++prober.cycles
     prober.current = ping
   }
 
-  pingRequest(from: string, relay: string, sequence: number, target: string, seen: Sighting): void {
-    const attempt = { relay, target, transit: seen, ping: undefined, answer: undefined }
+  pingRequest(
+    from: string,
+    relay: string,
+    sequence: number,
+    target: string,
+    timing: Sighting,
+  ): void {
+    const attempt = { relay, target, transit: timing, ping: undefined, answer: undefined }
     const ping =
-      this.#find(from, sequence) ?? this.#open(from, target, undefined, sequence, 'ping-req', seen)
-    ping.fallbackNs ??= seen.sentNs
+      this.#findPing(from, sequence) ??
+      this.#startPing(from, target, undefined, sequence, 'ping-req', timing)
+    ping.fallbackNs ??= timing.sentNs
     pushBounded(ping.relays, attempt)
-    if (seen.arrivesNs !== null) pushBounded(this.#prober(relay).requests, attempt)
+    if (timing.arrivesNs !== null) pushBounded(this.#prober(relay).requests, attempt)
   }
 
-  tcpPing(from: string, target: string, { sequence, name }: PingMessage, seen: Sighting): void {
+  tcpPing(from: string, target: string, { sequence, name }: PingMessage, timing: Sighting): void {
     const ping =
-      this.#find(from, sequence) ?? this.#open(from, target, name, sequence, 'tcp-ping', seen)
-    ping.fallbackNs ??= seen.sentNs
+      this.#findPing(from, sequence) ??
+      this.#startPing(from, target, name, sequence, 'tcp-ping', timing)
+    ping.fallbackNs ??= timing.sentNs
   }
 
-  tcpAck(to: string, sequence: number, seen: Sighting): void {
-    const ping = this.#find(to, sequence)
+  tcpAck(to: string, sequence: number, timing: Sighting): void {
+    const ping = this.#findPing(to, sequence)
     if (ping === undefined) return
     ping.hasTcpAck = true
-    noteAnswer(ping, 'stream', seen)
+    noteAnswer(ping, 'stream', timing)
   }
 
-  reply(kind: 'ack' | 'nack', from: string, to: string, sequence: number, seen: Sighting): void {
-    const ping = this.#find(to, sequence) ?? this.#overdue.get(`${to} ${sequence}`)
+  reply(kind: 'ack' | 'nack', from: string, to: string, sequence: number, timing: Sighting): void {
+    const ping = this.#findPing(to, sequence) ?? this.#overduePings.get(`${to} ${sequence}`)
     if (ping === undefined) {
       this.#unmatchedAcks += 1
       // A lower number may be a late answer to a ping from before the capture.
@@ -104,15 +112,15 @@ export class ProbeTracker {
       return
     }
     const attempt = ping.relays.find(({ relay }) => relay === from)
-    if (attempt !== undefined) attempt.answer ??= { kind, transit: seen }
+    if (attempt !== undefined) attempt.answer ??= { kind, transit: timing }
     if (kind === 'nack') return
     this.#matchedAcks += 1
     // A target behind NAT, or with several interfaces, answers from an address that is not a known member's.
     const isDirect = from === ping.target || (!attempt && this.#probers.get(from) === undefined)
-    noteAnswer(ping, isDirect ? 'target' : 'relay', seen)
+    noteAnswer(ping, isDirect ? 'target' : 'relay', timing)
     if (!isDirect || ping.ack !== undefined) return
-    ping.ack = seen
-    this.#listener.onDirectAck(ping, seen, seen.sentNs - ping.transit.sentNs >= SETTLE_NS)
+    ping.ack = timing
+    this.#listener.onDirectAck(ping, timing, timing.sentNs - ping.transit.sentNs >= SETTLE_NS)
   }
 
   /** Returns whether the datagram may have answered a ping. */
@@ -125,13 +133,17 @@ export class ProbeTracker {
 
   /** At the end of the input, a ping whose ack may still be under way is dropped. */
   advance(nowNs: number, isEnd: boolean): void {
-    for (let ping = this.#unsettled.first; ping !== undefined; ping = this.#unsettled.first) {
+    for (
+      let ping = this.#unsettledPings.first;
+      ping !== undefined;
+      ping = this.#unsettledPings.first
+    ) {
       const isDue = nowNs - ping.transit.sentNs >= SETTLE_NS
-      if (!isDue && !isEnd && this.#unsettled.length < UNSETTLED_MAX) return
-      this.#unsettled.dropFirst()
+      if (!isDue && !isEnd && this.#unsettledPings.length < UNSETTLED_MAX) return
+      this.#unsettledPings.dropFirst()
       const pings = this.#probers.get(ping.prober)?.pings
       if (pings?.[0] === ping) pings.shift()
-      if (ping.ack === undefined) this.#overdue.set(`${ping.prober} ${ping.sequence}`, ping)
+      if (ping.ack === undefined) this.#overduePings.set(`${ping.prober} ${ping.sequence}`, ping)
       const hasFailed = ping.closedNs !== undefined && ping.fallbackNs !== undefined
       if (isDue || hasFailed || ping.answer !== undefined) this.#listener.onSettled(ping)
     }
@@ -157,7 +169,7 @@ export class ProbeTracker {
     this.#listener.onCycle(ping, nowNs)
   }
 
-  #open(
+  #startPing(
     prober: string,
     target: string,
     targetName: string | undefined,
@@ -183,11 +195,11 @@ export class ProbeTracker {
       closedNs: undefined,
     }
     pushBounded(this.#prober(prober).pings, ping)
-    this.#unsettled.push(ping)
+    this.#unsettledPings.push(ping)
     return ping
   }
 
-  #find(address: string, sequence: number): Ping | undefined {
+  #findPing(address: string, sequence: number): Ping | undefined {
     const prober = this.#probers.get(address)
     if (prober?.current?.sequence === sequence) return prober.current
     return prober?.pings.findLast((ping) => ping.sequence === sequence)

@@ -18,7 +18,7 @@ type Mismatch = {
   readonly from: string
   readonly to: string
   readonly sender: Sender
-  readonly seen: Sighting
+  readonly timing: Sighting
 }
 
 /** Time for an ack to show that the receiver accepts the sender after all. */
@@ -38,7 +38,7 @@ export class Rejections {
   }
 
   /** `isReply`: the datagram answers a ping, so the two members understand each other. */
-  datagram(from: string, to: string, decoded: Decoded, isReply: boolean, seen: Sighting): void {
+  datagram(from: string, to: string, decoded: Decoded, isReply: boolean, timing: Sighting): void {
     let sender = this.#senders.get(from)
     if (sender === undefined || difference(sender, decoded) !== undefined) {
       const { label, encryption } = decoded
@@ -51,18 +51,18 @@ export class Rejections {
       receiver.isAccepted = true
     } else if (receiver.encryption !== 'undecryptable' && this.#pending.length < PENDING_MAX) {
       sender.mismatches += 1
-      this.#pending.push({ from, to, sender, seen })
+      this.#pending.push({ from, to, sender, timing })
     }
   }
 
   advance(nowNs: number): void {
     for (let next = this.#pending.first; next !== undefined; next = this.#pending.first) {
-      const { from, to, sender, seen } = next
-      if (nowNs - seen.sentNs < WAIT_NS) return
+      const { from, to, sender, timing } = next
+      if (nowNs - timing.sentNs < WAIT_NS) return
       this.#pending.dropFirst()
       if (sender.isAccepted || sender.mismatches < MISMATCHES_MIN) continue
       const reason = difference(sender, this.#senders.get(to) ?? sender)
-      if (reason) this.#report({ kind: 'rejection', observer: to, subject: from, reason }, seen)
+      if (reason) this.#report({ kind: 'rejection', observer: to, subject: from, reason }, timing)
     }
   }
 
@@ -111,15 +111,15 @@ function streamRejection(
 function incompatibility(members: readonly MemberState[]): Reason | undefined {
   const alive = members.filter(({ status }) => status === 'alive')
   // Consul's WAN pool spans datacenters, and its names end in the datacenter.
-  const local = alive.filter(
+  const lanMembers = alive.filter(
     ({ name, datacenter }) => datacenter && !name.endsWith(`.${datacenter}`),
   )
-  if (new Set(local.map(({ datacenter }) => datacenter)).size > 1) return 'datacenter'
+  if (new Set(lanMembers.map(({ datacenter }) => datacenter)).size > 1) return 'datacenter'
   const versions = alive.map((member) => member.versions).filter(({ length }) => length === 6)
-  const clashes = (at: number): boolean => {
+  const hasVersionClash = (at: number): boolean => {
     const lowest = versions.reduce((most, each) => Math.max(most, each[at] ?? 0), 0)
     const highest = versions.reduce((least, each) => Math.min(least, each[at + 1] ?? 0), 255)
     return versions.map((each) => each[at + 2] ?? 0).some((used) => used < lowest || used > highest)
   }
-  return clashes(0) || clashes(3) ? 'version' : undefined
+  return hasVersionClash(0) || hasVersionClash(3) ? 'version' : undefined
 }

@@ -44,7 +44,7 @@ type Member = {
   readonly address: string
   readonly decoder: Decoder
   readonly views: RecentMap<string, View>
-  /** Updates that it has not yet shown to have read, in order of arrival. */
+  /** Updates that were delivered to the member since it last sent a packet, in order of arrival. */
   readonly inbox: { readonly update: Update; readonly atNs: number }[]
   /** The incarnation that the member last announced. */
   incarnation: number | undefined
@@ -71,10 +71,10 @@ export class ViewTracker {
     const sender = this.#member(from, decoder)
     this.#readInbox(sender, sentNs)
     for (const message of decoded.messages) {
-      if (message.kind === 'ping') this.#pings(sender, to, sentNs)
+      if (message.kind === 'ping') this.#onPingSent(sender, to, sentNs)
       if (message.kind !== 'update' || !isAddress(message.member)) continue
-      if (arrivesNs !== null) this.#receives(this.#member(to, decoder), message, arrivesNs)
-      this.#sends(sender, message, sentNs)
+      if (arrivesNs !== null) this.#onUpdateReceived(this.#member(to, decoder), message, arrivesNs)
+      this.#onUpdateSent(sender, message, sentNs)
     }
   }
 
@@ -92,35 +92,35 @@ export class ViewTracker {
       inbox.shift()
       const { update, atNs } = next
       const isKnown = views.get(update.member) !== undefined
-      const first = this.#firstSent.get(`${update.status} ${update.member}`)
+      const firstSent = this.#firstSent.get(`${update.status} ${update.member}`)
       if (
         this.#learn(member, update, atNs, 'gossip') &&
         isKnown &&
-        first?.incarnation === update.incarnation
+        firstSent?.incarnation === update.incarnation
       ) {
-        this.#listener.onDissemination?.(update.status, Math.max(0, atNs - first.atNs) / 1e9)
+        this.#listener.onDissemination?.(update.status, Math.max(0, atNs - firstSent.atNs) / 1e9)
       }
     }
   }
 
-  #sends(sender: Member, update: Update, atNs: number): void {
+  #onUpdateSent(sender: Member, update: Update, atNs: number): void {
     const { status, incarnation, member, by } = update
     const key = `${status} ${member}`
-    const first = this.#firstSent.get(key)
+    const firstSent = this.#firstSent.get(key)
     if (
-      first === undefined ||
-      sender.decoder.supersedes(update, first, (atNs - first.atNs) / 1e9)
+      firstSent === undefined ||
+      sender.decoder.supersedes(update, firstSent, (atNs - firstSent.atNs) / 1e9)
     ) {
       this.#firstSent.set(key, { status, incarnation, atNs })
     }
-    if (member === sender.address) this.#announcesOwnState(sender, update, atNs)
+    if (member === sender.address) this.#onOwnStateAnnounced(sender, update, atNs)
     // A state sync never makes a member dead, so a death that did not arrive by gossip is the sender's own timeout.
     else if (status === 'dead')
       this.#learn(sender, { ...update, by: sender.address }, atNs, 'suspicion-expired')
     else this.#learn(sender, update, atNs, by === sender.address ? 'probe-failed' : 'exchange')
   }
 
-  #pings(sender: Member, target: string, atNs: number): void {
+  #onPingSent(sender: Member, target: string, atNs: number): void {
     if (sender.views.get(target) !== undefined) return
     const incarnation = this.#firstSent.get(`alive ${target}`)?.incarnation
     if (incarnation === undefined) return
@@ -132,7 +132,7 @@ export class ViewTracker {
     )
   }
 
-  #receives(receiver: Member, update: Update, atNs: number): void {
+  #onUpdateReceived(receiver: Member, update: Update, atNs: number): void {
     const { address, inbox, incarnation = 0 } = receiver
     if (update.member === address) {
       receiver.isSuspected ||= update.status !== 'alive' && update.incarnation >= incarnation
@@ -142,7 +142,7 @@ export class ViewTracker {
     }
   }
 
-  #announcesOwnState(member: Member, { status, incarnation }: Update, atNs: number): void {
+  #onOwnStateAnnounced(member: Member, { status, incarnation }: Update, atNs: number): void {
     if (incarnation > (member.incarnation ?? -1)) {
       if (member.incarnation !== undefined && member.isSuspected)
         this.#listener.onRefutation?.(member.address)

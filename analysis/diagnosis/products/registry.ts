@@ -41,10 +41,11 @@ export function profileOf(
   products: ReadonlySet<Product>,
   writers: readonly string[] = [],
 ): Profile {
-  const named = new Set(writers.map((writer) => productNamedIn(writer)))
+  const namedProducts = new Set(writers.map((writer) => productNamedIn(writer)))
   const matching = PROFILES.filter(
     ({ product, embeds }) =>
-      products.has(product) || (named.has(product) && embeds !== undefined && products.has(embeds)),
+      products.has(product) ||
+      (namedProducts.has(product) && embeds !== undefined && products.has(embeds)),
   )
   const [first = GENERIC, second] = matching
   // Logs of Loki and Mimir together get the advice that holds for both.
@@ -68,9 +69,9 @@ export function isOtherDefaultPort(port: string): boolean {
 
 /** In `loki-mimir-gateway`, the first product names the release, and the last one the chart. */
 export function productNamedIn(name: string): Product | undefined {
-  const found = PROFILES.flatMap(({ product, names }) => {
+  const matches = PROFILES.flatMap(({ product, names }) => {
     const at = names === undefined ? -1 : name.search(names)
     return at < 0 ? [] : [{ product, at }]
   })
-  return found.sort((one, other) => other.at - one.at)[0]?.product
+  return matches.sort((one, other) => other.at - one.at)[0]?.product
 }

@@ -20,14 +20,16 @@ export function countedRejections(
   const [total, datagrams] = [count('stream-wrong-key'), count('wrong-key')]
   if (total + datagrams === 0) return { doubts: [] }
   const byMember = Map.groupBy(changes, ({ member }) => member)
-  const absent = perAgent.flatMap(({ agent: member, exit }) => {
+  const absences = perAgent.flatMap(({ agent: member, exit }) => {
     const span = lastAbsence(byMember.get(member) ?? [], durationS)
     return span === undefined ? [] : { ...span, member, exitS: exit?.atS ?? durationS }
   })
-  const stranded = absent.filter(({ toS, exitS }) => toS >= durationS && exitS >= durationS)
-  const returned = absent.filter(({ toS }) => toS < durationS)
-  const [sender, ...others] = stranded.length > 0 ? stranded : returned
-  if (sender === undefined || others.length > 0 || total < CONNECTIONS_MIN) {
+  const ongoingAbsences = absences.filter(
+    ({ toS, exitS }) => toS >= durationS && exitS >= durationS,
+  )
+  const endedAbsences = absences.filter(({ toS }) => toS < durationS)
+  const [sender, ...otherCandidates] = ongoingAbsences.length > 0 ? ongoingAbsences : endedAbsences
+  if (sender === undefined || otherCandidates.length > 0 || total < CONNECTIONS_MIN) {
     const traffic = `${plural(total, 'connection')} and ${plural(datagrams, 'datagram')}`
     return { doubts: [`${traffic} from unknown senders failed authentication`] }
   }

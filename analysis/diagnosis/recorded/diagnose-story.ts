@@ -12,7 +12,7 @@ const OUTCOMES = {
   'acked-indirect': 'indirect',
   'timed-out': 'failed',
 } as const satisfies Record<ProbeOutcome, string>
-/** A member's own timestamp of a ping and that of its packet differ by less. */
+/** A member's own timestamp for a ping and the timestamp of the captured packet differ by less than this. */
 const SAME_PING_S = 0.05
 
 /** `errors`: observations from the members' logs, on the same clock. */
@@ -48,14 +48,14 @@ export function diagnoseStory(story: Story, errors: readonly Observation[] = [])
 
 /** Warns of members that ran again after leaving, and that no peer saw alive afterwards. */
 function unseenReturns({ changes }: Story): string[] {
-  const [left, running] = [new Set<string>(), new Set<string>()]
+  const [departedMembers, restartedMembers] = [new Set<string>(), new Set<string>()]
   for (const { agent, member, status } of changes) {
-    if (status === 'left') left.add(member)
+    if (status === 'left') departedMembers.add(member)
     if (status !== 'alive') continue
-    if (left.has(agent)) running.add(agent)
-    if (agent !== member && left.delete(member)) running.delete(member)
+    if (departedMembers.has(agent)) restartedMembers.add(agent)
+    if (agent !== member && departedMembers.delete(member)) restartedMembers.delete(member)
   }
-  return [...running].map((member) => `${member} restarted, but no peer saw it rejoin`)
+  return [...restartedMembers].map((member) => `${member} restarted, but no peer saw it rejoin`)
 }
 
 /** Marks both ends of the time in which the member was outside the cluster. */
@@ -69,30 +69,35 @@ function observeRejections({ rejections, label }: Story, observe: ObservationSin
 
 function observeViews({ changes, label, witnesses }: Story, observe: ObservationSink): void {
   const views = new Map<string, Map<string, string>>()
-  const seen = new Set<string>()
+  const reportedUpdates = new Set<string>()
   for (const [index, change] of changes.entries()) {
     const { atS, agent, member, status, why, by } = change
     const incarnation = change.incarnation ?? undefined
     const ref = { source: label, line: witnesses?.has(agent) ? index + 1 : undefined }
     const base = { atS, observer: agent, subject: member, ref }
     const view = views.get(agent) ?? new Map<string, string>()
-    const before = view.get(member)
+    const previousStatus = view.get(member)
     // Only a new process learns of a member that it already knew to be alive.
-    if (why === 'joined' && before === 'alive') {
+    if (why === 'joined' && previousStatus === 'alive') {
       observe({ ...base, kind: 'started', subject: '' })
       view.clear()
-      seen.clear()
+      reportedUpdates.clear()
     }
     views.set(agent, view.set(member, status))
     const observer = by ?? agent
     const update = `${status} ${member} ${incarnation ?? index} ${status === 'suspect' ? observer : ''}`
-    if (status === 'suspect' && !seen.has(update)) {
+    if (status === 'suspect' && !reportedUpdates.has(update)) {
       observe({ ...base, kind: 'suspicion', observer, incarnation })
     }
-    if (status === 'alive' && before === 'suspect' && !seen.has(update) && why === 'refuted') {
+    if (
+      status === 'alive' &&
+      previousStatus === 'suspect' &&
+      !reportedUpdates.has(update) &&
+      why === 'refuted'
+    ) {
       observe({ ...base, kind: 'refutation', of: 'suspect', observer: member, subject: '' })
     }
-    seen.add(update)
+    reportedUpdates.add(update)
     observe({ ...base, kind: 'membership', state: status, incarnation })
   }
 }

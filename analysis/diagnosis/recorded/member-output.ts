@@ -25,14 +25,14 @@ export class MemberOutput {
   constructor(record: RunRecord) {
     this.#record = record
     this.#reader = new LogReader(
-      (observation) => this.#take(observation),
+      (observation) => this.#collect(observation),
       Date.parse(record.startedAt) / 1000,
     )
   }
 
   /** One line of `events.jsonl`. Contract events are in the tables already. */
   push(json: string): void {
-    const { process, line } = json.includes('"line":"') ? parsed(json) : {}
+    const { process, line } = json.includes('"line":"') ? parseLine(json) : {}
     const member = this.#record.perAgent[Number(process)]?.agent
     if (typeof line !== 'string' || member === undefined) return
     const file = this.#files.get(member) ?? this.#reader.open(member, member)
@@ -50,7 +50,7 @@ export class MemberOutput {
       .filter(({ atS }) => atS >= 0 && atS < this.#record.durationS - 1)
   }
 
-  #take(observation: Observation): void {
+  #collect(observation: Observation): void {
     const { kind, subject, atS, ref } = observation
     const isContact =
       ['membership', 'identity', 'stream'].includes(kind) &&
@@ -68,7 +68,7 @@ export class MemberOutput {
 }
 
 /** The last line of an interrupted run may be incomplete. */
-function parsed(json: string): { readonly process?: unknown; readonly line?: unknown } {
+function parseLine(json: string): { readonly process?: unknown; readonly line?: unknown } {
   try {
     return JSON.parse(json)
   } catch {

@@ -49,18 +49,20 @@ export function libraryAdvice(
   wish: Wish,
   { advised: label }: SearchState,
 ): LibraryAdvice {
-  const measured = points.flatMap(({ role, ...point }) =>
+  const measuredPoints = points.flatMap(({ role, ...point }) =>
     role && point.records.length > 0 ? { ...point, ...role } : [],
   )
-  const tried = [...Map.groupBy(measured, (point) => point.label).values()].flatMap((same) => {
-    const at = (stage: Stage) => same.find((point) => point.stage === stage)
-    const point = at('confirmation') ?? at('search')
-    if (point === undefined) return []
-    const judged = judge(point.records, wish)
-    const metrics = metricsOf(point.records, judged, at('idle')?.records ?? [])
-    const isDefault = point.label === DEFAULTS_LABEL
-    return { ...point, isDefault, judged, standing: standingOf(judged), metrics }
-  })
+  const tried = [...Map.groupBy(measuredPoints, (point) => point.label).values()].flatMap(
+    (stagePoints) => {
+      const pointAt = (stage: Stage) => stagePoints.find((point) => point.stage === stage)
+      const point = pointAt('confirmation') ?? pointAt('search')
+      if (point === undefined) return []
+      const judged = judge(point.records, wish)
+      const metrics = metricsOf(point.records, judged, pointAt('idle')?.records ?? [])
+      const isDefault = point.label === DEFAULTS_LABEL
+      return { ...point, isDefault, judged, standing: standingOf(judged), metrics }
+    },
+  )
   return {
     tried,
     defaults: tried.find(({ isDefault }) => isDefault),
@@ -73,7 +75,7 @@ export function libraryAdvice(
 function metricsOf(
   records: readonly RunRecord[],
   { crashes, late, deaths }: Judged,
-  idle: readonly RunRecord[],
+  idleRecords: readonly RunRecord[],
 ): AdviceMetrics {
   const detection = (share: number): number | null => {
     const seconds = detectionQuantile(records, share)
@@ -90,7 +92,7 @@ function metricsOf(
     falseDeaths: deaths?.count ?? null,
     falseDeathsPerDayMax: deaths?.interval[1] ?? null,
     bytesPerSecond: trafficOf(records),
-    idleBytesPerSecond: trafficOf(idle),
+    idleBytesPerSecond: trafficOf(idleRecords),
   }
 }
 

@@ -64,18 +64,18 @@ const NEIGHBOURS = [0.6, 1.5]
 export async function searchSettings(search: LibrarySearch): Promise<Candidate | undefined> {
   const { library, cluster, wish } = search
   const goalMs = wish.withinS * 1000
-  const at = (budgetMs: number, level: number): Candidate =>
+  const candidateAt = (budgetMs: number, level: number): Candidate =>
     candidateOf(library, cluster, tuningFor(cluster, budgetMs, level))
   await search.measure([
     { candidate: undefined, stage: 'search', runs: FIRST_LOOK_RUNS },
-    ...[1, ...NEIGHBOURS].map((share) => screening(at(share * goalMs, 0))),
+    ...[1, ...NEIGHBOURS].map((share) => screening(candidateAt(share * goalMs, 0))),
   ])
   let [budgetMs, level, confirmations] = [goalMs, 0, 0]
-  const tried = new Set<string>()
-  while (tried.size < STEPS_MAX && confirmations < CONFIRMATIONS_MAX) {
-    const candidate = at(budgetMs, level)
-    if (tried.has(candidate.label)) break
-    tried.add(candidate.label)
+  const triedLabels = new Set<string>()
+  while (triedLabels.size < STEPS_MAX && confirmations < CONFIRMATIONS_MAX) {
+    const candidate = candidateAt(budgetMs, level)
+    if (triedLabels.has(candidate.label)) break
+    triedLabels.add(candidate.label)
     let records = await search.measure([screening(candidate)])
     if (faultOf(records, wish) === undefined) {
       confirmations++
@@ -94,15 +94,15 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
       (judge(records, wish).deaths?.count ?? 0) > 0 && !meetsFalseDeathGoal(records, wish)
     const p95S = detectionQuantile(records, 1 - LATE_MAX) ?? Infinity
     const fittingMs = (budgetMs * SHRINK.max * wish.withinS) / p95S
-    const canHarden = level + 1 < LEVELS.length
+    const canRaiseLevel = level + 1 < LEVELS.length
     if (hasFalseDeaths) {
       // Time to spare goes into a longer suspicion timeout.
       budgetMs = Math.min(goalMs, Math.max(budgetMs, fittingMs))
-      if (canHarden) level++
-    } else if (canHarden && hasStragglers(records, candidate, wish)) level++
+      if (canRaiseLevel) level++
+    } else if (canRaiseLevel && hasStragglers(records, candidate, wish)) level++
     else if (candidate.multiplier > MULTIPLIER_MIN) {
       budgetMs = Math.min(SHRINK.max * budgetMs, Math.max(SHRINK.min * budgetMs, fittingMs))
-      while (at(budgetMs, level).label === candidate.label) budgetMs *= SHRINK.max
+      while (candidateAt(budgetMs, level).label === candidate.label) budgetMs *= SHRINK.max
     }
   }
   return undefined
@@ -120,25 +120,26 @@ function screening(candidate: Candidate): Batch {
 }
 
 /**
- * Confirms a candidate in up to three looks. The first can only reject; each later one accepts wrongly at most 2.5 % of
- * the time.
+ * Confirms a candidate in up to three looks (interim analyses). The first look can only reject the candidate; each later
+ * look accepts a bad candidate at most 2.5 % of the time.
  */
 async function confirm(
   candidate: Candidate,
-  screened: readonly RunRecord[],
-  { wish, runs: fixed, measure }: LibrarySearch,
+  screeningRecords: readonly RunRecord[],
+  { wish, runs: requestedRuns, measure }: LibrarySearch,
 ): Promise<readonly RunRecord[]> {
-  const perRun = judge(screened, wish).crashes / screened.length
+  const crashesPerRun = judge(screeningRecords, wish).crashes / screeningRecords.length
   const { min, max } = CONFIRMATION_RUNS
-  const runs = fixed ?? Math.min(max, Math.max(min, Math.ceil(CONFIRMATION_CRASHES / perRun)))
-  const look = (count: number): Promise<readonly RunRecord[]> =>
+  const runs =
+    requestedRuns ?? Math.min(max, Math.max(min, Math.ceil(CONFIRMATION_CRASHES / crashesPerRun)))
+  const measureRuns = (count: number): Promise<readonly RunRecord[]> =>
     measure([{ candidate, stage: 'confirmation', runs: count }])
-  const first = await look(Math.min(FIRST_LOOK_RUNS, runs))
+  const first = await measureRuns(Math.min(FIRST_LOOK_RUNS, runs))
   if (faultOf(first, wish) !== undefined) return first
-  const second = await look(runs)
+  const second = await measureRuns(runs)
   const judged = judge(second, wish)
-  const isOpen = standingOf(judged) === 'open' && meetsGoalOnAverage(judged, wish)
-  return isOpen && fixed === undefined ? await look(2 * runs) : second
+  const isPromising = standingOf(judged) === 'open' && meetsGoalOnAverage(judged, wish)
+  return isPromising && requestedRuns === undefined ? await measureRuns(2 * runs) : second
 }
 
 /** Whether the candidate lacks only evidence. No other candidate would do better with the same number of runs. */
@@ -159,6 +160,8 @@ function hasStragglers(
   { withinS }: Wish,
 ): boolean {
   const marginS = (5 * probeIntervalMs) / 1000
-  const [median = Infinity, slowest = 0] = [0.5, 1].map((at) => detectionQuantile(records, at))
+  const [median = Infinity, slowest = 0] = [0.5, 1].map((share) =>
+    detectionQuantile(records, share),
+  )
   return median < withinS && slowest > withinS + marginS
 }

@@ -54,7 +54,7 @@ const DEFAULT = { probeIntervalMs: 1000, multiplier: 4, level: 0 } as const
 
 type Values = Readonly<Record<'probeMs' | 'gossipMs' | 'suspicionMs' | 'redundancy', number>> &
   Pick<Tuning, 'multiplier'>
-type Written = Pick<Candidate, 'settings' | 'configurations'>
+type FormattedSettings = Pick<Candidate, 'settings' | 'configurations'>
 
 const LIBRARIES = {
   /** Probe cycles per run, which keeps a run to a few seconds of CPU time. */
@@ -100,12 +100,14 @@ export function candidateOf(
  */
 export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number): Tuning {
   // An indirect probe takes two round trips.
-  const usable = PROBE_INTERVALS_MS.filter((ms, index) => index === 0 || ms >= 4 * cluster.delayMs)
-  const tunings = usable.map((probeIntervalMs) => {
+  const usableIntervalsMs = PROBE_INTERVALS_MS.filter(
+    (ms, index) => index === 0 || ms >= 4 * cluster.delayMs,
+  )
+  const tunings = usableIntervalsMs.map((probeIntervalMs) => {
     const spreadMs = GOSSIP_ROUNDS * (gossipIntervalMs(probeIntervalMs) + cluster.delayMs)
-    const leftMs = budgetMs - INTERVALS_TO_SUSPICION * probeIntervalMs - spreadMs
-    const fitting = Math.floor(leftMs / (probeIntervalMs * scaleOf(cluster)))
-    const multiplier = Math.min(MULTIPLIER_MAX, Math.max(MULTIPLIER_MIN, fitting))
+    const remainingMs = budgetMs - INTERVALS_TO_SUSPICION * probeIntervalMs - spreadMs
+    const fittingMultiplier = Math.floor(remainingMs / (probeIntervalMs * scaleOf(cluster)))
+    const multiplier = Math.min(MULTIPLIER_MAX, Math.max(MULTIPLIER_MIN, fittingMultiplier))
     return { probeIntervalMs, multiplier, level }
   })
   const { multiplierMin } = LEVELS[level] ?? LEVELS[0]
@@ -123,9 +125,9 @@ export function runDurationMs(
   { probeIntervalMs, multiplier }: Tuning = DEFAULT,
 ): number {
   const perCrash = multiplier * scaleOf(cluster) + INTERVALS_PER_CRASH
-  const affordable = LIBRARIES[library].probesPerRun / cluster.members
+  const affordableIntervals = LIBRARIES[library].probesPerRun / cluster.members
   const { min, max } = CRASHES_PER_RUN
-  const intervals = Math.max(min * perCrash, Math.min(max * perCrash, affordable))
+  const intervals = Math.max(min * perCrash, Math.min(max * perCrash, affordableIntervals))
   return Math.ceil((intervals * probeIntervalMs) / 1000) * 1000
 }
 
@@ -139,7 +141,12 @@ function gossipIntervalMs(probeIntervalMs: number): number {
 }
 
 /** Uses only fields that Consul's `gossip_lan` also has, so that the Go and HCL forms are equivalent. */
-function memberlistSettings({ probeMs, gossipMs, multiplier, redundancy }: Values): Written {
+function memberlistSettings({
+  probeMs,
+  gossipMs,
+  multiplier,
+  redundancy,
+}: Values): FormattedSettings {
   const fields = [
     ['ProbeInterval', 'probe_interval', { ms: probeMs }],
     ['ProbeTimeout', 'probe_timeout', { ms: probeMs / 2 }],
@@ -148,21 +155,23 @@ function memberlistSettings({ probeMs, gossipMs, multiplier, redundancy }: Value
     ['GossipInterval', 'gossip_interval', { ms: gossipMs }],
     ['GossipNodes', 'gossip_nodes', Math.max(3, 1 + redundancy)],
   ] as const
-  const written = (value: number | { ms: number }, time: (ms: number) => string): string =>
+  const formatValue = (value: number | { ms: number }, time: (ms: number) => string): string =>
     typeof value === 'number' ? String(value) : time(value.ms)
   const go = (ms: number): string =>
     ms % 1000 === 0 ? `${ms / 1000} * time.Second` : `${ms} * time.Millisecond`
   const hcl = (ms: number): string => `"${duration(ms)}"`
   return {
-    settings: Object.fromEntries(fields.map(([name, , value]) => [name, written(value, duration)])),
+    settings: Object.fromEntries(
+      fields.map(([name, , value]) => [name, formatValue(value, duration)]),
+    ),
     configurations: {
       memberlist: [
         'config := memberlist.DefaultLANConfig()',
-        ...fields.map(([name, , value]) => `config.${name} = ${written(value, go)}`),
+        ...fields.map(([name, , value]) => `config.${name} = ${formatValue(value, go)}`),
       ],
       Consul: [
         'gossip_lan {',
-        ...fields.map(([, name, value]) => `  ${name.padEnd(15)} = ${written(value, hcl)}`),
+        ...fields.map(([, name, value]) => `  ${name.padEnd(15)} = ${formatValue(value, hcl)}`),
         '}',
       ],
     },
@@ -177,10 +186,13 @@ const TRANSMISSIONS_MAX = 255
  * foca has no state sync, so a member that misses an update must wait for its own probe. Its default number of
  * transmissions lets that happen too often for a 95 % goal.
  */
-function focaSettings(values: Values, { members, loss }: ClusterShape): Written {
+function focaSettings(values: Values, { members, loss }: ClusterShape): FormattedSettings {
   const { probeMs, gossipMs, suspicionMs, redundancy } = values
-  const needed = (Math.log(members) + TRANSMISSIONS_MARGIN) / (1 - loss)
-  const transmissions = Math.min(TRANSMISSIONS_MAX, Math.ceil((needed * (1 + redundancy)) / 2))
+  const neededTransmissions = (Math.log(members) + TRANSMISSIONS_MARGIN) / (1 - loss)
+  const transmissions = Math.min(
+    TRANSMISSIONS_MAX,
+    Math.ceil((neededTransmissions * (1 + redundancy)) / 2),
+  )
   const relays = 3 * redundancy
   const time = (ms: number): string => `Duration::from_millis(${ms})`
   return {

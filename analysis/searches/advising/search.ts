@@ -27,24 +27,25 @@ export function nextTrial<T extends Candidate>(
   wish: Wish,
   runs: number,
 ): { readonly candidate: T; readonly runs: number } | undefined {
-  const hopeless = new Set<string>()
+  const rejectedFamilies = new Set<string>()
   for (const candidate of candidates) {
-    if (hopeless.has(candidate.family)) continue
+    if (rejectedFamilies.has(candidate.family)) continue
     const records = recordsOf(candidate)
     if (records.length === 0) return { candidate, runs: Math.min(FIRST_LOOK_RUNS, runs) }
     const judged = judge(records, wish)
     const standing = standingOf(judged)
     const isRejected = standing === 'slow' || standing === 'wrong'
-    const enough = Math.min(runsToTell(wish, hoursOf(records) / records.length), runs)
-    if (!isRejected && records.length < enough) {
-      return { candidate, runs: Math.min(LOOK_GROWTH * records.length, enough) }
+    const requiredRuns = Math.min(runsToTell(wish, hoursOf(records) / records.length), runs)
+    if (!isRejected && records.length < requiredRuns) {
+      return { candidate, runs: Math.min(LOOK_GROWTH * records.length, requiredRuns) }
     }
     if (standing === 'open' && records.length < runs && meetsGoalOnAverage(judged, wish)) {
       return { candidate, runs }
     }
     if (isAdvised(standing)) return undefined
     const mayMeetFalseDeathGoal = isRejected || judged.deaths?.count === 0
-    if (judged.isSeldomWrong === 'no' || !mayMeetFalseDeathGoal) hopeless.add(candidate.family)
+    if (judged.isSeldomWrong === 'no' || !mayMeetFalseDeathGoal)
+      rejectedFamilies.add(candidate.family)
   }
   return undefined
 }

@@ -76,8 +76,8 @@ export function runsToTell(
   { deathsPerDay }: Pick<Wish, 'deathsPerDay'>,
   hoursEach: number,
 ): number {
-  const unseen = estimateRate([{ events: 0, hours: 1 }])
-  const hours = ((unseen?.interval[1] ?? 0) * DAY_HOURS) / deathsPerDay
+  const rateWithoutEvents = estimateRate([{ events: 0, hours: 1 }])
+  const hours = ((rateWithoutEvents?.interval[1] ?? 0) * DAY_HOURS) / deathsPerDay
   return Math.floor(hours / hoursEach) + 1
 }
 

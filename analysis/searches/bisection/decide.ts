@@ -32,10 +32,10 @@ export type Decision = {
 }
 
 /** The block count at each interim analysis. It doubles after each inconclusive result. */
-export function lookSchedule(first: number, most: number): number[] {
+export function lookSchedule(first: number, maxBlocks: number): number[] {
   const looks: number[] = []
-  for (let blocks = first; blocks < most; blocks *= 2) looks.push(blocks)
-  return [...looks, most]
+  for (let blocks = first; blocks < maxBlocks; blocks *= 2) looks.push(blocks)
+  return [...looks, maxBlocks]
 }
 
 /**
@@ -45,9 +45,9 @@ export function lookSchedule(first: number, most: number): number[] {
  */
 export function planLooks(commits: number, schedule: readonly number[]): Look[] {
   const tests = 2 + Math.ceil(Math.log2(Math.max(1, commits)))
-  const all = schedule.reduce((sum, blocks) => sum + blocks, 0)
+  const totalBlocks = schedule.reduce((sum, blocks) => sum + blocks, 0)
   return schedule.map((blocks) => {
-    const share = blocks / all
+    const share = blocks / totalBlocks
     return { blocks, share, level: (BISECTION_ALPHA / tests) * share }
   })
 }
@@ -61,7 +61,7 @@ export function decideEnds(differences: readonly number[], margin: number, look:
   const distance = Math.abs(estimate)
   const [low, high] = interval
   const nearest = Math.min(Math.abs(low), Math.abs(high))
-  const confidence = (room: number) => Math.max(0, 1 - 2 * errorOf(room))
+  const confidence = (clearance: number) => Math.max(0, 1 - 2 * errorOf(clearance))
   if (low * high > 0 && distance >= margin && nearest > distance / 2) {
     return { verdict: 'moved', estimate, interval, confidence: confidence(distance / 2) }
   }
@@ -103,10 +103,10 @@ function spreadOf(differences: readonly number[], { level, share }: Look): Sprea
   const degrees = differences.length - 1
   const estimate = mean([...differences])
   const error = sampleStandardDeviation([...differences]) / Math.sqrt(differences.length)
-  const half = error === 0 ? 0 : studentTQuantile(1 - 2 * level, degrees) * error
+  const halfWidth = error === 0 ? 0 : studentTQuantile(1 - 2 * level, degrees) * error
   return {
     estimate,
-    interval: [estimate - half, estimate + half],
+    interval: [estimate - halfWidth, estimate + halfWidth],
     errorOf: (distance) =>
       error === 0 ? 0 : Math.min(1, (1 - studentTWithin(distance / error, degrees)) / 2 / share),
   }

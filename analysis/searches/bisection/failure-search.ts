@@ -18,17 +18,17 @@ export function soughtFailure(steps: readonly BisectionStep[]): FailureCount | u
 /** `counts` are those of GOOD and the commit. A commit that fails in another way than BAD cannot be judged. */
 export function decideByFailures(
   counts: FailureCounts,
-  sought: FailureCount,
+  targetFailure: FailureCount,
   isLastLook: boolean,
 ): Pick<BisectionStep, 'verdict' | 'confidence'> {
   const { base, candidate } = counts
   if (blamedSide(counts) === 'candidate') {
-    return failureName(candidate) === failureName(sought)
+    return failureName(candidate) === failureName(targetFailure)
       ? { verdict: 'bad', confidence: 1 - fisherP(candidate, base) }
       : { verdict: 'skipped', confidence: null }
   }
-  const p = fisherP(sought, candidate)
-  const isRare = candidate.failed / candidate.runs < sought.failed / sought.runs / 2
+  const p = fisherP(targetFailure, candidate)
+  const isRare = candidate.failed / candidate.runs < targetFailure.failed / targetFailure.runs / 2
   return p <= ALPHA && isRare && (isLastLook || !isSuspected(counts))
     ? { verdict: 'good', confidence: 1 - p }
     : { verdict: 'undecided', confidence: null }

@@ -16,17 +16,17 @@ export type Standing = {
   readonly stepsLeft: number
 }
 
-/** `last` is the position of BAD. `known` holds the results for the commits in between. */
-export function standing(last: number, known: ReadonlyMap<number, Position>): Standing {
-  const decided = (wanted: Position) =>
-    [...known].filter(([, position]) => position === wanted).map(([index]) => index)
-  const bad = Math.min(last, ...decided('bad'))
+/** `last` is the position of BAD. `verdicts` holds the results for the commits in between. */
+export function standing(last: number, verdicts: ReadonlyMap<number, Position>): Standing {
+  const indexesWith = (verdict: Position) =>
+    [...verdicts].filter(([, position]) => position === verdict).map(([index]) => index)
+  const bad = Math.min(last, ...indexesWith('bad'))
   // A good commit after a bad one comes from a later change. The search is for the first change, so it is ignored.
-  const good = Math.max(0, ...decided('good').filter((index) => index < bad))
-  const open: number[] = []
-  for (let index = good + 1; index < bad; index++) if (!known.has(index)) open.push(index)
+  const good = Math.max(0, ...indexesWith('good').filter((index) => index < bad))
+  const untested: number[] = []
+  for (let index = good + 1; index < bad; index++) if (!verdicts.has(index)) untested.push(index)
   const middle = (good + bad) / 2
-  const next = open.reduce<number | undefined>(
+  const next = untested.reduce<number | undefined>(
     (best, index) =>
       best === undefined || Math.abs(index - middle) < Math.abs(best - middle) ? index : best,
     undefined,
@@ -35,6 +35,6 @@ export function standing(last: number, known: ReadonlyMap<number, Position>): St
     good,
     bad,
     next,
-    stepsLeft: open.length === 0 ? 0 : Math.ceil(Math.log2(open.length + 1)),
+    stepsLeft: untested.length === 0 ? 0 : Math.ceil(Math.log2(untested.length + 1)),
   }
 }

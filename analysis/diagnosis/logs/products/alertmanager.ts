@@ -13,8 +13,8 @@ import {
   type MessageTable,
   membership,
   noAdvertiseAddress,
-  own,
   seedsIn,
+  selfEvent,
   undecodableState,
 } from './message-table.ts'
 
@@ -27,7 +27,7 @@ export const alertmanager: MessageTable = {
   logger: / cluster (?:cluster|delegate)\.go/,
   gossipLogger: / cluster (?:cluster|delegate|channel|tls_\w+)\.go| cluster$/,
   rows: [
-    [/Starting Alertmanager(?:$|")/, own('started')],
+    [/Starting Alertmanager(?:$|")/, selfEvent('started')],
     [
       /^Notify(Join|Leave)/,
       ([event], { field }) =>
@@ -50,7 +50,7 @@ export const alertmanager: MessageTable = {
     ],
     [
       /deduce an advertise address|advertises itself on an unroutable|will be unreachable in the cluster|provide --cluster\.advertise/,
-      own('unroutable'),
+      selfEvent('unroutable'),
     ],
     [
       /^(?:refresh|reconnect)\b|^(?:failure|success) (?:refresh|reconnect)/,
@@ -58,7 +58,7 @@ export const alertmanager: MessageTable = {
         const subject = message.field('addr')
         if (subject === '') return undefined
         if (message.field('err')) return joinFailures(groups, message)
-        // It joins a seed by name only after the lookup has failed.
+        // Alertmanager joins a seed by name only after the lookup has failed.
         const failure = /^[\w.-]*[a-z][\w.-]*:\d+$/i.test(subject) ? 'unresolved' : 'failed'
         const outcome = message.field('result') === 'failure' ? failure : 'ok'
         return { kind: 'stream', purpose: 'join', outcome, subject }
@@ -76,7 +76,7 @@ export const alertmanager: MessageTable = {
         return { kind: 'overload', isIdle: excess <= IDLE_EXCESS_MAX || undefined, subject: '' }
       },
     ],
-    [/oversized gossip channel full/, own('overload')],
+    [/oversized gossip channel full/, selfEvent('overload')],
     [
       /^error reading from connection/,
       (_, { text }) =>
@@ -99,6 +99,6 @@ export const alertmanager: MessageTable = {
     [/^failed to send reliable: /, (_, { text }) => streamFailure('sync', remoteOf(text), text)],
     [/^failed to join cluster/, joinFailures],
     [/^joined cluster$/, joined],
-    [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, own('stopping')],
+    [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, selfEvent('stopping')],
   ],
 }

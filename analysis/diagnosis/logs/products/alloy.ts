@@ -4,22 +4,22 @@ import { bindFailure, joinFailures } from './go-errors.ts'
 import {
   FOUND_NO_PEERS,
   harmless,
+  type MessageParser,
   type MessageTable,
   noAdvertiseAddress,
-  own,
-  type Reading,
   seedsIn,
+  selfEvent,
   undecodableState,
 } from './message-table.ts'
 
 /** A long list is cut short, with an ellipsis. */
-const peersChanged: Reading = (_, { field }) => {
+const peersChanged: MessageParser = (_, { field }) => {
   const names = (field('peers') || field('new_peers')).split(',').filter((name) => name !== '')
   const size = Number(field('peers_count')) || names.length
-  const listed = { kind: 'cluster-size', size, subject: '' } as const
+  const sizeFact = { kind: 'cluster-size', size, subject: '' } as const
   return areSeparateInstallations(names)
-    ? [listed, { kind: 'foreign-state', reason: 'instance', subject: '' }]
-    : listed
+    ? [sizeFact, { kind: 'foreign-state', reason: 'instance', subject: '' }]
+    : sizeFact
 }
 
 export const alloy: MessageTable = {
@@ -27,7 +27,7 @@ export const alloy: MessageTable = {
   hint: /cluster node|peers|join address|service\W{1,3}cluster|SRV.{0,2} records|failed to listen on/,
   field: ['service', 'cluster'],
   rows: [
-    [/^could not find advertise address using network interfaces/, own('unroutable')],
+    [/^could not find advertise address using network interfaces/, selfEvent('unroutable')],
     [
       /^starting cluster node/,
       (_, { field }) => [
@@ -35,7 +35,7 @@ export const alloy: MessageTable = {
         {
           kind: 'self',
           subject: '',
-          // Without clustering, it advertises its loopback HTTP address.
+          // Without clustering, Alloy advertises its loopback HTTP address.
           address:
             field('peers') === '' && field('advertise_addr').startsWith('127.')
               ? undefined
@@ -49,7 +49,7 @@ export const alloy: MessageTable = {
       /^minimum cluster size requirements are not met|^deadline passed, marking cluster as ready/,
       (_, { field }) => ({ ...FOUND_NO_PEERS, size: Number(field('peers_count')) || 1 }),
     ],
-    // Its HTTP server carries the gossip.
+    // Alloy's HTTP server carries the gossip.
     [
       /failed to listen on \S+:(\d+)/,
       (groups, message) =>
@@ -80,7 +80,7 @@ export const alloy: MessageTable = {
     ],
     [
       /^failed to (?:change state to Terminating|gracefully stop node|broadcast leave message)/,
-      own('stopping'),
+      selfEvent('stopping'),
     ],
     [
       /^(?:rejoining|discovered) peers|^failed to wait for rate limiter on peers update|^failed to register (?:minimum )?cluster/,

@@ -4,18 +4,18 @@ import {
   FOUND_NO_PEERS,
   invalidKey,
   joined,
+  type MessageParser,
   type MessageTable,
   membership,
   noAdvertiseAddress,
-  own,
-  type Reading,
   seedsIn,
+  selfEvent,
 } from './message-table.ts'
 
 /** The RPC ports of Consul and Nomad. Other programs use the same Raft library without gossip. */
 const RAFT_ADDRESS = /(?:[\d.]{7,15}|\[[\da-f:]{2,45}\]):(?:8300|4647)\b/
 
-const raftPeer: Reading = (_, { text, field }) => {
+const raftPeer: MessageParser = (_, { text, field }) => {
   const [address] = RAFT_ADDRESS.exec(`${field('peer')} ${field('fallback')} ${text}`) ?? []
   if (address === undefined) return undefined
   const peer = { kind: 'raft-peer', subject: hostOf(address) } as const
@@ -28,7 +28,7 @@ export const consul: MessageTable = {
   hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
-    [/Starting Consul agent(?! RPC)/, own('started')],
+    [/Starting Consul agent(?! RPC)/, selfEvent('started')],
     [/^Datacenter: ['"]?([\w-]+)/, ([datacenter]) => ({ kind: 'self', subject: '', datacenter })],
     [
       /^Cluster Addr: (\S+) \(LAN: (\d+)(?:, WAN: (\d+))?/,
@@ -84,7 +84,7 @@ export const consul: MessageTable = {
       () => ({ kind: 'foreign-state', reason: 'bootstrap', subject: '' }),
     ],
     [/No cluster leader/, () => ({ kind: 'leaderless', subject: '' })],
-    [/^(?:server|client) starting leave/, own('stopping')],
+    [/^(?:server|client) starting leave/, selfEvent('stopping')],
     // memberlist's types of a compressed, an encrypted and a labelled stream. Nomad logs this too.
     [
       /unrecognized RPC byte(?:: (\d+))?/,

@@ -71,14 +71,14 @@ export const docker: MessageTable = {
       /Error (?:decoding (?:gossip|bulk sync|\w+ event)|unmarshalling push pull) message|(?:decode|zero byte) remote network state/,
       undecodableState,
     ],
-    // The last two: a message of a member arrived before its join or after its leave.
+    // The last two patterns mean that a member's message arrived before its join or after its leave.
     [
       /rejoinClusterBootstrap unable to find|is unknown to memberlist|not found in the node lists/,
       harmless,
     ],
   ],
   sharedRows: [
-    // A manager that is demoted logs the first one too.
+    // A manager that is only demoted also logs "Manager shut down".
     [
       /^Manager shut down$|^Processing signal '(?:terminated|interrupt)'$/,
       () => ({ kind: 'stopping', mayContinue: true, subject: '' }),

@@ -11,11 +11,11 @@ import {
   FOUND_NO_PEERS,
   harmless,
   joined,
+  type MessageParser,
   type MessageTable,
   noAdvertiseAddress,
-  own,
-  type Reading,
   seedsIn,
+  selfEvent,
   undecodableState,
 } from './message-table.ts'
 
@@ -27,7 +27,7 @@ function byteOf(type: string): string {
   return /^\D$/.test(type) ? `${type.charCodeAt(0)}` : type
 }
 
-const unknownType: Reading = (_, { field, text }) => {
+const unknownType: MessageParser = (_, { field, text }) => {
   const [type, subject] = [byteOf(field('msgtype')), hostOf(field('remote'))]
   // The first byte of a TLS handshake.
   const isTls = type === '22'
@@ -56,7 +56,7 @@ export const dskit: MessageTable = {
     ],
     [
       /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher|high latency beacon|^value too long/,
-      own('overload'),
+      selfEvent('overload'),
     ],
     [
       /^FinalAdvertiseAddr/,
@@ -106,12 +106,12 @@ export const dskit: MessageTable = {
     ],
   ],
   sharedRows: [
-    [/^leaving memberlist cluster/, own('stopping')],
+    [/^leaving memberlist cluster/, selfEvent('stopping')],
     [
       /^(?:Loki|Tempo|Cortex|Application) started$/,
       () => ({ kind: 'self', subject: '', isReady: true }),
     ],
-    [/^using link-local address/, own('unroutable')],
+    [/^using link-local address/, selfEvent('unroutable')],
     // Alloy quotes this error, and starts anyway.
     [
       /^(?!could not find advertise).*[Nn]o (?:useable )?address found for (?:interfaces )?\[/,

@@ -81,23 +81,24 @@ export function streamFailure(
   error: string,
 ): Fact | undefined {
   const reason = rejectionReason(error)
-  const proxied = proxyFailure(purpose, subject, error)
-  if (proxied) return proxied
+  const proxyFact = proxyFailure(purpose, subject, error)
+  if (proxyFact) return proxyFact
   if (purpose === 'join') {
     const problem = reason === 'http' ? 'not-gossip' : seedProblem(error)
     if (problem) return { kind: 'bad-seed', reason: problem, seed: subject, subject: '' }
   }
   // A state sync is refused as a whole for one incompatible member in it.
-  const outdated = reason === 'version' && /Node '([^']+)'/.exec(error)?.[1]
-  if (outdated)
-    return { kind: 'rejection', reason: 'version', subject: outdated, isOutbound: false }
+  const incompatibleMember = reason === 'version' && /Node '([^']+)'/.exec(error)?.[1]
+  if (incompatibleMember)
+    return { kind: 'rejection', reason: 'version', subject: incompatibleMember, isOutbound: false }
   if (reason && purpose === 'inbound' && PLAINTEXT.test(error))
     return { kind: 'rejection', reason, subject, isOutbound: false, isPlaintext: true }
   if (reason) return { kind: 'rejection', reason, subject, isOutbound: purpose !== 'inbound' }
-  const twin = /Member '([^']+)' has conflicting node ID/.exec(error)?.[1]
-  if (twin) return { kind: 'name-conflict', subject: twin, addresses: [] }
-  const namesake = /name conflict with (\S+:\d+)/.exec(error)?.[1]
-  if (namesake) return { kind: 'name-conflict', subject: '', addresses: [namesake] }
+  const duplicateName = /Member '([^']+)' has conflicting node ID/.exec(error)?.[1]
+  if (duplicateName) return { kind: 'name-conflict', subject: duplicateName, addresses: [] }
+  const conflictingAddress = /name conflict with (\S+:\d+)/.exec(error)?.[1]
+  if (conflictingAddress)
+    return { kind: 'name-conflict', subject: '', addresses: [conflictingAddress] }
   if (/larger than limit|exceeds limit|too many open files/.test(error))
     return { kind: 'overload', subject: '' }
   if (
@@ -166,9 +167,9 @@ export function joinFailures(_groups: unknown, { text, field }: Message): Fact[]
   const seeds = [...text.matchAll(SEED_FAILURE)].filter(
     ([, , seed]) => !/^(?:cluster|members|memberlist|peers)$/.test(seed ?? ''),
   )
-  const failures = seeds.map(([whole, , seed = '', error = '']) =>
+  const failures = seeds.map(([fullMatch, , seed = '', error = '']) =>
     // The socket in a DNS error is that of the name server.
-    streamFailure('join', (!/lookup /.test(error) && remoteOf(error)) || seed, whole),
+    streamFailure('join', (!/lookup /.test(error) && remoteOf(error)) || seed, fullMatch),
   )
   const seed = seedProblem(text) ? field('addrs') || field('addr') : ''
   if (seeds.length === 0) {

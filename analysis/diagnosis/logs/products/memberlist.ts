@@ -15,10 +15,10 @@ import {
   type Fact,
   harmless,
   invalidKey,
+  type MessageParser,
   type MessageTable,
   noAdvertiseAddress,
-  own,
-  type Reading,
+  selfEvent,
 } from './message-table.ts'
 
 /** Message types that are really the first byte of something else. */
@@ -31,14 +31,14 @@ const FOREIGN_TYPES: Readonly<Record<string, 'tls' | 'label' | 'http'>> = {
 /** Defaults that other protocols do not share. */
 const GOSSIP_PORTS: readonly string[] = ['7946', '8301', '8302', '4648']
 
-const inbound: Reading = (_, { text }) =>
+const inbound: MessageParser = (_, { text }) =>
   streamFailure('inbound', hostOf(senderOf(text) || remoteOf(text)), text)
 
-const sendFailure: Reading = ([target], { text }) => {
+const sendFailure: MessageParser = ([target], { text }) => {
   const subject = remoteOf(text) || target || senderOf(text)
   if (/use of closed network connection|transport is shut/.test(text)) return []
-  const proxied = proxyFailure('packet', subject, text)
-  if (proxied !== undefined) return proxied
+  const proxyFact = proxyFailure('packet', subject, text)
+  if (proxyFact !== undefined) return proxyFact
   // Some transports carry packets over TCP, where an error is about the peer.
   if (/\btcp\b|tls: |x509: |\bEOF\b|\bhttp[s2]?:|rpc error|context deadline/.test(text))
     return streamFailure('packet', subject, text)
@@ -156,7 +156,10 @@ export const memberlist: MessageTable = {
       /^failed to (?:join|resolve) \S{0,300}: /i,
       (groups, message) => (message.isGossipLogger ? joinFailures(groups, message) : undefined),
     ],
-    [/handler queue full|Too many pending push\/pull|Remote node state size/, own('overload')],
+    [
+      /handler queue full|Too many pending push\/pull|Remote node state size/,
+      selfEvent('overload'),
+    ],
     [
       /Decrypt packet failed/,
       (_, { text }) => ({ kind: 'rejection', reason: 'key', subject: senderOf(text) }),
@@ -176,7 +179,7 @@ export const memberlist: MessageTable = {
     ],
     // The error of a join, as a command prints it.
     [
-      /received invalid msgType \(\d+\), expected pushPullMsg|^Reading remote state failed: /,
+      /received invalid msgType \(\d+\), expected pushPullMsg|^MessageParser remote state failed: /,
       (_, { text }) =>
         streamFailure(
           'join',
@@ -214,7 +217,7 @@ export const memberlist: MessageTable = {
       /[Ff]ailed to get (?:final )?advertise address|[Nn]o private IP address found/,
       noAdvertiseAddress,
     ],
-    [/(?:Error accepting TCP|Error reading UDP).{0,200}too many open files/, own('overload')],
+    [/(?:Error accepting TCP|Error reading UDP).{0,200}too many open files/, selfEvent('overload')],
     [
       /(?:Error accepting TCP|Error reading UDP).{0,200}use of closed|(?:Stream|TCP) connection from|public address without encryption|not in the node map|Failed to shutdown transport|[Ff]ailed to resize UDP buffer/,
       harmless,

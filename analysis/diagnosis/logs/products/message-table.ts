@@ -17,12 +17,12 @@ export type Message = {
 }
 
 /** Returns undefined to leave the message to later rows. A group that did not match is empty. */
-export type Reading = (
+export type MessageParser = (
   groups: readonly [string, string, string],
   message: Message,
 ) => Fact | readonly Fact[] | undefined
 
-export type Row = readonly [pattern: RegExp, read: Reading]
+export type Row = readonly [pattern: RegExp, parse: MessageParser]
 
 export type MessageTable = {
   readonly product: Product
@@ -41,12 +41,12 @@ export type MessageTable = {
 }
 
 /** A known message that is not evidence of a fault. */
-export const harmless: Reading = () => []
+export const harmless: MessageParser = () => []
 
 const JOIN_COUNTS = ['joined_nodes', 'reached_nodes', 'number_of_nodes', 'peers']
 
 /** Reads a completed join. Some programs report one even if it reached no member. */
-export const joined: Reading = (_, { field }) => {
+export const joined: MessageParser = (_, { field }) => {
   const count = JOIN_COUNTS.map(field).find((one) => one !== '')
   if (count === '0') return []
   const join = { kind: 'stream', purpose: 'join', outcome: 'ok', subject: '' } as const
@@ -54,18 +54,18 @@ export const joined: Reading = (_, { field }) => {
 }
 
 /** A message about the observer itself. */
-export function own(kind: 'started' | 'stopping' | 'overload' | 'unroutable'): Reading {
+export function selfEvent(kind: 'started' | 'stopping' | 'overload' | 'unroutable'): MessageParser {
   return () => ({ kind, subject: '' })
 }
 
 /** The observer did not start, because it has no address to advertise. */
-export const noAdvertiseAddress: Reading = () => ({
+export const noAdvertiseAddress: MessageParser = () => ({
   kind: 'unroutable',
   isFatal: true,
   subject: '',
 })
 
-export const invalidKey: Reading = () => ({
+export const invalidKey: MessageParser = () => ({
   kind: 'rejection',
   reason: 'key',
   isInvalid: true,
@@ -81,7 +81,7 @@ export const FOUND_NO_PEERS = {
 } as const
 
 /** memberlist accepted a message, and the program cannot decode its content. */
-export const undecodableState: Reading = () => ({
+export const undecodableState: MessageParser = () => ({
   kind: 'foreign-state',
   reason: 'format',
   subject: '',

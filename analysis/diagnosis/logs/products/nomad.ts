@@ -1,12 +1,12 @@
 /** Nomad's own messages. Only its servers gossip, through Serf. */
-import { joined, type MessageTable, noAdvertiseAddress, own } from './message-table.ts'
+import { joined, type MessageTable, noAdvertiseAddress, selfEvent } from './message-table.ts'
 
 export const nomad: MessageTable = {
   product: 'nomad',
   hint: /Starting Nomad|retry join|advertise to localhost/,
   logger: /\bnomad\b/,
   rows: [
-    [/Starting Nomad agent/, own('started')],
+    [/Starting Nomad agent/, selfEvent('started')],
     [
       /Failed to (?:resolve|parse) Serf advertise address|Defaulting advertise to localhost is unsafe/,
       noAdvertiseAddress,

@@ -1,7 +1,7 @@
 /** Errors of dskit's hash ring. Any request can report them, so they appear inside all kinds of messages. */
 import { productNamedIn } from '../../products/registry.ts'
 import { hostOf } from './go-errors.ts'
-import { type Fact, harmless, type MessageTable, type Reading } from './message-table.ts'
+import { type Fact, harmless, type MessageParser, type MessageTable } from './message-table.ts'
 
 const INSTANCES_MAX = 20
 
@@ -17,14 +17,14 @@ const unhealthy = (address: string): Fact => ({
   subject: hostOf(address),
 })
 
-const tooFew: Reading = (_, { text }) => {
-  const listed = /unhealthy instances: ([\w.:[\],-]+)/.exec(text)?.[1]?.split(',') ?? []
+const tooFewReplicas: MessageParser = (_, { text }) => {
+  const listedInstances = /unhealthy instances: ([\w.:[\],-]+)/.exec(text)?.[1]?.split(',') ?? []
   // Older versions do not list the instances. A ring without any instance has a different error. A quorum above 2 is
   // rarely configured, but those versions raise it for each instance that is not active.
-  if (listed.length === 0 && /could only find 0|at least [3-9] live/.test(text))
+  if (listedInstances.length === 0 && /could only find 0|at least [3-9] live/.test(text))
     return unhealthy('')
-  if (listed.length === 0) return { kind: 'ring', reason: 'few-replicas', subject: '' }
-  return listed.filter(Boolean).slice(0, INSTANCES_MAX).map(unhealthy)
+  if (listedInstances.length === 0) return { kind: 'ring', reason: 'few-replicas', subject: '' }
+  return listedInstances.filter(Boolean).slice(0, INSTANCES_MAX).map(unhealthy)
 }
 
 export const ring: MessageTable = {
@@ -60,7 +60,7 @@ export const ring: MessageTable = {
       /(?:localhost|127\.0\.0\.1):8500\/v1\/kv\/(?:collectors|rulers|alertmanagers|\w{0,20}ring)\b.{0,300}(?:refused|cannot assign)/,
       () => ({ kind: 'ring', reason: 'store', subject: '' }),
     ],
-    [/(?:live|healthy) (?:replicas?|ingesters) required/, tooFew],
+    [/(?:live|healthy) (?:replicas?|ingesters) required/, tooFewReplicas],
     [
       /too many (?:unhealthy instances in the ring|failed ingesters)|(?:instance|ingester)\(s\) with a problem in the ring/,
       () => unhealthy(''),

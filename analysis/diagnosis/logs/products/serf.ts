@@ -3,17 +3,17 @@ import { joinFailures, standardAddress } from './go-errors.ts'
 import {
   harmless,
   joined,
+  type MessageParser,
   type MessageTable,
   membership,
-  own,
-  type Reading,
   seedsIn,
+  selfEvent,
   undecodableState,
 } from './message-table.ts'
 
 const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } as const
 
-const memberEvent: Reading = ([event, name, address], { text }) => {
+const memberEvent: MessageParser = ([event, name, address], { text }) => {
   const fact = membership(STATES[event as keyof typeof STATES], name, address)
   if (fact === undefined || !text.includes('Leave (forced)')) return fact
   // Serf logs a forced leave only for a member that it considers failed.
@@ -72,17 +72,17 @@ export const serf: MessageTable = {
       ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list) }),
     ],
     [/Re-joined to previously known node/, joined],
-    [/Starting Serf agent\.|Serf agent starting/, own('started')],
+    [/Starting Serf agent\.|Serf agent starting/, selfEvent('started')],
     [
       /Shutdown without a Leave|requesting (?:graceful leave from Serf|serf shutdown)/,
-      own('stopping'),
+      selfEvent('stopping'),
     ],
     [
       /^Bind addr: ['"]?([^'"\s]+)/,
       ([bindAddress]) => ({ kind: 'self', subject: '', bindAddress }),
     ],
     [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
-    // The first is also logged by a new member, whose snapshot is empty.
+    // The failure to re-join known nodes is also logged by a new member, whose snapshot is empty.
     [
       /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
       harmless,
@@ -95,6 +95,6 @@ export const serf: MessageTable = {
       /^error joining: |^[Jj]oin (?:\w+ )?failed|maximum retry join|max join.{0,5} retry exhausted/,
       joinFailures,
     ],
-    [/Gracefully shutting down agent/, own('stopping')],
+    [/Gracefully shutting down agent/, selfEvent('stopping')],
   ],
 }
