@@ -13,7 +13,7 @@ import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../stat
 import { blockWeights } from './block-weights.ts'
 import { rttSourceConflict } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
-import { levelOf, rulerOf, type ScaleTransform } from './scale.ts'
+import { meanOnScale, type ScaleTransform, scaleTransformOf } from './scale.ts'
 
 /** The default two-sided significance level. */
 export const ALPHA = 0.05
@@ -42,7 +42,7 @@ export function effectOf(
   const read = reader(quantity, options)
   const bases = valuesOf(base.runs, read)
   const candidates = valuesOf(candidate.runs, read)
-  const transform = rulerOf(quantity, bases, candidates, options.margin)
+  const transform = scaleTransformOf(quantity, bases, candidates, options.margin)
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
   const blocks = isPaired ? blocksOf(base, candidate, read, transform) : []
@@ -66,8 +66,8 @@ export function effectOf(
     base: spreadOf(bases),
     candidate: spreadOf(candidates),
     levels: {
-      base: levelOf(before, transform, weights),
-      candidate: levelOf(after, transform, weights),
+      base: meanOnScale(before, transform, weights),
+      candidate: meanOnScale(after, transform, weights),
     },
     effect:
       hasNoEvents && effect !== undefined

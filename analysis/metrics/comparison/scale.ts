@@ -23,7 +23,7 @@ export type ScaleTransform = {
 }
 
 /** On the ratio scale, a margin m means the factors 1 + m and 1 ÷ (1 + m), so that base and candidate are symmetric. */
-export function rulerOf(
+export function scaleTransformOf(
   quantity: Pick<Quantity, 'marginAbsolute'>,
   base: readonly number[],
   candidate: readonly number[],
@@ -48,7 +48,7 @@ export function rulerOf(
  * The mean of scaled values in the metric's unit, which is the geometric mean on the ratio scale. Null if there are
  * none.
  */
-export function levelOf(
+export function meanOnScale(
   scaled: readonly number[],
   { fromScale }: ScaleTransform,
   weights?: readonly number[],

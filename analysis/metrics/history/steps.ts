@@ -11,7 +11,7 @@ import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
 import { seriesNoise, strayValues } from '../../statistics/outliers.ts'
 import { methodWarnings } from '../comparison/measurement-methods.ts'
-import { levelOf, rulerOf, type ScaleTransform } from '../comparison/scale.ts'
+import { meanOnScale, type ScaleTransform, scaleTransformOf } from '../comparison/scale.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 
@@ -41,7 +41,7 @@ export function findSteps(
   const count = considered.length
   if (count < POINTS_MIN) return { considered: count, strays: [], steps: [] }
   const values = considered.map(({ value }) => value)
-  const transform = rulerOf(quantity, values, [], MARGIN)
+  const transform = scaleTransformOf(quantity, values, [], MARGIN)
   const scaled = values.map(transform.toScale)
   const strays = new Set(strayValues(scaled))
   const inliers = considered.filter((_, position) => !strays.has(position))
@@ -80,8 +80,8 @@ function stepOf(
   return {
     from,
     to,
-    before: levelOf(onScale(before), transform) ?? 0,
-    after: levelOf(onScale(after), transform) ?? 0,
+    before: meanOnScale(onScale(before), transform) ?? 0,
+    after: meanOnScale(onScale(after), transform) ?? 0,
     scale: transform.scale,
     change: transform.toChange(difference),
     interval:

@@ -1,7 +1,7 @@
 /** Compares the RTT segments of both sides, to show in which of them a change occurred. */
 
 import { ABSENT, formatDuration } from '../../formatting/format.ts'
-import { levelOf, rulerOf } from '../../metrics/comparison/scale.ts'
+import { meanOnScale, scaleTransformOf } from '../../metrics/comparison/scale.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES } from '../../metrics/latency/segments.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
@@ -15,11 +15,11 @@ export function segmentChanges(
   const changes = SEGMENT_NAMES.map((name) => {
     const [before, after] = [p50sOf(base, name), p50sOf(candidate, name)]
     // Segments are averaged on the same scale as the RTT, or their changes would not be consistent with the RTT's.
-    const ruler = rulerOf({ marginAbsolute: null }, before, after, 0)
+    const ruler = scaleTransformOf({ marginAbsolute: null }, before, after, 0)
     return {
       label: SEGMENT_LABELS[name],
-      baseS: levelOf(before.map(ruler.toScale), ruler),
-      candidateS: levelOf(after.map(ruler.toScale), ruler),
+      baseS: meanOnScale(before.map(ruler.toScale), ruler),
+      candidateS: meanOnScale(after.map(ruler.toScale), ruler),
     }
   })
   const hasBothSides = changes.some(

@@ -10,7 +10,7 @@ import {
   compareSides,
   countsForVerdict,
 } from '../../../../analysis/metrics/comparison/compare-sides.ts'
-import { levelOf, rulerOf } from '../../../../analysis/metrics/comparison/scale.ts'
+import { meanOnScale, scaleTransformOf } from '../../../../analysis/metrics/comparison/scale.ts'
 
 const OPTIONS = { margin: 0.05, primary: [], normalizeBy: 'none', design: 'interleaved', seed: 1 }
 const side = (id: string, values: (number | null)[], more = {}) => ({
@@ -73,7 +73,7 @@ test('a value is normalized only by a positive baseline RTT, and only for a know
 
 test('a value that is not positive makes the margin a share of the median of the base', () => {
   const ruler = (base: number[], candidate: number[]) =>
-    rulerOf({ marginAbsolute: null }, base, candidate, 0.25)
+    scaleTransformOf({ marginAbsolute: null }, base, candidate, 0.25)
   assert.deepEqual(
     [ruler([0.5], [1]), ruler([8], [0]), ruler([-8], [1]), ruler([], [0])].map(
       ({ scale, marginOnScale }) => [scale, marginOnScale],
@@ -85,7 +85,7 @@ test('a value that is not positive makes the margin a share of the median of the
       ['difference', 0],
     ],
   )
-  assert.equal(levelOf([], ruler([1], [1])), null)
+  assert.equal(meanOnScale([], ruler([1], [1])), null)
 })
 
 test('an open bounded metric counts only if its whole interval is worse and its change reaches the margin', () => {
