@@ -1,4 +1,5 @@
 /** Programs, scripts and stored data of each release, against the built package. */
+
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { existsSync, globSync, readFileSync } from 'node:fs'
@@ -6,6 +7,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { explain } from '../../harness/index.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { missingFrom, RELEASES, readSnapshot, releasedFile, unpackStored } from './releases.ts'
 import { keyPaths } from './surface.ts'
@@ -26,6 +28,10 @@ function metricNames(path: string): string[] {
   return [...new Set(readFileSync(path, 'utf8').match(/(?<="name":")swim\.[\w.]+/g))]
 }
 
+/** These only read stored data. */
+const READS =
+  /^(?:runs|history|report|visualize|explain|compare|field --from|analyze-trace|\S+ diff)\b/
+
 for (const release of RELEASES) {
   describe(`users of ${release}`, () => {
     let folder: Awaited<ReturnType<typeof temporaryFolder>>
@@ -34,7 +40,14 @@ for (const release of RELEASES) {
       JSON.parse(
         (await execute(process.execPath, args, { cwd: folder.path, maxBuffer: 2 ** 26 })).stdout,
       )
-    const swimbench = (line: string) => node(CLI, ...line.split(' '), '--json')
+    // Starting the package costs more than most commands, so only the latest release starts it for every one.
+    const swimbench = async (line: string) => {
+      const args = [...line.split(' '), '--json']
+      if (release === RELEASES.at(-1) || !READS.test(line)) return await node(CLI, ...args)
+      const { code, stdout, stderr } = await cliInProcess(args, { cwd: folder.path })
+      assert.equal(code, 0, stderr)
+      return JSON.parse(stdout)
+    }
 
     before(async () => {
       folder = await temporaryFolder()

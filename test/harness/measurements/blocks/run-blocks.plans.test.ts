@@ -132,11 +132,11 @@ test('errors end a measurement after two blocks in a row, and only those of the 
   assert.match(await ending(/warm-up-base/), /cannot be measured: no port/)
 })
 
-test('missing RTTs are pointed out once, unless the runs are parallel or have crashes', async () => {
-  const hints = async (changes: object) => {
+test('missing RTTs are pointed out once, unless one side has them or the runs are parallel or have crashes', async () => {
+  const hints = async (changes: object, side = '') => {
     await using out = await temporaryFolder()
     const { notes } = await run(pairingIn(out.path, 2), ({ name }) =>
-      name.includes('base') ? changes : {},
+      name.includes(side) ? changes : {},
     )
     return notes.filter((text) => /no RTTs/.test(text)).length
   }
@@ -149,6 +149,7 @@ test('missing RTTs are pointed out once, unless the runs are parallel or have cr
     [await hints({ rtt: null }), await hints({}), await hints(crashed), await hints(parallel)],
     [1, 0, 0, 0],
   )
+  assert.equal(await hints({ rtt: null }, 'base'), 0)
 })
 
 test('both sides of a block share its seed and network, and only a sized duet probes out of step', () => {
