@@ -11,8 +11,12 @@ import { addresses, effectsOf, update } from '../../support/protocol-steps.ts'
 /** A started agent that already knows B and C. Its first probe cycle is due at 500 ms. */
 function agent(options = {}, settings = {}) {
   const swim = new Swim({
-    ...{ self: SELF, seeds: [B], roster: new Roster([SELF, B, C]), random: () => 0.5 },
-    ...{ updateSizeBytes: ({ metadata = '' }) => 16 + metadata.length, ...options },
+    self: SELF,
+    seeds: [B],
+    roster: new Roster([SELF, B, C]),
+    random: () => 0.5,
+    updateSizeBytes: ({ metadata = '' }) => 16 + metadata.length,
+    ...options,
     config: configFrom('default', { gossipIntervalMs: 0, ...settings }),
   })
   const started = swim.handle({ kind: 'start' }, 0)

@@ -8,7 +8,11 @@ import {
 } from '../../../analysis/metrics/member-exits.ts'
 
 const exit = (members: string, more = {}) => ({
-  ...{ members: [...members], code: null, signal: null, afterS: null, lastLines: [] },
+  members: [...members],
+  code: null,
+  signal: null,
+  afterS: null,
+  lastLines: [],
   ...more,
 })
 

@@ -14,8 +14,14 @@ import {
 const EXITS = [{ members: ['a'], code: 2, signal: null, afterS: null, lastLines: ['panic'] }]
 const run = (changes = {}) =>
   ({
-    ...{ id: 'run', outcome: 'complete', convergenceS: 1, config: { nodes: 4 } },
-    ...{ exits: [], faults: [], warnings: [], falsePositives: { deaths: 0 } },
+    id: 'run',
+    outcome: 'complete',
+    convergenceS: 1,
+    config: { nodes: 4 },
+    exits: [],
+    faults: [],
+    warnings: [],
+    falsePositives: { deaths: 0 },
     ...changes,
   }) as never
 const warned = (...codes: string[]) => ({

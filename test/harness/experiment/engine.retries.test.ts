@@ -30,13 +30,17 @@ async function run(
 ) {
   const results: TrialResult[] = []
   const trial = (name: string): Trial => ({
-    ...{ name, label: name, options: shortRun(folder, options) },
+    name,
+    label: name,
+    options: shortRun(folder, options),
     ...(name[0] !== 'x' && { arm: name.charAt(0) }),
   })
   await runPlan(
     {
       groups: groups.map((group) => group.split(' ').map(trial)),
-      ...{ resultsDir: join(folder, 'results'), tracesDir: join(folder, 'traces'), reuses: true },
+      resultsDir: join(folder, 'results'),
+      tracesDir: join(folder, 'traces'),
+      reuses: true,
       finished(group) {
         results.push(...group)
         return {}

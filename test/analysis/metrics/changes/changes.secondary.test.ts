@@ -10,8 +10,15 @@ function metric(
 ) {
   const changes = times(count, (at) => change + (at % 2 ? spread : -spread))
   return {
-    ...{ metric: 'cpu.perAgent', role: 'exploratory', scale: 'difference', better: 'lower' },
-    ...{ margin: 10, change, verdict: 'inconclusive', baseLevel: 0, candidateLevel: change },
+    metric: 'cpu.perAgent',
+    role: 'exploratory',
+    scale: 'difference',
+    better: 'lower',
+    margin: 10,
+    change,
+    verdict: 'inconclusive',
+    baseLevel: 0,
+    candidateLevel: change,
     blocks: changes.map((change) => ({ change })),
     base: { values: changes.map(() => 0) },
     candidate: { values: changes },

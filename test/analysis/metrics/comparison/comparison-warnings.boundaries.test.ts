@@ -9,7 +9,10 @@ const RECORDED = { design: 'recorded' }
 const side = (count: number, of: (block: number) => object = () => ({})) => ({
   label: 'side',
   runs: times(count, (block) => ({
-    ...{ id: `r${block}`, block, startedAt: null, bareRttP50S: 1 },
+    id: `r${block}`,
+    block,
+    startedAt: null,
+    bareRttP50S: 1,
     values: { 'rtt.p50': 1 + (block % 3) / 100 },
     ...of(block),
   })),

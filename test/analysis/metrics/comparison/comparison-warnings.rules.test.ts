@@ -5,19 +5,31 @@ import { comparisonWarnings } from '../../../../analysis/metrics/comparison/comp
 const side = (count: number, of: (block: number) => object = () => ({})) => ({
   label: 'side',
   runs: Array.from({ length: count }, (_, block) => ({
-    ...{ id: `r${block}`, block, startedAt: `${block}`, bareRttP50S: 1, values: {} },
+    id: `r${block}`,
+    block,
+    startedAt: `${block}`,
+    bareRttP50S: 1,
+    values: {},
     ...of(block),
   })),
 })
 const metric = (more = {}) => ({
-  ...{ metric: 'a', title: 'A', role: 'primary', scale: 'ratio', blocks: [] },
-  ...{ base: { runs: 8 }, candidate: { runs: 8 }, ...more },
+  metric: 'a',
+  title: 'A',
+  role: 'primary',
+  scale: 'ratio',
+  blocks: [],
+  base: { runs: 8 },
+  candidate: { runs: 8 },
+  ...more,
 })
 
 /** The message and advice of one warning, or an empty string. */
 function warning(code: string, { base = side(8), metrics = [metric()], ...options } = {}) {
   const found = comparisonWarnings({
-    ...{ base, candidate: base, metrics },
+    base,
+    candidate: base,
+    metrics,
     options: { margin: 0.05, primary: [], normalizeBy: 'none', design: 'interleaved', ...options },
   } as never).find((one) => one.code === code)
   return found === undefined ? '' : `${found.message}. ${found.advice}`

@@ -113,7 +113,10 @@ test('the worst verdict is a regression, then inconclusive, then an improvement'
   const side = (value: (pair: number[], block: number) => number) => ({
     label: 'side',
     runs: times(8, (block) => ({
-      ...{ id: `${block}`, block, startedAt: null, bareRttP50S: null },
+      id: `${block}`,
+      block,
+      startedAt: null,
+      bareRttP50S: null,
       values: Object.fromEntries(
         Object.entries(factors).map(([id, pair]) => [id, value(pair, block)]),
       ),

@@ -6,14 +6,12 @@ import {
 } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
 
 const RECORD = {
-  ...{
-    world: 'local',
-    rtt: {},
-    bareRtt: {},
-    witnessed: null,
-    cpu: { perAgent: 1 },
-    probes: { ackedIndirect: 0 },
-  },
+  world: 'local',
+  rtt: {},
+  bareRtt: {},
+  witnessed: null,
+  cpu: { perAgent: 1 },
+  probes: { ackedIndirect: 0 },
   implementation: { name: 'swimbench', transport: 'dgram' },
 }
 const methods = (measuredUnder: object, changes = {}) =>

@@ -8,9 +8,19 @@ import {
 } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
 
 const metric = (title: string, verdict: string, more = {}) => ({
-  ...{ title, metric: title, verdict, role: 'primary', better: 'lower', scale: 'ratio' },
-  ...{ unit: 'seconds', margin: 0.05, change: 0.02, interval: [-0.1, 0.1] },
-  ...{ reason: `why ${title}`, blocksToDecide: null, ...more },
+  title,
+  metric: title,
+  verdict,
+  role: 'primary',
+  better: 'lower',
+  scale: 'ratio',
+  unit: 'seconds',
+  margin: 0.05,
+  change: 0.02,
+  interval: [-0.1, 0.1],
+  reason: `why ${title}`,
+  blocksToDecide: null,
+  ...more,
 })
 const open = (title: string, blocksToDecide: number | null, more = {}) =>
   metric(title, 'inconclusive', { blocksToDecide, ...more })

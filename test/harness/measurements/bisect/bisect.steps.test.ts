@@ -32,7 +32,9 @@ async function bisected(script: Script, more: object) {
   const input = { out: folder.path, start: adapter(folder.path), serial: true, explain: false }
   const result = await bisect({
     ...(await bisectRequestFrom({ ...input, seed: 1 })),
-    ...{ good: shas[0], bad: shas[1], repositoryFolder: join(folder.path, 'repository') },
+    good: shas[0],
+    bad: shas[1],
+    repositoryFolder: join(folder.path, 'repository'),
     ...context,
     ...more,
   })

@@ -10,7 +10,10 @@ import { tinyRuns } from '../../../support/tiny-repository.ts'
 const RUN_OPTIONS = tinyRuns('.', { warmupMs: 1000 })
 const revision = { name: 'main', commit: { sha: 'a' } }
 const set = (changes = {}, options = {}) => ({
-  ...{ id: 'stored', planned: 10, base: revision, candidate: revision },
+  id: 'stored',
+  planned: 10,
+  base: revision,
+  candidate: revision,
   options: storedOptions({ ...RUN_OPTIONS, ...options }),
   ...changes,
 })

@@ -33,12 +33,10 @@ function pairingIn(out: string, planned: number, set = {}, options = {}) {
     options: {},
   }
   return {
-    ...{
-      id: 'x',
-      folder: join(out, 'results', 'x'),
-      tracesDir: join(out, 'traces', 'x'),
-      builds: BUILDS,
-    },
+    id: 'x',
+    folder: join(out, 'results', 'x'),
+    tracesDir: join(out, 'traces', 'x'),
+    builds: BUILDS,
     runOptions: tinyRuns(out, options),
     set: { ...plan, ...revisions, blocks: [], ...set },
   }

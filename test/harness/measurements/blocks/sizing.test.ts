@@ -35,7 +35,9 @@ async function sized(
     const { samplesPerS = 100, cpuShare = 0, setupMs = 0, ...rest } = cluster(options)
     if (name.includes('base')) nowMs += setupMs + (partner ? 3000 : 6000)
     return {
-      ...{ durationS: 2, rtt: { ...SAMPLE.rtt, count: 2 * samplesPerS }, ...rest },
+      durationS: 2,
+      rtt: { ...SAMPLE.rtt, count: 2 * samplesPerS },
+      ...rest,
       config: { ...SAMPLE.config, nodes },
       cpu: { ...SAMPLE.cpu, perAgent: (cpuShare * availableParallelism()) / nodes },
     } as never

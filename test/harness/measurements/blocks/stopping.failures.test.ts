@@ -14,7 +14,8 @@ const progress = (complete: number, p50: number | null, base: number, candidate:
     { block: 99, base: run(1) },
   ],
   failures: { base: { runs: 20, failed: base }, candidate: { runs: 20, failed: candidate } },
-  ...{ elapsedMs: 0, blockMs: 1 },
+  elapsedMs: 0,
+  blockMs: 1,
 })
 
 for (const [name, given, reason] of [

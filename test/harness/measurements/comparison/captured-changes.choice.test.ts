@@ -12,8 +12,14 @@ const commitOf = (letter: string, dirty = false) => ({ sha: letter.repeat(40), d
 test('the newest captures of clean commits are linked, and compared if they used the same tool', async () => {
   await using folder = await temporaryFolder()
   const common = {
-    ...{ schemaVersion: 1, kind: 'syscalls', startedAt: '2026-11-23T00:00:00.000Z', durationS: 5 },
-    ...{ outcome: 'complete', cost: null, files: [], warnings: [] },
+    schemaVersion: 1,
+    kind: 'syscalls',
+    startedAt: '2026-11-23T00:00:00.000Z',
+    durationS: 5,
+    outcome: 'complete',
+    cost: null,
+    files: [],
+    warnings: [],
     target: { pid: 1, address: null, command: 'x', startedByUs: true },
     environment: shownRun().environment,
     syscalls: sampleCapture().report,

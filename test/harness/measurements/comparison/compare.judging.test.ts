@@ -16,8 +16,13 @@ async function judged(ids: string[], runs = 1, more = {}, judging = {}) {
   const metrics = ids.map((id) => ({ id, title: id, better: 'lower', marginAbsolute: null }))
   const sides = { base: side, candidate: side, design: 'recorded', facts: [], warnings: [] }
   return await judgeSides({ ...sides, metrics, ...more } as never, folder.path, {
-    ...{ margin: 0.05, primary: undefined, normalizeBy: 'none', seed: 1 },
-    ...{ resultsDir: folder.path, tracesDir: folder.path, ...judging },
+    margin: 0.05,
+    primary: undefined,
+    normalizeBy: 'none',
+    seed: 1,
+    resultsDir: folder.path,
+    tracesDir: folder.path,
+    ...judging,
   } as never)
 }
 

@@ -12,7 +12,10 @@ test('a single run finds its noise floor, or is told how the closest one differs
   await using folder = await temporaryFolder()
   const noise = [8, 2, 4].map((cores) => ({
     circumstances: { cores, nodes: cores },
-    ...{ measuredAt: '2026-01-01T00:00:00Z', build: 'a', blocks: 6, floors: { a: cores / 100 } },
+    measuredAt: '2026-01-01T00:00:00Z',
+    build: 'a',
+    blocks: 6,
+    floors: { a: cores / 100 },
   }))
   writeFileSync(join(folder.path, 'noise-floor.json'), JSON.stringify({ schemaVersion: 2, noise }))
   const side = (nodes: number) => ({ runs: [{ circumstances: { cores: 2, nodes } }] }) as never

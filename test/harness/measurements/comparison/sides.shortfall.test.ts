@@ -15,7 +15,9 @@ const nodes = (nodes: number, more = {}) => ({ config: { ...RUN.config, nodes },
 describe('recorded sides', () => {
   const side = (label: string, ...changes: object[]) =>
     ({
-      ...{ kind: 'revision', label, broken: [] },
+      kind: 'revision',
+      label,
+      broken: [],
       runs: changes.map((change, at) => ({
         id: `${at}`,
         folder: '',
@@ -93,16 +95,15 @@ describe('measured sides', () => {
   const LOST = block({ candidate: undefined, problems: ['block 1, candidate: ended'] })
   const sides = (blocks: object[], more = {}) =>
     measuredSides({
-      ...{
-        id: 'x',
-        folder: '',
-        seed: 1,
-        planned: 10,
-        base: revision('a'),
-        candidate: revision('b'),
-        blocks,
-      },
-      ...{ invalidRuns: { cpuShortage: 0, notConverged: 0 }, ...more },
+      id: 'x',
+      folder: '',
+      seed: 1,
+      planned: 10,
+      base: revision('a'),
+      candidate: revision('b'),
+      blocks,
+      invalidRuns: { cpuShortage: 0, notConverged: 0 },
+      ...more,
     } as never)
 
   threshold(

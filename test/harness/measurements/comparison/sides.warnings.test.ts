@@ -13,8 +13,13 @@ const { record: RUN } = sampleRun({ agents: 2, durationS: 2 })
 const revision = (name: string) => ({ name, commit: null, checkout: name, subject: `${name}!` })
 const measured = (changes: object) =>
   measuredSides({
-    ...{ id: 'id', folder: '', seed: 1, planned: 1, blocks: [] },
-    ...{ base: revision('a'), candidate: revision('b') },
+    id: 'id',
+    folder: '',
+    seed: 1,
+    planned: 1,
+    blocks: [],
+    base: revision('a'),
+    candidate: revision('b'),
     invalidRuns: { cpuShortage: 0, notConverged: 0 },
     ...changes,
   } as never)
