@@ -13,6 +13,7 @@ import {
   parseCheck,
 } from '../../analysis/conformance/result.ts'
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
+import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import { failureOf } from '../../analysis/metrics/run-failures.ts'
 import { LOOKS, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
@@ -155,7 +156,8 @@ async function runCases(
     reuses: true,
     // A cluster that does not form or converge is a finding of the check, not an invalid run.
     problemOf(attempt, { label }, hasAnyFormed) {
-      hasAnyStarted ||= hasAnyFormed || (attempt.record?.perAgent.length ?? 0) > 0
+      const hasStarted = attempt.record?.warnings.every(({ code }) => code !== NOT_FORMED)
+      hasAnyStarted ||= hasAnyFormed || hasStarted === true
       if (!hasAnyStarted && attempt.error) throw attempt.error
       const { reason, observed: message } = judge(attempt, label, check)
       if (reason === 'cpu-shortage') return { kind: 'cpuShortage', message }

@@ -380,6 +380,23 @@ describe('experiments', () => {
     assert.equal((await check(true)).cases[1]?.observed, 'cannot start')
   })
 
+  test('a check fails with code 1 and keeps the record if the program exits during startup', async () => {
+    await using folder = await temporaryFolder()
+    const warnings = [{ code: 'cluster-not-formed', message: 'exited', advice: null }]
+    const mock = mockContext(() => ({ warnings }))
+    const run: Mock['executor']['run'] = async (options, observer) => {
+      await mock.executor.run(options, observer)
+      throw new UserError('exited during startup')
+    }
+    const context = { ...mock, executor: { ...mock.executor, run } }
+    const options = { out: folder.path, case: 'crash,restart', attempts: 1 }
+    await assert.rejects(performCheck(adapter(folder.path), options, session(context)), {
+      exitCode: 1,
+      message: 'exited during startup',
+    })
+    assert.equal(globSync(join(folder.path, 'results/*/*/record.json')).length, 1)
+  })
+
   test('check.json has the finished cases at the moment that a check is killed', async () => {
     await using folder = await temporaryFolder()
     let text = ''
