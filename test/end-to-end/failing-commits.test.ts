@@ -66,7 +66,8 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
   })
 
   for (const [commit, duration, detail] of [
-    ['hang', '4s', /3 of 3 members hung/],
+    // A member whose peers hang first gets no more acks, and so never hangs itself.
+    ['hang', '4s', /[23] of 3 members hung/],
     ['no-gossip', '1s', /star around their seed/],
   ] as const) {
     test(`fails on ${commit}`, async () => {

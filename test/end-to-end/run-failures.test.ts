@@ -21,11 +21,10 @@ const GONE_MS_MAX = 4000
 
 test('all agents, even stopped ones, exit within two seconds after the harness is killed', async () => {
   await using base = await temporaryFolder()
-  const options = shortRun(base.path, { durationMs: 60_000 })
   const script = `
     import { recordRun } from ${JSON.stringify(new URL('../../harness/run/run.ts', import.meta.url).href)}
-    const options = ${JSON.stringify(options)}
-    options.signal = new AbortController().signal
+    import { shortRun } from ${JSON.stringify(new URL('../support/short-run.ts', import.meta.url).href)}
+    const options = shortRun(${JSON.stringify(base.path)}, { durationMs: 60_000 })
     await recordRun(options, { progress: ({ phase }) => console.log(phase), note() {} })`
   await using harness = await startCommand(
     process.execPath,
@@ -34,7 +33,7 @@ test('all agents, even stopped ones, exit within two seconds after the harness i
     { environment: { PATH: '/nonexistent' } },
   )
   for await (const phase of harness.lines()) if (phase === 'measuring') break
-  const pids = await agentPids(options.tracesDir, 3)
+  const pids = await agentPids(shortRun(base.path).tracesDir, 3)
   assert.deepEqual(pids.filter(isGone), [])
   process.kill(pids[0] ?? 0, 'SIGSTOP')
   harness.signal('SIGKILL')
