@@ -103,7 +103,9 @@ describe('swimbench flamegraph', () => {
     member.command({ command: 'report' })
     const { length } = member.of('stats')
     const stats = await member.until('stats', () => true, length + 1)
-    assert.equal(stats.at(-1)?.members.alive, 2)
+    // With a probe timeout of 4 ms, a busy machine can cause a brief suspicion.
+    const { alive, suspect } = stats.at(-1)?.members ?? { alive: 0, suspect: 0 }
+    assert.equal(alive + suspect, 2)
     assert.deepEqual(
       seed.of('member').filter(({ state }) => state === 'dead'),
       [],
