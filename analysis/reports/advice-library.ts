@@ -1,4 +1,7 @@
-/** The report of `simulate SUBJECT --advise`: the confirmed settings beside the defaults, and how to apply them. */
+/**
+ * The report of `simulate SUBJECT --advise`: the confirmed settings beside the defaults, and how to apply them. `Wish`
+ * is the user's targets, and `inOtherWords` holds the settings in each program's configuration syntax.
+ */
 import { tradeOffCharts } from '../charts/trade-off.ts'
 import {
   ABSENT,
@@ -43,8 +46,9 @@ const PROGRAMS: Readonly<Record<string, { readonly title: string; readonly note?
   swimbench: { title: 'Try it on real processes' },
 }
 
-/** Ordinary pauses of a runtime or a virtual machine come close to a suspicion timeout shorter than this. */
+/** Below this suspicion timeout the report warns, because an ordinary runtime or VM pause can last almost as long. */
 const SHORT_SUSPICION_S = 3
+/** The factor by which to increase the runs of an inconclusive result. Four times as many halve the interval. */
 const MORE_RUNS = 4
 
 export type AdviceReport = {
@@ -52,7 +56,10 @@ export type AdviceReport = {
   readonly blocks: readonly (Block | undefined)[]
 }
 
-/** A limit of the result. The terminal summary shows its command, whereas it omits the advice of a warning. */
+/**
+ * A limitation of the result, with an optional command that addresses it. It is not a `Warning` because the terminal
+ * summary omits a warning's advice, and the command must stay visible there.
+ */
 type Caveat = { readonly text: string; readonly command?: string }
 
 export function libraryAdviceReport(
@@ -148,6 +155,7 @@ function comparisonTable(
   return tableOf('The recommended settings and the defaults', { columns, rows })
 }
 
+/** States how the recommended settings were confirmed, and whether the defaults also passed. */
 function aboutDefaults(
   advised: TriedSettings,
   defaults: TriedSettings | undefined,
@@ -180,10 +188,12 @@ function resultCell({ records, stage }: TriedSettings, userGoal: Wish): Cell {
   return stage === 'search' ? 'screened only' : { text: 'not confirmed', tone: 'attention' }
 }
 
+/** Whether the settings reached the confirmation stage and met the goal on average, so more runs could confirm them. */
 function isUndecided({ stage, judged }: TriedSettings, userGoal: Wish): boolean {
   return stage === 'confirmation' && meetsGoalOnAverage(judged, userGoal)
 }
 
+/** If no false death occurred but the runs were too short to bound the rate, states how many runs that would take. */
 function unboundedRateCaveat(
   advised: TriedSettings,
   userGoal: Wish,
@@ -205,7 +215,7 @@ function shortSuspicionCaveat({ suspicionS }: TriedSettings): Caveat | undefined
   }
 }
 
-/** The cause of foca's failure in the `short-pause` case. */
+/** Warns that foca renews its identity after a false suspicion, which is also why it fails the `short-pause` case. */
 function identityRenewalCaveat({ inOtherWords, metrics }: TriedSettings): Caveat | undefined {
   if (inOtherWords?.['foca'] === undefined || !metrics.falseSuspicions) return undefined
   return {
@@ -213,7 +223,10 @@ function identityRenewalCaveat({ inOtherWords, metrics }: TriedSettings): Caveat
   }
 }
 
-/** Names the nearest miss, so that the user knows which part of the goal to relax. */
+/**
+ * Suggests what to do when no settings were confirmed: add runs if a result was inconclusive. Otherwise names the
+ * settings that came closest, so that the user knows which part of the goal to relax.
+ */
 function nextStep(
   tried: readonly TriedSettings[],
   userGoal: Wish,

@@ -1,4 +1,7 @@
-/** The report of `simulate --advise` without a subject: settings for our own agent, and what each choice costs. */
+/**
+ * The report of `simulate --advise` without a subject: settings for the built-in agent, and what each choice costs.
+ * `Wish` is the user's targets, and `figures` are metrics.
+ */
 
 import {
   ABSENT,
@@ -59,6 +62,7 @@ const RESULT_LABELS: Readonly<Record<Standing, { readonly text: string; readonly
   open: { text: 'inconclusive', tone: 'attention' },
 }
 
+/** The headline and blocks that a search for settings adds to the sweep report. */
 export function adviceOf(
   points: readonly MeasuredPoint[],
   goal: Wish,
@@ -195,15 +199,17 @@ function triedTable(tried: readonly TriedPoint[]): Table {
   }
 }
 
-/** The table cells for a configuration. Settings that are the same in all but the presets are omitted to save width. */
+/**
+ * The table cells that identify a configuration. To save width, they omit the settings that vary only between presets.
+ */
 function settingCells({ settings }: MeasuredPoint): [string, suspicion: string] {
   const { preset, suspicion = '', 'probe-interval': interval } = settings
   return [interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`, suspicion]
 }
 
 /**
- * Shows only our agent's options. The lines for memberlist and Serf stay in `--json`, but this search did not test
- * them.
+ * The recommended settings as options for the built-in agent. The equivalent lines for memberlist and Serf appear only
+ * in `--json`, because this search did not test those implementations.
  */
 function optionsOf({ inOtherWords = {} }: MeasuredPoint): Block | undefined {
   const lines = inOtherWords['swimbench']

@@ -1,4 +1,7 @@
-/** The report of a bisection: the culprit, and a table of every commit with its verdict. */
+/**
+ * The report of a bisection: the commit that caused the change (`culprit`), and a table of every commit with its
+ * verdict. `looks` are the block counts at which a commit is tested.
+ */
 
 import { plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
@@ -40,7 +43,7 @@ const WORDS: Readonly<Record<Bisection['outcome'], string>> = {
 const NO_CHANGES =
   'untimed trials against its parent found no change in functions, system calls, messages or memory growth'
 
-/** `profiles` compares the culprit with its parent. */
+/** `profiles` is the CPU profile diff between the culprit and its parent commit. */
 export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff): Document {
   const { metric, good, bad, commits, margin, looks, seed, id, steps } = bisection
   const skipped = steps.filter(({ reason }) => reason !== null)
@@ -71,6 +74,9 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
   }
 }
 
+/**
+ * Whether the trials against the culprit's parent found no change, with no warning other than a shared CPU shortage.
+ */
 function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
   return changes?.length === 0 && warnings.every(({ code }) => code === 'shared-cpu-shortage')
 }
@@ -115,6 +121,7 @@ function verdictOf(bisection: Bisection): Verdict {
   }
 }
 
+/** The headline of a search for the first commit whose runs fail. Undefined if the search has no result. */
 function failureVerdictText({
   culprit,
   suspects,
@@ -224,13 +231,13 @@ function percent(share: number): string {
   return `${(100 * share).toFixed(Math.abs(share) >= 1 ? 0 : 1).replace(/\.0$/, '')} %`
 }
 
-/** `6, 12 or 24` */
+/** Formats a list of counts as `6, 12 or 24`. */
 function alternatives(counts: readonly number[]): string {
   const [last, ...others] = counts.toReversed()
   return others.length === 0 ? String(last) : `${others.toReversed().join(', ')} or ${last}`
 }
 
-/** Capped at 99.9 %, because the underlying model does not justify more precision. */
+/** Values above 99.9 % are shown as `> 99.9 %`, because the statistical model does not justify more precision. */
 function confidenceText(confidence: number): string {
   return confidence > 0.999 ? '> 99.9 %' : `${(Math.floor(1000 * confidence) / 10).toFixed(1)} %`
 }

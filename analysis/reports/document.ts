@@ -13,7 +13,7 @@ export type Document = {
   readonly command: string
   /** A self-contained title: `4 agents, steady, 30 s`. */
   readonly title: string
-  /** The answer in a sentence. */
+  /** The headline: the main result in one sentence. */
   readonly verdict?: Verdict
   /** Details needed to find or reproduce the result: names, dates, seeds. */
   readonly about: readonly string[]
@@ -28,7 +28,7 @@ export type Verdict = {
   readonly tone: Tone
   readonly word?: string
   readonly text: string
-  /** The text continues the word, after a mark and a colon. */
+  /** Whether `word` is a label for the text: it is shown with a status mark and followed by a colon. */
   readonly isLabelled?: boolean
   /** A program's output that supports the verdict, shown below it. */
   readonly quote?: readonly string[]
@@ -41,7 +41,7 @@ export type Styled = {
   readonly look?: 'strong' | 'quiet' | 'code'
 }
 export type Piece = string | Styled
-/** Pieces follow each other without a space. */
+/** One piece of text, or several that are concatenated without a separator. */
 export type Text = Piece | readonly Piece[]
 
 export type Block =
@@ -77,12 +77,13 @@ export type Part = {
 export type HeadlineNumber = {
   readonly label: string
   readonly value: string
-  /** Interval, share or unit: what is needed to judge it. */
+  /** Context needed to interpret the value, such as its confidence interval, share or unit. */
   readonly note: string
-  /** Something the reader should not overlook. */
+  /** Whether the value is highlighted because it indicates a problem. */
   readonly alarming: boolean
 }
 
+/** A row in a list of names and values. */
 export type Fact = readonly [name: string, text: string]
 export type ReportWarning = Pick<Warning, 'message' | 'advice'>
 export type Link = {
@@ -97,7 +98,7 @@ export type ListItem = { readonly text: Text; readonly notes?: readonly Text[] }
 export type Column = {
   readonly name: string
   readonly holds: 'text' | 'number'
-  /** When space is short, columns are dropped from the highest rank down, a whole rank at a time. Rank 0 always stays. */
+  /** Drop order when space is short: all columns of the highest rank are dropped first. Rank 0 is never dropped. */
   readonly rank: number
   /** When space is short, this column's text is truncated before other columns are dropped. */
   readonly mayBeCut?: boolean
@@ -121,7 +122,7 @@ export type Table = {
   readonly rows: readonly (readonly Cell[])[]
   /** Maximum number of rows in a terminal. */
   readonly rowsShort?: number
-  /** Where to find omitted rows. */
+  /** A note below the table that says where to find omitted rows. */
   readonly more?: string
   readonly isSortable?: boolean
 }
@@ -158,6 +159,7 @@ export type Timeline = {
 }
 export type Bar = {
   readonly label: string
+  /** The name of the member on which the step ran. */
   readonly of: string
   readonly startS: number
   readonly durationS: number
@@ -182,6 +184,7 @@ export function part(
   return present.length === 0 ? undefined : { kind: 'part', id, title, weight, blocks: present }
 }
 
+/** Returns the values that are not undefined. */
 export function presentOf<T>(values: readonly (T | undefined)[]): T[] {
   return values.filter((value) => value !== undefined)
 }
@@ -212,6 +215,7 @@ export function chartsOf(
 }
 
 type Cells = Pick<DataTable, 'columns'> & { readonly rows: readonly (readonly Cell[])[] }
+/** Layout options for `tableOf`. */
 export type TableLook = {
   /** The indexes of the text columns. All others are numeric. Defaults to the first column. */
   readonly texts?: readonly number[]

@@ -1,4 +1,7 @@
-/** The report of a field comparison. */
+/**
+ * The report of a field comparison (`swimbench field`), which ranks several implementations in the same scenarios. An
+ * `Entry` is one implementation, and a `Variant` is its configuration: defaults or tuned.
+ */
 
 import { captionOf, fieldPanel, panelMetrics } from '../charts/field-panels.ts'
 import { ABSENT, formatNumber, plural } from '../formatting/format.ts'
@@ -41,10 +44,10 @@ import {
   warningsOf,
 } from './document.ts'
 
-/** The last rows of a ranking are its worst results, so a terminal shows them too. */
+/** Disables the terminal's row limit, which would hide the worst results at the end of a ranking. */
 const ALL_ROWS = { rowsShort: Number.MAX_SAFE_INTEGER }
 
-/** The metrics in sets that fit the width of a page. */
+/** The metrics of each table, grouped so that every table fits the width of a page. */
 const TABLES: readonly (readonly Metric['key'][])[] = [
   ['detectionS', 'silentDetectionS', 'hungDetectionS', 'lossDetectionS'],
   ['slowDeaths', 'lossDeaths', 'oneWayDeaths', 'pauseDeaths'],
@@ -131,6 +134,7 @@ function listOf(texts: readonly string[]): Block | undefined {
   return texts.length === 0 ? undefined : { kind: 'list', items: texts.map((text) => ({ text })) }
 }
 
+/** Warnings about missing or failed runs, an older file format, and tuned settings that missed their target. */
 function coverageWarnings(field: Field): ReportWarning[] {
   const { runs, plannedRuns, wholeRounds, unavailable, design } = field
   const warnings: ReportWarning[] = unavailable.map(({ name, reason }) => ({
@@ -237,6 +241,7 @@ function unrankedPart(field: Field): Block | undefined {
   return part('detail', 'unranked', 'How long false removals lasted (not ranked)', blocks)
 }
 
+/** Lists the metrics in which another implementation beats the built-in agent (`isOurs`). */
 function lossesPart(field: Field): Block | undefined {
   if (field.entries.every(({ isOurs }) => isOurs)) return undefined
   const text = (value: number): string => valueText(value, field.design.timeoutS)

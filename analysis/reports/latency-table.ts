@@ -1,6 +1,6 @@
 /**
- * The table of RTT, scheduling lag and baseline RTT. Each RTT percentile has its confidence interval, or the number of
- * samples that it needs.
+ * The table of RTT, scheduling lag and baseline RTT (`bareRtt`). Each RTT percentile is shown with its confidence
+ * interval or, if there are too few samples, with the number of samples needed.
  */
 import { formatCount, formatDuration, formatInterval } from '../formatting/format.ts'
 import { missingPercentile, roughPercentile } from '../metrics/latency/missing-percentile.ts'

@@ -1,4 +1,7 @@
-/** The report of `overhead`: a table per metric that compares every arm with its baselines. */
+/**
+ * The report of `overhead`: a table per metric that compares every arm with its baselines. An arm is one way of
+ * instrumenting the cluster, such as with spans or under strace.
+ */
 
 import { formatDuration, formatDurationShort, formatPercent, plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'

@@ -37,10 +37,11 @@ export type Recorded = {
   readonly bisections?: readonly StoredResult<Bisection>[]
   readonly checks?: readonly StoredResult<CheckResult>[]
   readonly fields?: readonly (StoredResult<Field> & { readonly id: string })[]
+  /** Sweeps. */
   readonly surveys: readonly Progress[]
   /** Comparisons that were killed before they had a result. */
   readonly unfinished?: readonly Progress[]
-  /** Comparisons do not store their own creation time. */
+  /** `startedAt` is supplied separately, because a comparison record does not store its creation time. */
   readonly comparisons: readonly (StoredResult<Comparison> & {
     readonly startedAt: string
     readonly id?: string
@@ -231,7 +232,7 @@ function whenText(startedAt: string): string {
   return `${startedAt.slice(0, 10)} ${startedAt.slice(11, 16)}`
 }
 
-/** A plus marks uncommitted changes. */
+/** The short commit hash, followed by `+` if there were uncommitted changes. */
 function commitText(commit: RunRecord['commit']): string {
   return commit === null ? '' : `${commit.sha.slice(0, 8)}${commit.dirty ? '+' : ''}`
 }

@@ -1,4 +1,4 @@
-/** What reports say about a simulation of a library's own code. */
+/** Report text for runs that simulate a library's own code. */
 import type { RunRecord } from '../records/run-record.ts'
 
 /** A suffix for the seed that says whether it reproduces the run. Empty unless a library was simulated. */

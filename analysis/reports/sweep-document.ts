@@ -1,4 +1,12 @@
-/** The report of a sweep: simulated or real runs of one configuration, or of several side by side. */
+/**
+ * The report of a sweep: simulated or real runs of one configuration, or of several side by side.
+ *
+ * Some released names differ from the terms in the docs:
+ * - `Survey` is a sweep, and a `point` is one of its configurations.
+ * - `Wish` is the user's targets for `simulate --advise`.
+ * - `figures` are metrics, and `lastVerdict` is the full detection time.
+ * - `world` is the backend that ran the members, such as the simulator.
+ */
 
 import { detectionOverRuns } from '../charts/detection-chart.ts'
 import { detectionVsFalsePositivesChart } from '../charts/detection-vs-false-positives.ts'
@@ -36,14 +44,18 @@ import {
 } from './document.ts'
 import { repeatText } from './simulation-text.ts'
 
-/** Longer names, which are mostly commands, may be truncated. */
+/** If a configuration name is longer than this (usually a command line), the name column may be truncated. */
 const NAME_MAX = 40
 const METRIC_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
 /** The metrics that a narrow terminal keeps, most important first. */
 const BY_PRIORITY: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
-/** Traffic is what a simulated library's settings cost, so it comes right after the rate of false deaths. */
+/**
+ * The column rank of IP traffic in simulated sweeps. Traffic is the main cost of a library's settings, so a narrow
+ * terminal keeps it in preference to everything but the full detection time and the rate of false deaths.
+ */
 const SIMULATED_TRAFFIC_RANK = 1.5
 
+/** A sweep that searched for a library's settings (`simulate SUBJECT --advise`). */
 type SearchedSweep = {
   readonly id: string
   readonly points: readonly SurveyPoint[]
@@ -58,9 +70,9 @@ export function surveyDocument(sweep: {
   readonly points: readonly SurveyPoint[]
   /** The command's arguments. */
   readonly args?: readonly string[]
-  /** The targets, if the sweep searched for settings. */
+  /** The user's targets for detection time and false deaths, if the sweep searched for settings. */
   readonly wish?: Wish | undefined
-  /** Present if the search was on a library rather than our agent. */
+  /** The state of the search, if it was for a library's settings rather than the built-in agent's. */
   readonly search?: SearchState | undefined
   /** Number of planned runs, if the sweep was interrupted. */
   readonly planned?: number | undefined
@@ -84,7 +96,7 @@ export function surveyDocument(sweep: {
   if (sweep.wish && sweep.search)
     return libraryAdviceDocument({ ...sweep, wish: sweep.wish, search: sweep.search }, records)
   const { config, seed, environment, world } = records[0]
-  // The title lists only shared settings. Those that differ are in the configuration names.
+  // The title lists only the settings that all runs share. Settings that differ appear in the configuration names.
   const isSameInAllRuns = (settingOf: (record: RunRecord) => unknown) =>
     new Set(records.map(settingOf)).size === 1
   const hasOneSize = isSameInAllRuns((record) => record.config.nodes)
@@ -138,10 +150,12 @@ function libraryAdviceDocument(
   const [first] = records as [RunRecord]
   const advice = libraryAdvice(points, wish, search)
   const { verdict, blocks } = libraryAdviceReport(advice, wish, { id, ...search })
+  // Faults that affect all members from the start, such as packet loss, are named in the title.
   const conditions = (first.faults ?? [])
     .filter(({ from, to, startedAtS }) => from === null && to === null && startedAtS <= 0)
     .map((fault) => faultText(fault).replace(/: all$/, ''))
-  // Rejected settings have warnings that say nothing about the advice.
+  // If settings are recommended, show only the warnings from their runs. Warnings from the runs of rejected settings do
+  // not apply to the recommendation. Without a recommendation, show the warnings from all runs.
   const runWarnings = distinctWarnings(advice.advised?.records ?? records)
   return {
     command: 'simulate',
@@ -166,7 +180,7 @@ function subjectText({ implementation }: RunRecord): string {
   return presentOf([implementation?.name, implementation?.version ?? undefined]).join(' ')
 }
 
-/** Interim metrics of a sweep. At least one configuration must have a run. */
+/** The metric tables of a sweep that is still in progress. At least one configuration must have a run. */
 export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] {
   return presentOf(metricBlocks(measuredPoints(points), points.length))
 }
@@ -207,7 +221,7 @@ function interruptionWarning(
   return warningsOf([{ message, advice: null }])
 }
 
-/** Members that exited or hung come first in the headline. Their runs are in no table. */
+/** Puts members that exited or hung at the start of the headline, because their runs appear in no table. */
 function withFailures(
   verdict: Document['verdict'],
   points: readonly SurveyPoint[],
@@ -225,6 +239,7 @@ function pointName({ side, settings }: SurveyPoint): string {
   return [side, ...Object.entries(settings).flat()].join(' ')
 }
 
+/** The headline of a sweep without targets: which configuration detects crashes fastest. */
 function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
   const fastest = points.length > 1 ? soonest(points) : undefined
   return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
@@ -245,7 +260,7 @@ function metricTable({ figures }: MeasuredPoint): Table | undefined {
 
 /** A row per configuration, and a column for each metric that any of them has. */
 function pointTable(points: readonly MeasuredPoint[]): Table {
-  // IP traffic is counted in the same way for every implementation, unlike decoded messages.
+  // Prefer IP traffic to the counts of decoded messages: only IP traffic is counted alike for all implementations.
   const redundantMetrics = points.every(({ figures }) => figures.ipBytes)
     ? ['messages', 'bytes']
     : []
@@ -295,7 +310,10 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
   }
 }
 
-/** `isSwept`: every value of a flag was tried with the same values of all others. */
+/**
+ * The overview charts and, if `isSwept`, a section of charts per flag. `isSwept` means that all combinations of flag
+ * values were run, so the effect of one flag can be plotted. That does not hold for a search for settings.
+ */
 function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block | undefined)[] {
   const flags = isSwept ? new Set(points.flatMap(({ settings }) => Object.keys(settings))) : []
   return [

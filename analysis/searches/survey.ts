@@ -1,6 +1,7 @@
 /**
- * The results of a sweep, in which several implementations or settings are each measured by some runs. The fastest is
- * called better only if it also has no more false positives, because settings usually trade one for the other.
+ * The results of a sweep (`Survey` in the code), in which several implementations or settings are each measured in
+ * several runs. The fastest is called better only if it also has no more false positives, because settings usually
+ * trade detection time against false positives.
  */
 
 import { type RunsFigure, type RunsFigureName, runsFigures } from '../metrics/repeated-runs.ts'
@@ -10,15 +11,16 @@ import type { SearchRole } from './advising/library-search.ts'
 
 /** One configuration in a sweep: an implementation and its settings. */
 export type SurveyPoint = {
+  /** The name of the implementation. */
   readonly side: string
   /** The value of each swept flag, as typed; `default` if omitted. */
   readonly settings: Readonly<Record<string, string>>
   readonly records: readonly RunRecord[]
   /** Absent unless a member exited or hung. */
   readonly failures?: FailureCount | undefined
-  /** Equivalent configuration lines, by program. */
+  /** The same settings in each program's configuration syntax, keyed by program. */
   readonly inOtherWords?: Readonly<Record<string, readonly string[]>> | undefined
-  /** Only in a search for a library's settings. */
+  /** The point's stage and label in a search for a library's settings; absent in other sweeps. */
   readonly role?: SearchRole | undefined
 }
 
@@ -26,6 +28,7 @@ export type MeasuredPoint = SurveyPoint & {
   /** Display name from the implementation and overridden settings: `serf`, `loss 5%`. */
   readonly name: string
   readonly isAtDefaults: boolean
+  /** The metrics over all runs. `lastVerdict` is the full detection time. */
   readonly figures: Partial<Record<RunsFigureName, RunsFigure>>
   readonly crashes: number
   /** Number of crashes not detected by every survivor. */

@@ -1,4 +1,4 @@
-/** The report of a capture made with any tool. */
+/** The report of a capture: a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
 import { describeExits, lastLinesOf } from '../../metrics/member-exits.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -25,7 +25,7 @@ export function captureDocument(
       return documentOf(record, `Counters for ${targetName}`, perfStatBlocks(record.perfStat))
     case 'flamegraph':
       return documentOf(record, `Profile of ${targetName}`, profileBlocks(record.profile, profiles))
-    // clinic's own HTML page has the details.
+    // Only the conclusion is shown, because clinic's own HTML page has the details.
     case 'clinic':
       return documentOf(
         record,
@@ -53,6 +53,7 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
   }
 }
 
+/** A headline for a capture that was cut short or during which a member exited. A complete capture has none. */
 function earlyEndVerdict({
   outcome,
   exits = [],
@@ -69,6 +70,7 @@ function earlyEndVerdict({
   return { verdict: { tone: 'attention', text: `The capture ${how}.` } }
 }
 
+/** The tool's overhead: CPU and RTT without the tool (`control`) and with it (`watched`). */
 function costPart(cost: CaptureCost | null): Part | undefined {
   if (cost === null || cost.cpuCores.control === null) return undefined
   const { cpuCores, rttP50S } = cost

@@ -17,7 +17,9 @@ import {
   warningsOf,
 } from '../document.ts'
 
+/** The maximum number of threads listed in a terminal. */
 const THREADS_SHORT = 12
+/** The columns of the thread table: perf event, heading and column rank. */
 const THREAD_EVENTS = [
   ['task-clock', 'task clock', 0],
   ['context-switches', 'switches', 1],

@@ -24,6 +24,7 @@ import {
   WORDS,
 } from '../flamegraph/wording.ts'
 
+/** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
 const OWN_FUNCTIONS_SHORT = 5
 
@@ -161,7 +162,7 @@ function layersText({ layers }: ProfileView): string {
     .join(' · ')
 }
 
-/** For older records, which list only the hottest functions and not the thread's count. */
+/** Estimates a thread's busy samples from its hottest functions, for older records that do not store the count. */
 function estimateBusySamples({ functions }: ProfileView): number {
   const sum = (field: 'samples' | 'self') =>
     functions.reduce((total, entry) => total + entry[field], 0)

@@ -1,7 +1,7 @@
 /** Shortens a command line for a title by removing directories from absolute paths and truncating the end. */
 const CHARS_MAX = 60
 
-/** `/usr/bin/node /srv/app/server.js --port 80` is `node server.js --port 80`. */
+/** Shortens `/usr/bin/node /srv/app/server.js --port 80` to `node server.js --port 80`. */
 export function shortCommand(command: string): string {
   const words = command
     .split(/\s+/)

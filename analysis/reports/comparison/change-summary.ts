@@ -1,4 +1,4 @@
-/** The established changes of a comparison or bisection, one line each, and their flame graph. */
+/** The significant changes that a comparison or bisection found, one line each, and their differential flame graph. */
 
 import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
@@ -8,7 +8,7 @@ import type { Change, MetricComparison } from '../../records/comparison.ts'
 import { type Block, type Fact, type Part, part } from '../document.ts'
 import { diffSheetOf } from '../flamegraph/graph-sheet.ts'
 
-/** By the kind of change, or by the first part of a metric's id. */
+/** The label of each summary line, keyed by the kind of change or by the first part of a metric's id. */
 const LABELS: Readonly<Record<string, string>> = {
   function: 'CPU',
   cpu: 'CPU',
@@ -25,10 +25,10 @@ const LABELS: Readonly<Record<string, string>> = {
   falsePositives: 'Detection',
 }
 const PERIODS = { cycle: 'probe cycle', second: 'second', minute: 'minute' } as const
-/** The statistics of one distribution move together, and share a line. */
+/** Matches metrics that are statistics of one distribution. They tend to change together, so they share a line. */
 const STATISTIC = /^(rtt|answer|lag)\./
 
-/** Leaves out failures and the primary metrics, which the verdict states. */
+/** Lists the changes, except failures and the primary metrics, because the headline already states those. */
 export function changeSummary(
   changes: readonly Change[] = [],
   metrics: readonly MetricComparison[] = [],
@@ -77,6 +77,7 @@ function metricsText(metrics: readonly MetricComparison[]): string {
   return `${title}: ${levels}, ${changeText(first, change)} (${changeIntervalText(first, interval)})`
 }
 
+/** Describes a change that was found in the untimed trials rather than in the measured runs. */
 function trialText(change: Change): string {
   const { kind, name, base, candidate, unit, per = 'cycle', caller, bytesEach } = change
   if (kind === 'metric' && name === MEMORY_GROWTH) return growthText(change)

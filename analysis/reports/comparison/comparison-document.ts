@@ -29,7 +29,7 @@ import {
 import { metricTable } from './metric-table.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 
-/** The part of the report that comparison.json alone provides. */
+/** The part of the report that can be built from comparison.json alone, without the run records. */
 export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
   const exploratoryTable = metricTable(comparison, 'exploratory')
   const { verdict, failures } = comparison

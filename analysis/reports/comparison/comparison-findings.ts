@@ -12,7 +12,7 @@ import type { DiffTools } from '../syscalls/syscall-diff.ts'
 /** The label and description of one side's runs. */
 export type SideAbout = {
   readonly label: string
-  /** `10 runs of commit a1b2c3d4`. */
+  /** For example, `10 runs of commit a1b2c3d4`. */
   readonly about: string
 }
 

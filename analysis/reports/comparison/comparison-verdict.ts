@@ -42,7 +42,7 @@ export function verdictSentences({ metrics, verdict, reason, failures }: Compari
   return [...decisive, ...others].map(sentence)
 }
 
-/** The text that follows the verdict's word. Conclusive results come before inconclusive ones. */
+/** The text after the verdict label, such as "Regression". Conclusive results come before inconclusive ones. */
 export function headline(comparison: Comparison): string {
   const { failures, metrics } = comparison
   if (failures === undefined) return metricsHeadline(comparison)

@@ -6,9 +6,9 @@ import { type Cell, type Table, tableOf } from '../document.ts'
 import { VERDICT_TONES } from './comparison-verdict.ts'
 
 /**
- * Base and candidate are the means over the compared runs, so they differ by exactly the change shown. Each side's own
- * median could point the other way. Metrics that neither side has are omitted unless they are primary. `p or q` is the
- * adjusted p for primary metrics and q for the others.
+ * The base and candidate columns show means over the compared runs, so they differ by exactly the change shown. Medians
+ * could differ in the opposite direction. Metrics that neither side has are omitted unless they are primary. `p or q`
+ * is the Holm-adjusted p-value for primary metrics and the false discovery rate for the others.
  */
 export function metricTable(
   { metrics }: Comparison,

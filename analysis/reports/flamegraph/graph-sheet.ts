@@ -25,7 +25,7 @@ export type GraphSheet = {
   readonly frames: readonly Frame[]
   /** The index of the thread that is shown initially. */
   readonly first: number
-  /** Whether the first thread is the sum of the others. */
+  /** Whether `threads[0]` is a synthetic thread that merges all the others. */
   readonly hasMerged?: boolean
 } & (
   | {
@@ -40,14 +40,14 @@ export type GraphSheet = {
     }
 )
 
-/** The view opens on all threads merged or, for our agent, on the protocol thread. */
+/** Builds a profile's view. It initially shows all threads merged or, for the built-in agent, the protocol thread. */
 export function sheetOf(profile: Profile): GraphSheet {
   const hasMerged = showsAllThreads(profile)
   const withBusy = (thread: ProfileThread) => ({
     ...thread,
     busy: summarizeProfile(profile, [thread]).busy,
   })
-  // Merging preserves frame indexes.
+  // Merging preserves frame indexes, so the merged thread can share `frames` with the others.
   const merged = hasMerged ? mergeThreads(profile).threads.map(withBusy) : []
   const threads = [...merged, ...profile.threads.map(withBusy).sort((a, b) => b.busy - a.busy)]
   const main = merged[0] ?? mainThread(profile)

@@ -25,10 +25,10 @@ export const WORDS: Readonly<Record<ProfileKind, Words>> = {
   allocations: { time: 'Memory allocated', sample: 'object', busy: 'allocated' },
 }
 
-/** The end of a function's name matters most, so less important columns give way before it is cut. */
+/** The function name column. The end of a name matters most, so other columns are dropped before it is truncated. */
 export const NAME_COLUMN = { holds: 'text', rank: 0, mayBeCut: true, charsWanted: 80 } as const
 
-/** `agent/protocol/probing.ts:74`. */
+/** A frame's source location: `agent/protocol/probing.ts:74`. */
 export function placeOf({ file, line }: Pick<Frame, 'file' | 'line'>): string {
   return line > 0 ? `${file}:${line}` : file
 }
@@ -46,9 +46,9 @@ export function threadLabel(thread: {
 const ROUGH_SAMPLES = 1000
 
 /**
- * Warns about the sampling error for a small number of busy samples. The figure is the half-width of the 95 % interval
- * at a share of one half, where it is widest. Returns an empty string if there are enough samples, and for waits and
- * objects, which differ in weight.
+ * Warns about the sampling error for a small number of busy samples. The error shown is the half-width of the 95 %
+ * interval at a share of 50 %, where it is widest. Returns an empty string if there are enough samples, and for off-CPU
+ * and memory profiles, whose samples (waits and objects) differ in weight.
  */
 export function samplingErrorText(kind: ProfileKind, samples: number): string {
   if (WORDS[kind].sample !== 'sample' || samples === 0 || samples >= ROUGH_SAMPLES) return ''
@@ -80,7 +80,7 @@ export function measured({ measure, before }: Measure, value: number): string {
   return before.unit === 'seconds' ? `${formatDuration(value)}/s` : `${formatNumber(value)}/s`
 }
 
-/** `+1.53 %`. */
+/** Formats the signed difference between before and after: `+1.53 %`. */
 export function changeText(measure: Measure, change: Pick<Change, 'before' | 'after'>): string {
   // Rounding removes the floating-point noise of the subtraction.
   const size = Number(Math.abs(change.after - change.before).toPrecision(9))

@@ -1,4 +1,7 @@
-/** The report of `history`: change points first, then a chart for each metric, then the commits. */
+/**
+ * The report of `history`: change points first, then a chart for each metric, then the commits. In the code, `steps`
+ * are change points, `strays` are outliers and `circumstances` are the settings and environment of a run.
+ */
 
 import { historyChart } from '../../charts/history-chart.ts'
 import { plural } from '../../formatting/format.ts'
@@ -35,9 +38,12 @@ import {
 import { sparkline } from './sparkline.ts'
 
 const POINTS_SHORT = 15
-/** Only the most similar groups of excluded runs are listed, because runs that a user expected are most likely there. */
+/**
+ * Only this many groups of excluded runs are listed, most similar first. Runs that the user expected to be included are
+ * most likely in those groups.
+ */
 const EXCLUDED_GROUPS_MAX = 3
-/** Fits the narrowest terminals in common use. */
+/** The maximum width of a sparkline, which fits the narrowest terminals in common use. */
 const SPARK_COLUMNS = 60
 
 export function historyDocument(untrustedHistory: History): Document {

@@ -12,7 +12,7 @@ import type {
 
 const DIFFERENCES_NAMED = 4
 
-/** `rtt.p50 and rtt.p99 over 24 commits, 71 runs`. */
+/** The report's title: `rtt.p50 and rtt.p99 over 24 commits, 71 runs`. */
 export function titleOf({ order, points, series }: History): string {
   const runs = points.reduce((sum, point) => sum + point.runs.length, 0)
   const commits = new Set(points.map(({ sha, label }) => sha ?? label)).size
@@ -23,7 +23,7 @@ export function titleOf({ order, points, series }: History): string {
   return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${extent}`
 }
 
-/** `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */
+/** Describes a change point: `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */
 export function stepText(step: HistoryStep, { unit }: HistorySeries): string {
   const scaled = { scale: step.scale, unit }
   const intervalNote =
@@ -55,7 +55,7 @@ export function bisectText(
   return `swimbench bisect ${good} ${bad} --metric ${id}`
 }
 
-/** `agents 6 instead of 4, spans off instead of on`. */
+/** How excluded runs differ from the included ones: `agents 6 instead of 4, spans off instead of on`. */
 export function differenceText({ differences }: OtherGroup): string {
   const texts = differences.map(({ key, here, there }) => {
     const name = circumstanceName(key)

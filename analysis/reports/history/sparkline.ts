@@ -2,12 +2,12 @@
 
 const BLOCKS = '▁▂▃▄▅▆▇█'
 const MISSING = ' '
-/** The vertical scale spans at least this share of the values, so that small variations look flat. */
+/** The vertical scale spans at least this fraction of the largest magnitude, so that small variations look flat. */
 const SPAN_MIN = 0.2
 
 export type Sparkline = {
   readonly line: string
-  /** Marks under the points that are steps; empty without any. */
+  /** A line with a marker under each change point; empty if there are none. */
   readonly marks: string
 }
 

@@ -26,7 +26,7 @@ import { stateEventsOf } from './live-events.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 import { activeSuspicionRows } from './live-suspicions.ts'
 
-/** A larger matrix would be unreadable. */
+/** The largest cluster for which the matrix of membership views is drawn. A larger matrix would be unreadable. */
 const MATRIX_MAX = 200
 const EVENTS_MAX = 14
 const ROWS_MAX = 50
@@ -166,7 +166,7 @@ function eventList(state: LiveState, notes: readonly LiveNote[]): Block {
   return { kind: 'list', items }
 }
 
-/** Counts the views of each member. Members that the fewest peers see as alive come first. */
+/** Counts how many peers see each member in each state. Members that the fewest peers see as alive come first. */
 function countsOf(state: LiveState, actualStates: readonly string[]): Table | undefined {
   const { members, views } = state
   const tallies = members.map(() => ({ alive: 0, suspect: 0, dead: 0, left: 0, reaped: 0 }))

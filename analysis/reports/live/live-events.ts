@@ -4,7 +4,7 @@ import { InferredIncarnations } from '../../metrics/detection/inferred-incarnati
 import type { ViewChange } from '../../records/view-change.ts'
 import type { LiveNote, LiveState } from './live-state.ts'
 
-/** Enough history is read for about this many of the newest events. */
+/** The approximate number of recent events to extract. It limits how many state changes are read. */
 const EVENTS_MAX = 50
 
 /** Returns the entries in chronological order. */
@@ -16,7 +16,7 @@ export function stateEventsOf({
   const notAlive = new Set<string>()
   const listed = new Set<string>()
   const incarnations = new InferredIncarnations()
-  // Every member reports each event.
+  // Every member reports each event, so one event accounts for about `members.length` state changes.
   const recentChanges = story.changes.slice(-EVENTS_MAX * members.length)
   return recentChanges.flatMap((change) => {
     const { member, status, atS } = change

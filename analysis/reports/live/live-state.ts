@@ -11,8 +11,9 @@ export type LiveState = Standing & {
   readonly isPartial: boolean
   /** Length of the displayed period. */
   readonly durationS: number
+  /** The timeline of probes and state changes that the diagnosis reads. */
   readonly story: Story
-  /** For sources with more evidence than `story` holds. Otherwise it is derived from `story`. */
+  /** Set by sources that have more evidence than `story` holds. If absent, the diagnosis is derived from `story`. */
   readonly diagnosis?: Diagnosis | undefined
   /** Cluster sizes reported by members; empty if only suspicions are observed. */
   readonly sizes: readonly ClusterSizes[]

@@ -43,8 +43,8 @@ export function activeSuspicionRows(state: LiveState): Cell[][] {
 }
 
 /**
- * Members report only a suspicion's first reporter. Further confirmations shorten the timeout, so the result is a
- * range.
+ * The time until the suspicion times out. Members report only a suspicion's first reporter, so there may be
+ * confirmations that are not visible here. Each confirmation shortens the timeout, so the result is a range.
  */
 function timeLeft(suspicionS: readonly number[], reporters: number, elapsedS: number): string {
   const longestS = suspicionS[Math.min(Math.max(1, reporters), suspicionS.length) - 1]

@@ -107,7 +107,7 @@ function factsHtml(facts: readonly Fact[]): Html {
   return html`<dl class="${classes}">${facts.map(([name, text]) => html`<div><dt>${name}</dt><dd>${unbroken(text)}</dd></div>`)}</dl>`
 }
 
-/** Browsers would break a flag after its dashes. */
+/** Renders a note with each `--flag` in a non-wrapping span, because browsers would break the line after the dashes. */
 function noteHtml(note: string): Html[] {
   return unbroken(note)
     .split(/(--[a-z-]+)/)

@@ -31,7 +31,7 @@ function graphsIn(blocks: readonly Block[]): Graph[] {
   )
 }
 
-/** echarts is large: only pages with charts carry it. */
+/** The chart data and the echarts library. The library is large, so only pages with charts embed it. */
 function chartScripts({ blocks }: Document, { echarts }: PageAssets): Html {
   const charts = allCharts(blocks)
   const options = Object.fromEntries(charts.map((chart) => [chart.id, chart.option]))

@@ -21,7 +21,7 @@ type Traffic = NonNullable<AgentRecord['messages']>['sent']
 
 type Column = {
   readonly name: string
-  /** Left out when it is zero everywhere. */
+  /** Whether the column is omitted when its value is zero for every agent. */
   readonly rare?: boolean
   /** `sharing` is the number of agents in this agent's process. */
   value(agent: AgentRecord, sharing: number): number | null

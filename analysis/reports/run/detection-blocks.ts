@@ -42,6 +42,7 @@ export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
   return [textOf(agreementText(checkDetection(record)).replace(/\.$/, '')), table]
 }
 
+/** The summary and table of false positives. `accusations` are the recorded suspicions of running members. */
 export function falsePositiveBlocks({
   accusations,
   falsePositives,

@@ -40,7 +40,7 @@ function headlineOf(record: RunRecord): Headline {
   return { specific, groups: ['falsePositives'] }
 }
 
-/** Pauses, partitions and recovery if there were any; otherwise RTT and CPU. */
+/** The headline metrics for pauses, partitions and reconvergence if the run had any; otherwise RTT and CPU. */
 function headlineWithoutCrashes(record: RunRecord): Headline {
   const { faults } = record
   const interruptions = interruptionsOf(record)
@@ -56,7 +56,7 @@ function headlineWithoutCrashes(record: RunRecord): Headline {
   return { specific, groups }
 }
 
-/** `1.70 s (95 % CI 741 ms … 2.66 s; expected 1.82 s)`. */
+/** The mean time to one stage of detection: `1.70 s (95 % CI 741 ms … 2.66 s; expected 1.82 s)`. */
 function stageNumber(
   label: string,
   { measured, missed, expected }: DetectionStage,

@@ -7,7 +7,10 @@ import type { HeadlineNumber } from '../document.ts'
 
 const PAST_PARTICIPLES = { pause: 'paused', cut: 'cut off' } as const
 
-/** `8 members were cut off for 20.0 s`, `all declared dead, after 3.12 s on average`. */
+/**
+ * Describes the fault and its outcome: `8 members were cut off for 20.0 s`, `all declared dead, after 3.12 s on
+ * average`.
+ */
 export function interruptionSentences(summary: InterruptionSummary): string[] {
   const { kind, members, count, dead, firstDeadS } = summary
   const interruption = `${plural(members, 'member')} ${members === 1 ? 'was' : 'were'} ${PAST_PARTICIPLES[kind]} ${lengthText(summary)}`
@@ -41,7 +44,7 @@ export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumbe
   ]
 }
 
-/** `reconverged 1.20 s after the fault ended`. */
+/** Describes reconvergence: `reconverged 1.20 s after the fault ended`. */
 export function healingSentence({ agreedAfterS, never }: Healings): string {
   if (never > 0 || agreedAfterS === undefined) return 'the cluster did not reconverge'
   return `reconverged ${formatDuration(agreedAfterS.mean)} after the fault ended`
@@ -62,7 +65,7 @@ export function healingNumber({ agreedAfterS, never }: Healings): HeadlineNumber
   }
 }
 
-/** `for 5.00 s`, or `12 times in all, for 100 ms … 10.0 s`. */
+/** The duration of the interruptions: `for 5.00 s`, or `12 times in total, for 100 ms … 10.0 s`. */
 function lengthText({ lengthsS, members, count }: InterruptionSummary): string {
   if (lengthsS.length === 0) return 'until the end'
   const ends = [lengthsS[0], lengthsS.at(-1)].map(formatDuration)

@@ -77,7 +77,7 @@ function spansText({
   return `${plural(spans, 'span')}, ${formatCount(received)} received, ${formatCount(dropped + eventsDropped)} dropped`
 }
 
-/** `1,200 ping, 1 nack`, the most frequent first. */
+/** Message counts by type, the most frequent first: `1,200 ping, 1 nack`. */
 function kindsText(byType: Messages['byType']): string {
   const kinds = Object.entries(byType).filter(([, { count }]) => count > 0)
   if (kinds.length === 0) return 'none'

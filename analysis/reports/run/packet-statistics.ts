@@ -3,7 +3,7 @@ import { formatCount, formatDuration, formatInterval } from '../../formatting/fo
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Part, part, type Table } from '../document.ts'
 
-/** Empty if packets were not observed. */
+/** Describes the ping response time. Empty without packet statistics (`witnessed`). */
 export function answerTimeText({ witnessed }: RunRecord): string {
   const answer = witnessed?.answerTime
   if (typeof answer?.p50 !== 'number') return ''
@@ -20,7 +20,7 @@ const UPDATE_KINDS = [
   ['left', 'left'],
 ] as const
 
-/** Returns undefined if packets were not observed or carried no updates. */
+/** The table of dissemination times (`newsAge`). Undefined if packets were not observed or carried no updates. */
 export function disseminationPart({ witnessed }: RunRecord): Part | undefined {
   if (witnessed === null) return undefined
   const observed = UPDATE_KINDS.filter(([status]) => witnessed.newsAge[status].count > 0)

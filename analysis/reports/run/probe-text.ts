@@ -1,4 +1,4 @@
-/** Accounts for the outcome of every probe cycle in a run, as sums that add up. */
+/** Breaks a run's probe cycles down by outcome, written as equations so that the reader can check the totals. */
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, textOf } from '../document.ts'

@@ -1,11 +1,14 @@
-/** Finds the reasons, for a run's headline, why the cluster did not recover after a fault or by the end of the run. */
+/** Describes, for a run's headline, how the cluster failed to recover after a fault or by the end of the run. */
 
 import { plural } from '../../formatting/format.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-/** `bad`: the scenario waited for recovery and timed out. `care`: the run may just have ended too soon. */
+/**
+ * Messages by severity. `bad` lists failures: the scenario waited for recovery and timed out. `care` lists warnings:
+ * the run may just have ended too soon.
+ */
 type Recovery = { readonly bad: readonly string[]; readonly care: readonly string[] }
 
 export function recoveryOf(record: RunRecord): Recovery {
@@ -16,7 +19,7 @@ export function recoveryOf(record: RunRecord): Recovery {
       ? { bad: [unhealed], care: [] }
       : { bad: [], care: [`${unhealed} by the end of the run`] }
   }
-  // A scenario ends as soon as the members agree, which is too late to appear in `sizes`.
+  // A scenario ends as soon as the cluster converges, so the last entry of `sizes` predates that convergence.
   const hasJustAgreed = record.faults.some(
     ({ agreedAtS }) => agreedAtS !== null && agreedAtS >= 0.995 * record.durationS,
   )
@@ -27,6 +30,7 @@ export function recoveryOf(record: RunRecord): Recovery {
   return { bad: [], care: concern === undefined ? [] : [concern] }
 }
 
+/** Describes a restarted member that did not rejoin, or a fault after which the cluster did not reconverge. */
 function unhealedText({
   detection,
   faults,
@@ -53,7 +57,7 @@ function unhealedText({
   return isUnhealed ? 'the cluster did not reconverge' : undefined
 }
 
-/** Compares the smallest member list at the end with the members that were running. */
+/** Reports if, at the end of the run, some member saw fewer members alive than were running. */
 function missingMembersText({ sizes, faults, config, outcome }: RunRecord): string | undefined {
   const smallestView = sizes?.at(-1)?.least
   if (smallestView === undefined || outcome !== 'complete') return undefined

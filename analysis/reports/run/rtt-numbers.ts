@@ -1,4 +1,4 @@
-/** The RTT summary of a run. A percentile has its confidence interval, or is marked as rough. */
+/** The RTT summary of a run. Each percentile has a confidence interval or, with too few samples, is marked as rough. */
 
 import { ABSENT, formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
 import { rttSourceOf } from '../../metrics/comparison/measurement-methods.ts'
@@ -52,7 +52,8 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
 function networkNumbers({ network, rtt }: RunRecord): HeadlineNumber[] {
   if (!network?.held) return []
   const addedS = 2 * network.held.p50S
-  // The estimate is from all packets. Replies find the switch awake, and can pass much faster than the rest.
+  // The estimate is the median over all packets, so it can exceed the RTT: replies arrive while the switch is still
+  // awake, and can pass much faster than other packets. In that case, show the delay per packet instead.
   if (rtt?.p50 && addedS >= rtt.p50) {
     const perPacket = formatDuration(network.held.p50S)
     return [
@@ -80,7 +81,7 @@ function percentile(record: RunRecord, rtt: Distribution, name: PercentileName):
 
 function moreSamplesAdvice(record: RunRecord, count: number, name: PercentileName): string {
   const { implementation, detection, durationS } = record
-  // A crash scenario ends after its last crash, whatever the duration.
+  // Do not suggest a longer run: a crash scenario ends after its last crash, regardless of `--duration`.
   if (detection.length > 0) return missingPercentile(name, count, undefined)
   const longerRunAdvice = missingPercentile(name, count, durationS)
   const { probeIntervalS } = implementation.settings

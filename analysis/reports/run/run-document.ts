@@ -127,7 +127,7 @@ function aboutOf(record: RunRecord): string[] {
     `seed ${seed}${repeatText(record)}`,
     ...convergenceOf(record),
     ...(record.parallel ? ['parallel run: RTT and CPU not measured'] : []),
-    // The setting is about the built-in agent's own spans.
+    // The spans setting applies only to the built-in agent, so it is omitted for other implementations.
     ...(record.implementation.name === 'swimbench'
       ? [measuredUnder.spans ? 'spans on' : 'spans off']
       : []),

@@ -43,7 +43,10 @@ export function configFacts(record: RunRecord): Fact[] {
   return [...settings, ['seed', String(record.seed)]]
 }
 
-/** `35 times, 12.4 ms in total, at most 1.20 ms`. A maximum that may date from the agent's startup is marked as such. */
+/**
+ * Summarizes runtime pauses: `35 times, 12.4 ms in total, at most 1.20 ms`. If the longest pause may have occurred
+ * during the agent's startup, the text says so.
+ */
 export function pausesText({ count, totalS, maxS, measuredMaxS }: Pauses): string {
   const maxNote =
     measuredMaxS !== null

@@ -56,7 +56,7 @@ function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
       alarming: count > 0,
     }
   }
-  // Members that never print `suspect` have a count of zero too.
+  // A count of zero is meaningful only if the implementation reports the `suspect` state at all.
   const isKnown = record.falsePositives.suspicions !== 0 || reportedStates(record).suspicions
   return [
     number('suspicions', isKnown ? healthySuspicions(record) : null, theory),

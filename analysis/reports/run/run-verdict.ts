@@ -132,7 +132,7 @@ export function verdictOf(record: RunRecord): Verdict {
   return { tone, text: `${asSentence(clauses.join('; ') || 'nothing was measured')}.`, ...quote }
 }
 
-/** `4 agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
+/** The run's title: `4 agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
 export function subjectOf({ config, durationS, implementation, world }: RunRecord): string {
   const { name, version } = implementation
   const agents =

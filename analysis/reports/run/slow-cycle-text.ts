@@ -1,12 +1,15 @@
-/** Explains in one sentence where a slow cycle spent its time. */
+/**
+ * Explains in one sentence where a slow probe cycle spent its time. A segment's "excess" is its duration minus that
+ * segment's median. `Blame` holds the excess per segment and per group of segments.
+ */
 import { formatDuration } from '../../formatting/format.ts'
 import type { SegmentName } from '../../metrics/latency/segments.ts'
 import { BLAME_GROUPS, type BlameGroup } from '../../metrics/latency/why-slow.ts'
 import type { Blame, SlowCycle } from '../../records/run-record.ts'
 
-/** A group with less than this share of the excess is not named. */
+/** A group of segments is mentioned only if it accounts for at least this share of the cycle's excess. */
 const NAMED_SHARE_MIN = 0.2
-/** A segment with this share of its group's excess is named instead of the group. */
+/** A segment that accounts for at least this share of its group's excess is named instead of the group. */
 const SEGMENT_SHARE_MIN = 0.8
 /** A cycle whose excess over the medians is less than this share of its RTT counts as normal. */
 const EXCESS_SHARE_MIN = 0.1
@@ -26,7 +29,7 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
   handling: 'in the prober’s handling of the ack',
 }
 
-/** Describes the slowest cycle that could be split: `1.80 ms: 1.50 ms waking up at the peer`. */
+/** Describes the slowest cycle that has a segment breakdown: `1.80 ms: 1.50 ms waking up at the peer`. */
 export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
   const cycle = slowest.find(({ blame }) => blame !== null)
   return cycle === undefined

@@ -14,7 +14,7 @@ type Span = SlowCycle['spans'][number]
 type NestedSpan = { readonly span: Span; readonly depth: number }
 type ShortName = (address: string) => string
 
-/** Our traces never nest this deep. The limit keeps a malformed trace from running off the page. */
+/** The maximum indentation of a span. Valid traces are shallower; the limit keeps a malformed one within the page. */
 const DEPTH_MAX = 6
 
 export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefined {
@@ -100,7 +100,7 @@ function barOf(
   return { label: name, of: shortName(agent), startS, durationS, depth, ok, detail }
 }
 
-/** Parents before their children, siblings by time. A span whose parent is not here counts as a root. */
+/** Orders parents before their children, and siblings by start time. A span whose parent is missing is a root. */
 function inTreeOrder(spans: readonly Span[]): NestedSpan[] {
   const spanIds = new Set(spans.map((span) => span.spanId))
   const children = Map.groupBy(
@@ -117,7 +117,7 @@ function inTreeOrder(spans: readonly Span[]): NestedSpan[] {
     for (const child of children.get(span.spanId) ?? []) visit(child, depth + 1)
   }
   for (const root of children.get('') ?? []) visit(root, 0)
-  // Spans in a parent cycle are not reachable from a root, but are still shown.
+  // Spans whose parent links form a loop are not reachable from a root, but are still shown.
   for (const span of spans) visit(span, 0)
   return ordered
 }

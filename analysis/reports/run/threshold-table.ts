@@ -7,7 +7,8 @@ import type { RunRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
 
 /**
- * Returns undefined without thresholds. Until `isOver`, a threshold without a value is shown as open instead of missed.
+ * Returns undefined if the run has no thresholds. While the run is in progress (`isOver` is false), a threshold without
+ * a value is shown as open instead of missed.
  */
 export function thresholdTable(
   { thresholds }: Pick<RunRecord, 'thresholds'>,

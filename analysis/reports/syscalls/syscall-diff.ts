@@ -133,7 +133,10 @@ export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   ]
 }
 
-/** `8.67 µs → 47.7 µs, +451 %, longer`. A call that appears in only one capture gets no change. */
+/**
+ * Compares median durations: `8.67 µs → 47.7 µs, +451 %, longer`. The change is omitted if only one capture has the
+ * call.
+ */
 function timeText({ presence, p50S }: CallDiff): string {
   if (presence !== 'both') return bothDurationsText(p50S)
   const parts = [bothDurationsText(p50S), changeText(p50S), TIME_WORDS[p50S.verdict]]

@@ -42,7 +42,7 @@ import {
 } from './syscall-text.ts'
 
 const ROWS_SHORT = 8
-/** This many of the numbers are shown in the summary. The rest go under "Other metrics". */
+/** How many of the metrics are shown in the summary. The rest go under "Other metrics". */
 const HEADLINE_NUMBERS = 4
 
 export function syscallDocument(findings: SyscallFindings): Document {

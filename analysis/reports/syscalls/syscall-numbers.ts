@@ -90,9 +90,12 @@ function medianNumber(label: string, { p50S, intervals, count }: CallTiming): He
   return { label, value: formatDuration(p50S), note, alarming: false }
 }
 
-/** From this slowdown on, the results reflect the tracer as much as the process. */
+/**
+ * A slowdown of this factor or more is highlighted, because the results then reflect the tracer as much as the process.
+ */
 const ALARMING_RATIO = 2
 
+/** The tracer's overhead: a metric with the tracer (`watched`) relative to its value without (`control`). */
 function overheadNumber(
   label: string,
   pair: { readonly control: number | null; readonly watched: number | null } | undefined,

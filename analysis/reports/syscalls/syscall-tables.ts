@@ -76,7 +76,7 @@ export function waitTable({ waits, waitS }: SyscallReport): DataTable {
         : `${fromS === 0 ? 'less than' : `${formatDurationShort(fromS)} to`} ${formatDurationShort(toS)}`,
       formatCount(calls),
       formatDuration(totalS),
-      // `ready` calls count as active time, not as waiting.
+      // `ready` calls returned almost immediately, so they count as active time and have no share of waiting.
       length === 'ready' || waitS === 0 ? '' : formatPercent(totalS / waitS),
       formatCount(timedOut),
     ]),
@@ -174,7 +174,7 @@ export function inferredTable({ inferred }: SyscallReport): DataTable {
   }
 }
 
-/** Null if no call has a duration. */
+/** A call's active time: its total duration minus waiting. Null if the capture has no durations for it. */
 function workS({ timing, waitS }: SyscallRow): number | null {
   return timing.count === 0 ? null : timing.totalS - waitS
 }

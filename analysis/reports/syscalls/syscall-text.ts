@@ -13,7 +13,7 @@ import type { CaptureCost } from '../../records/capture-record.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
-/** `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
+/** The totals: `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
 export function callsText(report: SyscallReport): string {
   const { calls, spanS, callsPerSecond, workS, waitS, threads, rest } = report
   const span =
@@ -26,7 +26,7 @@ export function callsText(report: SyscallReport): string {
   return `${plural(calls, 'call')}${span} on ${more}${plural(threads.length, 'thread')}${times}`
 }
 
-/** `1,200 lines = 1,155 calls + 3 signals + …`; undefined for captures that have no lines. */
+/** Breaks down the tracer's output: `1,200 lines = 1,155 calls + 3 signals + …`. Undefined if it has no line counts. */
 export function linesText({ lines, unfinished }: SyscallReport): string | undefined {
   if (lines === null) return undefined
   const parts = [
@@ -83,7 +83,7 @@ export function boundaryText({ protocol }: SyscallReport): string | undefined {
   return `RTT from system calls, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${agentComparison}`
 }
 
-/** Returns undefined if the process received no pings. */
+/** Describes how many pings the process acked, and how fast. Returns undefined if it received no pings. */
 export function answersText({ protocol }: SyscallReport): string | undefined {
   if (protocol === null || protocol.answers.pings === 0) return undefined
   const { pings, answered, time } = protocol.answers

@@ -34,7 +34,7 @@ export function openMetrics(record: RunRecord): string {
   return [...families, '# EOF', ''].join('\n')
 }
 
-/** `bareRtt.p50` is `swimbench_bare_rtt_p50_seconds`. */
+/** Converts a metric id to an OpenMetrics name: `bareRtt.p50` becomes `swimbench_bare_rtt_p50_seconds`. */
 function nameOf(id: string, suffix: string | undefined): string {
   const words = id
     .replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)

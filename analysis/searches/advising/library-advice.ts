@@ -7,7 +7,7 @@ import type { SearchRole, Stage } from './library-search.ts'
 import { hoursOf, isAdvised, type Standing, standingOf } from './search.ts'
 import { detectionQuantile, type Judged, judge, LATE_MAX, type Wish } from './wish.ts'
 
-/** `isOver` is false while the search runs, and after an interruption. */
+/** `isOver` is false while the search runs and after an interruption. `advised` is the recommended settings' label. */
 export type SearchState = { readonly isOver: boolean; readonly advised?: string | undefined }
 
 export type TriedSettings = SearchRole &
@@ -18,7 +18,7 @@ export type TriedSettings = SearchRole &
     readonly metrics: AdviceMetrics
   }
 
-/** Part of `--json`. Times are null if they fall on a crash that some member never detected. */
+/** Part of `--json`. A detection time is null if its quantile falls on a crash that some member never detected. */
 export type AdviceMetrics = {
   readonly simulatedS: number
   readonly crashes: number
@@ -27,11 +27,11 @@ export type AdviceMetrics = {
   readonly detectionP95S: number | null
   readonly falseSuspicions: number | null
   readonly falseDeaths: number | null
-  /** The upper end of the 95 % interval. */
+  /** The upper end of the 95 % confidence interval for false deaths per day. */
   readonly falseDeathsPerDayMax: number | null
   /** Sent per member, with IP headers, while members crash and rejoin. */
   readonly bytesPerSecond: number | null
-  /** The same without crashes; measured for the advice and the defaults only. */
+  /** Sent per member without crashes; measured only for the recommended settings and the defaults. */
   readonly idleBytesPerSecond: number | null
 }
 

@@ -17,7 +17,10 @@ import {
 import { isAdvised, standingOf } from './search.ts'
 import { detectionQuantile, judge, LATE_MAX, meetsGoalOnAverage, type Wish } from './wish.ts'
 
-/** `idle` runs have no crashes, and only measure traffic. */
+/**
+ * `search` runs screen a candidate, and `confirmation` runs test it on fresh seeds. `idle` runs have no crashes, and
+ * only measure traffic.
+ */
 export const STAGES = ['search', 'confirmation', 'idle'] as const
 export type Stage = (typeof STAGES)[number]
 
@@ -25,7 +28,7 @@ export type Stage = (typeof STAGES)[number]
 export type SearchRole = {
   readonly stage: Stage
   readonly label: string
-  /** Null for defaults that are not known beforehand. */
+  /** The suspicion timeout. Null for the library's defaults if their timeout is not known before the run. */
   readonly suspicionS: number | null
 }
 
@@ -42,10 +45,11 @@ export type LibrarySearch = {
   readonly wish: Wish
   /** The number of confirmation runs, if the user has set it. */
   readonly runs: number | undefined
-  /** Performs the batches, and returns the records of the first. */
+  /** Runs all the batches, and returns the records of the first batch. */
   measure(batches: readonly [Batch, ...Batch[]]): Promise<readonly RunRecord[]>
 }
 
+/** How a candidate misses the goal. `slow`: too many late detections. `wrong`: too many false deaths. */
 type Shortfall = 'slow' | 'wrong'
 
 const SCREENING_RUNS = 2
@@ -55,9 +59,9 @@ const CONFIRMATION_RUNS = { min: 12, max: 40 }
 const CONFIRMATION_CRASHES = 120
 const STEPS_MAX = 8
 const CONFIRMATIONS_MAX = 3
-/** After a candidate was too slow, the next gets a fraction of its time budget within these limits. */
+/** After a candidate was too slow, the detection time budget is multiplied by a factor within these limits. */
 const SHRINK = { min: 0.5, max: 0.85 }
-/** The budgets, relative to the goal, of candidates that only show the trade-off. */
+/** Time budgets, as multiples of the goal, for extra candidates that are measured only to show the trade-off. */
 const NEIGHBOURS = [0.6, 1.5]
 
 /** The confirmed candidate, or undefined if there is none. */
@@ -96,7 +100,7 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
     const fittingMs = (budgetMs * SHRINK.max * wish.withinS) / p95S
     const canRaiseLevel = level + 1 < LEVELS.length
     if (hasFalseDeaths) {
-      // Time to spare goes into a longer suspicion timeout.
+      // If detection was faster than required, raise the budget so that the suspicion timeout gets longer.
       budgetMs = Math.min(goalMs, Math.max(budgetMs, fittingMs))
       if (canRaiseLevel) level++
     } else if (canRaiseLevel && hasStragglers(records, candidate, wish)) level++
@@ -108,7 +112,7 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
   return undefined
 }
 
-/** The way in which a few runs miss the goal on average, whether or not the miss is statistically significant. */
+/** How the runs miss the goal on average, whether or not the miss is significant. Undefined if they meet it. */
 export function faultOf(records: readonly RunRecord[], wish: Wish): Shortfall | undefined {
   const { late, deaths } = judge(records, wish)
   if ((deaths?.mean ?? 0) >= wish.deathsPerDay) return 'wrong'
@@ -142,7 +146,10 @@ async function confirm(
   return isPromising && requestedRuns === undefined ? await measureRuns(2 * runs) : second
 }
 
-/** Whether the candidate lacks only evidence. No other candidate would do better with the same number of runs. */
+/**
+ * Whether the candidate meets the goal on average and only needs more runs to prove it. The search then stops, because
+ * no other candidate would do better with the same number of runs.
+ */
 function needsMoreRuns(records: readonly RunRecord[], { wish, runs }: LibrarySearch): boolean {
   const judged = judge(records, wish)
   const isFlawless = judged.late?.mean === 0 && judged.deaths?.count === 0
@@ -153,7 +160,10 @@ function meetsFalseDeathGoal(records: readonly RunRecord[], wish: Wish): boolean
   return judge(records, wish).isSeldomWrong === 'yes'
 }
 
-/** Most crashes were detected in good time, so the late ones come from lost updates rather than long timeouts. */
+/**
+ * Whether the median crash was detected in time but the slowest was far too late. That points to lost membership
+ * updates rather than long timeouts.
+ */
 function hasStragglers(
   records: readonly RunRecord[],
   { probeIntervalMs }: Candidate,

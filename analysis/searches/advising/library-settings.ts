@@ -1,13 +1,13 @@
 /**
- * The settings that `--advise` may choose for each library, and their form in a configuration. The formulas here only
- * propose candidates. Every figure in a report comes from simulating the library.
+ * The settings that `--advise` may choose for each library, and how to write them in its configuration. The formulas
+ * here only propose candidates. Every number in a report comes from simulating the library.
  */
 
 /** The cluster that the advice is for. */
 export type ClusterShape = {
   readonly members: number
   readonly loss: number
-  /** One way, with jitter. */
+  /** The one-way network delay, including jitter. */
   readonly delayMs: number
 }
 
@@ -21,18 +21,21 @@ export type Tuning = {
 }
 
 export type Candidate = Tuning & {
-  /** For tables and charts. */
+  /** The display name in tables and charts. */
   readonly label: string
   readonly suspicionMs: number
   /** Every setting that the search decides, by the library's name for it. */
   readonly settings: Readonly<Record<string, string>>
   /** The same settings as configuration lines, by program. */
   readonly configurations: Readonly<Record<string, readonly string[]>>
-  /** The settings are those of the library's LAN defaults, in its released versions. */
+  /** Whether the settings equal the LAN defaults of the library's released versions. */
   readonly isDefault: boolean
 }
 
-/** Levels of protection against lost packets. Each sends more, and spends more of the goal on the suspicion timeout. */
+/**
+ * Levels of protection against packet loss. Each level sends more messages than the previous one, and the higher levels
+ * reserve more of the detection time for the suspicion timeout.
+ */
 export const LEVELS = [
   { multiplierMin: 4, redundancy: 1 },
   { multiplierMin: 4, redundancy: 2 },
@@ -42,11 +45,13 @@ export const LEVELS = [
 
 const PROBE_INTERVALS_MS = [5000, 3000, 2000, 1500, 1000, 750, 500, 400, 300, 200, 150, 100]
 export const MULTIPLIER_MIN = 2
-/** At the longest probe interval this gives a suspicion timeout of minutes. More would only make the runs longer. */
+/**
+ * At the longest probe interval this gives a suspicion timeout of minutes. A higher limit would only lengthen the runs.
+ */
 const MULTIPLIER_MAX = 24
 /**
- * The time until a crashed member is first probed is exponentially distributed, and below 4.6 intervals in 99 % of
- * crashes. That probe fails one interval later.
+ * Probe intervals from a crash to the first suspicion, at p99. The time until a crashed member is first probed is
+ * exponentially distributed, and below 4.6 intervals in 99 % of crashes. That probe fails one interval later.
  */
 const INTERVALS_TO_SUSPICION = 5.6
 const GOSSIP_ROUNDS = 3
@@ -57,7 +62,7 @@ type Values = Readonly<Record<'probeMs' | 'gossipMs' | 'suspicionMs' | 'redundan
 type FormattedSettings = Pick<Candidate, 'settings' | 'configurations'>
 
 const LIBRARIES = {
-  /** Probe cycles per run, which keeps a run to a few seconds of CPU time. */
+  /** `probesPerRun` is the budget of probe cycles per run, which keeps a run to a few seconds of CPU time. */
   memberlist: { write: memberlistSettings, probesPerRun: 20_000, hasDefaultLevel: true },
   foca: { write: focaSettings, probesPerRun: 100_000, hasDefaultLevel: false },
 }
@@ -95,11 +100,12 @@ export function candidateOf(
 }
 
 /**
- * The slowest probing that leaves room for the level's suspicion multiplier, with the longest suspicion timeout that
- * should detect 99 % of crashes in `budgetMs`. If nothing fits, the fastest settings.
+ * Chooses the longest probe interval that leaves room for the level's minimum suspicion multiplier, and then the
+ * longest suspicion timeout that should detect 99 % of crashes within `budgetMs`. If nothing fits, returns the fastest
+ * settings.
  */
 export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number): Tuning {
-  // An indirect probe takes two round trips.
+  // Skip intervals too short for an indirect probe, which takes two round trips. The longest is always kept.
   const usableIntervalsMs = PROBE_INTERVALS_MS.filter(
     (ms, index) => index === 0 || ms >= 4 * cluster.delayMs,
   )
@@ -114,7 +120,7 @@ export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number
   return (tunings.find(({ multiplier }) => multiplier >= multiplierMin) ?? tunings.at(-1)) as Tuning
 }
 
-/** A crash, its detection and the restart take about as long as the suspicion and this many probe intervals. */
+/** A crash, its detection and the restart take about the suspicion timeout plus this many probe intervals. */
 const INTERVALS_PER_CRASH = 5
 const CRASHES_PER_RUN = { min: 8, max: 100 }
 
@@ -131,6 +137,7 @@ export function runDurationMs(
   return Math.ceil((intervals * probeIntervalMs) / 1000) * 1000
 }
 
+/** The factor by which the suspicion timeout grows with the cluster size, as in memberlist. */
 function scaleOf({ members }: ClusterShape): number {
   return Math.max(1, Math.log10(members))
 }
@@ -178,13 +185,16 @@ function memberlistSettings({
   }
 }
 
-/** With t transmissions by each member, an update misses one of n members with a probability of about n·e^−t. */
+/**
+ * With t transmissions by each member, an update misses one of n members with a probability of about n·e^−t. Using t =
+ * ln(n) + this margin keeps that probability at about 0.1 %.
+ */
 const TRANSMISSIONS_MARGIN = 7
 const TRANSMISSIONS_MAX = 255
 
 /**
- * foca has no state sync, so a member that misses an update must wait for its own probe. Its default number of
- * transmissions lets that happen too often for a 95 % goal.
+ * foca has no state sync, so a member that misses an update learns of the crash only from its own probe. With foca's
+ * default number of transmissions, that happens too often to detect 95 % of crashes in time.
  */
 function focaSettings(values: Values, { members, loss }: ClusterShape): FormattedSettings {
   const { probeMs, gossipMs, suspicionMs, redundancy } = values

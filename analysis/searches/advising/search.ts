@@ -1,21 +1,23 @@
 /**
- * The search for our own agent's settings. Candidates are tried in order, and the first that meets the goal is advised.
- * A few runs reject hopeless candidates. The others get as many runs as would prove the goal if no false death occurred,
- * and then the maximum if they meet the goal on average. Only those two looks can accept a candidate, because more
- * looks would accept some by chance.
+ * The search for the built-in agent's settings. Candidates are tried in order, and the first that meets the goal
+ * (`Wish`) is recommended.
+ *
+ * Each candidate is tested in looks (interim analyses). A few runs reject clearly bad candidates. The others get as
+ * many runs as would prove the goal if no false death occurred, and then the maximum number of runs if they meet the
+ * goal on average. Only those two looks can accept a candidate, because more looks would accept some by chance.
  */
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Judged, judge, meetsGoalOnAverage, runsToTell, type Wish } from './wish.ts'
 
-/** Enough runs to reject a hopeless candidate. */
+/** The runs before the first analysis: enough to reject a clearly bad candidate. */
 const FIRST_LOOK_RUNS = 4
 /** The factor by which the number of runs grows from one look to the next. */
 const LOOK_GROWTH = 4
 
 export type Candidate = {
   /**
-   * Candidates in a family are ordered by decreasing suspicion timeout, so false positives never decrease along
-   * it.
+   * Candidates in a family are ordered by decreasing suspicion timeout, so later ones never have fewer false positives.
+   * Once one has too many, the rest of its family is skipped.
    */
   readonly family: string
 }
@@ -50,13 +52,19 @@ export function nextTrial<T extends Candidate>(
   return undefined
 }
 
+/** The total duration of the runs, in hours. */
 export function hoursOf(records: readonly RunRecord[]): number {
   return records.reduce((sum, { durationS }) => sum + durationS, 0) / 3600
 }
 
 /**
- * A candidate's result. `unseen`: fast enough and without false positives, but simulated too briefly to bound
- * their rate. No other candidate could do better in the same time.
+ * A candidate's result:
+ * - `good`: meets both targets.
+ * - `unseen`: fast enough and without false deaths, but simulated too briefly to bound their rate. No other
+ *   candidate could do better in the same simulated time.
+ * - `slow`: too many crashes are detected late.
+ * - `wrong`: too many false deaths.
+ * - `open`: inconclusive.
  */
 export type Standing = 'good' | 'unseen' | 'slow' | 'wrong' | 'open'
 

@@ -4,6 +4,7 @@ import { healthyDeaths } from '../../metrics/detection/healthy-members.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { estimateRate, type RateEstimate } from '../../statistics/event-rate.ts'
 
+/** The user's targets for `simulate --advise`. */
 export type Wish = {
   /** Target for the full detection time. */
   readonly withinS: number
@@ -14,13 +15,16 @@ export type Wish = {
 /** `open` means that the runs are too few or too short to decide. */
 export type Answer = 'yes' | 'no' | 'open'
 
+/** The result of testing a set of runs against the targets. */
 export type Judged = {
   readonly crashes: number
   /** The fraction of crashes that were not fully detected in time. Undefined if no member crashed. */
   readonly late: Estimate | undefined
   /** False deaths per day. Undefined if there are no runs. */
   readonly deaths: (Estimate & { readonly count: number }) | undefined
+  /** Whether the fraction of late detections is significantly below `LATE_MAX`. */
   readonly isInTime: Answer
+  /** Whether the rate of false deaths is significantly below the target. */
   readonly isSeldomWrong: Answer
 }
 
@@ -33,7 +37,7 @@ const DAY_HOURS = 24
 
 export function judge(records: readonly RunRecord[], wish: Wish): Judged {
   const crashes = records.reduce((sum, { detection }) => sum + detection.length, 0)
-  // The rate estimator also gives a fraction, if each crash is counted as one hour.
+  // Reuses the rate estimator for a fraction: with each crash counted as one hour, "per hour" means "per crash".
   const late = estimateRate(
     records.map(({ detection }) => ({
       events: detection.filter(({ allDeadS }) => !(allDeadS !== null && allDeadS <= wish.withinS))
@@ -71,7 +75,7 @@ export function detectionQuantile(
   return times[Math.max(0, Math.ceil(share * times.length) - 1)]
 }
 
-/** The number of runs without a false positive needed to show that the rate is below the target. */
+/** How many runs of `hoursEach` hours without a false death are needed to show that the rate is below the target. */
 export function runsToTell(
   { deathsPerDay }: Pick<Wish, 'deathsPerDay'>,
   hoursEach: number,
@@ -86,6 +90,7 @@ export function meetsGoalOnAverage({ late, deaths }: Judged, { deathsPerDay }: W
   return late !== undefined && late.mean < LATE_MAX && (deaths?.mean ?? Infinity) < deathsPerDay
 }
 
+/** Converts a rate per hour to a rate per `hours` hours. */
 function inUnits({ perHour, interval: [low, high] }: RateEstimate, hours: number): Estimate {
   return { mean: perHour * hours, interval: [low * hours, high * hours] }
 }

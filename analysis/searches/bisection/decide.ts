@@ -1,15 +1,15 @@
 /**
- * Decides whether a commit behaves like GOOD or like BAD. The commit is measured against GOOD in blocks, and each
- * difference is the logarithm of commit ÷ GOOD in one block.
+ * Decides whether a commit behaves like GOOD or like BAD, the endpoints of the bisection. The commit is measured
+ * against GOOD in blocks, and each difference is the logarithm of commit ÷ GOOD in one block.
  *
- * A clear case should need fewer blocks than a close one, so the test has several looks: a few blocks first, and more if
- * those are inconclusive. Repeated testing raises the chance of a false result, so every look at every commit gets only a
- * share of the allowed error rate (Bonferroni). Intervals use Student's t.
+ * A clear case should need fewer blocks than a close one, so the test has several looks (interim analyses): a few
+ * blocks first, and more if those are inconclusive. Repeated testing raises the chance of a false result, so every look
+ * at every commit gets only a share of the allowed error rate (Bonferroni). Intervals use Student's t.
  */
 import { mean, sampleStandardDeviation } from 'simple-statistics'
 import { studentTQuantile, studentTWithin } from '../../statistics/student-t.ts'
 
-/** Chance that any verdict of a whole bisection is wrong. */
+/** The allowed probability that any verdict in a whole bisection is wrong. */
 export const BISECTION_ALPHA = 0.05
 
 /** An interim analysis in the sequential test of a commit. */
@@ -71,7 +71,7 @@ export function decideEnds(differences: readonly number[], margin: number, look:
   return { verdict: 'undecided', estimate, interval, confidence: 0 }
 }
 
-/** Tests whether a commit is beyond the midpoint between GOOD and BAD. `distance` is their log ratio. */
+/** Tests whether a commit is beyond the midpoint between GOOD and BAD. `distance` is the log ratio of BAD to GOOD. */
 export function decideCommit(
   differences: readonly number[],
   distance: number,

@@ -1,4 +1,7 @@
-/** Judges a commit when the search is for the first one that crashes or breaks the cluster, as BAD does. */
+/**
+ * Judges a commit when BAD's runs fail (a member crashes or the cluster does not converge), and the bisection searches
+ * for the first commit that fails in the same way.
+ */
 
 import { blamedSide, type FailureCounts, isSuspected } from '../../metrics/comparison/blame.ts'
 import { failureName } from '../../metrics/run-failures.ts'
@@ -6,16 +9,19 @@ import type { BisectionStep } from '../../records/bisection.ts'
 import type { FailureCount } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 
-/** The chance of calling a commit good that fails as often as BAD. */
+/** The allowed probability of judging a commit good although it fails as often as BAD. */
 const ALPHA = 0.01
 
-/** BAD's failures, if they are what the bisection searches for. */
+/** BAD's failure counts if the bisection searches for a failure; undefined if it searches for a change in a metric. */
 export function soughtFailure(steps: readonly BisectionStep[]): FailureCount | undefined {
   const failures = steps[0]?.failures
   return failures?.blamed === 'candidate' ? failures.candidate : undefined
 }
 
-/** `counts` are those of GOOD and the commit. A commit that fails in another way than BAD cannot be judged. */
+/**
+ * `counts` holds the failures of GOOD (`base`) and the commit (`candidate`), and `targetFailure` those of BAD. A commit
+ * that fails differently from BAD cannot be judged, and is skipped.
+ */
 export function decideByFailures(
   counts: FailureCounts,
   targetFailure: FailureCount,

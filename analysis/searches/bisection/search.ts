@@ -6,11 +6,12 @@
 
 export type Position = 'good' | 'bad' | 'unknown'
 
+/** The state of the search. */
 export type Standing = {
   /** The last position known to be good, and the first later position known to be bad. */
   readonly good: number
   readonly bad: number
-  /** Undefined when nothing between them is left to measure. */
+  /** The position to measure next. Undefined when no untested commit is left between `good` and `bad`. */
   readonly next: number | undefined
   /** Maximum number of commits left to measure, if none is inconclusive. */
   readonly stepsLeft: number
@@ -21,7 +22,7 @@ export function standing(last: number, verdicts: ReadonlyMap<number, Position>):
   const indexesWith = (verdict: Position) =>
     [...verdicts].filter(([, position]) => position === verdict).map(([index]) => index)
   const bad = Math.min(last, ...indexesWith('bad'))
-  // A good commit after a bad one comes from a later change. The search is for the first change, so it is ignored.
+  // Ignore good commits after a bad one: they result from a later change, and the search is for the first change.
   const good = Math.max(0, ...indexesWith('good').filter((index) => index < bad))
   const untested: number[] = []
   for (let index = good + 1; index < bad; index++) if (!verdicts.has(index)) untested.push(index)
