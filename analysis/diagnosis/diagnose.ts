@@ -13,9 +13,12 @@ import type { Incident } from './model/incident.ts'
 import type { ObservationStore } from './observation-store.ts'
 import { type Suspicion, suspicionsOf } from './suspicions.ts'
 
-/** The number of state syncs that proves contact. The outcome of the last one may be missing from the end of the log. */
+/**
+ * This many state syncs prove that members reach each other. One is not enough, because the log may end before the last
+ * sync's error is logged.
+ */
 const SYNCS_MIN = 3
-/** A join syncs with all its seeds within this time of each other. */
+/** The state syncs of one join, one per seed, follow each other within this time. */
 const JOIN_S = 10
 
 /** A reason why the absence of findings does not prove health. */
@@ -35,7 +38,7 @@ export type Diagnosis = {
   readonly findings: readonly Finding[]
   readonly gaps: readonly Gap[]
   readonly harmless: readonly Harmless[]
-  /** The only member started, and logged no warning. */
+  /** The cluster has a single member, which started and logged no warning. */
   readonly isSingle: boolean
   /** In time order. */
   readonly suspicions: readonly Suspicion[]
@@ -95,7 +98,10 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   }
 }
 
-/** A join that reached one seed while others failed may have reached only the member itself. */
+/**
+ * Whether any two members reached each other. A join that reached one seed while others failed does not count, because
+ * that seed may be the member itself.
+ */
 function hasContact({ events }: History): boolean {
   const hasMissedSeeds = events.some(
     (event) =>
@@ -145,7 +151,7 @@ function isQuietSingle(investigation: Investigation): boolean {
       ? traits.size === 1 && traits.isUnintended !== true
       : ['self', 'started', 'stopping', 'stream:ok'].includes(signal) ||
         (traits.kind === 'membership' && observer === subject)
-  // dskit lists no members, but would log a join between its start and being ready.
+  // dskit does not log a member list. But with seeds it would log a join between starting and becoming ready.
   const hasNoSeeds =
     only(events, 'started').length > 0 &&
     events.some(({ traits }) => traits.kind === 'self' && traits.isReady) &&

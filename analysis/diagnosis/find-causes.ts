@@ -23,7 +23,9 @@ export type Causes = {
   readonly unexplained: readonly Event[]
 }
 
-/** A relay sees only some of the failed probes, so fewer ping-reqs are enough to rule out "healthy". */
+/**
+ * A relay sees only some of the failed probes, so it takes fewer ping-reqs than other symptoms to rule out "healthy".
+ */
 const PING_REQS_MIN = 5
 
 export function findCauses(investigation: Investigation): Causes {
@@ -117,6 +119,7 @@ function classify(memberFailures: MemberFailures): Draft | undefined {
   return undefined
 }
 
+/** Whether `other` is only an effect of `root`, and should be merged into it. */
 function absorbs(root: Draft, other: Draft): boolean {
   if (root.member === undefined || !coincide(root.symptoms, other.symptoms)) return false
   if (root.cause === 'send-failure' && ['tcp-blocked', 'udp-blocked'].includes(other.cause))
@@ -193,7 +196,10 @@ function otherEndOf({ member, symptoms, isCertain }: Draft): string | undefined 
     : undefined
 }
 
-/** A healthy cluster misses a direct ack now and then, and closes connections early when it shuts down. */
+/**
+ * Whether a single unexplained event rules out "healthy". Some do not: a healthy cluster occasionally misses a direct
+ * ack, and closes connections early when it shuts down.
+ */
 function isSerious({ signal, traits }: Event): boolean {
   if (traits.kind === 'probe') return traits.isLogged && signal === 'probe:tcp-only'
   return traits.isLogged || !['stream:closed', 'port-closed', 'ping-req'].includes(signal)

@@ -5,11 +5,14 @@ import type { Event } from './model/event.ts'
 import type { Cause, Finding } from './model/finding.ts'
 import type { Incident, Place, Scope } from './model/incident.ts'
 
-/** Two members fail together by chance; three rarely do. Two are enough on one node. */
+/**
+ * The minimum number of simultaneous failures that form one incident. Two can coincide by chance, but three rarely do.
+ * Two are enough if the members run on the same node.
+ */
 const GROUP_MIN = 3
 /** In probe intervals: members that fail together are detected, and declared dead, within this time of each other. */
 const SIMULTANEOUS_INTERVALS = 30
-/** A place is named only if random members would all be in it less often than this. */
+/** A failure domain is reported only if randomly chosen members would all be in it with at most this probability. */
 const CHANCE_MAX = 0.05
 
 /** Ongoing incidents come first, then those with the greater impact. */
@@ -100,7 +103,7 @@ function scopeOf(findings: readonly Finding[], history: History): Scope {
   return { kind: 'group', places: sharedPlaces(members, history), isSimultaneous }
 }
 
-/** For each kind, the smallest place that holds all the members. */
+/** Returns the smallest failure domain of each kind (node, zone and so on) that contains all the members. */
 function sharedPlaces(members: readonly string[], history: History): Place[] {
   const containingPlaces = history.places
     .filter((place) => members.every((member) => place.members.has(member)))

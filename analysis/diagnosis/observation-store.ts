@@ -12,7 +12,7 @@ export type StoreOptions = {
 
 /** The content of a store at one moment. */
 export type Snapshot = {
-  /** Fresh objects, with names as the input spelled them. */
+  /** Newly allocated events, with member names as they appear in the input. */
   readonly events: Event[]
   readonly original: (event: Event) => Observation
   /** The number of successful probes or connections that each stored one represents. */
@@ -25,7 +25,7 @@ const CAPACITY = 1_200_000
 const WINDOW_CAPACITY = 200_000
 /** A larger sample of successes costs time and hardly changes any rate. */
 const SUCCESSES_MAX = 32_768
-/** Shares of the capacity. */
+/** Fractions of the capacity allowed for successes, for distinct strings and shapes, and for identities. */
 const [SUCCESS_SHARE, DISTINCT_SHARE, IDENTITY_SHARE] = [1 / 8, 1 / 3, 1 / 8]
 const TABLES = ['successes', 'identities', 'others'] as const
 type TableName = (typeof TABLES)[number]
@@ -33,7 +33,7 @@ type TableName = (typeof TABLES)[number]
 export class ObservationStore {
   readonly #windowS: number
   readonly #capacity: number
-  /** Successes are sampled when there are too many. Identities outlive the window. */
+  /** Successes are sampled when there are too many. Identities are kept even when they are older than the window. */
   readonly #tables: Record<TableName, ObservationTable> = {
     successes: new ObservationTable(),
     identities: new ObservationTable(),
@@ -60,7 +60,7 @@ export class ObservationStore {
   snapshot(): Snapshot {
     const tables = TABLES.map((name) => this.#tables[name])
     const oldestS = this.#newestS - this.#windowS
-    // Allocated once: growing a list of a million events leaves as much again in garbage.
+    // Preallocated, because growing an array to a million events produces about the same amount of garbage again.
     const events = new Array<Event>(tables.reduce((sum, { length }) => sum + length, 0))
     let count = 0
     for (const [index, table] of tables.entries()) {
@@ -112,7 +112,9 @@ function isSuccess(observation: Observation): boolean {
   return kind === 'stream' && observation.outcome === 'ok' && observation.purpose !== 'join'
 }
 
-/** Decided by a hash of the time, so that the sample does not depend on the order of the input. */
+/**
+ * Whether to keep a success, at a rate of 1 in `weight`. Hashing the time makes the sample independent of input order.
+ */
 function isSampled(atS: number, weight: number): boolean {
   if (weight === 1) return true
   const hash = Math.imul((atS * 1e6) % 2 ** 32, 0x9e3779b1)

@@ -5,11 +5,12 @@ import type { Reference } from './model/observation-base.ts'
 
 const [SHAPE, OBSERVER, SUBJECT, SOURCE, POSITION, TEXT, ID_COLUMNS] = [0, 1, 2, 3, 4, 5, 6]
 const CHUNK_ROWS = 4096
-/** Per signal, so that a flood of one message does not displace the text of a rare one. */
+/** The maximum number of message texts kept per signal, so that a flood of one message cannot displace a rare one. */
 const TEXTS_MAX = 2000
 const TEXT_LENGTH_MAX = 300
 const COLUMN_FIELDS = new Set(['atS', 'observer', 'subject', 'ref', 'rttS', 'incarnation'])
 
+/** A distinct combination of traits, stored once and shared by all rows that have it. */
 type Shape = { readonly traits: Traits; readonly signal: Signal }
 /** `numbers` has the time and the value of each row. */
 type Chunk = { readonly ids: Uint32Array; readonly numbers: Float64Array }
@@ -23,7 +24,7 @@ export class ObservationTable {
   readonly #textCounts = new Map<Signal, number>()
   length = 0
 
-  /** Distinct strings and shapes, which take more memory than rows. */
+  /** The number of distinct strings and shapes. Each takes more memory than a row. */
   get distinct(): number {
     return this.#strings.length + this.#shapes.length
   }
@@ -51,7 +52,7 @@ export class ObservationTable {
     return this.#number(row, 0)
   }
 
-  /** With names as the input spelled them. */
+  /** Returns the row as an event, with member names as they appear in the input. */
   eventAt(row: number, id: number): Event {
     const { signal, traits } = this.#shapes[this.#id(row, SHAPE)] as Shape
     const value = this.#number(row, 1)
@@ -79,7 +80,7 @@ export class ObservationTable {
     return { ...shared, ...number, atS, observer, subject, ref } as Observation
   }
 
-  /** A new table, without the strings that only dropped rows used. */
+  /** Returns a new table with the kept rows. Strings that only dropped rows used are not copied. */
   filter(isKept: (atS: number) => boolean): ObservationTable {
     const kept = new ObservationTable()
     for (let row = 0; row < this.length; row++) {
@@ -140,7 +141,7 @@ function numberIn(observation: Observation): number | undefined {
   return 'incarnation' in observation ? observation.incarnation : undefined
 }
 
-/** A deep copy. In V8 a substring keeps the whole chunk of input that it was cut from alive. */
+/** Returns a deep copy. In V8, a substring would otherwise keep its whole input chunk from being garbage-collected. */
 function deepCopy<T>(value: T): T {
   return JSON.parse(JSON.stringify(value))
 }

@@ -8,19 +8,25 @@ import { type Cause, type Draft, isShallow } from './model/finding.ts'
 export type Period = { readonly memberFailures: MemberFailures; readonly draft: Draft | undefined }
 type Classify = (memberFailures: MemberFailures) => Draft | undefined
 
-/** A lasting fault shows at least once per state sync interval, and an outage's aftermath is mostly over by then. */
+/**
+ * A gap this long without failures separates two bursts. A lasting fault causes a failure at least once per state sync
+ * interval, and the after-effects of an outage are mostly over within this time.
+ */
 const QUIET_S = 30
-/** Longer than Kubernetes' longest restart back-off: within this time, the same cause is the same incident. */
+/** A cause that recurs within this time is the same incident. It exceeds Kubernetes' longest restart back-off. */
 export const RECURRENCE_S = 600
 /** A few failures this close to a fault count as its beginning or its aftermath. */
 const STRAY_S = 90
 /** A cause that returns more often than this is one recurring incident. */
 const REPEATS_MAX = 2
-/** Bounds the work for a member that fails thousands of times. The longest pauses are kept. */
+/**
+ * The maximum number of splits, which bounds the work for a member that fails thousands of times. The splits are made
+ * at the longest gaps.
+ */
 const CUTS_MAX = 16
-/** Fewer failures than this, without an outage, could be a chance part of any other cause. */
+/** A period with fewer failures than this and no outage could be a random side effect of any other cause. */
 const SUBSTANTIAL_MIN = 10
-/** These causes do not keep a member dead: it would be back after the next state sync. */
+/** These causes cannot keep a member marked dead, because it would rejoin at the next state sync. */
 const SURVIVABLE: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu', 'packet-loss', 'stalled']
 
 export function periodsOf(allFailures: MemberFailures, classify: Classify): Period[] {
@@ -94,7 +100,7 @@ function isSameIncident(earlier: Period, later: Period, returnCount: number): bo
   if (one === undefined || other === undefined) return true
   if (one === 'wrong-address' || other === 'wrong-address') return true
   if (hasOutage(earlier) && hasOutage(later)) {
-    // The evidence for each outage of a flapping member varies.
+    // The outages of a flapping member may be classified differently, because the evidence for each varies.
     if (isShallow(one) || isShallow(other)) return returnCount >= 2
     return one === other
   }
@@ -107,7 +113,10 @@ function isSameIncident(earlier: Period, later: Period, returnCount: number): bo
   return one === other || (gapS <= STRAY_S && (isStray(earlier, one) || isStray(later, other)))
 }
 
-/** A member that dies for good during a fault that it had survived until then has a second problem. */
+/**
+ * Splits a final, permanent death off a period. If the member had survived the fault until then, the death has a
+ * separate cause.
+ */
 function splitOffFinalDeath(
   period: Period,
   periodOf: (symptoms: readonly Event[]) => Period,

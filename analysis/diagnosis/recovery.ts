@@ -1,4 +1,4 @@
-/** Decides whether and when a problem ended. Silence in a log is not enough after a death. */
+/** Decides whether and when a problem ended. After a member was declared dead, a quiet log does not prove recovery. */
 import { during, gapsOf, only, spanOf } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
@@ -6,16 +6,19 @@ import type { Cause, Draft } from './model/finding.ts'
 
 /** These causes end when the member answers again. */
 const SILENCES: readonly Cause[] = ['down', 'stalled', 'unreachable', 'partition']
-/** Successful probes disprove these. */
+/** Successful probes show that these causes have ended. */
 const PROBE_FAULTS: readonly Cause[] = [...SILENCES, 'udp-blocked', 'packet-loss', 'flapping']
-/** Under 30 % loss, ten probes in a row succeed less than once in a thousand times. */
+/** This many acks show recovery: under 30 % loss, ten probes in a row succeed less than once in a thousand times. */
 const ACKS_MIN = 10
-/** A member that returns refutes its suspicion and its death, in up to two pools. */
+/** The most refutations that one recovery produces: of a suspicion and of a death, in each of two gossip pools. */
 const REFUTATIONS_MAX = 4
-/** Longer than several state syncs or join retries. */
+/** This long without symptoms counts as recovery. It spans several state syncs or join retries. */
 const QUIET_S = 300
 
-/** `memberDrafts`: all findings of the same member. */
+/**
+ * Returns when the problem ended, or undefined if the input does not show it. `memberDrafts` are all findings for the
+ * same member.
+ */
 export function recoveryOf(
   { cause, member, symptoms, isPeriod }: Draft,
   memberDrafts: readonly Draft[],
@@ -59,7 +62,7 @@ export function recoveryOf(
   const quietS = history.span.toS - lastS
   if (quietS < 3 * longestGapS) return undefined
   const acks = PROBE_FAULTS.includes(cause) ? only(eventsSince(lastS), 'probe:acked').length : 0
-  // Failures that came every few seconds would have continued.
+  // If failures came every few seconds, a shorter quiet time is enough to show that they have stopped.
   const wasSteady = symptoms.length >= ACKS_MIN && quietS >= Math.max(QUIET_S / 5, 10 * longestGapS)
   return acks >= ACKS_MIN || quietS >= QUIET_S || (wasSteady && PROBE_FAULTS.includes(cause))
     ? lastS

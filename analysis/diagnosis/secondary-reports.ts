@@ -14,9 +14,15 @@ import type { Period } from './periods.ts'
 
 /** A healthy member refutes its own death within this time, as soon as the gossip reaches it. */
 const REFUTED_S = 10
-/** Any fault spreads a few outdated suspicions. More of them, or more bursts, indicate a separate fault. */
+/**
+ * Limits on second-hand suspicions (learned by gossip) and on their bursts. Any fault spreads a few outdated
+ * suspicions; more than this indicates a separate fault.
+ */
 const [SECOND_HAND_MAX, SECOND_HAND_BURSTS_MAX] = [4, 2]
-/** One failed probe and its suspicion. Waiting for a faulty member occasionally delays a probe of a healthy one. */
+/**
+ * This many symptoms, one failed probe and its suspicion, can be a side effect of another member's fault: waiting for a
+ * faulty member occasionally delays a probe of a healthy one.
+ */
 const COLLATERAL_MAX = 2
 /** A member with one of these faults misses acks and membership updates from healthy peers. */
 const IMPAIRING_CAUSES: readonly Cause[] = [
@@ -68,7 +74,8 @@ export function withoutSecondaryReports(
     if (hasOnlyImpairedReporters(memberFailures, isImpaired)) {
       return [...history.writers].every(isImpaired) ? withoutCause : []
     }
-    // Over TCP, pings wait for the same few writers as the connections to the faulty member.
+    // With the TCP transport, pings share a few packet writers with the connections to the faulty member, and queue
+    // behind them.
     const mayBeDelayedByFault =
       history.profile.transport === 'tcp' && only(symptoms, 'suspicion').length === symptoms.length
     const isCollateral =

@@ -6,8 +6,8 @@ import type { Event } from './model/event.ts'
 import type { Finding } from './model/finding.ts'
 
 /**
- * One reporter's suspicion. It is a thin view of its episode to save memory, because a long log has hundreds of
- * thousands.
+ * One reporter's suspicion. A long log has hundreds of thousands, so to save memory the fields are computed from the
+ * episode instead of being stored.
  */
 export class Suspicion {
   readonly episode: Episode

@@ -22,9 +22,9 @@ const EXPLICIT_CAUSES: readonly Cause[] = [
   'bad-seed',
   'bind-failure',
 ]
-/** These break one transport, while the other prevents suspicions. */
+/** These causes break only UDP or only TCP. The other transport still works, so no suspicions arise. */
 const SINGLE_TRANSPORT_CAUSES: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu']
-/** Up to this many deaths of one member may all have different reporters by chance. */
+/** Up to this many refuted deaths can each have a different reporter by chance. More suggest a rolling restart. */
 const REPORTERS_MAX = 3
 
 export function withoutUnknownWriters(
@@ -90,7 +90,7 @@ function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
       ? !isSuspectNamed && mostMentioned(evidence) === suspect
       : member === suspect
     if (suspect === undefined || !isAboutSuspect) return []
-    // The other causes can be distinguished only by each writer's own counts and timing.
+    // Telling the other causes apart needs counts and timing per writer, which mixed log lines do not provide.
     const hasEnoughEvidence = SINGLE_TRANSPORT_CAUSES.includes(cause)
       ? !hasSuspicions
       : cause === 'down'
@@ -104,8 +104,8 @@ function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
 }
 
 /**
- * The subject that dominates the events, if any. All peers name a faulty member, while its own reports are spread over
- * them.
+ * Returns the subject that clearly dominates the events, if any. That is likely the faulty member: all peers report it,
+ * while its own reports are spread over many peers.
  */
 function mostMentioned(events: readonly Event[]): string | undefined {
   const withSubject = events.filter(({ subject }) => subject !== '' && subject !== UNKNOWN_WRITER)

@@ -19,18 +19,18 @@ export type Product =
   | 'swim-rs'
   | 'swimbench'
 
-/** Similar warnings or errors of the gossip layer that no message table knows. */
+/** A group of similar gossip-layer warnings or errors that match no known log message. */
 export type UnrecognizedMessage = { readonly count: number; readonly example: Reference }
 
 export type CoverageWarning = {
   readonly message: string
   /** What to collect or change. */
   readonly advice: string | null
-  /** A problem could hide in what is missing, so the result cannot be "healthy". */
+  /** The missing data could hide a problem, so the status cannot be "healthy". */
   readonly isBlindSpot: boolean
 }
 
-/** A reader's account of one input, or of several that it read as one stream. */
+/** Coverage statistics for one input, or for several inputs that were read as one stream. */
 export type SourceCoverage = {
   readonly source: string
   readonly unit: 'lines' | 'packets' | 'rows'
@@ -42,7 +42,7 @@ export type SourceCoverage = {
   readonly products: readonly Product[]
   readonly unrecognized: readonly UnrecognizedMessage[]
   readonly warnings: readonly CoverageWarning[]
-  /** The name, taken from the file's path, of the writer of lines without a host or pod label. */
+  /** The member name assumed for log lines without a host or pod label. It is derived from the file's path. */
   readonly assumedWriter?: string | undefined
   /** Set if the input came from Kubernetes. */
   readonly kubernetes?:

@@ -3,7 +3,7 @@ import type { Observation } from './observation.ts'
 
 type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never
 
-/** The part of an observation that many observations share. */
+/** The fields of an observation that repeat across many observations, and are therefore stored only once. */
 export type Traits = Without<
   Observation,
   'atS' | 'observer' | 'subject' | 'ref' | 'rttS' | 'incarnation'
@@ -25,7 +25,9 @@ export type Signal = SignalOf<Observation>
 export type Event = {
   readonly signal: Signal
   readonly atS: number
+  /** The member that logged the line or sent the packet. */
   readonly observer: string
+  /** The member that the event is about; empty if unknown. */
   readonly subject: string
   readonly traits: Traits
   /** The RTT of a probe in seconds, or the incarnation of a membership update. */

@@ -30,36 +30,36 @@ export const CAUSES = [
 
 export type Cause = (typeof CAUSES)[number]
 
-/** These describe symptoms. Any other cause for the same member and time replaces them. */
+/** Whether the cause only describes a symptom. Any other cause for the same member and time replaces such a cause. */
 export function isShallow(cause: Cause): boolean {
   return cause === 'unreachable' || cause === 'flapping' || cause === 'unknown'
 }
 
 /** A more specific form of a cause, which needs its own description or advice. */
 export type Variant =
-  /** `unreachable`: it answered some probes and missed others. */
+  /** `unreachable`: the member answered some probes and missed others. */
   | 'intermittent'
-  /** `unreachable`: the member fails to reach its peers, and their side is unknown. */
+  /** `unreachable`: the member fails to reach its peers, and the input does not show whether they can reach it. */
   | 'outbound'
   /** `unreachable`: probes fail and streams work, on a transport that carries both. */
   | 'slow-probes'
-  /** `unreachable`: its own log ends where its peers lost it. */
+  /** `unreachable`: the member's own log ends at the time when its peers lost contact with it. */
   | 'silent'
-  /** `partition`, `tcp-blocked`: it runs and reaches its peers, and nothing reaches it. */
+  /** `partition`, `tcp-blocked`: the member is running and reaches its peers, but receives no inbound traffic. */
   | 'inbound'
   /** `partition`: one running member is cut off from all others. */
   | 'isolated'
   /** `partition`: only the path between two members is broken. */
   | 'link'
-  /** `address-change`: its peers had given up the old address, and accepted the new one at once. */
+  /** `address-change`: peers had already dropped the member's old address, so they accepted the new one at once. */
   | 'returned'
-  /** `proxy`: peers accept its connections and close them, and no line says why. */
+  /** `proxy`: peers accept the member's connections and then close them, and no log line gives a reason. */
   | 'resets'
-  /** `alone`: it has peers, but fewer than its configured minimum. */
+  /** `alone`: the member has peers, but fewer than its configured minimum. */
   | 'few-peers'
   /** `wrong-address`: another member answers at its address. */
   | 'reused'
-  /** `flapping`: it came back as a new process each time. */
+  /** `flapping`: the member came back as a new process each time. */
   | 'crash-loop'
   /** `unreachable`: a member list shows it as failed, and nothing shows why. */
   | 'listed'
@@ -67,12 +67,12 @@ export type Variant =
   | 'oom'
   /** `down`, `flapping`: Kubernetes reports that its container exited with an error. */
   | 'exited'
-  /** `key-mismatch`. */
+  /** `key-mismatch`: TLS errors (`tls`), or the member cannot load its own key (`invalid-key`). */
   | 'tls'
   | 'invalid-key'
   /** `name-conflict`: Consul's catalog holds the name for another node ID. */
   | 'reserved'
-  /** `unreachable`: it is in the ring, and does not answer at the address that it has there. */
+  /** `unreachable`: the member is in the hash ring, but does not answer at the address registered there. */
   | 'ring-address'
   /** `stale-member`: Raft still counts a server that gossip has lost. */
   | 'raft'
@@ -80,7 +80,7 @@ export type Variant =
   | 'garbage'
   /** `wrong-address`: members advertise addresses that exist only within each host. */
   | 'local-network'
-  /** `wrong-address`: it could not choose an address to advertise, and did not start. */
+  /** `wrong-address`: the member could not choose an address to advertise, and did not start. */
   | 'no-advertise'
   /** `foreign-cluster`: members accept each other, and discard each other's state. */
   | 'state'
@@ -88,7 +88,7 @@ export type Variant =
   | 'format'
   /** `merged-clusters`: two servers have each started a Raft cluster. */
   | 'bootstrap'
-  /** `bad-seed`, which is otherwise malformed. */
+  /** `bad-seed`: the seed does not resolve, has no port, or has the wrong port. With no variant, it is malformed. */
   | 'dns'
   | 'no-port'
   | 'wrong-port'
@@ -98,11 +98,11 @@ export type Variant =
   | 'unopened'
   /** `proxy`: Consul's mesh gateway. */
   | 'gateway'
-  /** `stale-member`: its own log shows that it runs. */
+  /** `stale-member`: the member's own log shows that it is still running. */
   | 'running'
   /** `stale-member`: the error names no instance, and a ring that is too small gives the same error. */
   | 'unnamed'
-  /** `alone`, as the hash ring reports it. */
+  /** `alone`, from hash ring errors: the ring is empty, has too few replicas, or its store does not answer. */
   | 'empty-ring'
   | 'few-replicas'
   | 'ring-store'
@@ -113,21 +113,21 @@ export type Conclusion = {
   readonly variant?: Variant | undefined
   /** The events that show this cause, in time order. Never empty. */
   readonly evidence: readonly Event[]
-  /** All members on the same side of a partition, or in the place that a finding without a member is about. */
+  /** All members on the same side of a partition or, if `member` is undefined, in the affected failure domain. */
   readonly group?: readonly string[] | undefined
 }
 
 export type Finding = Conclusion &
   Span & {
     readonly cause: Cause
-    /** Undefined if no single member is at fault, or with `isUnattributed`. */
+    /** The faulty member. Undefined if no single member is at fault, or if `isUnattributed` is set. */
     readonly member: string | undefined
     /** The input shows the cause, but not which member has it. */
     readonly isUnattributed?: boolean | undefined
     /** Set if only connections between `member` and this peer failed. Either could be at fault. */
     readonly otherEnd?: string | undefined
     readonly aliases: readonly string[]
-    /** Everything that the finding explains, in time order. */
+    /** All events that the finding explains, in time order. */
     readonly symptoms: readonly Event[]
     /** Undefined unless the input shows that the problem ended. */
     readonly endedAtS: number | undefined
@@ -136,7 +136,7 @@ export type Finding = Conclusion &
 /** A finding before its times and aliases are added. */
 export type Draft = Conclusion &
   Pick<Finding, 'cause' | 'member' | 'isUnattributed' | 'symptoms'> & {
-    /** It classifies one period of a member's failures. */
+    /** Set if the draft classifies one period of a member's failures (see `periods.ts`). */
     readonly isPeriod?: boolean | undefined
     /** Set if the rule itself knows when the problem ended. */
     readonly endedAtS?: number | undefined

@@ -15,18 +15,24 @@ export type LogObservation = ObservationBase &
         readonly wanPort?: string | undefined
         /** Its seeds: addresses or names, as configured. */
         readonly seeds?: readonly string[] | undefined
-        /** It began a state sync with the seed. Old versions log regular syncs in the same way. */
+        /** The observer began a state sync with the seed. Old versions log periodic syncs in the same way. */
         readonly isSync?: boolean | undefined
-        /** All its components have just started. */
+        /** All of the observer's components have just started. */
         readonly isReady?: boolean | undefined
-        /** It sends its probes over TLS connections instead of UDP. */
+        /** The observer sends its probes over TLS connections instead of UDP. */
         readonly isTcpOnly?: boolean | undefined
       }
-    /** The observer's process started, or began to shut down. `mayContinue`: only a part of it is known to stop. */
+    /**
+     * The observer's process started, or began to shut down. `mayContinue`: only one component is known to be stopping,
+     * so the process may keep running.
+     */
     | { readonly kind: 'started' | 'stopping'; readonly mayContinue?: boolean }
     /** The observer reports that it is unhealthy itself, such as by a raised Lifeguard health score. */
     | { readonly kind: 'degraded' }
-    /** A queue of the observer is full, or the state is too large. `isIdle`: it fills too slowly for load to be the reason. */
+    /**
+     * One of the observer's queues is full, or its state is too large. `isIdle`: the queue fills too slowly for load to
+     * be the cause.
+     */
     | {
         readonly kind: 'overload'
         readonly isIdle?: boolean | undefined
@@ -52,9 +58,12 @@ export type LogObservation = ObservationBase &
     /** A request failed in the hash ring. `subject` is the instance's host, if the line has it. */
     | {
         readonly kind: 'ring'
-        /** `unanswered`: the instance's gRPC port. `store`: the ring is kept in a Consul that does not answer. */
+        /**
+         * `unanswered`: the instance's gRPC port does not answer. `store`: the Consul that stores the ring does not
+         * answer.
+         */
         readonly reason: 'unhealthy' | 'empty' | 'few-replicas' | 'unanswered' | 'store'
-        /** Set if a start or rollout also causes this error: the time for which it is normal. */
+        /** Set if a normal start or rollout also causes this error: how long the error is expected to last. */
         readonly graceS?: number
       }
     /** Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server. */

@@ -1,6 +1,6 @@
 /** The fields that every observation has. */
 
-/** The observer of log lines that come from several members and do not say which. */
+/** The placeholder observer for log lines from several members that do not identify their writer. */
 export const UNKNOWN_WRITER = '(unlabelled)'
 
 /** Where an observation came from. */

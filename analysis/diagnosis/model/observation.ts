@@ -7,11 +7,11 @@ import type { PacketObservation } from './packet-observation.ts'
 type Identity = {
   readonly kind: 'identity'
   readonly address: string
-  /** The observer began a state sync with it, and so lists it as alive. */
+  /** The observer began a state sync with `subject`, which implies that it considers `subject` alive. */
   readonly isSync?: boolean | undefined
   /** The observer replaced the address that it had for this member. */
   readonly hasMoved?: boolean | undefined
-  /** Where it runs, if the input says so. */
+  /** The node, zone and datacenter of `subject`, if the input has them. */
   readonly node?: string | undefined
   readonly zone?: string | undefined
   readonly datacenter?: string | undefined
@@ -39,7 +39,7 @@ type Membership = {
   readonly isTimeout?: boolean | undefined
   /** With `isTimeout`: how many peers confirmed the suspicion. */
   readonly confirmations?: number | undefined
-  /** The change happened at an unknown, earlier time. */
+  /** The input only restates the current state. The change itself happened at an unknown, earlier time. */
   readonly isRestated?: boolean | undefined
   /** With `alive`: the subject is a new process. */
   readonly isRestart?: boolean | undefined
@@ -48,7 +48,10 @@ type Membership = {
 /** The observer probed `subject`. Packets and runs report successful probes too, at the time of the ping. */
 type Probe = {
   readonly kind: 'probe'
-  /** `indirect`, `tcp-only`: the direct ping failed and that path worked. `no-direct-ack`: the rest is unknown. */
+  /**
+   * `indirect`, `tcp-only`: the direct ping failed, but a relay or the TCP fallback got an ack. `no-direct-ack`: the
+   * direct ping failed, and the result of the fallbacks is unknown.
+   */
   readonly outcome: 'acked' | 'indirect' | 'tcp-only' | 'no-direct-ack' | 'failed'
   /** The time to the direct ack, also if it came after the probe had failed. */
   readonly rttS?: number | undefined
@@ -75,7 +78,7 @@ type Stream = {
     | 'large-lost'
     | 'unresolved'
     | 'failed'
-  /** The join reached one member, and the seeds usually include the observer. */
+  /** The join reached exactly one member, which may be the observer itself, since seed lists usually include it. */
   readonly mayBeSelf?: boolean | undefined
 }
 
@@ -90,11 +93,14 @@ type Rejection = {
   readonly isPlaintext?: boolean | undefined
   /** The observer cannot load its own key. */
   readonly isInvalid?: boolean | undefined
-  /** The observer was inferred: its peers counted this many rejections in all, without sender or time. */
+  /**
+   * Set if the observer was inferred from its peers' counters, which record neither sender nor time: the total number
+   * of rejections that they counted.
+   */
   readonly total?: number | undefined
 }
 
-/** The name `subject` is claimed by several addresses: the established one first. */
+/** Several addresses claim the name `subject`. `addresses` lists the previously known address first. */
 type NameConflict = {
   readonly kind: 'name-conflict'
   readonly addresses: readonly string[]
@@ -110,11 +116,11 @@ type Misdirected = { readonly kind: 'misdirected'; readonly sender?: string | un
 /** The observer has no address to advertise that its peers can use. */
 type Unroutable = {
   readonly kind: 'unroutable'
-  /** It could not choose an address at all, and did not start. */
+  /** The observer could not choose any address, and did not start. */
   readonly isFatal?: boolean | undefined
 }
 
-/** A row of a pasted member list, at the end of the input. The observer is unknown, and empty. */
+/** A row of a pasted member list, dated at the end of the input. `observer` is empty, because it is unknown. */
 type Listed = {
   readonly kind: 'listed'
   readonly state: 'alive' | 'suspect' | 'dead' | 'left'
@@ -129,7 +135,7 @@ type Terminated = {
   readonly kind: 'terminated'
   readonly reason: 'oom' | 'error'
   readonly restarts: number
-  /** It is not running again yet. */
+  /** The container is not running again yet. */
   readonly isDown: boolean
 }
 

@@ -9,7 +9,10 @@ export type PacketObservation = ObservationBase &
         readonly rttS: number
       }
     | {
-        /** The observer asked a relay to ping `subject`. The capture sees no direct probes of this pair, good or bad. */
+        /**
+         * The observer asked a relay to ping `subject`. The capture contains no direct probes between these two
+         * members, successful or failed.
+         */
         readonly kind: 'ping-req'
       }
     | {
@@ -17,7 +20,7 @@ export type PacketObservation = ObservationBase &
         readonly kind: 'port-closed'
       }
     | {
-        /** The observer, a packet's source, presents itself as `subject`, the address that it advertises. */
+        /** A packet from the source address `observer` advertises the different address `subject`. */
         readonly kind: 'advertises'
       }
   )

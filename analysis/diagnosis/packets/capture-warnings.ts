@@ -16,11 +16,11 @@ type Totals = {
   readonly unsynced: number
 }
 
-/** A burst of joins or events drains sooner. */
+/** Gossip must be saturated for this long to cause a warning. A burst of joins or events drains sooner. */
 const SATURATED_S = 30
 const CAPTURE_ADVICE =
   'Capture the gossip port on a member: tcpdump -i any -w gossip.pcap "port PORT or icmp"'
-/** A smaller share of undecodable packets is stray traffic. */
+/** Up to this share of undecodable packets is treated as stray traffic, and causes no warning. */
 const MALFORMED_SHARE = 0.01
 
 export function captureWarnings(

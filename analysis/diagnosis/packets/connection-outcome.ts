@@ -7,9 +7,12 @@ type Stream = Extract<Evidence, { kind: 'stream' }>
 
 /** Longer than any handshake or reply takes on a working path. */
 const TIMEOUT_NS = 3e9
-/** With its headers, a smaller segment fits the 576 bytes that every IPv4 host accepts. */
+/**
+ * A segment above this size counts as large. A smaller one, with headers, fits the 576 bytes that every IPv4 host
+ * accepts.
+ */
 const LARGE_BYTES = 500
-/** Random loss rarely hits one segment this often. */
+/** This many retransmissions of one segment are rarely caused by random loss. */
 const RETRANSMISSIONS_MIN = 5
 
 export function connectionPurpose({ client: { decoded } }: Connection): Stream['purpose'] {
@@ -41,7 +44,8 @@ export function connectionOutcome(
   }
   // Application messages get no reply.
   if (purpose === 'unknown') return undefined
-  // A client gives up by closing. Without that, the capture has probably dropped the rest.
+  // A client that times out closes the connection. If no close was seen, the capture probably dropped the remaining
+  // packets.
   return client.closedNs === undefined ? undefined : 'stalled'
 }
 
@@ -54,7 +58,10 @@ function handshakeFailure(
   return ageNs >= TIMEOUT_NS && client.closedNs === undefined ? 'connect-timeout' : undefined
 }
 
-/** Near the sender, the segment is retransmitted in vain. Near the receiver, it leaves a gap that is never filled. */
+/**
+ * Whether a large segment never arrives. A capture near the sender shows repeated retransmissions; a capture near the
+ * receiver shows a gap in the sequence numbers that is never filled.
+ */
 function losesLargeSegment(stream: TcpStream): boolean {
   const { retransmissions, retransmittedBytes, sent, contiguous, acknowledged } = stream
   if (retransmissions >= RETRANSMISSIONS_MIN) return retransmittedBytes > LARGE_BYTES

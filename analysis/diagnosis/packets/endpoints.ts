@@ -6,9 +6,9 @@ import { RecentMap } from '../../readers/packets/recent-map.ts'
 import { MEMBERS_MAX } from './evidence.ts'
 
 export class Endpoints {
-  /** From an address that sends or receives gossip to its member's address, which is usually the same. */
+  /** Maps an address that sends or receives gossip to its member's address, which is usually the same. */
   readonly #members = new RecentMap<string, string>(MEMBERS_MAX)
-  /** From an advertised address to the source of the pings that state it. */
+  /** Maps an advertised address to the source address of the first ping that advertised it. */
   readonly #sources = new RecentMap<string, string>(MEMBERS_MAX)
   /** The only member on a host; null if it has several. */
   readonly #byHost = new RecentMap<string, string | null>(MEMBERS_MAX)
@@ -40,7 +40,7 @@ export class Endpoints {
     return this.#members.get(address) ?? this.#members.get(inside) ?? address
   }
 
-  /** A ping from `source` states the address `advertised`. Returns the sender's member. */
+  /** Records that a ping from `source` advertised the address `advertised`. Returns the sender's member address. */
   advertise(source: string, advertised: string): string {
     const owner = this.#sources.get(advertised) ?? this.#sources.set(advertised, source)
     // Hosts that advertise one address, such as that of a Docker bridge, remain different members.
@@ -67,7 +67,9 @@ export class Endpoints {
   }
 }
 
-/** A member that joins for the first time lists only itself. */
+/**
+ * Returns the client's own entry if this is its first join, which is recognized by a member list with only one entry.
+ */
 export function joinerOf({ client }: Connection): MemberState | undefined {
   const request = client.decoded?.messages[0]
   return request?.kind === 'state-sync' && request.members.length === 1

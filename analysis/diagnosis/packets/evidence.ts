@@ -5,7 +5,7 @@ import type { Observation } from '../model/observation.ts'
 type WithoutTimeAndReference<Each> = Each extends unknown ? Omit<Each, 'atS' | 'ref'> : never
 export type Evidence = WithoutTimeAndReference<Observation>
 
-/** Takes ownership of `evidence`. */
+/** Receives evidence. It may keep and modify the object, so the caller must not reuse it. */
 export type EvidenceSink = (evidence: Evidence, timing: Sighting) => void
 
 /** Every table of members keeps at least this many of the most recently seen members. */

@@ -30,7 +30,7 @@ export class LiveCapture {
     }
   }
 
-  /** No packet was captured for this long after the last one. */
+  /** Advances the clock when no packet has been captured for `seconds` since the last one. */
   idle(seconds: number): void {
     this.pipeline.advance(this.#lastS + seconds)
   }
@@ -39,7 +39,7 @@ export class LiveCapture {
     return this.pipeline.observer.counts.datagrams
   }
 
-  /** By address. */
+  /** Returns the status of each recently seen member, by address. */
   members(): Map<string, MemberStatus> {
     return this.pipeline.observer.members.statuses(
       this.pipeline.nanosecondsAt(this.#lastS - MEMBER_TIMEOUT_S),

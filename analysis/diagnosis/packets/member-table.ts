@@ -14,9 +14,11 @@ export type Delivery = {
 }
 
 type Failure = {
-  /** The members that reported it, and whether the report only confirmed a suspicion that others had raised. */
+  /** Maps each reporter to whether it only confirmed a suspicion that others had raised. */
   readonly reporters: Map<string, boolean>
-  /** By address: the reporter from whom that member first learned of the failure. */
+  /**
+   * Maps a member's address to the reporter named in the first report of this failure that the member sent or received.
+   */
   readonly learnedFrom: Map<string, string>
 }
 
@@ -37,7 +39,7 @@ type Member = {
   staleUntilNs: number
 }
 
-/** Pings are not reordered by more than this. */
+/** The longest delay by which the network is assumed to reorder pings. */
 const REORDER_NS = 1e9
 const STALE_GOSSIP_NS = 3e9
 
@@ -130,7 +132,10 @@ export class MemberTable {
     }
   }
 
-  /** Alertmanager and dskit generate a name at each start, so a restart is a new name at a dead member's address. */
+  /**
+   * Whether this is a restarted member under a new name. Alertmanager and dskit generate a name at each start, so a
+   * restart appears as a new name at a dead member's address.
+   */
   #isSuccessor({ address, incarnation }: Member): boolean {
     return incarnation < 0 && this.#lastDeadByAddress.get(address)?.status === 'dead'
   }

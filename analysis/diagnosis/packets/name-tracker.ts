@@ -13,11 +13,14 @@ type Name = {
   user: string | undefined
   previousUser: string | undefined
 }
+/** The name that an address currently uses in its own packets, and when it first and last did so. */
 type Occupant = { readonly name: string; readonly sinceNs: number; lastNs: number }
 
-/** Identities are repeated for a diagnosis that keeps only recent observations. */
+/** Identities are reported again at this interval, because a live diagnosis keeps only recent observations. */
 const REPEAT_NS = 120e9
-/** A name that returns to its old address later than this has moved twice. */
+/**
+ * A name that returns to its previous address within this time is a conflict. A later return counts as a second move.
+ */
 const CONFLICT_NS = 30e9
 
 export class NameTracker {
@@ -47,7 +50,10 @@ export class NameTracker {
     return entry
   }
 
-  /** The member at this address uses the name itself. One change of address is a move; alternation is a conflict. */
+  /**
+   * Records that the member at `address` calls itself `name`. One change of address is a move; alternating between two
+   * addresses is a name conflict.
+   */
   use(name: string, address: string, timing: Sighting): void {
     const { sentNs } = timing
     const entry = this.mention(address, name, address, timing)
@@ -90,7 +96,10 @@ export class NameTracker {
     }
   }
 
-  /** Reports an unanswered ping if its target used another name both before and after it. */
+  /**
+   * Reports an unanswered ping as misdirected if the target address used a different name both before and after the
+   * ping.
+   */
   checkTarget({ target, targetName, transit, ack }: Ping): void {
     if (ack !== undefined || !targetName) return
     const occupant = this.#occupants.get(target)

@@ -44,7 +44,7 @@ export class PacketCounts {
     if (product !== 'custom') this.products.add(product)
   }
 
-  /** Takes a connection to a gossip port. Returns whether the client's message was read. */
+  /** Counts the packets of a connection to a gossip port. Returns whether the client's message was decoded. */
   connection(
     { client, server, decoder, packets, hasSyn }: Connection,
     isToMember: boolean,

@@ -82,7 +82,10 @@ export class PacketObserver {
     this.#rejections.advance(nowNs)
   }
 
-  /** How many alive members took part in no periodic state sync, which is what tests TCP and large packets. */
+  /**
+   * The number of alive members with no captured periodic state sync. Only a sync shows that TCP and large packets
+   * work.
+   */
   unsyncedMembers(): number {
     return [...this.members.statuses(-Infinity)].filter(
       ([address, status]) => status === 'alive' && !this.#syncedMembers.get(address),
@@ -124,7 +127,10 @@ export class PacketObserver {
     this.#onDatagram(datagram, isTruncated)
   }
 
-  /** Any bytes can look like application data or ciphertext, so those count only between gossip ports. */
+  /**
+   * Whether the datagram is gossip. Arbitrary bytes can look like application data or ciphertext, so a datagram with no
+   * decoded message counts only if its ports suggest gossip.
+   */
   #isGossip({ from, to, decoded }: Datagram): boolean {
     if (decoded.messages.length > 0 || this.#endpoints.mayGossip(to)) return true
     const port = portOf(to)
@@ -224,7 +230,7 @@ export class PacketObserver {
     const [message] = decoded.messages
     const request = connection.client.decoded?.messages[0]
     if (message?.kind === 'ping') this.probes.tcpPing(client, server, message, timing)
-    // The prober closes the connection at its deadline.
+    // The prober closes the connection at its deadline, so an ack after the close does not count.
     if (message?.kind === 'ack' && request && connection.client.closedNs === undefined) {
       this.probes.tcpAck(client, message.sequence, timing)
     }
@@ -263,7 +269,8 @@ export class PacketObserver {
     if (isRejected || outcome === undefined) return
     // A SYN that was never retransmitted may have had a reply that the capture dropped.
     if (connection.packets === 1 && this.probes.missedPings > 0) return
-    // An unreadable reply may be an error. And where successes cannot be seen, failures alone would mislead.
+    // Skip a success that could not be decoded, because the reply may be an error. Skip a failure if the capture cannot
+    // show successes, because failures alone would be misleading.
     const { understood, unread } = this.counts.datagrams
     if (outcome === 'ok' ? !isReadable : this.probes.isOneSided || (understood === 0 && unread > 0))
       return

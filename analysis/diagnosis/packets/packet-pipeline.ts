@@ -22,7 +22,10 @@ export type PipelineOptions = {
 
 export class PacketPipeline implements FrameSink {
   readonly observer: PacketObserver
-  /** The time of the first frame. Nanoseconds count from it, because a double cannot hold them since 1970. */
+  /**
+   * The time of the first frame. Nanosecond times are relative to it, because a double is too imprecise for nanoseconds
+   * since 1970.
+   */
   fromS: number | undefined
   #lastS = -Infinity
   readonly #names: readonly string[]
@@ -110,7 +113,7 @@ export class PacketPipeline implements FrameSink {
   }
 
   #observe(evidence: Evidence, { sentNs, capture, frame }: Sighting): void {
-    // Completed in place: a copy for every probe is expensive.
+    // The object is modified in place, because copying it for every probe is expensive.
     const observation = evidence as Evidence & { atS: number; ref: Observation['ref'] }
     observation.atS = this.secondsAt(sentNs)
     observation.ref = { source: this.#names[capture] ?? '', packet: frame }

@@ -7,10 +7,10 @@ export type Ping = {
   readonly target: string
   readonly targetName: string | undefined
   readonly sequence: number
-  /** The first packet of the probe that was captured. `transit` belongs to it. */
+  /** The kind of the probe's first captured packet. `transit` has the timing of that packet. */
   readonly seenAs: 'ping' | 'ping-req' | 'tcp-ping'
   readonly transit: Sighting
-  /** Counts the prober's probe cycles; null if the ping is relayed or was not captured. */
+  /** The number of this probe cycle at the prober; null if the ping is relayed or was not captured. */
   cycle: number | null
   /** Set for a ping on behalf of another member. */
   request: RelayAttempt | undefined
@@ -37,7 +37,7 @@ export type RelayAttempt = {
   answer: { readonly kind: 'ack' | 'nack'; readonly transit: Transit } | undefined
 }
 
-/** The outcome as a run's probe table has it. */
+/** Returns the outcome in the form that a run's probe table uses. */
 export function cycleOutcome({ answer }: Ping): 'acked' | 'acked-indirect' | 'timed-out' {
   if (answer === undefined) return 'timed-out'
   return answer.by === 'target' ? 'acked' : 'acked-indirect'
@@ -56,7 +56,7 @@ export class UnansweredLog {
   }
 }
 
-/** The stored form, including acks that came after the cycle. */
+/** Converts a ping to the record that a run stores, including acks that came after the cycle. */
 export function unansweredPing(ping: Ping, secondsAt: (atNs: number) => number): UnansweredPing {
   const hop = ({ sentNs, arrivesNs }: Transit): Hop => ({
     sentAtS: secondsAt(sentNs),

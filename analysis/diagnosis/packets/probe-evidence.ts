@@ -1,6 +1,7 @@
 /**
- * Judges a settled ping. A capture sees packets at one point: an ack in it may have been lost further on, and relays
- * are visible only near the prober. The prober's own reaction, its fallback, therefore outranks a captured ack.
+ * Determines the outcome of a settled ping (one for which no more packets are expected). A capture sees only one point
+ * of the network: a captured ack may have been lost further on, and relays are visible only near the prober. So if the
+ * prober fell back to relays or TCP, the direct ping counts as failed even if an ack was captured.
  */
 import type { Evidence } from './evidence.ts'
 import type { Ping } from './ping.ts'
@@ -31,7 +32,7 @@ export function probeEvidence(ping: Ping, isIncomplete: boolean): Evidence | und
 function fallbackOutcome(ping: Ping, hasLateAck: boolean): Outcome {
   const { relays, closedNs = Infinity, answer } = ping
   if (hasLateAck && answer?.by === 'target') return 'no-direct-ack'
-  // The direct ack was captured and still missed, so a relay's captured ack proves nothing either.
+  // The direct ack was captured but did not reach the prober, so a relay's captured ack may have been lost too.
   if (ping.ack !== undefined && !hasLateAck) return ping.hasTcpAck ? 'tcp-only' : 'no-direct-ack'
   const hasIndirectAck = relays.some(
     ({ answer }) => answer?.kind === 'ack' && (answer.transit.arrivesNs ?? Infinity) < closedNs,

@@ -26,21 +26,26 @@ type Prober = {
   readonly requests: RelayAttempt[]
 }
 
-/** Longer than the probe interval of memberlist's WAN profile and of dskit. */
+/**
+ * How long to wait for a ping's remaining packets. It exceeds the probe interval of memberlist's WAN profile and of
+ * dskit.
+ */
 const SETTLE_NS = 6e9
-/** A relay pings within this time of a request, or never. */
+/** A relay's ping is matched to a ping-req only within this time. */
 const REQUEST_NS = 2e9
 const PER_PROBER_MAX = 256
 const UNSETTLED_MAX = 100_000
 const OVERDUE_MAX = 4096
-/** Well below the miss rate that is diagnosed as packet loss. */
+/**
+ * Up to this share of pings missing from the capture is ignored. It is well below the rate diagnosed as packet loss.
+ */
 const MISSED_SHARE_MAX = 0.005
 
 export class ProbeTracker {
   readonly #listener: ProbeListener
   readonly #probers = new RecentMap<string, Prober>(MEMBERS_MAX)
   readonly #unsettledPings = new Queue<Ping>()
-  /** Settled without an ack. A paused member answers them when it resumes. */
+  /** Pings that settled without an ack. They are kept because a paused member answers them when it resumes. */
   readonly #overduePings = new RecentMap<string, Ping>(OVERDUE_MAX)
   #matchedAcks = 0
   #unmatchedAcks = 0
@@ -50,12 +55,17 @@ export class ProbeTracker {
     this.#listener = listener
   }
 
-  /** Most acks answer pings that were not captured, so a missing ack proves nothing either. */
+  /**
+   * Whether most acks answer pings that were not captured. The capture then probably has only one direction, and a
+   * missing ack does not prove a failure.
+   */
   get isOneSided(): boolean {
     return this.#unmatchedAcks > 2 + 2 * this.#matchedAcks
   }
 
-  /** Pings that were answered but not captured; 0 if negligible. Such a capture lacks as many acks. */
+  /**
+   * The number of pings that were answered but not captured; 0 if negligible. About as many acks are then missing too.
+   */
   get missedPings(): number {
     return this.#missedPings > MISSED_SHARE_MAX * this.#matchedAcks ? this.#missedPings : 0
   }
@@ -123,7 +133,7 @@ export class ProbeTracker {
     this.#listener.onDirectAck(ping, timing, timing.sentNs - ping.transit.sentNs >= SETTLE_NS)
   }
 
-  /** Returns whether the datagram may have answered a ping. */
+  /** Records a datagram that could not be decoded. Returns whether it may have been the ack of a pending ping. */
   unreadable(from: string, to: string): boolean {
     const ping = this.#probers.get(to)?.pings.findLast(({ target }) => target === from)
     if (ping === undefined || ping.fallbackNs !== undefined || ping.ack !== undefined) return false
@@ -131,7 +141,10 @@ export class ProbeTracker {
     return true
   }
 
-  /** At the end of the input, a ping whose ack may still be under way is dropped. */
+  /**
+   * Settles the pings that are old enough. At the end of the input, a ping whose ack may still be in transit is
+   * dropped.
+   */
   advance(nowNs: number, isEnd: boolean): void {
     for (
       let ping = this.#unsettledPings.first;

@@ -12,7 +12,7 @@ import { type Evidence, type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
 
 type Reason = Extract<Evidence, { kind: 'rejection' }>['reason']
 type Envelope = Pick<Decoded, 'label' | 'encryption'>
-/** `mismatches` and `isAccepted` apply to the sender's current envelope. */
+/** A sender's current label and encryption. `mismatches` and `isAccepted` are reset when either changes. */
 type Sender = Envelope & { mismatches: number; isAccepted: boolean }
 type Mismatch = {
   readonly from: string
@@ -103,11 +103,14 @@ function streamRejection(
   const isHungUp =
     server.stream.sent === 0 && (server.closedNs ?? Infinity) < (client.closedNs ?? Infinity)
   const reason = isHungUp && expected ? difference(client.decoded, expected) : undefined
-  // A wrong key is answered with an error.
+  // A wrong key would get an error reply, so it does not explain a connection that was closed without one.
   return reason === 'key' ? undefined : reason
 }
 
-/** The server sends its state before it checks the client's, so only the two lists show that the merge fails. */
+/**
+ * Returns why two member lists cannot be merged, if so. The server sends its state before it checks the client's, so a
+ * failed merge can be detected only by comparing the lists.
+ */
 function incompatibility(members: readonly MemberState[]): Reason | undefined {
   const alive = members.filter(({ status }) => status === 'alive')
   // Consul's WAN pool spans datacenters, and its names end in the datacenter.

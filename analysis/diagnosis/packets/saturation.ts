@@ -3,7 +3,7 @@ import type { Decoded } from '../../readers/decoders/decoder.ts'
 
 /** A datagram is full with this many messages, which compress well, or with this many of its 1400 bytes. */
 const [FULL_MESSAGES, FULL_BYTES] = [3, 1000]
-/** Several gossip intervals. */
+/** A gap this long between full datagrams, several gossip intervals, ends a saturated period. */
 const PAUSE_NS = 2e9
 
 export class Saturation {

@@ -191,7 +191,8 @@ function effectOf(
 ): 'replaces' | 'confirms' | 'none' {
   const view = views.get(update.member)
   if (view?.name !== undefined && update.name !== undefined && view.name !== update.name) {
-    // Another member has this address and its own incarnation numbers. The failure of one does not apply to the other.
+    // The update is about a different member at the same address, with its own incarnation numbers. The failure of one
+    // member does not apply to the other.
     const isVacant = view.status === 'dead' || view.status === 'left'
     return update.status === 'alive' || (isVacant && update.status === 'suspect')
       ? 'replaces'

@@ -4,10 +4,13 @@ import type { RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { Span } from '../model/event.ts'
 
-/** Peers rejected `total` connections in a run in which only `member` ran outside the cluster. */
+/**
+ * Peers rejected `total` connections, and `member` was the only running member outside the cluster, so it is the likely
+ * sender.
+ */
 export type CountedRejections = Span & { readonly member: string; readonly total: number }
 
-/** A member retries its join. Fewer connections may be stray. */
+/** A rejected member retries its join, so fewer connections than this may be stray traffic. */
 const CONNECTIONS_MIN = 3
 
 export function countedRejections(
@@ -37,7 +40,7 @@ export function countedRejections(
   return { rejections: { member, fromS, toS, total }, doubts: [] }
 }
 
-/** `changes` are about one member. */
+/** Returns the last period in which peers considered a member dead or left. All `changes` must be about that member. */
 function lastAbsence(changes: readonly ViewChange[], endS: number): Span | undefined {
   let absence: Span | undefined
   for (const { agent, member, status, atS } of changes) {

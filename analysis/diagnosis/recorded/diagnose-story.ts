@@ -58,7 +58,7 @@ function unseenReturns({ changes }: Story): string[] {
   return [...restartedMembers].map((member) => `${member} restarted, but no peer saw it rejoin`)
 }
 
-/** Marks both ends of the time in which the member was outside the cluster. */
+/** Emits a rejection at the start and at the end of the period in which the member was outside the cluster. */
 function observeRejections({ rejections, label }: Story, observe: ObservationSink): void {
   if (rejections === undefined) return
   const { member, fromS, toS, total } = rejections
@@ -77,7 +77,7 @@ function observeViews({ changes, label, witnesses }: Story, observe: Observation
     const base = { atS, observer: agent, subject: member, ref }
     const view = views.get(agent) ?? new Map<string, string>()
     const previousStatus = view.get(member)
-    // Only a new process learns of a member that it already knew to be alive.
+    // An agent reports "joined" for a member that it already listed as alive only if the agent has restarted.
     if (why === 'joined' && previousStatus === 'alive') {
       observe({ ...base, kind: 'started', subject: '' })
       view.clear()

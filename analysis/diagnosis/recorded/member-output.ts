@@ -30,7 +30,10 @@ export class MemberOutput {
     )
   }
 
-  /** One line of `events.jsonl`. Contract events are in the tables already. */
+  /**
+   * Takes one line of `events.jsonl`. Only log output is read, because the agent contract's events are already in the
+   * tables.
+   */
   push(json: string): void {
     const { process, line } = json.includes('"line":"') ? parseLine(json) : {}
     const member = this.#record.perAgent[Number(process)]?.agent
@@ -40,7 +43,10 @@ export class MemberOutput {
     file.push(this.#encoder.encode(`${line}\n`))
   }
 
-  /** The errors of the measured part, on the run's clock. The first contact between members aligns the clocks. */
+  /**
+   * Returns the errors logged during the measurement, on the run's clock. The log and run clocks are aligned at the
+   * first contact between members.
+   */
   end(changes: readonly ViewChange[]): Observation[] {
     for (const file of this.#files.values()) file.end()
     const contact = changes.find(({ agent, member }) => agent !== member)

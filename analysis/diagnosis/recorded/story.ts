@@ -49,7 +49,7 @@ export type RunTables = {
   readonly evidence?: readonly PacketEvidence[] | undefined
 }
 
-/** Leaves out the injected faults: they must not serve as evidence. */
+/** Builds the diagnosis input from a run. Injected faults are left out, because they must not serve as evidence. */
 export function storyOfRun(
   record: RunRecord,
   { probes, changes = [], unanswered, accusers, evidence }: RunTables,

@@ -1,4 +1,4 @@
-/** One member returned at a new address. Its peers refuse it while they still have the old one. */
+/** A member returned at a new address. Its peers reject it for as long as they still list the old address. */
 import { byTime, only, spanOf, widened } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf } from '../history/labels.ts'
@@ -8,7 +8,10 @@ import type { Rule } from './rule.ts'
 /** In probe intervals: a suspicion that no peer confirms lasts up to this long in a small cluster. */
 const DETECTION_INTERVALS = 30
 
-/** Two live members with one name conflict again at every state sync, and this time spans several syncs. */
+/**
+ * A conflict that has stopped for this long is over. Two live members with the same name would conflict again at every
+ * state sync, and this time spans several syncs.
+ */
 const SETTLED_S = 120
 
 export const addressChange: Rule = {
@@ -66,7 +69,7 @@ function hasMoved(
     addresses.length > 1 ? addresses : [],
   )
   if (establishedAddress === undefined) return false
-  // Peers that disagree about the established address each have a live member there.
+  // If peers disagree about which address came first, both addresses have a live member: a name conflict, not a move.
   if (
     conflictTraits.some(
       ({ addresses: [first, second] }) => second !== undefined && first !== establishedAddress,
@@ -91,7 +94,10 @@ function hasMoved(
   return conflictTraits.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
 }
 
-/** Whether the conflict stops in the only log, either after its writer's own start or after the writer dropped a peer. */
+/**
+ * For input with a single log: whether the conflict stopped, and either followed the writer's own start or coincided
+ * with the writer dropping a peer.
+ */
 function hasSettled(member: string, conflicts: readonly Event[], history: History): boolean {
   const { fromS, toS } = spanOf(conflicts)
   const hasAddresses = conflicts.some(

@@ -49,7 +49,7 @@ export const alone: Rule = {
       'cluster-size',
     )
     investigation.explain(sizeErrors)
-    // A failed join, or a lost member, says why there are no peers.
+    // Another finding, such as a failed join or a lost member, already explains why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
     const byMember = Map.groupBy(
       [
@@ -102,7 +102,10 @@ function belowMinimum(member: string, sizeErrors: readonly Event[], history: His
   ]
 }
 
-/** Several members with clustering on, whose logs were passed together, and each of which lists only itself. */
+/**
+ * Returns the cluster-size events if there are logs from several members with clustering on, and each lists only
+ * itself.
+ */
 function mutuallyIsolatedSizes(history: History): Event[] {
   const { products, writers } = history
   // Alloy lists itself even without clustering, but then has no address to advertise.
@@ -116,7 +119,10 @@ function mutuallyIsolatedSizes(history: History): Event[] {
   return sizes.length === writers.size ? sizes : []
 }
 
-/** A member whose seeds name others still lists only itself, long after its start. */
+/**
+ * Returns the last cluster-size event of each member that has other members as seeds, but still lists only itself long
+ * after its start.
+ */
 function unjoinedSizes(history: History): Event[] {
   return [...history.writers].flatMap((member) => {
     const last = lastSize(member, history)
@@ -134,7 +140,10 @@ function unjoinedSizes(history: History): Event[] {
   })
 }
 
-/** The only server would elect itself within seconds, unless it expects others. */
+/**
+ * Returns "no leader" errors that persist on a lone server. It would elect itself within seconds, unless it expects
+ * other servers.
+ */
 function lastingLeaderlessErrors(history: History): Event[] {
   if (!history.isAlone) return []
   return burstsOf(only(history.events, 'leaderless'), JOINING_S)
@@ -143,8 +152,8 @@ function lastingLeaderlessErrors(history: History): Event[] {
 }
 
 /**
- * Whether the ring has failed ever since a join that reached one member, with no sign of a peer. No instance can then
- * have gone stale.
+ * Whether the ring errors mean that the ring is too small, and not that an instance is stale. That is so if they began
+ * right after a join that reached only one member, and there is no sign of any peer.
  */
 export function isTooSmall(errors: readonly Event[], history: History): boolean {
   const joins = only(history.events, 'stream:ok')

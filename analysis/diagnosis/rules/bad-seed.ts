@@ -8,7 +8,10 @@ import { isOtherDefaultPort } from '../products/registry.ts'
 import { isAnsweredByProxy } from './proxy.ts'
 import type { Detection, Rule } from './rule.ts'
 
-/** Alertmanager looks its seeds up every 15 s, and warns each time that it fails. */
+/**
+ * Failed lookups that stop for this long have succeeded: Alertmanager resolves its seeds every 15 s, and logs every
+ * failure.
+ */
 const CEASED_S = 60
 
 export const badSeed: Rule = {
@@ -32,7 +35,7 @@ export const badSeed: Rule = {
       ([member, seedErrors]): Detection => {
         const variant = variantOf(seedErrors)
         const { fromS } = spanOf(seedErrors)
-        // The summary of a failed join has no reason of its own.
+        // The summary line of a failed join gives no reason, so it is attributed to the seed errors.
         const summaries = only(joinsByMember.get(member) ?? [], 'stream:failed')
         return {
           member,
@@ -47,7 +50,7 @@ export const badSeed: Rule = {
         }
       },
     )
-    // The server that logs this is not the one with the wrong seed.
+    // An `rpc-port` error is logged by the server that was contacted, not by the member with the wrong seed.
     const rpcPortErrors = investigation.unexplained('bad-seed:rpc-port')
     if (rpcPortErrors.length === 0) return detections
     if (detections.some(({ variant }) => variant === 'wrong-port')) {
@@ -59,7 +62,10 @@ export const badSeed: Rule = {
   },
 }
 
-/** A pod's own name does not resolve until it is ready, and Alertmanager does not log the later success. */
+/**
+ * Returns failed DNS lookups that stopped soon, and are therefore harmless. A pod's own name does not resolve until the
+ * pod is ready, and Alertmanager does not log the later success.
+ */
 function lookupsThatCeased(joins: readonly Event[], history: History): Event[] {
   if (!history.products.has('alertmanager')) return []
   const lookups = Map.groupBy(only(joins, 'stream:unresolved'), ({ observer }) => observer)
@@ -76,7 +82,10 @@ function variantOf(evidence: readonly Event[]): Variant | undefined {
   return evidence.every(({ signal }) => signal === 'stream:unresolved') ? 'dns' : 'wrong-port'
 }
 
-/** The join failed at a port that the seed does not gossip on, by its own log, the members' port or the product's defaults. */
+/**
+ * Whether the join failed at a port that is not the seed's gossip port. The gossip port is taken from the seed's own
+ * log, from the port that the members use, or from the product's defaults.
+ */
 function isOtherPort(event: Event, history: History): boolean {
   const wasAnswered = ['stream:closed', 'stream:stalled', 'stream:failed'].includes(event.signal)
   if (!wasAnswered && event.signal !== 'stream:refused') return false

@@ -3,9 +3,15 @@ import { isRestart } from '../history/episodes.ts'
 import { byTime, only, REFUSALS, spanOf } from '../history/events.ts'
 import type { Rule } from './rule.ts'
 
-/** A new process is announced a moment after the outage ends; without a death, it must be back within a suspicion timeout. */
+/**
+ * How soon a restart must be seen to explain the failures. After an outage, the new process is announced almost at
+ * once. After only a suspicion, it must be back within a suspicion timeout.
+ */
 const [RESTART_AFTER_OUTAGE_S, RESTART_AFTER_SUSPICION_S] = [2, 5]
-/** Peers notice a shutdown within a few probe intervals. An earlier one was followed by a start. */
+/**
+ * How far before the first failure to look for a shutdown. Peers notice one within a few probe intervals, so an earlier
+ * shutdown must have been followed by a start.
+ */
 const SHUTDOWN_S = 10
 
 export const down: Rule = {

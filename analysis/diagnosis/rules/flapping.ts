@@ -6,11 +6,14 @@ import type { Event } from '../model/event.ts'
 import { RECURRENCE_S } from '../periods.ts'
 import type { Rule } from './rule.ts'
 
-/** One return is an outage that ended. */
+/** Flapping takes at least this many returns. A single return is just an outage that ended. */
 const RETURNS_MIN = 2
-/** More graceful restarts in a row than maintenance takes, as with a failing liveness probe. */
+/**
+ * This many graceful restarts in a row are more than maintenance needs, and suggest, for example, a failing liveness
+ * probe.
+ */
 const LEAVES_MIN = 5
-/** Several lines of one start can be this far apart. */
+/** "Started" lines within this time of each other belong to the same start. */
 const SAME_START_S = 2
 
 /** Starts in a member's own log that follow another start without a shutdown. */
@@ -55,7 +58,7 @@ export const flapping: Rule = {
   classify({ outages, history, isCorroborated }) {
     const returns = outages.length - (outages.at(-1)?.end === undefined ? 1 : 0)
     if (returns < RETURNS_MIN) return undefined
-    // Where each process gets a new name, a death under another name proves a restart too.
+    // If the product generates a new name at each start, deaths under different names also prove restarts.
     const names = new Set(
       outages
         .map(({ death, first }) => history.original(death ?? first).subject)

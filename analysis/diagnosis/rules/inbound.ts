@@ -1,10 +1,13 @@
-/** Evidence that several rules share: a member runs, and no connection to it is answered. */
+/** Evidence shared by several rules: a member is running, but no connection to it is answered. */
 import { byTime, during, only, spanOf } from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 
-/** Loss of 30 % drops the SYN or its answer about every second time, so two timeouts in a row prove little. */
+/**
+ * The minimum number of connect timeouts. At 30 % loss about half of all SYNs or their replies are lost, so two prove
+ * little.
+ */
 const TIMEOUTS_MIN = 3
 
 export function unansweredConnections(memberFailures: MemberFailures): Conclusion | undefined {

@@ -12,7 +12,10 @@ import type { Rule } from './rule.ts'
 
 const ON_DSKIT: readonly Product[] = ['loki', 'mimir', 'tempo', 'cortex']
 
-/** One state sync brings in all members of the other cluster, and each member starts one at least this often. */
+/**
+ * `TOGETHER_S`: joins this close together come from one state sync, which brings in the whole other cluster. `SYNC_S`:
+ * each member starts a state sync at least this often.
+ */
 const [TOGETHER_S, SYNC_S] = [2, 90]
 
 export const mergedClusters: Rule = {
@@ -37,7 +40,7 @@ export const mergedClusters: Rule = {
       only(foreignState, 'foreign-state:service').length > 0 ||
       (foreignState.length > 0 && contacts.length > 0)
     const evidence = [...foreignState, ...contacts].sort(byTime)
-    // The loss of the member whose address was reused is how the merge began.
+    // The merge began when a lost member's address was reused, so that member's failures belong to this finding.
     const symptoms = misdirected.concat(
       [...Map.groupBy(misdirected, ({ subject }) => subject)].flatMap(([member, pings]) =>
         investigation.failuresOf(member, widened(spanOf(pings), AFTERMATH_S)),
@@ -50,15 +53,16 @@ export const mergedClusters: Rule = {
   },
 }
 
-/** A pasted ring or member list of dskit has the pods of two installations. */
+/** Returns the rows of a pasted dskit ring or member list if it contains pods from two installations. */
 function mixedList({ events, profile }: History): Event[] {
   const rows = profile.transport === 'tcp' ? only(events, 'listed:alive', 'listed:suspect') : []
   return areSeparateInstallations(rows.map(({ subject }) => subject)) ? rows : []
 }
 
 /**
- * A member that has its peers already is pinged under an unknown name by an unknown member, which then joins together
- * with others. In its own cluster, it would have listed the sender since its start.
+ * Finds this sign of a merge: a member that already has peers gets a ping for an unknown name from an unknown sender,
+ * and the sender then joins together with other new members. A sender from the same cluster would have been listed
+ * since the member started.
  */
 function joinsAfterUnknownPing(history: History, misdirected: readonly Event[]): Event[] {
   return [...Map.groupBy(misdirected, ({ observer }) => observer)].flatMap(([member, pings]) => {
@@ -88,7 +92,10 @@ function joinsAfterUnknownPing(history: History, misdirected: readonly Event[]):
   })
 }
 
-/** Packets that failed before the address had its new owner. Logs do not say whose address it was. */
+/**
+ * Returns failed sends from the time when the reused address was unassigned. They are selected by time, because logs do
+ * not say which member had the address.
+ */
 function sentWhileVacant(investigation: Investigation, reusedAtS: number): Event[] {
   const span = { fromS: reusedAtS - AFTERMATH_S, toS: reusedAtS + PROBE_S_MAX }
   return during(investigation.unexplained(), span).filter(
@@ -123,7 +130,10 @@ function contactsBetweenClusters(history: History, wasAddressReused: boolean): E
   })
 }
 
-/** The name of a file is not evidence, so an unnamed writer has the product that its messages show. */
+/**
+ * Whether the two members run different dskit products. A name taken from a file's path is not evidence, so in that
+ * case the observer's product is detected from its log messages.
+ */
 function areOfDifferentProducts(observer: string, subject: string, history: History): boolean {
   const detectedProducts = ON_DSKIT.filter((product) => history.products.has(product))
   const observerProduct =
@@ -148,7 +158,10 @@ function areDisjoint(
   )
 }
 
-/** By writer: the seeds that identify its cluster. These are services, or a list of addresses that others have too. */
+/**
+ * Maps each log writer to the seeds that identify its cluster: an address list that other writers share, or else
+ * service names.
+ */
 function sharedSeeds(history: History): Map<string, readonly string[]> {
   const lists = Map.groupBy(history.writers, (member) =>
     history.configuration.seedsOf(member).toSorted().join(' '),
@@ -163,7 +176,10 @@ function sharedSeeds(history: History): Map<string, readonly string[]> {
   return seeds
 }
 
-/** Seeds that name members can differ within one cluster. The name of a service is the same for all. */
+/**
+ * Returns the service names among a member's seeds. Seeds that name single members can differ within a cluster, but a
+ * service name is the same for all members.
+ */
 function servicesOf(member: string, { configuration, identities }: History): string[] {
   return configuration
     .seedsOf(member)

@@ -2,9 +2,12 @@
 import { hasPurpose, MISSED_PINGS, only } from '../history/events.ts'
 import type { Rule } from './rule.ts'
 
-/** Some pings fail too, when they carry many membership updates. */
+/**
+ * The highest probe miss rate that an MTU problem explains. Pings that carry many membership updates are large and fail
+ * too.
+ */
 const MISS_RATE_MAX = 0.15
-/** A health check or a port scan leaves a connection hanging once or twice. */
+/** Up to this many hanging connections from a non-member may be a health check or a port scan. */
 const STRAY_MAX = 2
 
 export const mtu: Rule = {

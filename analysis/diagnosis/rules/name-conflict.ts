@@ -1,7 +1,10 @@
-/** One name at two addresses. */
+/** Two addresses claim the same member name. */
 import type { Detection, Rule } from './rule.ts'
 
-/** A restarted member refutes its previous process's state once in each of two pools. */
+/**
+ * Fewer refutations are normal: a restarted member refutes its previous process's state once in each of two gossip
+ * pools.
+ */
 const REFUTATIONS_MIN = 3
 
 export const nameConflict: Rule = {

@@ -1,4 +1,7 @@
-/** Classifies failures that belong to a place or to the whole network, treating that scope as if it were one member. */
+/**
+ * Classifies failures that affect a failure domain (`Place`) or the whole network, treating that scope as if it were
+ * one member.
+ */
 import { byTime, during, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { isFailure } from '../locate/investigation.ts'
@@ -9,16 +12,21 @@ import type { Period } from '../periods.ts'
 
 /** Below this share of all probes, scattered failures without a suspicion are normal. */
 const RATE_MIN = 0.02
-/** A healthy cluster misses a few acks when members start and stop. */
+/** Fewer scattered failures than this are normal: a healthy cluster misses a few acks when members start and stop. */
 export const SCATTERED_MIN = 10
-/** Loss produces every kind of failure, and a filter nearly only one. */
+/** One kind of failure must exceed this share to indicate filtering. Packet loss produces a mix of all kinds. */
 const DOMINANT_SHARE = 0.8
-/** If half of the probes needed TCP because of loss, TCP would fail too. */
+/**
+ * UDP counts as blocked if more than this share of probes succeeded only over TCP. Loss that heavy would break TCP too.
+ */
 const UDP_BLOCKED_MIN = 0.5
 
-/** A fault of a place is confirmed by as many reporters as a member's fault, with ten failures per reporter. */
+/**
+ * Confirming a fault of a failure domain takes as many reporters as confirming a member's fault, and ten failures per
+ * reporter.
+ */
 const [CERTAIN_REPORTERS_MIN, CERTAIN_FAILURES_MIN] = [3, 30]
-/** Light loss gives any one member at most two failed probes, each reported twice. */
+/** The most symptoms that light packet loss causes for one member: two failed probes, each reported twice. */
 const FAINT_MAX = 4
 
 /**
@@ -53,7 +61,10 @@ export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; di
   }
 }
 
-/** `isPattern`: the failures are known to be more than chance, so their number need not prove it. */
+/**
+ * Classifies a widespread fault. `isPattern`: the failures are already known not to be random, so no minimum count
+ * applies.
+ */
 export function networkCause(
   fault: Widespread,
   history: History,
@@ -77,7 +88,7 @@ function causeOf(
   isPattern: boolean,
 ): Cause | undefined {
   const count = (...signals: Signal[]): number => only(symptoms, ...signals).length
-  // These follow from any missed direct ack, whatever its cause.
+  // Failed relayed probes follow any missed direct ack, whatever its cause, so they do not help to tell causes apart.
   const relayedCount = symptoms.filter(
     ({ traits }) => traits.kind === 'probe' && traits.isRelayed && traits.outcome === 'failed',
   ).length
@@ -97,7 +108,8 @@ function causeOf(
     return 'udp-blocked'
   if (probes >= Math.max(SCATTERED_MIN, RATE_MIN * probesSent)) return 'packet-loss'
   if (count('suspicion') === 0 && !isPattern) return undefined
-  // Overloaded members would fail within their place too, and neither a relay nor TCP would get through.
+  // Both signs point to loss and not overload: overloaded members would also fail probes from inside their failure
+  // domain, and would not answer through a relay or over TCP.
   const isLossy = place !== undefined || count('probe:tcp-only', 'probe:indirect') > 0
   return isPattern && isLossy ? 'packet-loss' : 'unknown'
 }

@@ -1,6 +1,6 @@
 /**
- * A join succeeds, but the peer addresses that it yields never answer: they belong to a network that the member cannot
- * reach.
+ * A join succeeds, but the peer addresses learned from it never answer, because they are on a network that the member
+ * cannot reach.
  */
 import { byTime, hasPurpose, only } from '../history/events.ts'
 import type { History } from '../history/history.ts'
@@ -16,7 +16,10 @@ const FAILURES_MIN = 3
 /** Docker's and Nomad's default bridges and VirtualBox's NAT: every host has its own copy of these networks. */
 export const HOST_LOCAL = /^(?:172\.17\.|172\.26\.6[4-7]\.|10\.0\.2\.15$)/
 
-/** The first addresses of Compose's and Podman's bridges, and the ranges that those come from. Real networks use them too. */
+/**
+ * `BRIDGE` matches the first addresses of Compose's and Podman's bridge networks, and `BRIDGE_RANGE` the ranges they
+ * are allocated from. Routable networks use these ranges too.
+ */
 export const [BRIDGE, BRIDGE_RANGE] = [
   /^(?:172\.(?:1[89]|2\d|3[01])|10\.8[89])\.0\./,
   /^(?:172\.(?:1[6-9]|2\d|3[01])|10\.8[89])\./,
@@ -61,7 +64,7 @@ function failuresSinceJoin(failures: readonly Event[], history: History): Event[
   if (seeds.some((host) => HOST_LOCAL.test(host))) return []
   const ownHosts = hostsOf(member, history)
   const joins = only(poolEvents, 'membership:alive').filter(({ subject }) => subject !== member)
-  // A member lists itself first, which a log without its own address does not tie to it.
+  // A member's first logged join is its own. If its own address is unknown, that join looks like a peer's, so skip it.
   const peers = ownHosts.length > 0 ? joins : joins.slice(1)
   const listedHosts = [...peers, ...only(poolEvents, 'identity')].flatMap(({ subject }) =>
     hostsOf(subject, history),
@@ -75,7 +78,7 @@ function failuresSinceJoin(failures: readonly Event[], history: History): Event[
     (firstFailures.get(subject) ?? Number.POSITIVE_INFINITY) - join.atS <=
     FIRST_FAILURE_INTERVALS * history.probeIntervalS(join)
   if (joins.length === 0) {
-    // dskit lists no members. Its join reached peers, and then no connection to any of them opens.
+    // dskit does not log a member list. Instead, look for a successful join after which no peer accepts a connection.
     const [join] = only(poolEvents, 'stream:ok')
     const isEveryPeer = cutOffFailures.length === failures.length && firstFailures.size > 1
     return join && isEveryPeer && [...firstFailures.keys()].every((one) => failsAtOnce(one, join))

@@ -11,17 +11,29 @@ const FAILURES_MIN = 3
 const MISS_RATE_MIN = 0.02
 /** Fewer failures could come from a few short stalls. */
 const CERTAIN_FAILURES_MIN = 10
-/** Loss that gets a member declared dead fails probes between the deaths too. A restart already suggests another cause. */
+/**
+ * The largest share of missed pings that may fall inside outages. Loss heavy enough to get a member declared dead also
+ * fails probes between outages. The limit is lower after a restart, which suggests another cause.
+ */
 const [IN_OUTAGES_MAX, IN_RESTARTS_MAX] = [0.9, 0.5]
-/** Probes in flight at either end of an outage. */
+/** Outages are widened by this margin, to include the probes in flight at either end. */
 const OUTAGE_MARGIN_S = 3
-/** The minimum share of the streaks that independent losses would produce. Real loss is somewhat bursty. */
+/**
+ * The runs of consecutive missed probes must number at least this share of what independent losses would produce. It is
+ * below 1 because real loss is somewhat bursty.
+ */
 const STREAKS_SHARE_MIN = 0.4
-/** An outage begins and ends with a broken streak. */
+/** Each outage accounts for this many runs of missed probes: one at its start and one at its end. */
 const STREAKS_PER_OUTAGE = 2
-/** A silent member answers over TCP only at the edges of its outage; under heavy loss, TCP still gets through now and then. */
+/**
+ * Loss is assumed if there is at least one TCP-only ack per this many suspicions. Under heavy loss TCP still gets
+ * through occasionally, whereas an unresponsive member answers over TCP only as its outage starts or ends.
+ */
 const SUSPICIONS_PER_RESCUE_MAX = 6
-/** A silent member misses one direct ack per suspicion. With loss, relays rescue at least a third of them. */
+/**
+ * Loss is assumed above this many missed direct acks per suspicion. An unresponsive member has one per suspicion,
+ * whereas under loss at least a third of those probes succeed through a relay.
+ */
 const MISSES_PER_SUSPICION_MIN = 1.5
 
 export const packetLoss: Rule = {
@@ -60,7 +72,9 @@ function alternates({ probes, outages, blackouts, missRate = 0 }: MemberFailures
   return missRate >= MISS_RATE_MIN && isRandom && (streaks >= minStreaks || isRescued)
 }
 
-/** A silent member fails the whole probe. With loss, a relay or TCP often gets through. */
+/**
+ * Whether probes often succeed through a relay or TCP, which indicates loss. An unresponsive member fails on all paths.
+ */
 function recoversByOtherPaths({ symptoms, history }: MemberFailures): boolean {
   const suspicions = only(symptoms, 'suspicion').length
   const tcpOnlyAcks = only(symptoms, 'probe:tcp-only').length

@@ -10,13 +10,18 @@ import type { Conclusion } from '../model/finding.ts'
 import { unansweredConnections } from './inbound.ts'
 import type { Rule } from './rule.ts'
 
-/** Under 30 % loss, four direct probes in a row fail by chance less than once in ten times. */
+/**
+ * A broken link takes this many failed direct probes. Under 30 % loss, four in a row fail less than once in ten times.
+ */
 const LINK_PROBES_MIN = 4
 /** memberlist's longest suspicion timeout on a LAN, for up to about 20 members. */
 const SUSPECTED_S = 30
-/** A process that resumes after a pause fails the one probe that was in flight. */
+/**
+ * An isolated member must fail this many probes of its own. One is not enough: a paused process fails the probe that
+ * was in flight when it resumes.
+ */
 const OWN_FAILURES_MIN = 2
-/** That probe fails within this time after resuming. */
+/** After a pause, the probe that was in flight fails within this time of resuming. */
 const RESUME_S = 2
 /** Gossip that a member sent before its death, or sends on its return, circulates for this long. */
 const IN_TRANSIT_S = 5
@@ -45,7 +50,9 @@ export const partition: Rule = {
     isolated(memberFailures) ?? unansweredConnections(memberFailures) ?? brokenLink(memberFailures),
 }
 
-/** Peers on the dead member's own side failed to probe it, which the split does not explain. */
+/**
+ * Whether a death is unrelated to the partition, because peers on the dead member's own side also failed to probe it.
+ */
 function isIndependent(
   { subject, atS }: Event,
   group: readonly string[],

@@ -42,7 +42,10 @@ export const proxy: Rule = {
   },
 }
 
-/** The seed has the gossip port, and the answer was HTTP. Alloy's gossip port is an HTTP port. */
+/**
+ * Whether a proxy answered the join: the seed has the right gossip port, but the reply was HTTP. Alloy is excluded,
+ * because it gossips over HTTP.
+ */
 export function isAnsweredByProxy({ signal, traits }: Event, history: History): boolean {
   if (signal !== 'bad-seed:not-gossip' || traits.kind !== 'bad-seed') return false
   const { profile, configuration } = history
@@ -50,7 +53,10 @@ export function isAnsweredByProxy({ signal, traits }: Event, history: History): 
   return profile.transport !== 'http2' && port !== undefined && traits.seed.endsWith(`:${port}`)
 }
 
-/** A proxy accepts every connection, and closes those that it cannot pass on. No log line mentions the proxy. */
+/**
+ * Detects a proxy that no log line mentions, from its behaviour: it accepts every connection, and closes those that it
+ * cannot forward.
+ */
 function detectResets(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isSerf = history.profile.product === 'serf' || history.profile.embeds === 'serf'

@@ -1,4 +1,7 @@
-/** All rules. Root causes come first, because the first rule that matches takes the symptoms. */
+/**
+ * All rules, in priority order. Root causes come first, because each symptom is attributed to the first rule that
+ * matches.
+ */
 import { addressChange } from './address-change.ts'
 import { alone } from './alone.ts'
 import { badSeed } from './bad-seed.ts'

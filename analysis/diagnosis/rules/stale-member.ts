@@ -7,10 +7,16 @@ import type { Draft } from '../model/finding.ts'
 import { isTooSmall } from './alone.ts'
 import type { Detection, Rule } from './rule.ts'
 
-/** With these causes the member may well be gone. Any other cause explains why a running member's heartbeats are missing. */
+/**
+ * These causes are consistent with a member that is gone. Any other cause explains why a running member's heartbeats
+ * are missing.
+ */
 const DEPARTURE_CAUSES: readonly Draft['cause'][] = ['down', 'unreachable']
 
-/** The leader removes a server that left at once, and autopilot a failed one within seconds. */
+/**
+ * A Raft peer is stale if errors continue for longer than this. The leader immediately removes a server that left, and
+ * autopilot removes a failed one within seconds.
+ */
 const REMOVAL_S = 30
 
 export const staleMember: Rule = {
@@ -30,7 +36,7 @@ export const staleMember: Rule = {
     const detections = [...byMember].flatMap(([member, evidence]): Detection[] => {
       if (otherFaults.some((draft) => draft.member === member || draft.member === undefined))
         return []
-      // A single binary registers itself at a local address.
+      // In single-binary mode, the running process registers itself in the ring at a loopback or wildcard address.
       const isRunning =
         [isLoopback, isWildcard].some((matches) => matches(hostOf(member))) ||
         history.of(member, spanOf(evidence)).some(({ observer }) => observer === member)

@@ -4,15 +4,21 @@ import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Rule } from './rule.ts'
 
-/** memberlist's default probe timeout on a LAN. */
+/** An ack that takes longer than this is slow. It is memberlist's default probe timeout on a LAN. */
 const SLOW_S = 0.5
-/** A lost ack is never late. A capture links only some late acks to their pings, but at least a third. */
+/**
+ * A stall needs at least one late ack per this many missed pings. Packet loss produces no late acks, while in a stall a
+ * capture matches at least a third of them to their pings.
+ */
 const MISSES_PER_LATE_ACK_MAX = 3
 /** Without a suspicion, one or two late acks are jitter. */
 const LATE_ACKS_MIN = 3
-/** One slow ack or stalled connection also happens under packet loss. */
+/** The minimum number of slow acks or stalled connections. A single one also happens under packet loss. */
 const REPEATS_MIN = 2
-/** Every probe of a stalled process gets a connection. Under loss, about half fail at the handshake. */
+/**
+ * The minimum share of suspicions that coincide with a stalled connection. A stalled process accepts the TCP connection
+ * of every probe, whereas under loss about half fail at the handshake.
+ */
 const PAIRED_SHARE_MIN = 0.75
 /** A member refutes, and fails the probe that was in flight, within this time of resuming. */
 const RESUME_S = 2
@@ -39,7 +45,8 @@ export const stalled: Rule = {
       return { isCertain: isCorroborated, evidence: symptoms }
     if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
     const stalledConnections = only(inbound, 'stream:stalled').length
-    // A throttled process answers when it runs, over TCP first now and then. Under loss that is the usual outcome.
+    // A throttled process occasionally answers a fallback probe first. Under loss that is the usual outcome, so many
+    // such answers rule out a stall.
     const rescuedProbes = only(symptoms, 'probe:tcp-only', 'probe:indirect').length
     if (rescuedProbes > Math.max(outages.length, stalledConnections / 2)) return undefined
     const isPaused = acceptsWithoutAnswering(memberFailures) || resumedUnaware(memberFailures)
@@ -53,7 +60,7 @@ export const stalled: Rule = {
   },
 }
 
-/** The acks that do arrive are slow, and count only because Lifeguard has stretched the timeouts. */
+/** Whether most acks are slow. They were accepted only because Lifeguard had extended the timeouts. */
 function answersSlowly({ probes }: MemberFailures): boolean {
   const answered = probes.filter(
     ({ signal }) => signal === 'probe:acked' || signal === 'probe:indirect',
@@ -62,7 +69,10 @@ function answersSlowly({ probes }: MemberFailures): boolean {
   return slowCount >= REPEATS_MIN && slowCount * 2 > answered.length
 }
 
-/** The kernel completes TCP handshakes for a process that does not run. */
+/**
+ * Whether connections open but get no reply. This indicates a paused process, because the kernel still completes its
+ * TCP handshakes.
+ */
 function acceptsWithoutAnswering({ inbound, outages }: MemberFailures): boolean {
   const stalledConnections = only(inbound, 'stream:stalled').length
   const probes = only(inbound, 'probe:no-direct-ack').length

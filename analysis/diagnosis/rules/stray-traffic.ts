@@ -33,7 +33,7 @@ export const strayTraffic: Rule = {
       )
     return [...Map.groupBy(candidates, ({ subject }) => subject)].flatMap(
       ([source, sourceEvents]) => {
-        // No member speaks these protocols.
+        // Members never use these protocols on the gossip port.
         const isForeign = ({ signal }: Event): boolean =>
           signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
         const foreignProtocol = sourceEvents.filter(isForeign)
@@ -67,7 +67,7 @@ function isStray(source: string, events: readonly Event[], history: History): bo
       ((source !== '' && history.hasRoster) ||
         (only(events, 'stream:stalled').length === 0 && periodOf(events) !== undefined))
     )
-  // A member's datagrams would be rejected too.
+  // If the member itself had a wrong key, its datagrams would be rejected too, not only its connections.
   const isStream = ({ traits }: Event): boolean =>
     traits.kind === 'rejection' && traits.isOutbound === false
   const isHealthCheck =
@@ -75,7 +75,10 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   return (isHealthCheck || events.every(isStream)) && isInGoodStanding(source, events, history)
 }
 
-/** A member without encryption connects at even intervals too, when it retries its join. */
+/**
+ * Whether the connections follow a health check's schedule. The product's join retry intervals are excluded, because a
+ * member without encryption also retries its join at regular intervals.
+ */
 function isScheduled(events: readonly Event[], { profile: { joinRetriesS } }: History): boolean {
   const periodS = periodOf(events)
   if (periodS === undefined) return false
@@ -86,7 +89,10 @@ function isScheduled(events: readonly Event[], { profile: { joinRetriesS } }: Hi
   )
 }
 
-/** Members pick their peers at random, so only a health check connects at even intervals. */
+/**
+ * Returns the interval between connections if it is regular. That suggests a health check, since members pick peers at
+ * random.
+ */
 function periodOf(events: readonly Event[]): number | undefined {
   for (const observerEvents of Map.groupBy(events, ({ observer }) => observer).values()) {
     const gaps = gapsOf(observerEvents).sort((one, other) => one - other)
@@ -101,7 +107,10 @@ function periodOf(events: readonly Event[]): number | undefined {
   return undefined
 }
 
-/** A peer listed the member before, and its peers went on syncing with it without suspecting it. */
+/**
+ * Whether the member stayed healthy during the rejections: peers had listed it or kept syncing with it, and none
+ * suspected it.
+ */
 function isInGoodStanding(member: string, rejections: readonly Event[], history: History): boolean {
   const { fromS, toS } = spanOf(rejections)
   if (toS - fromS < SUSPECTED_WITHIN_INTERVALS * history.probeIntervalS(rejections[0] as Event))

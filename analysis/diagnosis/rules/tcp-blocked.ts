@@ -5,7 +5,7 @@ import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
 import type { Rule } from './rule.ts'
 
-/** A short restart refuses connections too. A firewall keeps doing so. */
+/** Refused connections must last this long to indicate a firewall. A short restart also refuses connections. */
 const RESTART_S = 20
 
 export const tcpBlocked: Rule = {

@@ -6,21 +6,39 @@ import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
 import type { Rule } from './rule.ts'
 
-/** A blocked port fails every probe; the margin is for those in flight when it began. Loss that heavy would break TCP too. */
+/**
+ * The minimum miss rate. A blocked port fails every probe; the margin allows for probes in flight when the block began.
+ * Packet loss this heavy would break TCP too.
+ */
 const MISS_RATE_MIN = 0.85
-/** Two rounds of three peers. */
+/** The number of probes needed to confirm the finding: two rounds from each of three peers. */
 const CERTAIN_PROBES_MIN = 6
-/** The TCP fallback prevents suspicions. With one for every three TCP-only acks, TCP suffers too. */
+/**
+ * With fewer TCP-only acks per suspicion than this, TCP is failing too, because a working TCP fallback prevents
+ * suspicions.
+ */
 const ACKS_PER_SUSPICION_MIN = 3
-/** A debug log has a line for each missed direct ack. Under loss, relays rescue most of them before TCP does. */
+/**
+ * The minimum share of missed direct acks (each logged at debug level) that end in a TCP-only ack. Under loss, most of
+ * these probes succeed through a relay first.
+ */
 const OVER_TCP_SHARE_MIN = 0.7
 /** Each round is shuffled, so two probes of one peer are at most two rounds apart. */
 const ROUNDS_APART_MAX = 2
-/** Evenly spaced failures mean a longer probe interval than the default; loss is random. */
+/**
+ * Gaps between failures within this ratio of each other count as regular. Loss is random, so regular gaps mean that
+ * every probe fails, at a longer probe interval than the default.
+ */
 const UNEVENNESS_MAX = 1.5
-/** By then every link has been probed twice, even with a slow start. Small clusters get the time of ten members. */
+/**
+ * After `ROUNDS_MAX` rounds every link has been probed twice, even with a slow start. A round's length is computed for
+ * at least `ROUND_MEMBERS_MIN` members.
+ */
 const [ROUNDS_MAX, ROUND_MEMBERS_MIN] = [3, 10]
-/** In probe intervals: the longest that local health stretches a probe. After a longer gap in its own log, a probe has worked. */
+/**
+ * In probe intervals: the most that Lifeguard's local health multiplier can extend a probe. A longer gap between the
+ * member's own logged failures means that a probe succeeded.
+ */
 const OWN_GAP_MAX = 8
 /** Without a TCP-only ack, other causes are ruled out only if next to no probe gets a direct ack. */
 const [INDIRECT_MISS_RATE_MIN, SILENT_MISS_RATE_MIN] = [0.95, 0.98]
@@ -38,7 +56,7 @@ export const udpBlocked: Rule = {
         : undefined
     }
     const suspicions = only(symptoms, 'suspicion').filter(
-      // An excerpt does not show why a peer suspected its writer.
+      // In a log excerpt, ignore suspicions known only from the writer's refutations, because their cause is not shown.
       ({ traits }) =>
         history.hasRoster ||
         traits.kind !== 'refutation' ||
@@ -55,7 +73,10 @@ export const udpBlocked: Rule = {
   },
 }
 
-/** Logs omit successful probes, but each member probes each peer once per round. */
+/**
+ * Whether every UDP probe fails. Logs omit successful probes, so this is inferred from the frequency of failures: each
+ * member probes each peer once per round.
+ */
 function failsEveryRound(
   tcpOnlyAcks: readonly Event[],
   { member, symptoms, history }: MemberFailures,
@@ -94,7 +115,10 @@ function failsEveryRound(
   )
 }
 
-/** Run tables count an ack over TCP as indirect. If no peer gets a direct ack, no relay does either. */
+/**
+ * Whether the member's acks are all indirect. Run tables count a TCP ack as indirect, and if no peer gets a direct ack
+ * then no relay does either, so these acks must have come over TCP.
+ */
 function hasOnlyIndirectAcks({ member, inbound, missRate = 0 }: MemberFailures): boolean {
   const answered = only(inbound, 'probe:indirect').filter(({ value }) => value === undefined)
   return (
@@ -105,7 +129,9 @@ function hasOnlyIndirectAcks({ member, inbound, missRate = 0 }: MemberFailures):
   )
 }
 
-/** Without a TCP fallback, the member misses all probes and still answers state syncs. */
+/**
+ * Whether the member misses all probes but still answers state syncs, as blocked UDP appears without a TCP fallback.
+ */
 function syncsWhileSilent({
   member,
   history,

@@ -2,7 +2,7 @@
 import { burstsOf, hasPurpose, only, SAME_SECOND_S } from '../history/events.ts'
 import type { Rule } from './rule.ts'
 
-/** A restart or a port scan breaks a connection or two. */
+/** The minimum number of failures. A restart or a port scan can break one or two connections. */
 const OCCURRENCES_MIN = 3
 
 export const unknown: Rule = {

@@ -11,7 +11,7 @@ const GOSSIP_TO_DEAD_S = 30
 /** A running member refutes a suspicion before the shortest suspicion timeout ends. */
 const REFUTATION_S = 5
 
-/** A log that covers more time shows that a single failure did not recur. */
+/** Input that spans at most this time is an excerpt. A longer log would show that a single failure did not recur. */
 const EXCERPT_S = 10
 
 export const unreachable: Rule = {
@@ -51,7 +51,10 @@ export const unreachable: Rule = {
   },
 }
 
-/** A member that was only cut off would go on to log failed probes of its own. */
+/**
+ * Whether the member's own log ends when it was declared dead. If it were only cut off, it would keep logging failed
+ * probes.
+ */
 function hasFallenSilent({ member, history, outages }: MemberFailures): boolean {
   const last = outages.at(-1)
   if (last?.death === undefined || last.end !== undefined || !history.writers.has(member))
@@ -70,7 +73,7 @@ function isLogExcerpt({ symptoms, history: { events, span } }: MemberFailures): 
   )
 }
 
-/** In a rollout, members that have joined keep sending to the pod that just left. */
+/** Whether the failures are only gossip sent to a pod that just left, which is normal during a rollout. */
 function isGossipToDeparted({ symptoms, history }: MemberFailures): boolean {
   const { fromS, toS } = spanOf(symptoms)
   return (

@@ -22,12 +22,12 @@ import { BRIDGE, BRIDGE_RANGE, HOST_LOCAL, hostsOf, neverAnswered } from './neve
 import type { Detection, Rule } from './rule.ts'
 
 /**
- * The member's own TCP probes all succeed, so it raises no suspicions. Under loss, it would suspect a peer every few
- * acks.
+ * The minimum number of TCP-only acks per suspicion that the member raises. With a wrong address its own TCP probes all
+ * succeed, so it raises none. Under loss it would raise one every few acks.
  */
 const ACKS_PER_SUSPICION_MIN = 8
 const NO_ROUTE_MIN = 3
-/** Two returns that fail at once can be chance. */
+/** The minimum number of rejoins that fail immediately. Two can happen by chance. */
 const FAILED_RETURNS_MIN = 3
 /** In probe intervals: a member that never answers is declared dead within this time of its return. */
 const DETECTION_INTERVALS = 15
@@ -76,7 +76,10 @@ export const wrongAddress: Rule = {
   },
 }
 
-/** Leaves out the time before a restart with another address, if no direct ack has arrived since. */
+/**
+ * Returns the answered probes. If the member restarted with a mismatched address and no direct ack has arrived since,
+ * probes from before the restart are left out.
+ */
 function answeredProbes(events: readonly Event[], [first, second]: readonly Event[]): Event[] {
   const answered = only(events, 'probe:acked', 'probe:tcp-only', 'probe:indirect')
   if (first === undefined || second === undefined) return answered
@@ -84,7 +87,7 @@ function answeredProbes(events: readonly Event[], [first, second]: readonly Even
   return only(since, 'probe:acked').length === 0 ? since : answered
 }
 
-/** Acks go to the advertised address, so only the member's own TCP connections work. */
+/** Whether only the member's outbound TCP connections work, as happens when acks go to a wrong advertised address. */
 function onlyConnectsOutward({ member, inbound, outbound }: MemberFailures): boolean {
   const tcpOnlyAcks = only(outbound, 'probe:tcp-only')
   return (
@@ -95,8 +98,8 @@ function onlyConnectsOutward({ member, inbound, outbound }: MemberFailures): boo
 }
 
 /**
- * The member runs, and nothing answers ARP for its address: connections end in "no route to host" or time out,
- * whichever comes first. A firewall gives only one of these errors.
+ * Whether the member is running but no host answers ARP for its address. Connections then end in a mix of "no route to
+ * host" and timeouts, whereas a firewall causes only one of these errors.
  */
 function hasVacantAddress(memberFailures: MemberFailures): boolean {
   return (
@@ -107,8 +110,9 @@ function hasVacantAddress(memberFailures: MemberFailures): boolean {
 }
 
 /**
- * The member keeps rejoining over its own connections, is declared dead at once each time, and no host has its address.
- * The host of a crashing process would refuse connections, and a flapping link works for a while.
+ * Whether the member keeps rejoining over outbound connections, is declared dead at once each time, and no host has its
+ * address. This rules out a crash loop (the host would refuse connections) and a flapping link (it would work for a
+ * while).
  */
 function failsOnEveryReturn({ outages, inbound, history }: MemberFailures): boolean {
   const returns = outages.flatMap(({ end }, index) => {
@@ -173,7 +177,10 @@ function isOnlyOneOnBridge({ member, history }: MemberFailures): boolean {
   )
 }
 
-/** Every VirtualBox guest has this address. Unlike a container's, it does not pass from one member to the next. */
+/**
+ * The NAT address of every VirtualBox guest. Unlike a container's address it is not reassigned, so two names at this
+ * address are two members.
+ */
 const GUEST_ADDRESS = '10.0.2.15'
 
 function detectSharedNatAddress({ history }: Investigation): Detection[] {
@@ -188,7 +195,7 @@ function detectSharedNatAddress({ history }: Investigation): Detection[] {
     : []
 }
 
-/** Gossip keeps failing at an address that never leads to another host. */
+/** Detects gossip that keeps failing at a loopback or link-local address, which cannot be routed to another host. */
 function detectUnroutableAddress(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isUnroutable = (host: string): boolean =>
@@ -217,7 +224,10 @@ function hasRejoined(member: string, history: History): boolean {
   )
 }
 
-/** A member joined through addresses of one network, and cannot connect to those that it then learned. */
+/**
+ * Detects a member that joined through seeds on one network, and cannot connect to the host-local addresses it then
+ * learned.
+ */
 function detectHostLocalAddress(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isLocal = (label: string): boolean => HOST_LOCAL.test(hostOf(label))
@@ -230,7 +240,8 @@ function detectHostLocalAddress(investigation: Investigation): Detection[] {
   const hasHostLocalAddress = (member: string): boolean =>
     [member, ...history.identities.aliasesOf(member)].some(isLocal)
   const hasRejoinedByMember = new Map<string, boolean>()
-  // An excerpt shows no seeds. A member that keeps rejoining runs, and can only connect outward.
+  // A log excerpt shows no seeds, so use another sign: a member that keeps rejoining is running, but can only connect
+  // outward.
   const isFromOutside = ({ signal, observer, subject }: Event): boolean => {
     if (joinedFromOutside.has(observer)) return true
     if (history.hasRoster || signal !== 'stream:connect-timeout' || hasHostLocalAddress(observer))
@@ -276,7 +287,9 @@ function hasOuterSeeds(member: string, { configuration }: History): boolean {
   return hosts.length > 0 && !hosts.some(isLocalHost)
 }
 
-/** All members advertise the same local address, so each receives its own pings for the others. */
+/**
+ * Detects that all members advertise the same local address, so that each receives the pings it sends to the others.
+ */
 function detectSelfPings(investigation: Investigation): Detection[] {
   const { history } = investigation
   const pings = only(history.events, 'misdirected')

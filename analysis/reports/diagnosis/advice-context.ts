@@ -19,13 +19,13 @@ export type AdviceContext = Settings &
     /** Safe to paste into a shell: an IP address and a number, or `HOST` and `PORT`. */
     readonly host: string
     readonly port: string
-    /** `port 8301`, or `the gossip port`. */
+    /** The port as it appears in a sentence: `port 8301`, or `the gossip port` if unknown. */
     readonly portName: string
     readonly isIpv6: boolean
     /** The finding concerns Consul's WAN pool. */
     readonly isWan: boolean
     readonly transport: Profile['transport']
-    /** `allow UDP and TCP on port 8301`. Without `protocols`, those that the product uses. */
+    /** Returns advice such as `allow UDP and TCP on port 8301`. `protocols` defaults to those that the product uses. */
     allow(protocols?: string): string
     readonly hosts: string
     readonly peers: string
@@ -50,7 +50,9 @@ export type AdviceContext = Settings &
 /** Commands for inspecting a member, on a host or in Kubernetes. */
 type Steps = {
   readonly isKubernetes: boolean
+  /** Returns the instruction for running `command` on the affected member. */
   here(command: string): string
+  /** Returns the instruction for running `command` on one of the member's peers. */
   fromPeer(command: string): string
   /** How to find out why the member's process ended. */
   readonly exitCheck: string
@@ -167,7 +169,7 @@ function portOf(
   const evidencePorts = evidence.slice(0, SAMPLE_MAX).flatMap((event) => {
     const { traits, subject } = event
     if (traits.kind === 'bind-failure') return traits.port ?? []
-    // A bad seed's port is the fault, and a stray client's is ephemeral.
+    // Skip ports that are not the gossip port: a bad seed's port is wrong, and a stray client's port is ephemeral.
     if (subject !== member || cause === 'bad-seed' || cause === 'stray-traffic') return []
     const { subject: loggedAddress, ref } = history.original(event)
     const dialled = /(?:dial tcp|->) ?(\S+:\d+):/.exec(

@@ -8,7 +8,7 @@ export type Amendment = (context: AdviceContext) => Partial<CauseText>
 /** The largest ICMP payload in a 1,500-byte packet. */
 const PING_BYTES = { ipv4: 1472, ipv6: 1452 }
 
-/** dskit joins only at its start, unless it has a rejoin interval. */
+/** Advice for a member that dropped out of gossip. dskit joins only at startup, unless it has a rejoin interval. */
 export const REJOIN =
   'If the instances run and other members list them as healthy, the member that logged this has dropped out of gossip: restart it, and set memberlist.rejoin_interval'
 

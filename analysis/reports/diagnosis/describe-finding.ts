@@ -48,7 +48,7 @@ function isAboutNetwork({ member, isUnattributed }: Finding): boolean {
   return member === undefined && !isUnattributed
 }
 
-/** `13 members in subnet 10.0.3.0/24`, or their names if they share no location. */
+/** Returns a title such as `13 members in subnet 10.0.3.0/24`, or the members' names if they share no location. */
 export function groupTitle(members: readonly string[], places: readonly Place[]): string {
   const locations = places.map(
     ({ kind, name }) => `${kind === 'node' ? 'on' : 'in'} ${kind} ${name}`,
@@ -73,7 +73,7 @@ function caveatOf(finding: Finding, { history }: Diagnosis): string {
     : 'unconfirmed'
 }
 
-/** `node-4 (10.88.0.4)`. */
+/** Returns the subject of the finding as a title, such as `node-4 (10.88.0.4)`. */
 function titleOf(finding: Finding, diagnosis: Diagnosis): string {
   const { member, aliases, cause, isUnattributed } = finding
   if (member === undefined && finding.group !== undefined) {

@@ -17,7 +17,8 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   const crashLoopCount = findings.filter(({ variant }) => variant === 'crash-loop').length
   const variant = crashLoopCount > 0 ? 'crash-loop' : undefined
   const { summary, confirm, fix } = describeFinding({ ...first, variant }, diagnosis)
-  // A member's own summary counts its deaths, which differ within a group.
+  // A single member's summary includes its number of deaths. That varies within a group, so the group has its own
+  // summary.
   const flappingSummary =
     crashLoopCount === 0
       ? 'flapping; each was declared dead repeatedly, and back in between'

@@ -20,7 +20,7 @@ const PREDICATES: Partial<Record<Signal, (peer: string) => string>> = {
   'rejection:key': (peer) => `had encryption errors with ${peer}`,
 }
 
-/** `3 of 3 peers reached it only over TCP, 78 times`. */
+/** Returns a sentence such as `3 of 3 peers reached it only over TCP, 78 times`. */
 export function evidenceSummary({ member, evidence }: Finding, diagnosis: Diagnosis): string {
   const traits = evidence[0]?.traits
   if (traits?.kind === 'rejection' && traits.total !== undefined)

@@ -1,4 +1,4 @@
-/** Events as counts and as references into the input. */
+/** Formats events as counts, and as references to their location in the input. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
 import type { Reference } from '../../diagnosis/model/observation-base.ts'
@@ -86,12 +86,12 @@ const NOUNS: Partial<Record<Signal, string>> = {
 
 function nounOf({ signal, traits, value }: Event): string {
   if (traits.kind === 'probe' && value !== undefined) return 'late ack'
-  // memberlist logs "Suspect …" after each failed probe, also of a member that it suspects already.
+  // memberlist logs "Suspect …" after each failed probe, even if it already suspects that member.
   if (traits.kind === 'suspicion' && traits.isLogged) return 'failed probe'
   return NOUNS[signal] ?? 'event'
 }
 
-/** `78 TCP-only acks, 2 failed probes`. */
+/** Counts events by kind, such as `78 TCP-only acks, 2 failed probes`. */
 export function countsText(events: readonly Event[]): string {
   return [...Map.groupBy(events, nounOf)]
     .sort(([, one], [, other]) => other.length - one.length)
@@ -127,7 +127,7 @@ export function referencesTo(
     })
 }
 
-/** `node-1.log:41`, or `node-1.pcap, packet 41`. */
+/** Formats a location, such as `node-1.log:41` or `node-1.pcap, packet 41`. */
 export function locationText({ source, line, packet }: Reference): string {
   if (line) return `${source}:${line}`
   return packet ? `${source}, packet ${packet}` : source

@@ -42,7 +42,9 @@ export type ExplainIncident = {
     | { readonly kind: 'member'; readonly member: string | null }
     | {
         readonly kind: 'group'
-        /** `moment`: when the members began to fail together, in seconds like `startedAtS`. */
+        /**
+         * What the members have in common. `moment` is when they began to fail together, in seconds like `startedAtS`.
+         */
         readonly shares: Readonly<Partial<Record<Place['kind'], string> & { moment: number }>>
       }
     | { readonly kind: 'cluster' }
@@ -128,8 +130,8 @@ function findingOf(finding: Finding, diagnosis: Diagnosis): ExplainFinding {
 }
 
 /**
- * A group's finding, once for each member, so that scripts can look members up. A member that no failure mentions
- * is affected only by inference, and so is unconfirmed.
+ * Repeats a group's finding for each of its members, so that scripts can look up a member. A member that appears in no
+ * failure is only inferred to be affected, so its finding is unconfirmed.
  */
 function memberFindings(finding: Finding, { history }: Diagnosis): Finding[] {
   if (finding.member !== undefined || finding.group === undefined) return []
