@@ -1,7 +1,8 @@
 /**
  * Merges the packet streams of several virtual switches into one causal order: no packet is emitted before the packet
- * that caused it. The machines' clocks are too inexact to sort by time alone. But a switch reports a packet's arrival
- * from another switch before any reply to it, so its later packets are held until that packet has been emitted.
+ * that caused it. The machines' clocks are too inexact to sort by time alone. However, a switch always reports the
+ * arrival of a tunnelled packet before any reply to that packet. So everything that the switch reports after an arrival
+ * is held back until the tunnelled packet itself has been emitted.
  */
 import type { Crossing } from './switch/pcapng.ts'
 
@@ -10,7 +11,7 @@ export type SentPacket = {
   readonly sentNs: number
   /** Null when it never arrives. */
   readonly arrivesNs: number | null
-  /** Its number among the packets that its switch tunnels to other switches; undefined for a local packet. */
+  /** The packet's tunnel sequence number at the sending switch; undefined if the packet is not tunnelled. */
   readonly crossing?: number | undefined
 }
 
@@ -29,9 +30,9 @@ type Source<Packet> = {
   untilNs: number
   /** The error bound of its clock. */
   boundNs: number
-  /** The numbers of its tunnelled packets that are still queued. */
+  /** The sequence numbers of this switch's tunnelled packets that are still in `queue`. */
   readonly crossing: Set<number>
-  /** When its tunnelled packets that have not been emitted yet arrived at other switches, by number. */
+  /** The arrival times of this switch's tunnelled packets that have not been emitted yet, by sequence number. */
   readonly arrivals: Map<number, number>
 }
 
@@ -60,6 +61,7 @@ export class JoinedPackets<Packet extends SentPacket> {
     if (packet.crossing !== undefined) source.crossing.add(packet.crossing)
   }
 
+  /** Records that a tunnelled packet has arrived at the switch `switchIndex`. */
   crossed(switchIndex: number, crossing: Crossing): void {
     this.#source(switchIndex).queue.push(crossing)
     this.#source(crossing.from).arrivals.set(crossing.number, crossing.arrivesNs)
@@ -119,7 +121,10 @@ export class JoinedPackets<Packet extends SentPacket> {
     return true
   }
 
-  /** A switch's next packet, or the arrival that blocks it until the sending switch's packet has been emitted. */
+  /**
+   * Returns a switch's next packet. If the switch is blocked by the arrival of a tunnelled packet that has not been
+   * emitted yet, returns that arrival instead.
+   */
   #nextOf(source: Source<Packet>): Packet | Crossing | undefined {
     for (;;) {
       const next = source.queue[source.head]
@@ -134,7 +139,10 @@ export class JoinedPackets<Packet extends SentPacket> {
     }
   }
 
-  /** An unconfirmed packet counts as lost. If a switch is silent, the sender's predicted arrival is used instead. */
+  /**
+   * The arrival time of a tunnelled packet whose arrival no switch has reported. Normally null, for a lost packet. If a
+   * switch is silent, its report may just be missing, so the sender's predicted arrival time is used.
+   */
   #unconfirmedArrival({ arrivesNs }: Packet): number | null {
     return this.#sources.some((source) => this.#isSilent(source)) ? arrivesNs : null
   }

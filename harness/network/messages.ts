@@ -5,11 +5,16 @@ import type { FaultCounts } from './conditions/network-conditions.ts'
 
 export type SwitchProcessOptions = {
   readonly seed: number
-  /** How many bytes of pcapng written to descriptor 3 are kept in the capture file; null disables the capture. */
+  /**
+   * The size limit of the capture file, which the switch writes as pcapng to descriptor 3. Null disables the capture.
+   */
   readonly packetBytesMax: number | null
-  /** Whether packets beyond that limit are written too, marked as not for the file. */
+  /**
+   * Whether the harness observes packets live. If so, packets beyond `packetBytesMax` are still sent to the harness,
+   * but are marked to be left out of the file.
+   */
   readonly isWatched: boolean
-  /** Where it listens for other switches, on its machine's real network; null if it is the only switch. */
+  /** The real network address at which this switch listens for other switches; null if it is the only switch. */
   readonly listensAt: TunnelAddress | null
 }
 
@@ -25,19 +30,26 @@ export type HostNamespace = {
   readonly isRoot: boolean
 }
 
+/** A control request. `ask` is the request type. */
 export type Request =
+  /** Creates a virtual host. With `isExempt`, its traffic is not subject to faults and is not counted. */
   | { readonly ask: 'host'; readonly address: string; readonly isExempt: boolean }
-  /** Connects the switches: their addresses, this switch's index `own`, and their shared key in hex. */
+  /**
+   * Connects this switch to the others. `wires` has the tunnel addresses of all switches, `own` is this switch's index
+   * in `wires`, and `key` is their shared authentication key in hex.
+   */
   | {
       readonly ask: 'join'
       readonly wires: readonly TunnelAddress[]
       readonly own: number
       readonly key: string
     }
-  /** Announces a host that is attached to another switch. */
+  /** Registers a virtual host that is attached to another switch. `wire` is the index of that switch. */
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
+  /** Starts injecting a fault. The reply has the `id` to pass to `end` and `counts`. */
   | { readonly ask: 'begin'; readonly conditions: Conditions }
   | { readonly ask: 'end'; readonly id: number }
+  /** Returns how many packets the fault has dropped or held. */
   | { readonly ask: 'counts'; readonly id: number }
   | { readonly ask: 'traffic' }
   | { readonly ask: 'usage' }
@@ -50,7 +62,7 @@ export type Replies = {
   /** When the conditions ended, in nanoseconds of CLOCK_MONOTONIC like `atNs`. */
   readonly end: number
   readonly counts: FaultCounts
-  /** Cumulative, by host address. */
+  /** The total traffic that each virtual host has sent so far. */
   readonly traffic: readonly MemberTraffic[]
   readonly usage: NetworkUsage
 }
@@ -105,7 +117,7 @@ export function combineUsage(usages: readonly NetworkUsage[]): NetworkUsage {
 /** Far more than forwarding takes when a core is free, but still small compared with protocol timeouts. */
 const BEHIND_MS = 5
 
-/** Whether the switch was overloaded, so that the period's metrics reflect it more than the members. */
+/** Whether the switch was overloaded. If so, the period's metrics say more about the switch than about the members. */
 export function fellBehind({ overrun, heldMs }: NetworkUsage): boolean {
   return overrun > 0 || (heldMs !== null && BEHIND_MS < heldMs.p99)
 }

@@ -14,11 +14,13 @@ import {
 
 /** Times are nanoseconds of CLOCK_MONOTONIC. */
 export type SeenPacket = {
-  /** When its sender's kernel sent it. */
+  /** The time at which the sender's kernel sent the packet. */
   readonly sentNs: number
   /** When the switch delivers it to the receiver's kernel; null if it never does. */
   readonly arrivesNs: number | null
-  /** Its number, if it is tunnelled to another switch, which then reports its arrival time. */
+  /**
+   * The packet's tunnel sequence number, if it is sent to another switch. That switch then reports the arrival time.
+   */
   readonly crossing?: number
   /** The packet from its IP header on. Valid only until the next packet is read. */
   readonly bytes: Buffer
@@ -28,7 +30,7 @@ export type SeenPacket = {
 export type Kept = {
   /** Undefined if the packet is not kept in the file. */
   readonly interfaceId: number | undefined
-  /** Describes how the conditions affected it. */
+  /** Describes how the network conditions affected the packet. See `describeFate`. */
   readonly comment: string
 }
 

@@ -92,7 +92,8 @@ class MergedCapture {
   async take(index: number, piece: Buffer | undefined): Promise<Buffer> {
     if (piece === undefined) this.#packets.watermark(index, Number.POSITIVE_INFINITY)
     else this.#readers[index]?.take(piece, this.#listener(index))
-    // If this process has stalled, every switch has pending input. Read it first, so that none appears silent.
+    // If this process has stalled, input from every switch is waiting. Read it first, so that no switch is mistaken for
+    // unresponsive.
     await pendingInputRead()
     this.#packets.emitDue()
     return Buffer.concat(this.#pendingBlocks.splice(0))

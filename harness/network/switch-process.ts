@@ -36,7 +36,7 @@ export class SwitchProcess implements VirtualSwitch {
     const program = [process.execPath, ENTRY, JSON.stringify(options)]
     const { file, args } = withOwnNetworks(isRoot, program)
     const command = await startCommand(file, args, {
-      // Compiling dominates the switch's start-up time and memory.
+      // Cache compiled code, because compilation accounts for most of the switch's start-up time and memory.
       environment: { NODE_COMPILE_CACHE: compileCache() },
       stdin: 'pipe',
       bound: true,

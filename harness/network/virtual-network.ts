@@ -1,7 +1,8 @@
 /**
- * A virtual network between members. Each member is a host with its own address and ports, and all traffic between
- * them passes through a virtual switch. It needs neither root nor any change to a member. When this process ends, for
- * any reason, the network and everything in it end too. It can span several machines, with one switch on each.
+ * A virtual network between members. Each member runs in a virtual host: a network namespace with its own address and
+ * ports. All traffic between members passes through a virtual switch. The network needs neither root nor any change to
+ * a member. When this process ends, for any reason, the network and everything in it end too. The network can span
+ * several machines, with one switch on each.
  */
 import { isIPv4 } from 'node:net'
 import { platform } from 'node:os'
@@ -15,7 +16,7 @@ import { SwitchProcess } from './switch-process.ts'
 import { type VirtualHost, type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
 export type NetworkOptions = PacketOptions & {
-  /** The same seed gives the n-th packet between two members the same fate. */
+  /** With the same seed, the n-th packet between two members is lost, delayed or duplicated in the same way. */
   readonly seed: number
   /** The size limit of the capture file. Later packets are omitted and counted. */
   readonly packetBytesMax?: number | undefined
@@ -26,11 +27,11 @@ export type StartSwitches = (
   options: Omit<SwitchProcessOptions, 'listensAt'>,
 ) => Promise<readonly VirtualSwitch[]>
 
-/** A handle on active conditions. */
+/** A handle on an injected network fault. */
 export type Disturbance = {
-  /** When they began, CLOCK_MONOTONIC. */
+  /** The time at which the fault began, on CLOCK_MONOTONIC. */
   readonly atNs: number
-  /** Returns when they ended. */
+  /** Ends the fault, and returns the time at which it ended, in nanoseconds. */
   end(): Promise<number>
   counts(): Promise<FaultCounts>
 }

@@ -13,7 +13,7 @@ export function readPageAssets(): PageAssets {
   }
 }
 
-/** The live page, with its scripts. */
+/** Returns the live page with its scripts embedded. `hasHands` adds the fault injection controls. */
 export function readLivePage(title: string, hasHands: boolean): string {
   return renderLivePage({
     title,

@@ -1,4 +1,6 @@
-/** The scripts of `analysis/browser/`, each bundled into one, because pages may fetch nothing. */
+/**
+ * Bundles each page's script from `analysis/browser/` into one file, because pages must work without fetching anything.
+ */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
@@ -8,7 +10,10 @@ export const PAGES = ['report-page', 'flame-graph-page', 'live-page'] as const
 const FOLDER = join(import.meta.dirname, '../../analysis/browser')
 const bundles = new Map<string, string>()
 
-/** The built package reads what the build bundled. Only unbuilt source needs esbuild, a dev dependency. */
+/**
+ * Returns a page's script. The built package reads a prebuilt bundle. Only running from source needs esbuild, which is
+ * a dev dependency.
+ */
 export function pageScript(name: (typeof PAGES)[number]): string {
   if (!import.meta.url.endsWith('.ts'))
     return readFileSync(join(FOLDER, `${name}.bundle.js`), 'utf8')

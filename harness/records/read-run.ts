@@ -86,16 +86,21 @@ function unreadable(path: string, error: unknown): string {
   return systemCode(error) === 'ENOENT' ? `${path} is missing` : `${path}: ${messageOf(error)}`
 }
 
+/** Pings that were not acknowledged in time, with the outcome of each related packet. */
 export const UNANSWERED_FILE = 'unanswered.jsonl'
+/** The health of each reporter ("accuser") at the time when it raised a suspicion about another member. */
 export const ACCUSERS_FILE = 'accusers.jsonl'
+/** Signs of misconfiguration that were found in the run's packets. */
 export const EVIDENCE_FILE = 'evidence.jsonl'
 
-/** Only runs on a virtual network have this file. */
+/** Reads the unanswered pings. Only runs on a virtual network have this file. */
 export const readUnanswered = rowReader(UNANSWERED_FILE, parseUnanswered)
 export const readAccusers = rowReader(ACCUSERS_FILE, parseAccuserStates)
 export const readEvidence = rowReader(EVIDENCE_FILE, parsePacketEvidence)
 
-/** `rows` is undefined if the run has no such file. */
+/**
+ * Creates a reader for one of a run's JSON Lines files. Its `rows` is undefined if the file is missing or unreadable.
+ */
 function rowReader<T>(file: string, parse: (text: string) => ParsedRows<T>) {
   return async (folder: string): Promise<{ rows?: readonly T[]; problems: string[] }> => {
     const path = join(folder, file)

@@ -1,4 +1,4 @@
-/** Writes reports as pages and Markdown, and copies to the files that the user named. */
+/** Writes reports as HTML and Markdown, and copies them to the paths that the user specified. */
 
 import { basename, dirname, join } from 'node:path'
 import type { Document, Link } from '../../analysis/reports/document.ts'
@@ -7,7 +7,7 @@ import { renderPage } from '../../analysis/reports/render/page.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
 
-/** Paths of copies; `-` is stdout. */
+/** The paths to which the report is copied, by format; `-` is stdout. */
 export type Destinations = { readonly [Format in 'html' | 'markdown' | 'csv']?: string | undefined }
 
 export type WrittenReport = {

@@ -19,10 +19,11 @@ export type RunTables = {
   readonly rtts: ReturnType<typeof histogramOf>
   readonly probes: ProbeTable
   readonly views: readonly ViewChange[]
-  /** Empty if packets were not observed. */
+  /** Pings that were not acknowledged in time. Empty if packets were not observed. */
   readonly unanswered?: readonly UnansweredPing[]
-  /** Empty if no member raised a suspicion. */
+  /** The health of each reporter when it raised a suspicion. Empty if no member raised one. */
   readonly accusers?: readonly AccuserState[]
+  /** Signs of misconfiguration that were found in packets. */
   readonly evidence?: readonly PacketEvidence[]
 }
 

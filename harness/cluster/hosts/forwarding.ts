@@ -9,7 +9,7 @@ import type { Outbox } from './outbox.ts'
 
 const LOOPBACK = '127.0.0.1'
 
-/** The host's end. */
+/** Runs on the remote host: accepts members' connections, and relays their data to the harness. */
 export class ForwardedPorts {
   readonly #outbox: Outbox
   readonly #sockets = new Map<number, Socket>()
@@ -26,6 +26,7 @@ export class ForwardedPorts {
     return (server.address() as AddressInfo).port
   }
 
+  /** Writes base64 response data from the harness to the member's connection. Null closes the connection. */
   answer(connection: number, data: string | null): void {
     const socket = this.#sockets.get(connection)
     if (data === null) socket?.end()
@@ -48,7 +49,7 @@ export class ForwardedPorts {
   }
 }
 
-/** The harness's end. */
+/** Runs in the harness: opens a local connection for each tunnelled one, and relays the responses to the host. */
 export class ForwardedConnections implements Disposable {
   readonly #allowedPorts = new Set<number>()
   readonly #sockets = new Map<number, Socket>()

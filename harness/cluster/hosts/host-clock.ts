@@ -5,12 +5,18 @@
 
 /** An upper bound on the drift between two clocks. Measured drift was 5 to 30 µs per second. */
 const DRIFT_MAX = 50e-6
-/** Because of drift, an older exchange is less accurate than any new one, even a slow one. */
+/**
+ * How many exchanges are kept. Because of drift, any older exchange is less accurate than a new one, even a slow one.
+ */
 const EXCHANGES_KEPT = 60
 const ADJUSTMENTS_KEPT = 600
 
+/** One request for the host's time: the time it returned, the resulting clock offset, and that offset's error bound. */
 type Exchange = { readonly hostNs: number; readonly offsetNs: number; readonly boundNs: number }
-/** At `fromNs` on the host's clock, that clock is `offsetNs` ahead of ours. The offset grows by `slope` per nanosecond. */
+/**
+ * At `fromNs` on the host's clock, that clock is `offsetNs` ahead of the local clock. The offset grows by `slope` per
+ * nanosecond.
+ */
 type Adjustment = { readonly fromNs: number; readonly offsetNs: number; readonly slope: number }
 
 export class HostClock {

@@ -29,7 +29,7 @@ export class HostConnector implements AsyncDisposable {
   readonly #signal: AbortSignal
   readonly #program = ownProgram()
   readonly #stack = new AsyncDisposableStack()
-  /** By digest. Each build is packed once, however many hosts need it. */
+  /** The paths of the archives, by digest. Each build is packed once, however many hosts need it. */
   readonly #archives = new Map<string, Promise<string>>()
   /** The installation on the first host that lacked this build. */
   #firstInstall: Promise<void> | undefined

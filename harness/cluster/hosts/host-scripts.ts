@@ -9,7 +9,10 @@ const PLACE = `${CACHE}; place=$cache/host-$1`
 
 export const MISSING = 'swimbench is missing on'
 
-/** Starts file `$2` of the build with digest `$1`, or prints `MISSING`, the system, the architecture and the libc. */
+/**
+ * Runs file `$2` of the build with digest `$1`. If that build is missing or cannot run, prints `MISSING`, followed by
+ * the host's system, architecture and libc.
+ */
 export const RUN = [
   PLACE,
   // With a shared home directory, Node may be present and still not run on this host.
@@ -21,7 +24,7 @@ export const RUN = [
   `echo "${MISSING} $(uname -sm) $libc"`,
 ].join('; ')
 
-/** Unpacks the archive on stdin, atomically, to where `RUN` looks. Removes builds that were unused for a week. */
+/** Unpacks the archive on stdin, atomically, into the folder that `RUN` uses. Removes builds unused for a week. */
 export const UNPACK = [
   PLACE,
   'mkdir -p "$cache" || exit 1',

@@ -33,6 +33,7 @@ const ECHO_RETRY_MS = 200
 export class HostServiceHandler implements HostServices, AsyncDisposable {
   readonly #outbox: Outbox
   readonly #ports: ForwardedPorts
+  /** The processes that were started, by the id that the harness gave each. */
   readonly #commands = new Map<number, RunningCommand>()
   /** A temporary folder that only this user can access. */
   #scratch: ReturnType<typeof temporaryFolder> | undefined

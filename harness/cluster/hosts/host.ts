@@ -18,10 +18,13 @@ import type {
   ServiceName,
 } from './messages.ts'
 
-/** The number of time exchanges at the start, which take tens of milliseconds. The fastest gives the initial offset. */
+/**
+ * The number of clock readings requested on connecting, which takes tens of milliseconds. The reading with the shortest
+ * round trip gives the initial clock offset.
+ */
 const FIRST_EXCHANGES = 100
 const EXCHANGE_EVERY_MS = 500
-/** After the first of these silences a host counts as unreachable, and after the second as lost. */
+/** A silent host counts as unreachable after `SILENCE_MS`, and as permanently lost after `SILENCE_MS_MAX`. */
 const SILENCE_MS = 2000
 const SILENCE_MS_MAX = 15_000
 
@@ -30,9 +33,14 @@ export type Gap = { readonly fromNs: number; readonly toNs: number }
 
 /** Receives the host's notifications about one process. */
 export interface HostedProcess {
-  /** Returns a promise if its buffer is full, which resolves when there is room again. */
+  /**
+   * Handles a notification. If the receiver's buffer is full, returns a promise that resolves when there is room again.
+   */
   take(message: Extract<HostNotification, { process: number }>): Promise<void> | undefined
-  /** The host has been silent since `atNs`. Its runner kills its processes once it stops hearing from the harness. */
+  /**
+   * Called when the host is lost; `atNs` is the time of its last message. The process can be treated as dead, because
+   * the runner kills its processes once it stops hearing from the harness.
+   */
   lose(reason: string, atNs: number): void
 }
 
@@ -98,7 +106,7 @@ export class Host implements AsyncDisposable {
     return promise
   }
 
-  /** Returns the port of the host at which its members reach `port` of this machine. */
+  /** Tunnels a port on the host to `port` on this machine, and returns the port on the host. */
   forward(port: number): Promise<number> {
     this.#connections.allow(port)
     return this.call('forward', port)

@@ -27,6 +27,7 @@ type ConnectedHost = {
   readonly ports: (count: number) => Promise<number[]>
 }
 
+/** One endpoint of a path between hosts: the host's address, and a function that starts a program there. */
 type HostEnd = { readonly host: string; readonly run: StartProgram }
 
 export class Hosts implements AsyncDisposable {
@@ -74,7 +75,10 @@ export class Hosts implements AsyncDisposable {
     return this.#connected.map(({ host }) => host)
   }
 
-  /** Resets the clock error bounds and the gaps, so that the record covers only the time from now on. */
+  /**
+   * Resets each host's clock error bound and unreachable periods, so that the run record covers only the time from now
+   * on.
+   */
   begin(): void {
     for (const { clock, gaps } of this.all) {
       clock.boundNs = 0
@@ -82,7 +86,10 @@ export class Hosts implements AsyncDisposable {
     }
   }
 
-  /** The first two hosts, or the only one twice. The path between them represents the path between members. */
+  /**
+   * The first two hosts, or the same host twice if there is only one. The network path between them is taken as typical
+   * of the paths between members.
+   */
   get ends(): [HostEnd, HostEnd] {
     const endOf = ({ host, address }: ConnectedHost): HostEnd => ({
       host: address,
@@ -209,6 +216,7 @@ export class Hosts implements AsyncDisposable {
     }
   }
 
+  /** How many members can start at the same time: one per core, and at least two per host. */
   get startsAtOnce(): number {
     return this.all.reduce(
       (sum, { introduction }) => sum + Math.max(2, introduction.environment.cores),

@@ -23,6 +23,7 @@ export class Outbox {
     this.#stream.write(`${JSON.stringify(message)}\n`)
   }
 
+  /** Sends one output line of process `number`, or counts the line as dropped if the buffer is full. */
   line(number: number, line: string, atNs: number): void {
     if (this.#isFull) {
       this.#droppedLines.set(number, (this.#droppedLines.get(number) ?? 0) + 1)
@@ -39,7 +40,7 @@ export class Outbox {
     this.#droppedLines.delete(process)
   }
 
-  /** Backpressure for senders that can wait, which gives priority to member output. */
+  /** Waits until the buffer has room. Senders that can wait call this first, so that member output has priority. */
   async waitForRoom(): Promise<void> {
     while (this.#stream.writableLength > BACKPRESSURE_BYTES && !this.#stream.destroyed) {
       await once(this.#stream, 'drain')

@@ -8,7 +8,7 @@ import type { Host } from './host.ts'
 import type { HostNotification } from './messages.ts'
 import { translateTimes } from './translate-times.ts'
 
-/** The limit on unread lines. Beyond it, the host has to buffer them. */
+/** The most unread lines that the harness buffers. Beyond this limit, the host has to buffer them. */
 const UNREAD_MAX = 10_000
 
 export class RemoteProcess implements MemberProcess {

@@ -1,6 +1,7 @@
 /**
- * The virtual switches of a network that spans hosts. Each host's switch carries its members' packets, and forwards
- * those for other hosts to their switches. Requests and packet records travel through the host's stream.
+ * The virtual switches of a network that spans several machines. The switch on each machine forwards its members'
+ * packets, and tunnels packets for other machines to the switches there. Control requests and packet records travel
+ * over the harness's connection to that machine.
  */
 import { Readable } from 'node:stream'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -11,7 +12,7 @@ import type { Host, HostedProcess } from './host.ts'
 import type { HostNotification } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 
-/** The host's end. */
+/** Runs on the remote host: owns the switch process, and relays its packet records and failure to the harness. */
 export class HostSwitch {
   readonly #switch: SwitchProcess
   /** Resolves when all packet records have been sent to the harness. */
@@ -46,7 +47,9 @@ export class HostSwitch {
     await this.#relayed
   }
 
-  /** If the harness reads too slowly, the switch drops records and counts them. */
+  /**
+   * Sends the packet records to the harness. If the harness reads too slowly, the switch drops records and counts them.
+   */
   async #relayPackets(number: number, outbox: Outbox): Promise<void> {
     for await (const piece of this.#switch.packets as AsyncIterable<Buffer>) {
       await outbox.waitForRoom()
@@ -55,7 +58,7 @@ export class HostSwitch {
   }
 }
 
-/** The harness's end. */
+/** Runs in the harness: a proxy for the switch on a remote host. */
 export class RemoteSwitch implements VirtualSwitch, HostedProcess {
   readonly failed: Promise<never>
   readonly packets = new Readable({ read: () => this.#bufferHasRoom.resolve() })
@@ -108,7 +111,7 @@ export class RemoteSwitch implements VirtualSwitch, HostedProcess {
     return this.#bufferHasRoom.promise
   }
 
-  /** The switches on the other hosts keep running. */
+  /** Marks this switch as lost and ends its packet stream. This is not a failure: the other switches keep running. */
   lose(): void {
     this.isLost = true
     this.packets.push(null)

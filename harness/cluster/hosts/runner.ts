@@ -9,7 +9,7 @@ import { HostServiceHandler } from './host-services.ts'
 import { type Call, GREETING } from './messages.ts'
 import { Outbox } from './outbox.ts'
 
-/** The harness asks for the time twice a second, however busy it is. */
+/** The runner exits after this long without input. Even a busy harness requests the time twice a second. */
 const SILENCE_MS_MAX = 20_000
 
 const HEARTBEAT_MS = 500

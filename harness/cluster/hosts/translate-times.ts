@@ -2,8 +2,8 @@
 import type { AgentEvent } from '../../../agent/contract.ts'
 
 /**
- * Returns undefined for `answers` events. Their times are only useful next to those of the ping's sender, and two
- * clocks are never synchronized closely enough for that.
+ * Returns undefined for `answers` events, which drops them. Their timestamps are useful only in comparison with those
+ * of the ping's sender, and the clocks of two hosts are never synchronized closely enough for that.
  */
 export function translateTimes(
   event: AgentEvent,

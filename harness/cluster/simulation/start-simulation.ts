@@ -1,4 +1,6 @@
-/** Starts a cluster on virtual time. Its members know each other from the start, so it needs no formation. */
+/**
+ * Starts a cluster on virtual time. Its members know each other from the start, so there is no wait for convergence.
+ */
 import type { Cluster } from '../members/cluster.ts'
 import { SimulatedCluster, type SimulationOptions } from './agent/simulated-cluster.ts'
 import { SimulatorCluster, type SimulatorOptions } from './library/simulator-cluster.ts'

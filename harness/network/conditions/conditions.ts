@@ -27,8 +27,8 @@ export type Conditions = Partial<LinkConditions> & {
   /** Delivers packets as usual, and a copy of each when the fault ends. */
   readonly replay?: boolean
   /**
-   * Makes the members in `to` slow receivers, as if they lacked the CPU to read packets while their timers stay on time.
-   * Each packet waits this long, in order. When the fault ends, all waiting packets are delivered at once.
+   * Makes the members in `to` slow receivers, as if they lacked the CPU to read packets while their timers stay on
+   * time. Each packet waits this long, in order. When the fault ends, all waiting packets are delivered at once.
    */
   readonly starvedMs?: number
 }

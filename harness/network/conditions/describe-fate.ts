@@ -1,6 +1,6 @@
 /**
- * Writes and parses the packet comments in packets.pcapng; empty if no fault affected the packet. The wording is a
- * file format: changing it would make delivered packets in stored captures read as lost.
+ * Writes and parses the packet comments in packets.pcapng. A comment is empty if no fault affected the packet. The
+ * wording is part of the file format: if it changed, delivered packets in stored captures would be parsed as lost.
  */
 import type { Fate } from './packet-fate.ts'
 

@@ -10,12 +10,12 @@ export class Inbox<Packet> {
   #starvedMs = 0
   #starvedSinceMs = Number.NEGATIVE_INFINITY
 
-  /** How long each packet waits before it is delivered. */
+  /** The slow-receiver delay: how long each packet waits in this queue before it is delivered. */
   get starvedMs(): number {
     return this.#starvedMs
   }
 
-  /** Sets the wait, which also applies to packets that are already queued. */
+  /** Sets the slow-receiver delay, which also applies to packets that are already queued. */
   starve(starvedMs: number, nowMs: number): void {
     this.#starvedMs = starvedMs
     this.#starvedSinceMs = nowMs

@@ -1,7 +1,7 @@
 /**
  * The conditions of a whole network: a link for each direction between two members, an inbox for each member, and the
- * set of active faults. A change takes effect at once, for every packet sent afterwards and for packets that are already
- * queued for a slow receiver.
+ * set of active faults. A change takes effect at once, for every packet sent afterwards and for packets that are
+ * already queued for a slow receiver.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '../../../agent/runtime/random.ts'
@@ -18,7 +18,10 @@ import {
 import { Inbox } from './in-flight.ts'
 import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.ts'
 
-/** The packets that one set of conditions has dropped or kept. A drop counts for every fault that could have caused it. */
+/**
+ * The number of packets that one fault has dropped (`cut`, `lost`) or stored for later delivery (`held`). A dropped
+ * packet is counted for every fault that could have caused the drop.
+ */
 export type FaultCounts = { cut: number; lost: number; held: number }
 
 /** The fields by which conditions select a packet. */
@@ -29,7 +32,7 @@ export type PacketHeader = {
   readonly sizeBytes: number
 }
 
-/** Delivers a packet that was kept. */
+/** Delivers a packet that a `hold` or `replay` fault has stored. */
 export type Release = (atMs: number) => void
 
 type ActiveFault = {
@@ -45,7 +48,7 @@ type ActiveFault = {
 export class NetworkConditions<Packet> {
   readonly #seed: number
   readonly #activeFaults = new Map<number, ActiveFault>()
-  /** Includes conditions that have ended. */
+  /** The packet counts by fault id, including those of faults that have ended. */
   readonly #counts = new Map<number, FaultCounts>()
   #lastId = 0
   /** The combined conditions of all links, and the conditions that apply only to some links or packets. */
@@ -112,8 +115,9 @@ export class NetworkConditions<Packet> {
   }
 
   /**
-   * Offers a packet to each `replay` and to the oldest `hold` that select it. `copy` returns undefined if there is no
-   * room for it. Returns whether the packet is held, and so must not be delivered now.
+   * Stores a packet for every `replay` fault that matches it, and for the oldest matching `hold` fault. `copy` stores
+   * the packet, or returns undefined if there is no room. Returns true if the packet is held and must not be delivered
+   * now.
    */
   keep(packet: PacketHeader, copy: () => Release | undefined): boolean {
     let isHeld = false

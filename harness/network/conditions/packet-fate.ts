@@ -1,11 +1,12 @@
 /**
- * One direction between two members: decides whether each packet arrives, and when. The caller supplies the time and
- * the randomness. A packet gets the same random numbers regardless of the current and earlier conditions.
+ * Models the link from one member to another, and decides each packet's fate: whether it arrives, and when. The caller
+ * supplies the time and the random numbers. A packet gets the same random numbers regardless of the current and earlier
+ * conditions.
  */
 import type { LinkConditions, Protocol } from './conditions.ts'
 
 export type PacketConditions = LinkConditions & {
-  /** The packet is delayed for its protocol or size, and must not hold up the packets behind it. */
+  /** True if the packet is delayed because of its protocol or size. It must then not delay the packets behind it. */
   readonly isSingledOut?: boolean
 }
 

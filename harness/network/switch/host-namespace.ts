@@ -54,7 +54,10 @@ export function openNamespace(): number {
   return openSync('/proc/thread-self/ns/net', 'r')
 }
 
-/** Returns a descriptor of the host's namespace, which lasts as long as that is open or a process is in it. */
+/**
+ * Creates the host's namespace and returns a descriptor of it. The namespace exists as long as the descriptor is open
+ * or a process runs in the namespace.
+ */
 export function makeHost(link: HostLink, switchNamespace: number): number {
   checked(unshare(CLONE_NEWNET), 'unshare')
   let namespace: number

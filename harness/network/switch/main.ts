@@ -30,7 +30,7 @@ const REPLIES_FD = 1
 const PACKETS_FD = 3
 /** Lower interface indexes are reserved for the namespace's own interfaces. */
 const FIRST_INTERFACE = 10
-/** Sleeps end on time, and not up to 50 µs later. */
+/** Minimal timer slack. By default, the kernel may end a sleep up to 50 µs late. */
 const TIMER_SLACK_NS = 1
 /** The lowest real-time priority, which is still above every normal process. */
 const LOWEST_PRIORITY = 1
@@ -110,8 +110,8 @@ function answer(line: string): Reply<unknown> {
 }
 
 prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
-// A real network does not wait for its members' CPU work. Real-time priority needs root; without it the call fails,
-// and the cost shows in `heldMs`.
+// Request real-time priority, so that busy members do not delay packets, just as on a real network. This needs root.
+// Otherwise the call fails, and the added delay appears in `heldMs`.
 schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
 const chunk = Buffer.alloc(64 * 1024)
 for (let partialLine = ''; ; ) {

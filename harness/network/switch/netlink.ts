@@ -33,8 +33,9 @@ const RTN_UNICAST = 1
 export const LOOPBACK_INDEX = 1
 
 /**
- * Creates a veth pair from this namespace to the switch's, with a name and index here and an index there. ARP is off:
- * a host addresses its frames to itself, and the switch readdresses them.
+ * Creates a veth pair between the current namespace and the switch's. `name` and `index` are for the host's end, and
+ * `switchIndex` is for the switch's end. ARP is off, so a host addresses frames to its own MAC address, and the switch
+ * replaces that with the receiver's.
  */
 export function newLink(options: {
   readonly name: string

@@ -31,13 +31,14 @@ const RETRY_MS = 1
 const WAIT_FOR_ROOM = 0
 
 export class PacketLog {
-  /** When `flush` has something to do next; Infinity when nothing waits. */
+  /** The time at which `flush` should next be called; Infinity if there is nothing to write. */
   nextMs = Number.POSITIVE_INFINITY
   readonly #fd: number
   readonly #buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES)
   #bufferedBytes = 0
   /** The bytes that the capture file may still grow by. */
   #budgetBytes: number
+  /** Whether the harness observes packets live, and so also needs those beyond the file's size limit. */
   readonly #isWatched: boolean
   /** Whether the harness merges this stream with those of other switches. */
   readonly #isMerged: boolean

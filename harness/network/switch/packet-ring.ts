@@ -22,7 +22,7 @@ const TPACKET_V2 = 1
 /** ETH_P_IP, in network order. */
 const IPV4 = 0x0008
 
-/** Room for a packet of 1500 bytes and what the kernel writes before it. */
+/** Room for a packet of 1500 bytes and the header that the kernel writes before it. */
 const FRAME_BYTES = 2048
 /** A block must be contiguous memory, and small blocks can always be allocated. */
 const BLOCK_BYTES = 32_768
@@ -52,7 +52,7 @@ export class PacketRing {
   start = 0
   sizeBytes = 0
   interfaceIndex = 0
-  /** CLOCK_REALTIME. */
+  /** The packet's send time on CLOCK_REALTIME, in seconds and nanoseconds. */
   sentS = 0
   sentNs = 0
 
@@ -93,7 +93,7 @@ export class PacketRing {
     this.sentNs = view.getUint32(frame + NANOSECONDS, true)
   }
 
-  /** Gives the memory of all packets that were taken back to the kernel. */
+  /** Returns the frames of all packets read so far to the kernel, for reuse. */
   release(): void {
     while (this.#releasedCount < this.#takenCount) {
       const frame = (this.#releasedCount++ % FRAMES) * FRAME_BYTES

@@ -9,11 +9,14 @@ export const STATISTICS = 5
 export const PACKET = 6
 /** A packet that is reported to the harness but not kept in the file. pcapng reserves this range for local use. */
 export const UNKEPT_PACKET = 0x8000_0006
-/** An arrival from another switch, and a watermark up to which all is reported. Neither is written to the file. */
+/**
+ * `CROSSED` reports the arrival of a packet from another switch. `WATERMARK` gives a time up to which the switch has
+ * reported everything. Neither block is written to the file.
+ */
 export const CROSSED = 0x8000_0007
 export const WATERMARK = 0x8000_0008
 const BYTE_ORDER = 0x1a2b3c4d
-/** LINKTYPE_IPV4. With LINKTYPE_RAW, tcpdump gives up at the second host. */
+/** LINKTYPE_IPV4. With LINKTYPE_RAW, tcpdump stops reading at the second host's interface. */
 const IPV4 = 228
 const COMMENT = 1
 const APPLICATION = 4
@@ -150,7 +153,10 @@ function pad(target: Buffer, start: number, end: number): number {
   return next
 }
 
-/** Writes nanoseconds since 1970 as two words, the upper first. It computes in halves, as a double is too narrow. */
+/**
+ * Writes nanoseconds since 1970 as two 32-bit words, the upper one first. The value is computed in parts, because a
+ * double cannot hold it exactly.
+ */
 function writeTime(target: Buffer, at: number, s: number, ns: number): void {
   const upper = Math.floor(s / 0x1_0000) * 1e9
   const lower = (s % 0x1_0000) * 1e9 + ns

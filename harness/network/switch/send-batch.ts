@@ -7,7 +7,7 @@ const ADDRESS_BYTES = 20
 const HARDWARE_ADDRESS_BYTES = 6
 /** ETH_P_IP, in network order. */
 const IPV4 = 0x0008
-/** struct mmsghdr and struct iovec, in words of 32 bits, and where the pointers and lengths are in them. */
+/** The sizes of struct mmsghdr (`MESSAGE`) and struct iovec (`VECTOR`), and their field offsets, in 32-bit words. */
 const MESSAGE = 16
 const NAME = 0
 const NAME_BYTES = 2
@@ -73,7 +73,7 @@ export class SendBatch {
     this.dueMs[slot] = dueMs
   }
 
-  /** Sends everything. Returns how many the kernel refused. */
+  /** Sends all packets in the batch. Returns the number of packets that the kernel refused. */
   send(): number {
     let refused = 0
     for (let slot = 0; slot < this.count; ) {

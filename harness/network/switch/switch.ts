@@ -1,7 +1,8 @@
 /**
- * Forwards packets between hosts: reads each packet, applies the conditions, and delivers it when it is due. One turn
- * handles the pending packets, and the thread sleeps between turns. For a packet to a host on another switch, this
- * switch decides whether and when it arrives, and the receiving switch applies the remaining delay.
+ * Forwards packets between virtual hosts: reads each packet, applies the network conditions, and delivers the packet
+ * when it is due. Each call to `turn` handles a batch of pending packets, and the thread sleeps between calls. For a
+ * packet to a host on another switch, this switch decides whether and when it arrives, and the receiving switch applies
+ * the remaining delay.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
@@ -18,7 +19,9 @@ import { type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import type { SwitchClock } from './switch-clock.ts'
 import type { Tunnel } from './tunnel.ts'
 
-/** As many packets as one system call sends. A longer turn would keep the first of them waiting. */
+/**
+ * The most packets per turn, which is as many as one system call sends. A longer turn would delay its first packets.
+ */
 const TURN_PACKETS = SENDS_MAX
 /** Offsets in an IPv4 header. */
 const PROTOCOL = 9
@@ -31,7 +34,7 @@ export type Host = {
   /** The switch's end of the host's link. */
   readonly interfaceIndex: number
   readonly link: LinkAddress
-  /** Its traffic is exempt from conditions and is not counted. Gateways are such hosts. */
+  /** Whether the host's traffic is exempt from network conditions and is not counted. True for gateways. */
   readonly isExempt: boolean
 }
 
@@ -45,7 +48,7 @@ type KnownHost = {
 /** A host attached to this switch, with its forwarding state. */
 type Port = KnownHost &
   Host & {
-    /** Null marks a host on this switch. A `Neighbour` has the index of its switch here. */
+    /** Always null, for a host on this switch. In a `Neighbour`, this field is the index of the host's switch. */
     readonly wire: null
     /** The links to other hosts, by their numbers. */
     readonly links: Link[]
@@ -63,7 +66,10 @@ type DelayedPacket = {
   readonly slot: Slot
   readonly sizeBytes: number
   readonly copies: number
-  /** Released packets are all due at once, so their lateness is no sign of overload. */
+  /**
+   * True if the end of a `hold` or `replay` released the packet. Such packets are all due at once, so their lateness
+   * does not indicate overload.
+   */
   readonly isReleased?: boolean
 }
 

@@ -18,7 +18,7 @@ export const CLONE_NEWNET = 0x40000000
 export const CLOCK_REALTIME = 0
 export const PR_SET_TIMERSLACK = 29
 export const SCHED_FIFO = 1
-/** Threads that this one starts have ordinary priority. */
+/** With this flag, threads started by the calling thread get normal priority instead of inheriting its priority. */
 export const SCHED_RESET_ON_FORK = 0x40000000
 const PROT_READ_WRITE = 3
 const MAP_SHARED = 1

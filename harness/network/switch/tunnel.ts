@@ -1,6 +1,6 @@
 /**
- * Tunnels packets between this switch and those on other machines. Each packet travels in one UDP datagram over the real
- * network, authenticated with the switches' shared key. Datagrams with an invalid tag are ignored.
+ * Tunnels packets between this switch and those on other machines. Each packet travels in one UDP datagram over the
+ * real network, authenticated with the switches' shared key. Datagrams with an invalid tag are ignored.
  */
 import { SipHash } from '../../../agent/wire/siphash.ts'
 import type { TunnelAddress } from '../messages.ts'
@@ -31,8 +31,8 @@ const IP_MTU_DISCOVER = 10
 const RECEIVE_BYTES = 4 * 1024 * 1024
 const SLOT_BYTES = 1536
 /**
- * The header before each packet: the tag, the sending switch, the number of copies, whether later packets may overtake
- * it, its number, and its remaining delay.
+ * The size of the header before each packet. Its fields are the authentication tag, the index of the sending switch,
+ * the number of copies, whether later packets may overtake this one, the sequence number, and the remaining delay.
  */
 const HEADER_BYTES = 24
 const AUTHENTICATED_AT = 8
@@ -123,8 +123,8 @@ export class Tunnel {
   }
 
   /**
-   * Reads the next packet. Returns false if there is none, or if the datagram fails authentication. Its bytes stay valid
-   * until `SENDS_MAX` more have been read.
+   * Reads the next packet. Returns false if there is none, or if the datagram fails authentication. The packet's bytes
+   * stay valid until `SENDS_MAX` more packets have been read.
    */
   take(): boolean {
     const at = (this.#takenCount % SENDS_MAX) * SLOT_BYTES

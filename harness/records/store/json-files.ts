@@ -37,7 +37,7 @@ export function jsonText(value: unknown): string {
 
 let writeQueue: Promise<unknown> = Promise.resolve()
 
-/** Writes take turns, so that trials which finish together leave the newest state on disk. */
+/** Writes are serialized, so that the newest state ends up on disk even if several runs finish at the same time. */
 export function writeStored(folder: string, file: string, value: unknown): Promise<void> {
   const text = typeof value === 'string' ? value : jsonText(value)
   const written = writeQueue.then(() => writeWhole(folder, file, text))

@@ -30,18 +30,20 @@ type ResultKind = {
   readonly noun: string
   /** Naming one of these files selects the folder that contains it. */
   readonly files: readonly string[]
-  /** The folders to choose from, or a test for those of `resultsDir`. */
+  /** The candidate folders, or a predicate that selects them from the folders in `resultsDir`. */
   readonly among: readonly string[] | ((folder: string) => boolean)
   /** The folder of the newest result. */
   readonly latest: () => Promise<string | undefined>
 }
 
-/** A test for folders that have one of these files. */
+/** Returns a predicate that is true for a folder that contains any of these files. */
 export function holding(...files: readonly string[]): (folder: string) => boolean {
   return (folder) => files.some((file) => existsSync(join(folder, file)))
 }
 
-/** Also true for a folder that has no record yet, because most of those belong to runs. */
+/**
+ * Whether the folder holds a single run. Also true if it has no record yet, because most such folders belong to runs.
+ */
 export function isRun(folder: string): boolean {
   const otherKinds = [
     CAPTURE_FILE,
@@ -153,7 +155,7 @@ export async function findMeasurement(
   const accepts = holding(file)
   const latest = async () => {
     const names = await recordedFolders(resultsDir, accepts)
-    // A field comparison has a name instead of a date.
+    // A field comparison's folder has no date in its name, so modification times determine which is the newest.
     const savedMs = (name: string) => statSync(join(resultsDir, name, file)).mtimeMs
     if (!names.some(isDated)) names.sort((one, other) => savedMs(one) - savedMs(other))
     const last = names.at(-1)

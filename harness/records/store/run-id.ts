@@ -23,7 +23,7 @@ export function newId(label: string, startedAt = new Date(), random = Math.rando
   return `${stamp}-${label}-${suffix}`
 }
 
-/** `name`, or `name-2` and so on where an earlier attempt has left something in one of `folders`. */
+/** Returns the first of `name`, `name-2`, `name-3` and so on that does not exist in any of `folders`. */
 export function freeName(name: string, folders: readonly string[]): string {
   const isTaken = (candidate: string) =>
     folders.some((folder) => existsSync(join(folder, candidate)))

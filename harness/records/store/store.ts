@@ -65,7 +65,7 @@ export function writeCapture(folders: RunFolders, record: CaptureRecord): Promis
   return writeStored(folders.results, CAPTURE_FILE, record)
 }
 
-/** Removes the folders of a run that has no record. Captures with content are kept. */
+/** Removes the empty folders and trace files of a run that has no record. Trace files with content are kept. */
 export async function abandonRun(folders: RunFolders): Promise<void> {
   for (const name of await readdir(folders.traces).catch(() => [])) {
     const path = join(folders.traces, name)
@@ -171,7 +171,7 @@ async function readRecord<T>(
   }
 }
 
-/** A run never overwrites another. */
+/** Throws if the folder is not empty, so that a run never overwrites another. */
 async function refuseTaken(id: string, folder: string): Promise<void> {
   const names = await readdir(folder).catch(() => [])
   if (names.length === 0) return

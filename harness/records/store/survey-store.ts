@@ -1,4 +1,7 @@
-/** Sweeps on disk: `results/<id>` has the plan in `survey.json`, written before the first run, and a folder per run. */
+/**
+ * Stores sweeps, which the code also calls surveys. `results/<id>` has the plan in `survey.json`, which is written
+ * before the first run, and one folder per run.
+ */
 
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -34,11 +37,14 @@ const surveyPlan = z.object({
   seed: z.number().int().nonnegative(),
   /** Runs per point, unless the point has its own number. */
   rounds: z.number().int().positive(),
-  /** The goal of `--advise`. */
+  /** The goal of `--advise`: the target full detection time, and the limit on healthy members declared dead per day. */
   wish: z
     .object({ withinS: z.number().positive(), deathsPerDay: z.number().positive() })
     .optional(),
-  /** With `--advise` on a library. `advised` is the label of the confirmed settings, and `runs` is from `--runs`. */
+  /**
+   * The state of an `--advise` search over a library's settings. `advised` is the label of the confirmed settings, and
+   * `runs` is the value of `--runs`.
+   */
   search: z
     .object({
       isOver: z.boolean(),
@@ -46,6 +52,7 @@ const surveyPlan = z.object({
       runs: z.number().int().positive().optional(),
     })
     .optional(),
+  /** The combinations to measure. Each point is a side (the implementation or commit under test) with its settings. */
   points: z
     .array(
       z.object({
@@ -56,12 +63,13 @@ const surveyPlan = z.object({
         /** Why the side could not be installed or built. */
         unavailable: z.string().optional(),
         rounds: z.number().int().positive().optional(),
-        /** Added to the plan's seed, so that a confirmation shares no seed with the search. */
+        /** Added to the plan's seed, so that confirmation runs use different seeds from the search runs. */
         seedOffset: z.number().int().nonnegative().optional(),
+        /** The point's role in an `--advise` search. */
         role: z
           .object({ stage: z.enum(STAGES), label: z.string(), suspicionS: z.number().nullable() })
           .optional(),
-        /** The settings as configuration lines, by program. */
+        /** The equivalent lines for each program's own configuration, by program name. */
         inOtherWords: z.record(z.string(), z.array(z.string())).optional(),
       }),
     )
@@ -151,7 +159,8 @@ export async function surveyedPoints({
     )
     const records = names.flatMap((name) => usable.get(name) ?? [])
     const attempts = runs.filter(({ id }) => Number(id.split('-')[1]) === point + 1)
-    // Runs that did not converge are counted as invalid, and false deaths are what a sweep measures.
+    // Count only runs of kind `failed` here. Runs that did not converge are counted as invalid instead, and false
+    // positives are not failures, because they are what a sweep measures.
     const failures = countFailures(
       attempts.flatMap(({ record }) =>
         runProblem(record)?.kind === 'failed' ? outcomesOf([record]) : [null],

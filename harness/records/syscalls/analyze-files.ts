@@ -95,7 +95,10 @@ export async function findingsOfRun(
 
 type Decode = NonNullable<SummaryOptions['decode']>
 
-/** Decodes the datagrams of a capture, and counts suspicions of the traced member: a tracer may slow it down. */
+/**
+ * Decodes the datagrams of a capture. It also counts suspicions about the traced member, because a tracer can slow the
+ * member down enough to cause them.
+ */
 export class DatagramWatch {
   readonly #describeVersion1 = version1Describer()
   readonly #describeMemberlist = memberlistDescriber()
@@ -147,7 +150,7 @@ export function memberlistDescriber(): (bytes: Uint8Array) => DatagramDescriptio
   return (payload) => {
     const { messages, problem } = decoder.datagram(payload, '', '')
     isMemberlist ||= messages.length > 0
-    // Any bytes can look like application data, so it counts only after a protocol message.
+    // Any bytes could be mistaken for application data, so accept such data only after seeing a memberlist message.
     if (!isMemberlist || (messages.length === 0 && problem !== undefined)) return undefined
     const updates = messages.filter((message) => message.kind === 'update')
     const main = messages.find((message) => 'sequence' in message)

@@ -12,7 +12,7 @@ import { namesIn } from '../../machine/process-info.ts'
 
 /** Standard input. */
 const STDIN = '-'
-/** The largest process id on Linux. A larger suffix is a date. */
+/** The largest process id on Linux. A larger number at the end of a file name is assumed to be a date. */
 const PID_MAX = 4_194_304
 
 export type CaptureFile = {

@@ -43,9 +43,12 @@ const [CYCLES_PER_REPORT, CYCLES_PER_REPORT_WATCHED] = [64, 1]
 const SEEDS_MAX = 3
 /** The time that a process takes to restart. */
 const START_MS = 200
-/** A shortcut decides a packet's outcome when it is sent and ignores changes before it arrives, so it must be brief. */
+/**
+ * The longest transit time for which a packet may skip the event queue. This shortcut decides the packet's outcome at
+ * send time and ignores any change before its arrival, so the time must be short.
+ */
 const SHORTCUT_MS_MAX = 10
-/** How far a member may run ahead of the others. Interruptions are handled between such steps. */
+/** How far one member's virtual time may run ahead of the others. Interruptions are handled only between such steps. */
 const AHEAD_MS_MAX = 10_000
 const WAKE: Input = { kind: 'wake' }
 
@@ -56,9 +59,9 @@ export class SimulatedCluster implements Cluster {
   readonly #options: SimulationOptions
   readonly #listener: MemberEventListener
   readonly #time: VirtualTime
-  /** The newest life of each member, in the order of their start. */
+  /** The latest process at each address, in the order in which the addresses were first used. */
   readonly #members = new Map<string, SimulatedMember>()
-  /** All lives by number. The entry of a life that has ended is undefined. */
+  /** Every simulated process, indexed by its `number`. The entry is undefined once the process has ended. */
   readonly #lives: (SimulatedMember | undefined)[] = []
   readonly #names = new MemberNames()
   readonly #alarms = new Alarms()
@@ -208,7 +211,7 @@ export class SimulatedCluster implements Cluster {
     await this.stop()
   }
 
-  /** Starts a member that has to join, or, with a roster, knows the others. */
+  /** Starts a member. With a `roster` it already knows the other members; without one it has to join. */
   #start(address: string, roster?: Roster, seeds?: readonly string[]): void {
     const { protocol, seed } = this.#options
     const number = this.#lives.length
@@ -284,7 +287,10 @@ export class SimulatedCluster implements Cluster {
     this.#feed(to, input)
   }
 
-  /** Whether no member is gossiping, all views are correct and the network is idle. Members can then run independently. */
+  /**
+   * Whether no member is gossiping, all views are correct and the network is idle. Members can then be simulated
+   * independently of each other.
+   */
   #isCalm(): boolean {
     return this.#busyCount === 0 && this.views.isTrue && this.#network.isCalm
   }
@@ -317,7 +323,8 @@ export class SimulatedCluster implements Cluster {
     switch (effect.kind) {
       case 'send': {
         const to = this.#members.get(effect.to)
-        // Only a packet that is kept can reach the next process at this address.
+        // A packet to a stopped member matters only if `hold` or `replay` can deliver it to a later process at this
+        // address.
         if (to === undefined || !(to.isRunning || this.#network.isKeeping)) return
         const { message } = effect
         if (message.kind === 'gossip' && to.alreadyKnows(message.updates, member)) {
@@ -333,7 +340,7 @@ export class SimulatedCluster implements Cluster {
         return
       }
       case 'exchange': {
-        // A stream is identified by the number of the life that opened it.
+        // A stream is identified by the `number` of the member that opened it.
         const request = {
           ...effect,
           kind: 'exchange-request',
@@ -359,7 +366,10 @@ export class SimulatedCluster implements Cluster {
     }
   }
 
-  /** Returns when the ack arrives if the ping would not change its target's state, as most do. The target is then not run. */
+  /**
+   * A shortcut for the common case in which a ping would not change its target's state. Returns the ack's arrival time
+   * without running the target's protocol code. Undefined if the ping has to be simulated in full.
+   */
   #foresee(
     prober: SimulatedMember,
     address: string,

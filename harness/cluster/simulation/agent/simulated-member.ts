@@ -1,6 +1,6 @@
 /**
- * One life of a simulated member. It runs the real protocol code, with messages and time supplied by the simulated
- * cluster, and emits the same contract events as a real agent.
+ * A simulated member process, from its start to its exit; a restart creates a new instance. It runs the real protocol
+ * code, with messages and time supplied by the simulated cluster, and emits the same contract events as a real agent.
  */
 import { CONTRACT_VERSION } from '../../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
@@ -18,7 +18,7 @@ import type { TrafficTable } from './traffic-table.ts'
 
 export type MemberOptions = {
   readonly address: string
-  /** The number of this life within the cluster. A restarted member gets a new one. */
+  /** The index of this process within the cluster. A restarted member gets a new index. */
   readonly number: number
   readonly seeds: readonly string[]
   /** The members that it knows from the start. Undefined if it has to join. */
@@ -34,7 +34,10 @@ export type MemberOptions = {
     sizeBytes: number,
     nowMs: number,
   ) => void
-  /** Returns when the ack to its ping arrives, if neither side has updates to piggyback and nothing can interfere. */
+  /**
+   * Returns the arrival time of the ack to this member's ping, if neither side has updates to piggyback and nothing can
+   * interfere. Otherwise returns undefined, and the ping is simulated in full.
+   */
   readonly foresee: (
     prober: SimulatedMember,
     target: string,
@@ -61,7 +64,7 @@ export class SimulatedMember {
   readonly number: number
   /** Whether it knows the others from the start. */
   readonly hasRoster: boolean
-  /** Whether any member's view of it may differ from the initial one, in which it is alive. */
+  /** Whether any peer's view of this member may differ from the initial view, in which this member is alive. */
   isDisputed: boolean
   isRunning = true
   /** Whether it has updates to gossip, has not joined yet, or is paused. Members run ahead only while none is busy. */
@@ -134,12 +137,12 @@ export class SimulatedMember {
     this.#isQuiet = this.#swim.isQuiet
   }
 
-  /** Whether a ping without updates from that member would change nothing here, and get an ack without updates. */
+  /** Whether a ping without updates from `from` would leave this member unchanged, and get an ack without updates. */
   isUnaffectedByPing(from: SimulatedMember): boolean {
     return this.isQuiet && this.#knows(from)
   }
 
-  /** Whether these updates from that member would change nothing here. */
+  /** Whether these updates from `from` would leave this member's state unchanged. */
   alreadyKnows(updates: readonly MemberUpdate[], from: SimulatedMember): boolean {
     if (this.held !== undefined || !this.#knows(from)) return false
     for (const update of updates) if (!this.#isOld(update)) return false

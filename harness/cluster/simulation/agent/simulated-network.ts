@@ -26,15 +26,17 @@ const RETRANSMIT_MS = 200
 const STREAM_DEADLINE_MS = 5000
 /** Idle links are removed only once there are at least this many links. */
 const PRUNE_LINKS_MIN = 4096
-/** An upper bound on life numbers, so that a pair of them fits into one safe integer. */
+/** An upper bound on `SimulatedMember.number`, so that a pair of these numbers fits into one safe integer. */
 const LIVES_MAX = 2 ** 26
 
 export class SimulatedNetwork {
   readonly #conditions: NetworkConditions<Packet>
   readonly #inFlight = new InFlight<Packet>()
-  /** By the number of a member's life. */
+  /** Indexed by `SimulatedMember.number`. */
   readonly #inboxes: Inbox<Packet>[] = []
-  /** Only rate-limited links, on which packets queue. A large cluster has billions of possible links. */
+  /**
+   * Only rate-limited links are stored, because packets queue on them. A large cluster has billions of possible links.
+   */
   readonly #links = new Map<number, Link>()
   /** By pair of sender and receiver: the number of packets sent at the time `#sentMs`. */
   readonly #sent = new Map<number, number>()
@@ -112,7 +114,10 @@ export class SimulatedNetwork {
     this.#add({ to, input, sizeBytes: 0 }, atMs)
   }
 
-  /** When the reply of the receiver's kernel to one packet arrives. Undefined if either packet is lost. */
+  /**
+   * Returns the arrival time of the reply that the receiver's kernel sends to one packet, such as a SYN-ACK. Undefined
+   * if either packet is lost.
+   */
   kernelAnswerMs(
     from: SimulatedMember,
     to: SimulatedMember,
@@ -126,8 +131,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * When the last of a series of TCP segments arrives, each sent by the receiver of the one before, with
-   * retransmissions; undefined if the stream times out first.
+   * Returns the arrival time of the last of a series of TCP segments, including retransmissions. Each member in `path`
+   * sends one segment to the next. Undefined if the connection times out first.
    */
   segmentsMs(path: readonly SimulatedMember[], nowMs: number): number | undefined {
     let atMs = nowMs
@@ -167,7 +172,10 @@ export class SimulatedNetwork {
     return fate.arrives ? fate.copies : 0
   }
 
-  /** When the immediate reply to a datagram sent now arrives. Undefined if either is lost, duplicated or held up. */
+  /**
+   * Returns the arrival time of an immediate reply to a datagram sent now. Undefined if either datagram is lost,
+   * duplicated, reordered or queued.
+   */
   answerMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
     const arrivalMs = this.#plainArrivalMs(from, to, nowMs)
     return arrivalMs && this.#plainArrivalMs(to, from, arrivalMs)
@@ -180,7 +188,10 @@ export class SimulatedNetwork {
     return this.#conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
   }
 
-  /** A TCP connection whose packets are held times out, and nothing of it is delivered later. */
+  /**
+   * Whether a `hold` fault blocks this path. A TCP connection on such a path times out, and its data is never
+   * delivered.
+   */
   #stalls(from: SimulatedMember, to: SimulatedMember, protocol: Protocol = 'tcp'): boolean {
     return this.#conditions.keep(headerOf(from, to, protocol), () => () => {})
   }
@@ -224,7 +235,8 @@ export class SimulatedNetwork {
     protocol: Protocol,
   ): Fate {
     const conditions = this.#conditions.between(from.address, to.address, protocol)
-    // Without a rate limit, packets could only overtake each other, and two are rarely in flight between one pair.
+    // Without a rate limit, a `Link` would only keep packets in order. It is skipped, because two packets are rarely in
+    // flight between the same pair of members.
     const fate =
       conditions.bytesPerSecond === Number.POSITIVE_INFINITY
         ? unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)

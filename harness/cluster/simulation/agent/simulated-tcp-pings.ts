@@ -1,11 +1,13 @@
-/** TCP pings between simulated members: the kernel's part, and then the four segments of the authenticated stream. */
+/** Simulates TCP pings between members: the TCP handshake, and then the four segments of the authenticated stream. */
 import type { Input, TcpPingStep } from '../../../../agent/protocol/input.ts'
 import type { ExternalEffect, SimulatedMember } from './simulated-member.ts'
 import type { SimulatedNetwork } from './simulated-network.ts'
 
 export class SimulatedTcpPings {
   readonly #network: SimulatedNetwork
-  /** By stream number. These numbers are negative, so that they never collide with those of state syncs. */
+  /**
+   * The pings that await a reply, by stream number. The numbers are negative, to keep them distinct from state syncs.
+   */
   readonly #waiting = new Map<number, { readonly prober: SimulatedMember; readonly id: number }>()
   #stream = 0
 
@@ -23,7 +25,8 @@ export class SimulatedTcpPings {
     const network = this.#network
     const report = (step: TcpPingStep, atMs: number) =>
       network.deliver(prober, { kind: 'tcp-ping-step', id, step }, atMs)
-    // A lost SYN is sent again after a second, when a ping with the usual settings is over.
+    // A lost SYN is not retried: TCP retransmits it after a second, and with the usual settings the ping has ended by
+    // then.
     const openedMs = network.kernelAnswerMs(prober, target, 'tcp', nowMs)
     if (openedMs === undefined) return
     if (!target.isRunning) {

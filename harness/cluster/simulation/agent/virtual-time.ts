@@ -23,7 +23,7 @@ type Waiter = {
 
 /** The most events to process before yielding, so that Ctrl-C and the display stay responsive. */
 const EVENTS_PER_TURN = 2000
-/** How often a paced clock checks for due events. */
+/** How often the clock checks for due events when it is paced, that is, limited to the speed of real time. */
 const PACE_MS = 5
 
 export class VirtualTime {

@@ -1,12 +1,15 @@
 /**
- * Members' views by identity. The first members know each other without reporting it, so a pair is stored only once
- * one of them reports a change.
+ * Tracks each member's view of its peers by identity (a peer's id, as opposed to its address). The initial members know
+ * each other without reporting it, so an observer's entry for a peer is stored only once the observer reports a change.
  */
 import type { MemberLine } from '../../../../agent/contract.ts'
 import { PeerLives } from '../../members/peer-lives.ts'
 import { type PeerView, ReportedViews } from '../../members/reported-views.ts'
 
-/** `stored`: the peers whose first identity is stored for this observer. Undefined for a later process, which starts empty. */
+/**
+ * `stored` has the peers whose initial identity has been recorded for this observer. It is undefined for a process that
+ * started after the initial cluster, because such a process starts with an empty view.
+ */
 type Observer = { readonly lives: PeerLives; readonly stored: Set<string> | undefined }
 
 export class IdentityViews {

@@ -4,7 +4,7 @@ import { formatBytes, formatCount } from '../../../../analysis/formatting/format
 import { refuse } from '../../../machine/option.ts'
 import type { LibrarySimulator } from '../../../subjects/simulator.ts'
 
-/** For the harness itself. */
+/** Memory reserved for the harness itself. */
 const RESERVED_BYTES = 256 * 2 ** 20
 
 function availableBytes(): number {
@@ -21,7 +21,7 @@ export function refuseOversized(
   if (memoryBytes(nodes) <= limitBytes) return
   let largest = nodes
   while (largest >= 2 && memoryBytes(largest) > limitBytes) largest--
-  // Free memory varies a little, and the suggestion must still work in a moment.
+  // Round down, because free memory varies a little and the suggested size must still fit when the user retries.
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(largest)) - 1)
   refuse(
     `${formatCount(nodes)} simulated members of ${library.name} need about ${formatBytes(memoryBytes(nodes))} of memory, and ${formatBytes(Math.max(0, limitBytes))} is available`,
@@ -31,7 +31,7 @@ export function refuseOversized(
   )
 }
 
-/** Admits simulators while their estimates fit together. One is always admitted. */
+/** Lets simulators run concurrently while their estimated memory fits. A single simulator is always allowed to run. */
 export class MemoryBudget {
   readonly #available: () => number
   #limitBytes = 0
@@ -46,7 +46,7 @@ export class MemoryBudget {
     while (this.#usedBytes > 0 && this.#usedBytes + bytes > this.#limitBytes) {
       await this.#released.promise
     }
-    // Measured when none runs, because a running simulator has not reached its peak yet.
+    // Measure free memory only while no simulator runs, because a running one may not have reached its peak yet.
     if (this.#usedBytes === 0) this.#limitBytes = this.#available()
     this.#usedBytes += Math.ceil(bytes)
     return {

@@ -1,4 +1,4 @@
-/** Opens a subject whose own code is to run on virtual time: builds its simulator and has it check the settings. */
+/** Prepares a library for simulation on virtual time: builds its simulator, which then validates the settings. */
 import { z } from 'zod'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import { closest } from '../../../machine/closest.ts'
@@ -28,24 +28,27 @@ type Description = z.infer<typeof description>
 export type SimulatorLaunch = Omit<LibrarySimulator, 'library' | 'settings' | 'notes'> & {
   readonly name: string
   readonly command: readonly string[]
-  /** The `settings` field of its commands. */
+  /** The value of the `settings` field in commands to the simulator. */
   readonly settings: object
-  /** The library's own settings that were given. */
+  /** The library-specific settings that the user specified. */
   readonly own: OwnSettings
-  /** All settings in force that have a name in swimbench. */
+  /** The effective value of every setting that has a swimbench name. */
   readonly inForce: Description['settings']
 }
 
 export type SimulatedRequest = Omit<SubjectRequest, 'folder' | 'own'> & {
   readonly nodes: number
-  /** By the library's names: text as it is typed, or values with durations in milliseconds. */
+  /**
+   * Library-specific settings, by their names in the library. Each is either text as the user typed it, or a parsed
+   * value with durations in milliseconds.
+   */
   readonly own?: Readonly<Record<string, string | number | boolean>> | undefined
 }
 
 export type SimulatedSubject = Subject & {
-  /** All of the library's own settings, as they are in force. */
+  /** The effective values of all library-specific settings. */
   readonly own: Description['own']
-  /** Its part of a run's options. */
+  /** The run options that this subject determines. */
   readonly run: Pick<Subject, 'preset' | 'protocol' | 'program'> & {
     readonly isSimulated: true
     readonly simulator: SimulatorLaunch
@@ -178,7 +181,10 @@ function refuseUnknown(library: string, librarySettings: Description['own'], nam
   )
 }
 
-/** The harness derives its deadlines from these, so they must be the library's actual values. */
+/**
+ * Returns the protocol settings that the simulator reports. The harness derives its deadlines from them, so they must
+ * be the values that the library actually uses.
+ */
 function protocolOf(
   { protocol, changed }: Subject,
   defaults: Description,

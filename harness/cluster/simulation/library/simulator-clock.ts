@@ -1,6 +1,6 @@
 /**
- * Advances a simulator's time while a scenario waits, and only after all of its commands were answered. What happens
- * therefore does not depend on the speed of the machine.
+ * Advances a simulator's virtual time while a scenario waits, and only after the simulator has answered all commands.
+ * Results therefore do not depend on the speed of the machine.
  */
 import { setImmediate as otherWork, setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
@@ -15,7 +15,10 @@ type Waiter = PromiseWithResolvers<boolean> & {
 type Ticker = { readonly periodNs: number; readonly tick: () => void; nextNs: number }
 
 const advanced = z.object({ nowNs: z.number().int().nonnegative() })
-/** Member-milliseconds per step, so that progress and Ctrl-C get a turn at any cluster size. */
+/**
+ * The work per step, as members times virtual milliseconds. Steps are shorter in larger clusters, so that the progress
+ * display and Ctrl-C stay responsive.
+ */
 const STEP_WORK = 100_000
 const PACED_STEP_MS = 50
 
@@ -28,7 +31,7 @@ export class SimulatorClock {
   readonly #tickers = new Set<Ticker>()
   #isRunning = false
 
-  /** `isPaced`: no faster than real time. */
+  /** With `isPaced`, virtual time runs no faster than real time. */
   constructor(process: SimulatorProcess, nodes: number, isPaced: boolean) {
     this.#process = process
     this.#isPaced = isPaced
@@ -73,7 +76,10 @@ export class SimulatorClock {
     this.#isRunning = false
   }
 
-  /** Whether any wait has ended. */
+  /**
+   * Resolves the waiters whose condition is met, or that have timed out or been aborted. Returns whether there were
+   * any.
+   */
   #wake(): boolean {
     const before = this.#waiters.size
     for (const waiter of this.#waiters) {

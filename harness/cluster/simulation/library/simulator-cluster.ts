@@ -24,7 +24,7 @@ export type SimulatorOptions = {
   readonly program: Pick<MemberProgram, 'overridable'>
   readonly nodes: number
   readonly seed: number
-  /** No faster than real time. */
+  /** Whether virtual time is limited to the speed of real time. */
   readonly isPaced?: boolean
   readonly signal: AbortSignal
 }
@@ -35,7 +35,7 @@ const trafficTotals = z.object({ members: z.array(memberTraffic) })
 const SEEDS_MAX = 3
 /** The start-up time of a compiled program. It also gives each process at an address its own start time. */
 const START_MS = 10
-/** A member that has not left by then is killed. */
+/** A member that has not completed its graceful leave within this time is killed. */
 const LEAVE_MS_MAX = 600_000
 
 export class SimulatorCluster implements Cluster {
@@ -215,7 +215,10 @@ export class SimulatorCluster implements Cluster {
     await this.stop()
   }
 
-  /** By default it joins as a real member does: through the last running members or, if none runs, any others. */
+  /**
+   * Starts a member. As with real members, the default seeds are the most recently added running members or, if none is
+   * running, other members that have not left.
+   */
   async #start(
     member: string,
     requestedSeeds?: readonly string[],
@@ -261,7 +264,7 @@ export class SimulatorCluster implements Cluster {
     const process = this.#process(member)
     if (process.condition !== from) return
     process.condition = to
-    // The next command fails with the same error.
+    // An error can be ignored here, because the next command fails with the same error.
     this.#simulator.send({ command, member }).catch(() => {})
   }
 
@@ -300,7 +303,8 @@ export class SimulatorCluster implements Cluster {
       const change = this.#identities.take(line)
       return change && (this.#incarnations.complete(change) as MemberLine)
     }
-    // Packets add suspicions and refutations. Joins and deaths come from the member's own reports.
+    // An event without an id comes from observed packets, and is used only for suspicions and refutations. Joins and
+    // deaths come from the member's own reports.
     this.#incarnations.complete(line)
     // Stale updates are recognized by their incarnation, so the initial incarnations must be recorded.
     if (!this.#isFormed) return line
@@ -319,7 +323,7 @@ export class SimulatorCluster implements Cluster {
   }
 }
 
-/** As on the virtual network, so that messages have the same size. */
+/** Uses the same addresses as the virtual network, so that messages have the same size. */
 function addressOf(number: number): string {
   return `10.${77 + (number >> 16)}.${(number >> 8) & 255}.${number & 255}:9000`
 }

@@ -11,7 +11,7 @@ export type Command = { readonly command: string } & Readonly<Record<string, unk
 
 const failed = z.object({ error: z.string() })
 const EMPTY = z.object({})
-/** A panic's cause comes before its stack. */
+/** Matches the cause of a Go or Rust panic, which is printed before the stack trace. */
 const CAUSE = /^(?:panic: |fatal error: |thread '.*' .*panicked).*(?:\n.*){0,5}/m
 const LAST_LINES = 5
 
@@ -27,7 +27,7 @@ export class SimulatorProcess implements AsyncDisposable {
     this.#read(onEvent).catch((error: unknown) => this.fail(error))
   }
 
-  /** `name` is the library's, for errors. */
+  /** `name` is the library's name, for error messages. */
   static async start(
     name: string,
     [file = '', ...args]: readonly string[],
@@ -37,12 +37,14 @@ export class SimulatorProcess implements AsyncDisposable {
     return new SimulatorProcess(name, running, onEvent)
   }
 
-  /** Settles with the last reply that is outstanding; undefined if there is none. */
+  /** The pending reply to the most recent command; undefined if all commands have been answered. */
   get lastReply(): Promise<unknown> | undefined {
     return this.#pending.at(-1)?.promise
   }
 
-  /** After one failure, every command is rejected with it. */
+  /**
+   * Sends a command and validates the reply. Once the simulator has failed, every command rejects with the same error.
+   */
   async ask<Reply>(command: Command, shape: z.ZodType<Reply>): Promise<Reply> {
     if (this.#failure !== undefined) throw this.#failure
     const reply = Promise.withResolvers<unknown>()
@@ -69,7 +71,7 @@ export class SimulatorProcess implements AsyncDisposable {
   }
 
   async #read(onEvent: (event: AgentEvent) => void): Promise<void> {
-    // A user's checkout may print lines of its own.
+    // Lines that are not JSON are skipped, because a user's checkout of the library may print its own output.
     for await (const line of this.#running.lines()) {
       if (!line.startsWith('{')) continue
       if (line.includes('"event":')) {
