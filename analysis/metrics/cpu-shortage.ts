@@ -21,9 +21,10 @@ const LABELS: Readonly<Record<Delay['source'], string>> = {
 }
 
 /**
- * One stall matters if it can expire a probe or use up much of the time for a refutation. A lasting delay matters at
- * half the probe timeout, because both the ping and the ack suffer it. A stall of the harness delays only
- * timestamps and faults, so it is compared with the suspicion timeout.
+ * The delays above which a run counts as short of CPU. A single stall matters if it can time out a probe or use up much
+ * of the time available for a refutation. A sustained delay matters at half the probe timeout, because it affects both
+ * the ping and the ack. A stall of the harness delays only timestamps and fault injection, so its limit is derived from
+ * the suspicion timeout.
  */
 export function delayLimits({ probeTimeoutS, suspicionS }: Timeouts): CpuDelay['limits'] {
   const peakS = Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2))

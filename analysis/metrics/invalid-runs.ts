@@ -1,4 +1,4 @@
-/** Decides whether a run may enter a result, and counts those that may not. */
+/** Decides whether a run is valid for use in a result, and counts the runs that are not. */
 
 import { plural } from '../formatting/format.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
@@ -20,7 +20,10 @@ export const INVALID_ADVICE: Readonly<Record<keyof InvalidRuns, string>> = {
     'Raise --join-timeout, or use fewer --nodes. `swimbench run` shows which members do not see each other.',
 }
 
-/** Undefined for a valid run. `acceptsShortage` is for a run whose CPU shortage the other side shared. */
+/**
+ * Returns undefined for a valid run. Set `acceptsShortage` if the other side of the comparison had the same CPU
+ * shortage.
+ */
 export function runProblem(record: RunRecord, acceptsShortage = false): RunProblem | undefined {
   const { outcome, warnings, config } = record
   const exits = exitsOf(record).filter(({ isOnStop }) => !isOnStop)

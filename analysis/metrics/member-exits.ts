@@ -30,14 +30,16 @@ export function exitsOf({ exits, perAgent, hosts, faults }: Run): MemberExit[] {
   return allExits.filter(({ members }) => !members.every((member) => excused.has(member)))
 }
 
-/** False if the member had exited by itself. Older records list such exits in `detection`. */
+/** Whether the harness caused this crash. Older records also list a member's own unexpected exits in `detection`. */
 export function isInjected({ member, goneAtS }: Detection, faults: Run['faults']): boolean {
   return !faults.some(
     ({ kind, to, startedAtS }) => kind === 'died' && startedAtS === goneAtS && to?.includes(member),
   )
 }
 
-/** `3 of 4 members of the candidate exited (code 2) after 1.2 s`. `owner` is `the candidate` here. */
+/**
+ * Returns text such as `3 of 4 members of the candidate exited (code 2) after 1.2 s`, where `owner` is `the candidate`.
+ */
 export function describeExits(exits: readonly MemberExit[], nodes: number, owner?: string): string {
   const count = new Set(exits.flatMap(({ members }) => members)).size
   const causes = new Set(exits.flatMap(causeOf))
@@ -52,7 +54,7 @@ export function describeExits(exits: readonly MemberExit[], nodes: number, owner
   ].join(' ')
 }
 
-/** The output of the earliest exit that left any. Later exits are often its consequence. */
+/** The last output lines of the earliest exit that has any output. Later exits are often caused by the earliest. */
 export function lastLinesOf(exits: readonly MemberExit[]): string[] {
   return exits.find(({ lastLines }) => lastLines.length > 0)?.lastLines ?? []
 }

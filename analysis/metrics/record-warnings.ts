@@ -18,7 +18,10 @@ import { processOf } from './process-of.ts'
 
 /** The code of the warning that says why a cluster failed to form. */
 export const NOT_FORMED = 'cluster-not-formed'
-/** The code of the warning that signals and resource sampling may have missed the gossiping process. */
+/**
+ * The code of the warning that signals and resource sampling may have targeted a process other than the one that runs
+ * the gossip protocol.
+ */
 export const MEMBERS_UNREACHED = 'members-unreached'
 /** The code of the warning that members stopped probing although no fault had been injected. */
 export const MEMBERS_STALLED = 'members-stalled'
@@ -91,7 +94,7 @@ function shortOfCpu(record: RecordWithoutWarnings): Warning[] {
   )
 }
 
-/** False where it is unknown, and for simulated members, which know each other from the start. */
+/** False if convergence is unknown, and for simulated members, which know each other from the start. */
 export function hasNotConverged({
   convergenceS,
   outcome,
@@ -202,7 +205,7 @@ function sumOf(counts: readonly (number | null)[]): number | null {
   return known.length < counts.length ? null : known.reduce((sum, count) => sum + count, 0)
 }
 
-/** An unknown count never differs from another. */
+/** Whether two counts differ. False if either is unknown. */
 function differ(one: number | null, other: number | null): boolean {
   return one !== null && other !== null && one !== other
 }
@@ -249,7 +252,7 @@ function delayedTelemetry({ runtime }: RecordWithoutWarnings): Warning[] {
 function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] {
   const addedDelayS = network?.held?.p99S
   return when(
-    // A few milliseconds matter only to RTTs, which parallel runs do not have.
+    // A forwarding delay of a few milliseconds affects only RTTs, which parallel runs do not measure.
     network?.fellBehind === true && (parallel === undefined || network.overrun > 0),
     'network-behind',
     `the virtual network could not keep up: p99 added delay ${formatDuration(addedDelayS)}, ${formatCount(network?.overrun)} packets dropped`,

@@ -1,4 +1,7 @@
-/** Estimates the catalogue's metrics over repeated runs. The run is the unit: its samples are not independent. */
+/**
+ * Estimates the catalogue's metrics over repeated runs. Each run is one observation, because the samples within a run
+ * are not independent.
+ */
 import type { RunRecord } from '../records/run-record.ts'
 import { estimateRate } from '../statistics/event-rate.ts'
 import { estimateMean, estimateMeanDuration } from '../statistics/student-t.ts'
@@ -12,7 +15,7 @@ export type RunsFigure = {
   readonly short: string
   readonly unit: 'seconds' | 'count' | 'bytes'
   readonly mean: number
-  /** 95 %; undefined with too few runs. */
+  /** The 95 % confidence interval; undefined with too few runs. */
   readonly interval: Range | undefined
   /** The event never happened, and the interval gives an upper bound. */
   readonly isUnseen?: boolean
@@ -20,7 +23,10 @@ export type RunsFigure = {
   readonly expected?: Range | undefined
 }
 
-/** The sweep keys that code refers to by name. Any other `sweep.key` of the catalogue is shown without being listed. */
+/**
+ * The sweep keys that code refers to by name. Other `sweep.key` values in the catalogue are shown in reports too, and
+ * need not be added here.
+ */
 export type RunsFigureName =
   | ('firstSuspicion' | 'firstVerdict' | 'lastVerdict' | 'healing' | 'newsAge')
   | ('falseSuspicions' | 'falseDeaths' | 'messages' | 'bytes' | 'ipPackets' | 'ipBytes')

@@ -1,10 +1,10 @@
-/** Recognizes and counts the runs in which the subject itself failed: it exited, hung or did not converge. */
+/** Finds and counts the runs in which the implementation under test failed: it exited, hung or did not converge. */
 import type { FailureCount, RunFailure } from '../records/failures.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { describeExits, exitsOf, lastLinesOf } from './member-exits.ts'
 import { hasNotConverged, MEMBERS_STALLED, NOT_FORMED } from './record-warnings.ts'
 
-/** Undefined if the subject did not fail. An interrupted run shows only exits. */
+/** Returns undefined if the implementation did not fail. In an interrupted run, only exits count as failures. */
 export function failureOf(record: RunRecord): RunFailure | undefined {
   const warning = (code: string): Warning | undefined =>
     record.warnings.find((one) => one.code === code)
@@ -28,7 +28,10 @@ export function failureOf(record: RunRecord): RunFailure | undefined {
 
 const NOT_CONVERGED = { message: 'the members did not all see each other', advice: null }
 
-/** Without any fault, a cluster that has declared members dead and is still incomplete at the end has fallen apart. */
+/**
+ * Detects a cluster that lost convergence with no injected fault: members were declared dead, and some member's view
+ * was still incomplete at the end.
+ */
 function lostConvergence({
   faults,
   falsePositives,
@@ -113,7 +116,7 @@ export function neverStarts({ runs, failed, example }: FailureCount): boolean {
   return failed === runs && example?.isAtStart === true
 }
 
-/** The last output of the first of these subjects that left any. */
+/** The last output lines of the first example failure in `counts` that has any output. */
 export function quoteOf(counts: readonly FailureCount[]): string[] {
   return lastLinesOf(counts.flatMap(({ example }) => example?.exits ?? []))
 }

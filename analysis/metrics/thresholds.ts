@@ -35,7 +35,10 @@ export type ParsedThreshold =
 const FORM = /^\s*([A-Za-z][\w.-]*)\s*(<=|>=|==|!=|<|>|=)\s*(.+?)\s*$/
 const NUMBER = /^([+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)\s*(.*)$/i
 
-/** The value of each suffix in the base unit. Durations and sizes require a suffix, because a bare number is ambiguous. */
+/**
+ * The factor that converts each suffix to the base unit. Durations and sizes require a suffix, because a bare number is
+ * ambiguous.
+ */
 const SUFFIXES: Readonly<Record<Threshold['unit'], Readonly<Record<string, number>>>> = {
   seconds: { ns: 1e-9, us: 1e-6, µs: 1e-6, μs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600 },
   bytes: { B: 1, kB: 1e3, MB: 1e6, GB: 1e9, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 },

@@ -1,6 +1,7 @@
 /**
- * Lists the established differences of a comparison. The primary metrics have their own error rate. All other claims
- * together are false in at most 1.5 % of comparisons: 0.5 % for secondary metrics, and 1 % for untimed trials.
+ * Lists the statistically significant changes in a comparison. The primary metrics have their own error rate. The
+ * probability that any other listed change is a false positive is at most 1.5 % per comparison: 0.5 % for the secondary
+ * metrics, and 1 % for the untimed trials.
  */
 import type {
   Change,
@@ -18,6 +19,7 @@ const SECONDARY_ALPHA = 0.005
 const RUNS_MIN = 4
 /** These metrics do not depend on the machine's speed, which drifts between runs that were not interleaved. */
 const UNTIMED = /^(?:memory|messages|traffic)\./
+/** For timing metrics of runs that were not interleaved, the margin is multiplied by this to allow for drift. */
 const DRIFT_MARGINS = 4
 
 /** Adds `changes`, most important first. A secondary metric is a regression or an improvement only if it is listed. */
@@ -42,7 +44,7 @@ export function withChanges(comparison: Comparison, explanation?: Explanation): 
   return { ...comparison, metrics, changes }
 }
 
-/** The baseline RTT measures the machine, not the subject. */
+/** Excludes the baseline RTT, because it measures the machine and not the implementation under test. */
 function isSecondary({ role, metric, change }: MetricComparison): boolean {
   return role === 'exploratory' && change !== null && !metric.startsWith('bareRtt.')
 }
@@ -71,7 +73,7 @@ function withSecondaryVerdict(
   return { ...metric, verdict: 'inconclusive', reason }
 }
 
-/** The estimate reaches the margin, and a t test shows that the change exceeds half of it. */
+/** Whether the estimated change is at least the margin, and a t test shows that it exceeds half the margin. */
 function isEstablished(
   metric: MetricComparison,
   alpha: number,

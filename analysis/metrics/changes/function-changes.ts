@@ -1,6 +1,7 @@
 /**
- * Finds the functions whose CPU time per probe cycle changed. A function's time includes what it calls. Functions are
- * matched by name, so lines and build paths do not matter. A change is attributed to the innermost function that shows it.
+ * Finds the functions whose CPU time per probe cycle changed. A function's time includes its callees. Functions are
+ * matched by name, so line numbers and build paths do not matter. A change is attributed to the innermost function that
+ * shows it.
  */
 import { sum } from 'simple-statistics'
 import { ANONYMOUS } from '../../readers/profiles/frame-name.ts'
@@ -13,14 +14,18 @@ import { allOf, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from '.
 
 type Cpu = NonNullable<MemberTrial['cpu']>
 type Frame = Explanation['frames'][number]
-/** Indexes of stacks. */
+/** A set of call stacks, as indexes into `Explanation.stacks`. */
 type Stacks = ReadonlySet<number>
 
+/** The layers that count as the measured program's own code. */
 const OWN_LAYERS: readonly Layer[] = [
   ...(['own', 'script'] as const),
   ...(['protocol', 'wire', 'transport', 'telemetry', 'runtime'] as const),
 ]
-/** A change must be this share of the member's CPU time, and this share of the function's. */
+/**
+ * To be reported, a change must be at least 2 % of the member's CPU time and at least 50 % of the function's CPU time,
+ * both taken from the side with the lower value.
+ */
 const [SHARE_OF_ALL, SHARE_OF_FUNCTION] = [0.02, 0.5]
 
 export function functionChanges(explanation: Explanation): Omit<Change, 'verdict'>[] {
@@ -60,18 +65,20 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
   const changes: Omit<Change, 'verdict'>[] = []
   for (const { name, stacks, callers } of tested) {
     const unexplainedStacks = unexplained(stacks)
-    // Chance does not hide a busy function in all members of one side, so such a function needs no correction.
-    const isOneSided = Math.min(...Object.values(costOf(stacks))) === 0
-    const alpha = FAMILY_ALPHA / (isOneSided ? 1 : tested.length)
+    // Sampling noise cannot explain why a function with significant CPU time on one side has no samples in any member
+    // of the other side. Such a function is therefore tested without the Bonferroni correction.
+    const isAbsentOnOneSide = Math.min(...Object.values(costOf(stacks))) === 0
+    const alpha = FAMILY_ALPHA / (isAbsentOnOneSide ? 1 : tested.length)
     const levels = rates.shift(timeIn(unexplainedStacks), { ...criterion, alpha })
     if (levels === undefined) continue
-    // Renaming or inlining moves time between functions, and leaves that of their common caller as it was.
+    // Renaming or inlining moves time between functions without changing the total time of their caller. To exclude
+    // those cases, the nearest caller that exists on both sides must show at least half of the change.
     const costs = callers.map((caller) => costOf(stacksOf.get(caller) ?? new Set()))
     const commonCallerIndex = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
     const callerStacks = stacksOf.get(callers[commonCallerIndex] ?? '') ?? paths.keys()
     if (difference(costOf(unexplained(callerStacks))) / difference(levels) < 0.5) continue
     for (const stack of unexplainedStacks) explained.add(stack)
-    // The outermost caller that only one side has is what the commit added or removed.
+    // Report the outermost caller that exists on only one side: it is the function that the commit added or removed.
     const caller = callers[commonCallerIndex - 1]
     const change = { kind: 'function', name, ...levels, unit: 'seconds', per: rates.per } as const
     changes.push({ ...change, ...(caller !== undefined && { caller }) })
@@ -107,7 +114,10 @@ function stacksByName(paths: readonly (readonly string[])[]): Map<string, Set<nu
   return stacks
 }
 
-/** For the differential flame graph: CPU time per member and second. Undefined without profiles. */
+/**
+ * The difference between the two sides' profiles, in CPU time per member per second, for the differential flame graph.
+ * Undefined if there are no profiles.
+ */
 export function profileDiffOf(explanation: Explanation): ProfileDiff | undefined {
   const readings = readingsOf(explanation, 'cpu')
   if (readings === undefined) return undefined

@@ -1,23 +1,28 @@
 /**
- * Decides whether a quantity differs between the members of two sides. Members of one cluster are not independent, so
- * a test alone would claim too much. A shift must also be large enough to matter, and repeat in every pair of clusters.
+ * Decides whether a quantity differs between the members of the base and those of the candidate. Members of one cluster
+ * are not independent, so a significance test alone would give too many false positives. The difference (the shift)
+ * must also be large enough to matter, and appear between every base cluster and every candidate cluster.
  */
 import { mean, sampleVariance, sum } from 'simple-statistics'
 import type { Explanation, MemberTrial, Period } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 
-/** The chance of a false claim in each of five families: calls, messages, functions, memory and instructions. */
+/**
+ * The false positive rate allowed for each of five families of tests: system calls, messages, functions, memory and
+ * instructions.
+ */
 export const FAMILY_ALPHA = 0.002
 
 /** The values of the base and the candidate, indexed by cluster and then by member. */
 export type Sides<T> = Readonly<Record<'base' | 'candidate', readonly (readonly T[])[]>>
+/** The mean value of each side. */
 export type Levels = { readonly base: number; readonly candidate: number }
 
 export type Criterion = {
   readonly alpha: number
   /** The smallest difference that matters, given the lower of the two levels. */
   readonly threshold: (lower: number) => number
-  /** The variance that counting or sampling alone gives a member's value at this level. */
+  /** A lower bound on the variance of a member's value at this mean, from counting or sampling error alone. */
   readonly varianceMin?: (level: number) => number
 }
 
@@ -51,7 +56,10 @@ export function levelsOf({ base, candidate }: Sides<number>): Levels {
   return { base: mean(base.flat()), candidate: mean(candidate.flat()) }
 }
 
-/** The values must not be negative. Undefined if no shift is established. */
+/**
+ * Returns the mean of each side if their difference meets the criterion, otherwise undefined. The values must not be
+ * negative.
+ */
 export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | undefined {
   const levels = levelsOf(values)
   const sign = Math.sign(levels.candidate - levels.base)
@@ -60,7 +68,8 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
     values.candidate.every((other) => sign * (mean([...other]) - mean([...one])) >= threshold),
   )
   if (!repeats || sign === 0) return undefined
-  // A few very slow members, as when a JIT compiler is late, hide a shift on a linear scale but not on a logarithmic one.
+  // A few very slow members (for example, with late JIT compilation) can hide a shift on a linear scale but not on a
+  // logarithmic scale, so both scales are tested.
   const scales = [(value: number) => value, (value: number) => Math.log(value + threshold)]
   const allPValues = scales.flatMap((scale) => {
     const lower = Math.min(levels.base, levels.candidate)
@@ -74,7 +83,10 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
   return allPValues.length * Math.min(...allPValues) <= criterion.alpha ? levels : undefined
 }
 
-/** The p-values of Welch's, the paired and Yuen's trimmed t test, for a difference of at most `margin`. */
+/**
+ * The p-values of three t tests (Welch's, paired, and Yuen's trimmed). The null hypothesis is that the difference is at
+ * most `margin`.
+ */
 function pValues(
   values: Sides<number>,
   { sign, margin, varianceMin }: Readonly<Record<'sign' | 'margin' | 'varianceMin', number>>,
@@ -87,14 +99,15 @@ function pValues(
   }
   const [a, b] = [sampleVariance(base), sampleVariance(candidate)]
   const welchDegrees = Math.floor(((count - 1) * (a + b) ** 2) / (a ** 2 + b ** 2)) || count - 1
-  // Pairing members by their place in the cluster removes differences of role, such as the seed's.
+  // Pairing members by their index in the cluster cancels differences between roles, such as being the seed node.
   const differences = base.slice(0, count).map((value, at) => (candidate[at] ?? 0) - value)
   const shift = mean(candidate) - mean(base)
   const [before, after] = [trimmed(base), trimmed(candidate)]
   return [
     pOf(shift, a + b, welchDegrees),
     pOf(shift, sampleVariance(differences), count - 1),
-    // perf can misname a function in one member, when a JIT compiler reuses its address.
+    // The trimmed test tolerates an outlier: perf can misname a function in one member when a JIT compiler reuses the
+    // function's address.
     pOf(after.mean - before.mean, before.variance + after.variance, Math.max(1, count - 3)),
   ]
 }
@@ -131,7 +144,10 @@ export class Rates<T extends Period> {
     return mapSides(this.#readings, (one, cluster) => total(one) / this.#divisor(one, cluster))
   }
 
-  /** The shift must also hold per second, so that a miscount or a change of the probe rate alone claims nothing. */
+  /**
+   * Like `shiftOf`, for rates. A shift per cycle must also hold per second, so that miscounted cycles or a changed
+   * probe rate alone are not reported as a change.
+   */
   shift(total: (reading: T) => number, criterion: Criterion): Levels | undefined {
     const levels = shiftOf(this.of(total), criterion)
     if (levels === undefined || this.per === 'second') return levels

@@ -1,4 +1,7 @@
-/** The changes that untimed trials establish: in functions, instructions, system calls, messages and memory growth. */
+/**
+ * Finds significant changes in the untimed trials: in function CPU time, instructions, system calls, messages and
+ * memory growth.
+ */
 import { mean, median, sum } from 'simple-statistics'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
@@ -16,10 +19,13 @@ import {
 
 export const MEMORY_GROWTH = 'memory.growth'
 export const INSTRUCTIONS = 'cpu.instructions'
-/** The type of all datagrams when there is no decoder. */
+/** The message type given to all datagrams when there is no decoder for the protocol. */
 export const UNTYPED = 'UDP'
 
-/** Waits, wake-ups and heap management. Their number depends on scheduling, which a tracer disturbs. */
+/**
+ * System calls for waits, wake-ups and heap management. Their counts depend on scheduling, which a tracer disturbs, so
+ * they get higher thresholds.
+ */
 const TIMING_DEPENDENT =
   /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
 const GROWTH_BYTES_MIN = 64 * 1024
@@ -72,7 +78,10 @@ function syscallChanges(explanation: Explanation): UnjudgedChange[] {
   return largestFirst(changes)
 }
 
-/** A periodic event is counted once more or once less, depending on when counting starts. */
+/**
+ * The variance of a rate due to rounding: the count of a periodic event can be off by one, depending on when counting
+ * starts.
+ */
 function roundingVariance(exposure: number): number {
   return 1 / (6 * exposure ** 2)
 }
@@ -103,7 +112,8 @@ function messageChanges(explanation: Explanation): UnjudgedChange[] {
     const changes: UnjudgedChange[] = []
     if (bytesEach !== undefined) {
       const levels = levelsOf(rates.of(bytes))
-      // Without an established change of the count, its noise must not outweigh the change of size.
+      // If the message count did not change significantly, use the same count for both sides, so that noise in the
+      // count cannot outweigh the change in message size.
       const messageRate = mean(allOf(rates.of(count)))
       const atConstantCount = {
         base: messageRate * bytesEach.base,
@@ -132,14 +142,18 @@ function growthChanges(explanation: Explanation): UnjudgedChange[] {
   const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))
   const levels = shiftOf(mapSides(readings, growthPerMinute), {
     alpha: FAMILY_ALPHA,
-    // The heap of a garbage-collected runtime fills for minutes. A leak has to stand out from that.
+    // The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that
+    // normal growth.
     threshold: (lower) => Math.max(GROWTH_BYTES_MIN, 0.02 * sizeBytes, 0.5 * lower),
   })
   if (levels === undefined) return []
   return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]
 }
 
-/** The median slope over a quarter of the time, which one jump or one collection does not move. Never negative. */
+/**
+ * Memory growth in bytes per minute, never negative. It is the median slope over windows a quarter as long as the
+ * series, so a single jump or garbage collection does not affect it.
+ */
 function growthPerMinute(series: NonNullable<MemberTrial['memory']>): number {
   const lag = Math.floor(series.length / 4)
   const slopes = series.slice(lag).map(([atS, bytes], at) => {

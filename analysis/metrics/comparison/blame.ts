@@ -1,7 +1,7 @@
 /**
- * Decides which side of a comparison is at fault when runs fail. A subject that crashes now and then does so on both
- * sides, so a side is blamed only if Fisher's exact test shows that it fails more often. The test is repeated after
- * every block, and its levels allow for that.
+ * Decides which side of a comparison is at fault when runs fail. An implementation that crashes occasionally does so on
+ * both sides, so a side is blamed only if Fisher's exact test shows that it fails more often. The test is repeated
+ * after every block, and the significance levels are lowered to allow for the repetition.
  */
 import type { Change, Comparison } from '../../records/comparison.ts'
 import type { Trial } from '../../records/explanation.ts'
@@ -31,7 +31,10 @@ function failsMoreOften(one: FailureCount, other: FailureCount): boolean {
   )
 }
 
-/** Once a member has exited in an untimed trial, the trials count as runs of their sides. */
+/**
+ * If a member exited in any untimed trial, adds all trials to their side's counts as runs. A trial with an exit counts
+ * as a failed run.
+ */
 export function withTrialExits(
   counts: FailureCounts | undefined,
   trials: readonly Trial[] = [],
@@ -105,7 +108,7 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
   }
 }
 
-/** What failed on which side, and what follows from it. */
+/** Describes the failures of each side and the conclusion drawn from them. */
 export function failuresText(failures: Failures): string {
   const { base, candidate, blamed } = failures
   const isOccasional = blamed === null && base.failed > 0 && candidate.failed > 0

@@ -2,8 +2,8 @@
  * How much each block of simultaneous runs counts for RTT metrics. A busy host widens the RTT distribution of both runs,
  * and one such block can be ten times as noisy as a quiet one, so blocks are weighted by their precision.
  *
- * A block's precision is that of its better run. Noise on one side alone may be the regression, and costs no weight.
- * The weights do not depend on which side is which, so the sign-flip test stays exact.
+ * A block's precision is that of its less noisy run. Noise on only one side may itself be the regression, so it does
+ * not reduce the weight. The weights do not depend on which side is the base, so the sign-flip test stays exact.
  */
 import type { RunValues } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -12,7 +12,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 const INTERVAL_ERRORS = 3.92
 /** The standard deviation of a block's log ratio that more samples do not reduce. */
 const BETWEEN_RUNS = 0.02
-/** This many blocks have the full weight, so that one quiet block cannot decide alone. */
+/** At least this many blocks get the full weight, so that a single low-noise block cannot determine the result. */
 const FULL_BLOCKS_MIN = 4
 
 /** The relative standard error of the run's median RTT. Undefined unless the other side ran at the same time. */

@@ -2,9 +2,9 @@
  * The conditions of a run, apart from its commit. Two runs that differ in any of them are not comparable. Keys and
  * values come from the run record, so that comparability never depends on display text.
  *
- * Values that change from run to run (seed, load) are excluded, and so are the versions of Node and the kernel. A commit
- * may bring a new Node with it, and a history that restarted at every system update would never grow long. Instead,
- * histories list a changed version beside the change point that it may explain.
+ * Values that change from run to run (seed, load) are excluded, and so are the versions of Node and the kernel. A
+ * commit may upgrade Node, and a history that restarted at every system update would stay too short to be useful.
+ * Instead, histories list a changed version beside the change point that it may explain.
  */
 
 import { formatCount, formatDurationShort } from '../../formatting/format.ts'

@@ -57,8 +57,9 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
 }
 
 /**
- * A bounded metric may remain inconclusive without affecting the overall verdict, unless its interval shows that it got
- * worse. With few blocks, the adjusted p-value cannot confirm even the largest regression, so the verdict must then wait.
+ * Whether a metric affects the overall verdict. An inconclusive metric listed in `bounded` is ignored, unless its
+ * interval shows that it got worse and the estimate reaches the margin. With few blocks, the adjusted p-value cannot
+ * confirm even the largest regression, so in that case the overall verdict must stay inconclusive.
  */
 export function countsForVerdict(
   { role, metric, verdict, better, change, interval, margin }: MetricComparison,

@@ -190,7 +190,7 @@ const MACHINE_KEYS: readonly string[] = [
   'arch',
 ]
 
-/** Interleaved runs get the same options, so these fields differ only because the two sides do. */
+/** Interleaved runs get the same options, so a difference in these fields is the intended subject of the comparison. */
 const SUBJECT_KEYS: readonly string[] = ['implementation', 'transport']
 
 function circumstanceWarnings({ base, candidate, options }: ComparisonInput): Warning[] {
@@ -247,10 +247,13 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
   )
 }
 
-/** The level of the trend tests. Each metric gets up to three, so at 5 % noise alone would often raise a warning. */
+/**
+ * The significance level of the trend tests. Each metric gets up to three tests, so at 5 % noise alone would often
+ * raise a warning.
+ */
 const P_MAX = 0.01
 
-/** The machine changed during the comparison, or the difference between the builds did. */
+/** Warns if the machine's performance, or the difference between the builds, changed during the comparison. */
 function timeWarnings(input: ComparisonInput): Warning[] {
   return [
     ...notInterleaved(input),

@@ -7,8 +7,9 @@ import type { RttSource } from '../../records/round-trip.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
 
 /**
- * Stored in each record. 1: record format 1. 2: 15-byte baseline, and indirect acks are not RTT samples.
- * 3: CPU and memory cover the member's process tree and its span exports.
+ * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
+ * measures the baseline RTT with 15 bytes, and excludes indirect acks from RTT samples. Version 3 includes the member's
+ * whole process tree and its span exports in CPU and memory.
  */
 export const METHOD_VERSION = 3
 
@@ -69,7 +70,7 @@ function rttMethodOf(record: RunRecord): string {
   if (source !== 'events') return METHODS[source]
   if (measuredUnder.rttMethod !== undefined) return measuredUnder.rttMethod
   if (implementation.name !== 'swimbench') return 'reported by the member'
-  // Builds of our agent that report no method sent the extra datagram, on the fast transport only.
+  // Builds of our agent that report no method sent a cache-warming datagram first, but only on the FFI transport.
   return implementation.transport === 'ffi'
     ? 'timed after a cache-warming datagram'
     : 'send call to receive call'

@@ -49,16 +49,20 @@ export type Definition = Metric & {
     readonly scale?: number
     /** Its column in the terminal summary. Metrics that have one are also in the overview chart. */
     readonly heading?: string
-    /** What a timeout means. Metrics that can time out are estimated by their median. */
+    /**
+     * The text shown for a timeout, such as `not detected`. Metrics that can time out are estimated by their median.
+     */
     readonly miss?: string
-    /** Background for another metric: it has no chart, and decides no loss. */
+    /**
+     * The metric only gives context for another metric. It has no chart, and is not used to find where our agent loses.
+     */
     readonly isUnranked?: true
   }
 }
 
 type Details = Partial<Omit<Definition, 'id' | 'title' | 'unit' | 'of'>>
 
-/** For events that must not happen at all, one in two runs matters. */
+/** For events that should never happen, an increase of one event per two runs is large enough to matter. */
 const RARE_EVENT = { marginAbsolute: 0.5, estimator: 'rate' } as const
 const REMOVALS = 'removals per member-hour'
 
@@ -96,7 +100,7 @@ export const CATALOGUE = catalogue([
     { ...RARE_EVENT, sweep: { key: 'falseDeaths', heading: 'declared dead' } },
   ),
 
-  // These cover one phase of a field run, and count in the member list of every observer.
+  // Each of these metrics covers one phase of a field run, and is computed from the member lists of all observers.
   detectionMetric('killed process', 'detectionS', 'killed'),
   detectionMetric('silent host', 'silentDetectionS', 'silent'),
   detectionMetric('hung process', 'hungDetectionS', 'hung'),
@@ -312,7 +316,7 @@ function suspicionsFromLoss(record: RunRecord): readonly [number, number] | unde
   return theory && [theory.expected, theory.expected]
 }
 
-/** A run that has no messages at all did not measure them. */
+/** Converts zero to null: a message rate of zero means that the run did not measure messages. */
 function positive(value: number | undefined): number | null | undefined {
   return value === undefined || value > 0 ? value : null
 }

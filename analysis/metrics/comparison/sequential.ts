@@ -1,28 +1,36 @@
 /**
- * A group sequential design: a comparison is judged at a few planned block counts, and stops at the first verdict. Every
- * look uses the same, lower significance level, so that all intervals together keep their 95 %. Sources: S. J. Pocock,
- * *Group sequential methods in the design and analysis of clinical trials*, Biometrika 64 (1977); C. Jennison and
- * B. W. Turnbull, *Interim analyses: the repeated confidence interval approach*, JRSS B 51 (1989).
+ * A group sequential design: a comparison is evaluated at a few planned block counts (called looks), and stops at the
+ * first verdict. Every look uses the same reduced significance level, so that the intervals jointly keep 95 % coverage.
+ * Sources: S. J. Pocock, *Group sequential methods in the design and analysis of clinical trials*, Biometrika 64
+ * (1977); C. Jennison and B. W. Turnbull, *Interim analyses: the repeated confidence interval approach*, JRSS B 51
+ * (1989).
  */
 import { seededRandom } from '../../statistics/seeded-random.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { ALPHA } from './compare-metric.ts'
 
 export type SequentialDesign = {
-  /** The block counts at which the comparison is judged. The last is the most that it may take. */
+  /** The block counts at which the comparison is evaluated. The last is the maximum number of blocks. */
   readonly looks: readonly number[]
   /** The two-sided significance level of each look. */
   readonly alpha: number
 }
 
-/** With fewer blocks, the sign-flip test cannot reach the level of a look. With two metrics, a change may need ten. */
+/**
+ * The block count of the first look. With fewer blocks, the sign-flip test cannot reach a look's significance level.
+ * With two primary metrics, confirming a change may need ten blocks.
+ */
 export const FIRST_LOOK = 8
-/** Closer looks would lower the level and save little time. */
+/**
+ * The minimum ratio between the block counts of consecutive looks. More frequent looks would lower the significance
+ * level of each and save little time.
+ */
 const GROWTH_MIN = 1.2
+/** The number of simulated comparisons used to find the significance level. */
 const PATHS = 10_000
 const BISECTIONS = 14
 
-/** Looks are at even counts, where each side has come first equally often. */
+/** Looks are at even block counts, where each side has run first equally often. */
 export function sequentialDesign(blocksMax: number): SequentialDesign {
   const looks: number[] = []
   for (let at = FIRST_LOOK; at < blocksMax; at = 2 * Math.ceil((at * GROWTH_MIN) / 2))

@@ -20,7 +20,7 @@ import { samplesNeeded } from '../latency/quantile-interval.ts'
 import { BLOCKS_MIN } from './judge.ts'
 
 export type RunHistogram = {
-  /** HDR, V2 base64, of nanoseconds: as in `rtt.hdr`. */
+  /** An HDR histogram of nanoseconds in V2 base64 encoding, as in `rtt.hdr`. */
   readonly encoded: string
   /**
    * Block number in an interleaved measurement. If both sides have the same blocks, the bootstrap resamples
@@ -35,9 +35,9 @@ export type ShiftPoint = {
   readonly candidateS: number
   /** Candidate − base. */
   readonly differenceS: number
-  /** 95 %; null with too few runs. */
+  /** The 95 % confidence band of the difference; null with too few runs. */
   readonly band: readonly [number, number] | null
-  /** Candidate ÷ base − 1, with the same band in those terms. */
+  /** The relative change: candidate ÷ base − 1. `changeBand` is its 95 % confidence band. */
   readonly change: number
   readonly changeBand: readonly [number, number] | null
 }

@@ -1,7 +1,7 @@
 /**
- * Counts false positives: a member was suspected or declared dead although it was running. One accusation is one
- * reporter's suspicion of one incarnation of a member. Agents that only repeat it do not add another, but their final
- * views decide its outcome.
+ * Counts false positives: a member was suspected or declared dead although it was running. An `Accusation` is one
+ * reporter's suspicion of one incarnation of a member. Agents that only learn of the suspicion through gossip do not
+ * add to the count, but their final views determine its outcome.
  *
  * Stale updates are not false positives. For a while after an outage, members that have not yet received the restarted
  * member's new incarnation are right to call the old one suspect or dead.
@@ -19,7 +19,7 @@ const LISTED_MAX = 10_000
 /** An incarnation is forgotten once there are this many newer ones, because no agent still repeats updates about it. */
 const INCARNATIONS_MAX = 64
 
-/** These outages end all of a member's views of its peers. */
+/** After these outages, a member has lost its view of its peers, including any suspicions. */
 const ENDS_VIEWS: ReadonlySet<Outage['kind']> = new Set(['crash', 'leave'])
 
 type Change = ViewChange & { readonly incarnation: number }
@@ -27,9 +27,10 @@ type Change = ViewChange & { readonly incarnation: number }
 type TrackedAccusation = {
   readonly member: string
   readonly incarnation: number
+  /** The reporter: the agent that raised the suspicion. */
   readonly by: string
   readonly startedAtS: number
-  /** Agents that suspect the member at the moment, because of this accusation. */
+  /** The agents that currently suspect the member as a result of this reporter's suspicion. */
   readonly holders: Set<string>
   confirmedAtS: number | undefined
   refutedAtS: number | undefined
@@ -44,7 +45,7 @@ export class Accusations {
   #suspicions = 0
   #deaths = 0
   readonly #listed: TrackedAccusation[] = []
-  /** By member, then by incarnation, then by accuser. */
+  /** By member, then by incarnation, then by reporter. */
   readonly #accusationsByMember = new Map<string, Map<number, Map<string, TrackedAccusation>>>()
   /** The accusation behind each current suspicion, by agent and then by suspected member. */
   readonly #activeByAgent = new Map<string, Map<string, TrackedAccusation>>()
@@ -152,7 +153,7 @@ export class Accusations {
     return created
   }
 
-  /** `outages` are those of the member. */
+  /** Whether the change is a false positive. `outages` are the outages of the suspected member. */
   #isFalse(change: Change, outages: readonly Outage[]): boolean {
     const { agent, by, member, atS, incarnation } = change
     return !outages.some((outage) => {
@@ -179,7 +180,7 @@ function mapIn<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
 
 function concluded(entry: TrackedAccusation, outages: readonly Outage[]): Accusation {
   const { member, by, startedAtS } = entry
-  // The suspicion of an agent that goes down ends with it.
+  // An agent that crashed or left no longer suspects anyone.
   const isStillSuspected = [...entry.holders].some(
     (agent) =>
       !outages.some((o) => o.member === agent && ENDS_VIEWS.has(o.kind) && o.fromS >= startedAtS),

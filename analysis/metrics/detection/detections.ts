@@ -3,7 +3,8 @@
  * were running at the time of the crash, except those that went down before declaring the member dead. Durations count
  * from the crash. Changes reported after the member's restart are attributed to its return and not to the crash.
  *
- * Changes may arrive in several batches. If no open crash needs them, only each agent's newest change is kept.
+ * Changes may arrive in several batches. Unless a crash of the member is still being evaluated, only each agent's
+ * newest change about that member is kept.
  */
 import type { Detection, Interruption, MemberStatus, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
@@ -12,13 +13,16 @@ import { isUp, type Outage } from './outages.ts'
 /** The outages that are not announced, so that peers have to detect them. */
 const TO_DETECT: ReadonlySet<Outage['kind']> = new Set(['crash', 'pause', 'cut'])
 
-/** After this many changes about a member, its crash is concluded without waiting for all peers to see it return. */
+/**
+ * After this many changes about a member, the result for its crash is finalized without waiting for all peers to see it
+ * rejoin.
+ */
 const CHANGES_MAX = 10_000
 
 export class Detections {
   /** The changes about each member, in time order. */
   readonly #changesByMember = new Map<string, ViewChange[]>()
-  /** By the member and the moment of the crash. */
+  /** Finalized results, keyed by member and crash time. */
   readonly #concluded = new Map<string, Detection>()
 
   /** Processes further changes in time order, given all outages up to then. `agents` lists the whole cluster. */
@@ -150,7 +154,8 @@ type DetectionTimes = {
 }
 
 /**
- * When a survivor first suspected the member and first declared it dead. A time is zero if it already did at the crash.
+ * The time from the crash until a survivor first suspected the member, and until it first declared the member dead. A
+ * time is zero if the survivor already saw the member in that state at the crash.
  */
 function detectionTimesOf(crash: Outage, agentChanges: readonly ViewChange[]): DetectionTimes {
   const before = statusAt(agentChanges, crash.fromS)

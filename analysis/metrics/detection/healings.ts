@@ -3,12 +3,13 @@ import type { Fault } from '../../records/fault.ts'
 import { estimateMeanDuration, type MeanEstimate } from '../../statistics/student-t.ts'
 
 export type Healings = {
+  /** The mean time to reconverge. Undefined if the cluster never reconverged. */
   readonly agreedAfterS: MeanEstimate | undefined
   /** The number of faults after which the cluster never reconverged. */
   readonly never: number
 }
 
-/** Undefined where no fault ended. */
+/** Returns undefined if no fault ended. */
 export function healingsOf(faults: readonly Fault[]): Healings | undefined {
   const endedFaults = faults.filter(({ kind, endedAtS }) => kind !== 'join' && endedAtS !== null)
   if (endedFaults.length === 0) return undefined

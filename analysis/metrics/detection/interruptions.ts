@@ -14,7 +14,9 @@ export type InterruptionSummary = {
   readonly dead: number
   /** False if the implementation may not report deaths at all. */
   readonly isDeadKnown: boolean
+  /** The duration of the shortest ended interruption in which the member was declared dead. */
   readonly shortestDeadS: number | undefined
+  /** The mean time from the start of an interruption until a peer first declared the member dead. */
   readonly firstDeadS: MeanEstimate | undefined
 }
 

@@ -48,7 +48,10 @@ export function isolationsOf(faults: readonly Fault[], members: readonly string[
   return isolations
 }
 
-/** A member that some packets still reach is not isolated. */
+/**
+ * Returns the fault as cuts that block all packets. Partial faults give none, because a member that still receives some
+ * packets is not isolated.
+ */
 function completeCuts(fault: Fault): Fault[] {
   if (fault.kind === 'interface-down') return [fault, { ...fault, from: fault.to, to: null }]
   return (fault.kind === 'cut' || fault.kind === 'hold') && affectsAllPackets(fault) ? [fault] : []
@@ -94,7 +97,7 @@ function groupsOf(cuts: readonly Fault[], members: readonly string[]): Group[] {
   return [...Map.groupBy(members, cutSignatureOf).values()]
 }
 
-/** Whether members of `one` get answers from those of `other`. */
+/** Whether members of `one` get acks from members of `other`, directly or through a relay. */
 function reaches(
   one: Group,
   other: Group,

@@ -7,6 +7,7 @@ export function isListed(status: MemberStatus | 'unknown'): boolean {
   return status === 'alive' || status === 'suspect'
 }
 
+/** The member's most recent process lifetime that started at or before `atS`. */
 export function lifeAt({ lives }: Timeline, member: string, atS: number): Life | undefined {
   return lives.findLast((life) => life.member === member && life.startedAtS <= atS)
 }
@@ -34,7 +35,7 @@ export function transitionsOf(timeline: Timeline, toS: number): Transition[] {
   return [...new Views(timeline, Number.NEGATIVE_INFINITY).advance(toS)]
 }
 
-/** All members' views at one time, which only moves forward. */
+/** All members' views of their peers at a point in time, which can only be moved forward. */
 export class Views {
   readonly #timeline: Timeline
   /** The latest report for each identity, by the observer's life and the peer's address. */
@@ -47,7 +48,7 @@ export class Views {
     Array.from(this.advance(atS))
   }
 
-  /** Applies the reports up to `toS`, pausing after each. */
+  /** Applies the reports up to `toS`, yielding a transition after each. */
   *advance(toS: number): Generator<Transition> {
     for (const report of this.#timeline.reports.slice(this.#next)) {
       if (report.atS > toS) break
@@ -61,7 +62,7 @@ export class Views {
     this.#atS = toS
   }
 
-  /** An address is alive while any identity at it is. */
+  /** An address counts as alive if any member identity at that address is alive. */
   status(pair: Pair): Status {
     const statuses = this.#entries(pair).map(({ status }) => status)
     if (statuses.includes('alive')) return 'alive'

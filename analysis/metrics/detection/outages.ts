@@ -13,7 +13,7 @@ export type Outage = {
   readonly fromS: number
   /** Infinite when it lasted to the end. */
   readonly toS: number
-  /** Members that could not reach it; all members if omitted. */
+  /** The peers that could not reach the member; all peers if omitted. */
   readonly unseenBy?: ReadonlySet<string>
 }
 
@@ -23,7 +23,8 @@ const OUTAGES: Readonly<Partial<Record<FaultKind, OutageKind>>> = {
   died: 'crash',
   pause: 'pause',
   leave: 'leave',
-  // A misconfigured member has left, and is absent under its own identity until it is repaired.
+  // A misconfigured member counts as having left: it is absent under its real identity until its configuration is
+  // fixed.
   'wrong-key': 'leave',
   'wrong-name': 'leave',
   'wrong-address': 'leave',
@@ -63,7 +64,9 @@ export function isUp(outages: readonly Outage[], member: string, atS: number): b
   )
 }
 
-/** Whether the outage kept `agent` from getting an answer: the member was down, cut off, or apart from this agent. */
+/**
+ * Whether the outage kept `agent` from getting an ack: the member was down, cut off, or partitioned from this agent.
+ */
 export function excuses({ kind, unseenBy }: Outage, agent: string): boolean {
   return kind !== 'apart' || unseenBy?.has(agent) === true
 }

@@ -18,15 +18,18 @@ export type PassiveMember = {
 
 type Run = Pick<RunRecord, 'perAgent' | 'faults' | 'durationS' | 'measuredUnder'>
 
-/** The number of missing probes that cannot be an accident of timing. */
+/** The minimum number of expected probes for a member to be flagged. Fewer could be missing because of timing alone. */
 const EXPECTED_MIN = {
   undisturbed: 3,
-  /** If only answered requests are known, they need not follow a timer. */
+  /** Applies if only acked requests are known, which are not necessarily sent on a timer. */
   answeredOnly: 5,
   /** Failed probes stretch a member's probe interval, up to ninefold with memberlist's and our defaults. */
   disturbed: 10,
 }
-/** Inference can mistake a relay's pings for probes of its own, so it is allowed a larger share. */
+/**
+ * A member is passive if it sent at most this share of the expected probes. The limit is higher for inferred probes,
+ * because inference can mistake pings that a member relays for its own probes.
+ */
 const SHARE_MAX = { observed: 0.1, inferred: 0.2 }
 /** When one of these affects the whole cluster, no member has a peer to probe. */
 const BLACKOUTS: readonly FaultKind[] = ['cut', 'hold', 'interface-down']
@@ -61,8 +64,8 @@ function expectedMin({ probes }: AgentRecord, faults: readonly Fault[]): number 
 }
 
 /**
- * The measured time outside the faults that were aimed at this member. Each counts until the cluster had converged
- * again, because a member that is running but knows no peer has nothing to probe.
+ * The measured time during which no fault targeted this member. A fault counts as lasting until the cluster
+ * reconverged, because a member that is running but knows no peer has nothing to probe.
  */
 function unaffectedS(member: string, faults: readonly Fault[], durationS: number): number {
   const periods = faults

@@ -6,7 +6,7 @@ export type ReportedStates = {
   /** Members report their view of each other. */
   readonly membership: boolean
   readonly suspicions: boolean
-  /** Members are known to report trouble in some form, as `suspect` or as `dead`. */
+  /** Members are known to report failed peers, as either `suspect` or `dead`. */
   readonly failures: boolean
 }
 
@@ -22,7 +22,8 @@ export function reportedStates(record: RunRecord): ReportedStates {
     (record.implementation.name === 'swimbench' ||
       record.witnessed !== null ||
       record.world === 'simulated')
-  // A false death also counts as a false suspicion, so only the surplus is evidence.
+  // A false death also counts as a false suspicion, so only suspicions in excess of deaths show that the `suspect`
+  // state is reported.
   const hasSuspect =
     outages.some(({ firstSuspectS }) => firstSuspectS !== null) || (suspicions ?? 0) > (deaths ?? 0)
   const hasDead = outages.some(({ firstDeadS }) => firstDeadS !== null) || (deaths ?? 0) > 0
@@ -34,9 +35,10 @@ export function reportedStates(record: RunRecord): ReportedStates {
 }
 
 /**
- * Whether another implementation's count of zero suspicions can be believed. That is so if it has reported one outside
- * the measurement. A pattern that has never matched may be wrong, or need another log level, so it needs independent
- * evidence: only a failed probe raises a suspicion, and every probe was seen to succeed.
+ * Whether a count of zero suspicions from another implementation can be trusted. It can if the implementation reported
+ * a suspicion outside the measurement. Otherwise the log pattern for suspicions has never matched, and may be wrong or
+ * need another log level. Independent evidence is then required: every probe must have been seen to succeed, since only
+ * a failed probe raises a suspicion.
  */
 function isZeroCredible(record: RunRecord): boolean {
   const { implementation, probes, faults, rtt, measuredUnder, warnings } = record

@@ -13,12 +13,12 @@ export function variantTitle({ design }: Field, variant: Variant): string {
 }
 
 export function versionOf({ machine }: Field, { version, isOurs }: Entry): string {
-  // A Go pseudo-version ends in its commit.
+  // A Go pseudo-version ends in a commit hash, which is the only part shown.
   const short = version?.replace(/^v[\d.]+-\d{14}-(\w{7})\w*$/, '$1')
   return short ?? (isOurs ? machine.swimbench : '(unknown version)')
 }
 
-/** The fault and the estimator behind a metric. */
+/** Describes the injected fault and the estimator that a metric uses. */
 export function conditionsOf(design: Design, { key }: Metric): string {
   const { partitionS, healSpreadS = partitionS, slowMembers, phaseS, cpuWindowS } = design
   const percent = (share = 0): string => `${Number((100 * share).toPrecision(3))} %`
@@ -138,7 +138,7 @@ export function causesOf(field: Field, variant: Variant, metric: Metric): string
 /** The size at which memberlist's retransmit limit doubles. */
 const STEP_NODES = 10
 
-/** What these particular results cannot show. The manual has the limits of the method. */
+/** The limitations of these particular results. The general limitations of the method are in the manual. */
 export function limitsOf(field: Field): string[] {
   const sizes = groupsOf(field, ['defaults']).map(({ nodes }) => nodes)
   const isOneSided = new Set(sizes.map((nodes) => nodes < STEP_NODES)).size === 1

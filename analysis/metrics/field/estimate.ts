@@ -1,4 +1,4 @@
-/** The estimators of a field comparison. The run is the unit, and a wait that timed out is infinitely long. */
+/** The estimators of a field comparison. Each run is one observation, and a wait that timed out counts as infinite. */
 import { sum } from 'simple-statistics'
 import { estimateRate } from '../../statistics/event-rate.ts'
 import { estimateMeanDuration } from '../../statistics/student-t.ts'
@@ -11,7 +11,7 @@ export type Estimate = {
   readonly interval: Interval | undefined
   /** The value of each run. */
   readonly runs: readonly number[]
-  /** How many waits timed out, of how many. */
+  /** The number of waits that timed out (`count`), and the total number of waits (`of`). */
   readonly missed?: { readonly count: number; readonly of: number }
 }
 
@@ -118,7 +118,7 @@ function median(values: readonly number[]): number {
   return ((sorted[(sorted.length - 1) >> 1] ?? 0) + (sorted[sorted.length >> 1] ?? 0)) / 2
 }
 
-/** Subtraction would give NaN for two timeouts. */
+/** An ascending comparator. Plain subtraction would give NaN for two timeouts (Infinity − Infinity). */
 export function ascending(a: number, b: number): number {
   return a === b ? 0 : a - b
 }

@@ -111,7 +111,10 @@ function keyOf({ agent, member }: Pair): string {
   return `${agent} ${member}`
 }
 
-/** The changes to one pair's listing, derived from its transitions, from the observer's last start until the window ends. */
+/**
+ * The times at which the observer added the peer to its member list or removed it, from the observer's last start until
+ * the end of the window.
+ */
 function changesOf(
   timeline: Timeline,
   transitions: readonly Transition[],

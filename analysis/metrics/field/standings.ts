@@ -18,7 +18,7 @@ import {
 export type Metric = Required<Definition>['field'] & Pick<Definition, 'title' | 'estimator'>
 
 export const FIELD_METRICS: readonly Metric[] = CATALOGUE.flatMap(({ id, estimator, field }) =>
-  // The displayed unit replaces one in the title.
+  // Remove the unit from the title, because field reports show their own unit.
   field ? { ...field, estimator, title: labelOf(id).replace(/ \(.*\)$/, '') } : [],
 )
 export const DETECTION = FIELD_METRICS.find(({ key }) => key === 'detectionS') as Metric
@@ -41,7 +41,7 @@ export function countedRuns({ runs, wholeRounds }: Field): FieldRun[] {
   return runs.filter(({ kind, round }) => !wholeRounds || kind === 'cost' || round <= wholeRounds)
 }
 
-/** Without tuned runs, the tuned results would only repeat the others. */
+/** The variants to report. Without tuned runs, the tuned results would only repeat the default results. */
 export function variantsOf(field: Field): Variant[] {
   const isTuned = countedRuns(field).some(({ variant }) => variant === 'tuned')
   return isTuned ? [...VARIANTS] : ['defaults']
@@ -71,7 +71,7 @@ export function runsOf(field: Field, group: Group): FieldRun[] {
   )
 }
 
-/** Whether the entry's defaults stand in for its tuned settings. */
+/** Whether the entry's runs with default settings are also used as its tuned results. */
 export function keepsDefaults({ tuned }: Entry): boolean {
   return tuned === 'on-target' || tuned === 'preset'
 }
@@ -118,7 +118,10 @@ export type Loss = {
   readonly ahead: readonly { name: string; estimate: Estimate; isClear: boolean }[]
 }
 
-/** Every case in which another implementation is ahead of `ours`. A pair of untuned entries counts once. */
+/**
+ * Every case in which another implementation is ahead of `ours`. If both keep their defaults in the tuned variant, the
+ * case is not listed again for that variant.
+ */
 export function lossesOf(field: Field, ours: Entry): Loss[] {
   return groupsOf(field).flatMap((group) =>
     metricsOf(field, group).flatMap((metric) => {
@@ -162,7 +165,7 @@ export function targetRange(targetS: number): Interval {
   return [0.85 * targetS, 1.15 * targetS]
 }
 
-/** A wait that timed out reads as a lower bound, and a small value must not read as zero. */
+/** Formats a value. A timeout is shown as a lower bound, and a small non-zero value is never rounded to zero. */
 export function valueText(value: number, timeoutS: number): string {
   if (value === Number.POSITIVE_INFINITY) return `> ${timeoutS}`
   if (value === 0) return '0'

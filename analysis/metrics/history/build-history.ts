@@ -16,7 +16,7 @@ export type HistoryRequest = {
   readonly runs: readonly HistoryRun[]
   /** If undefined, the usual metrics for this kind of run are shown. */
   readonly metrics: readonly Quantity[] | undefined
-  /** Oldest first; undefined where no repository was found. */
+  /** The first-parent history, oldest first; undefined if no repository was found. */
   readonly commits: readonly LineCommit[] | undefined
   readonly since: Since | undefined
   /** The id of a run. Only runs comparable with it are shown. By default, the group with the most commits is shown. */

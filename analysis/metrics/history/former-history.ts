@@ -32,7 +32,7 @@ export function formerCircumstances(circumstances: Circumstances): Map<string, s
   )
 }
 
-/** A key that both releases have keeps its current value. */
+/** Adds the deprecated fields. If a deprecated key is also a current key, the current value is kept. */
 export function withFormerHistory(history: History, add: AddFields = withFields) {
   const { circumstances, samples, others } = history
   const former = [...formerCircumstances(circumstances)].filter(

@@ -86,7 +86,7 @@ function dirty({ points }: HistoryInput): Warning[] {
   ]
 }
 
-/** Reports outliers. The advice is about the newest, because it may be the first commit of a new level. */
+/** Reports outliers. The advice is about the newest outlier, because it may be the start of a lasting change. */
 function strays({ order, points, series }: HistoryInput): Warning[] {
   const indices = [...new Set(series.flatMap((one) => one.strays))].sort((a, b) => a - b)
   const newest = indices.at(-1)

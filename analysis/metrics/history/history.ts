@@ -71,8 +71,8 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
   /** Number of points searched for change points: clean commits that have the metric. */
   readonly considered: number
   /**
-   * Indexes of outliers (one or two in a row). Change point detection ignores them, since a level needs three
-   * points.
+   * Indexes of outliers (one or two in a row). Change point detection ignores them, because a lasting change needs at
+   * least three points.
    */
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
@@ -82,7 +82,7 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
 export type OtherGroup = {
   readonly runs: number
   readonly commits: number
-  /** The newest of them. */
+  /** The id of the newest run in the group. */
   readonly run: string
   readonly differences: readonly Difference[]
 }

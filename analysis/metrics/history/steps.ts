@@ -106,7 +106,10 @@ function commitsBetween(
   return start === null || end === null ? null : end - start
 }
 
-/** `Node 24.1.0 → 24.2.0`, between the last run before and the first after. */
+/**
+ * Lists the versions that differ between the last run before a change point and the first run after it, such as `Node
+ * 24.1.0 → 24.2.0`.
+ */
 function versionsMoved(from: PointWithRuns | undefined, to: PointWithRuns | undefined): string[] {
   const [older, newer] = [from?.runs.at(-1)?.versions ?? {}, to?.runs[0]?.versions ?? {}]
   return Object.entries(newer)

@@ -1,6 +1,6 @@
 /** Clamps the outliers of a series to the range of its other values, so that they do not stretch a chart. */
 
-/** `strays` are indexes of `values`. */
+/** `strays` holds the indexes of the outliers in `values`. */
 export function clampOutliers(
   values: readonly (number | null)[],
   strays: readonly number[],

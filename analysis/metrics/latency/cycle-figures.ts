@@ -32,7 +32,7 @@ export class CycleFigures {
   #overflowSamples: AgentSamples | undefined
   readonly #slowest = new SlowestCycles()
 
-  /** Adds a cycle with weight `times`. Returns its number for `takeSplit`. */
+  /** Adds a cycle with weight `times`. Returns the cycle's number, to be passed to `takeSplit`. */
   take(cycle: ProbeCycle, times = 1): number {
     const { agent, intendedAtS, sentAtS, answerS, outcome } = cycle
     const { rtt, relayed, lag } = this.#samplesOf(agent)
@@ -66,7 +66,7 @@ export class CycleFigures {
     return this.#summary((of) => of.lag)
   }
 
-  /** Null where no cycle could be split. */
+  /** Null if no cycle's RTT could be split into segments. */
   get segments(): Segments | null {
     const all = this.#allSamples
     const countOf = (samples: (of: AgentSamples) => Samples | undefined) =>

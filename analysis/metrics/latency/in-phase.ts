@@ -1,6 +1,7 @@
 /**
- * Heartbeats from timers that fire at almost the same moment look like requests and replies. These tests tell them apart:
- * unlike a true reply, a heartbeat would have been sent even without the preceding message.
+ * If members' heartbeat timers fire at almost the same moment (in phase), the heartbeats look like requests and
+ * replies. These tests distinguish the two cases: unlike a true reply, a heartbeat would have been sent even without
+ * the preceding message.
  */
 import { median } from 'simple-statistics'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -8,15 +9,18 @@ import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
 type Context = {
   /** The usual time between a member's requests. */
   readonly periodNs: number
-  /** There is one request per period. */
+  /** Whether each member sends one request per period. */
   readonly isOnTimer: boolean
-  /** Set if the traffic is that of one process. */
+  /** The traced process, if the traffic covers only one process's sends and receives. */
   readonly observer: string | undefined
 }
 
 const EVIDENCE_MIN = 8
 
-/** `answered`: the requests that have an apparent reply. */
+/**
+ * Whether the apparent replies may be heartbeats from timers in phase. `answered` holds the requests that have an
+ * apparent reply.
+ */
 export function areTimersInPhase(
   traffic: Traffic,
   answered: readonly Message[],
@@ -24,8 +28,9 @@ export function areTimersInPhase(
 ): boolean {
   const oneSided = oneSidedRequests(answered, context)
   if (isSmallShare(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
-  // Either some members answer probes and send none, or their timers fire last. In the second case, leaving them out
-  // only exposes the members whose timers fire second to last. In the first, the others still probe each other.
+  // Some members reply but are never replied to. Either they answer probes without sending any, or their heartbeat
+  // timers fire last. To find out which, exclude them and test again. With real probes, the remaining members still
+  // probe each other. With heartbeats, the members whose timers fire second to last now show the same pattern.
   const mutual = [...Map.groupBy(answered, ({ to }) => to).values()]
     .filter(
       (requests) => requests.filter((one) => oneSided.has(one)).length < 0.5 * requests.length,
@@ -56,7 +61,10 @@ function lookLikeHeartbeats(
   )
 }
 
-/** A heartbeat has the same size whether it comes first or second. Sizes that only replies have prove their role. */
+/**
+ * Whether most replies have sizes that requests rarely have. That shows they are true replies, because a heartbeat has
+ * the same size whether it is sent first or second.
+ */
 function haveDistinctReplySizes(answered: readonly Message[]): boolean {
   const requests = Map.groupBy(answered, ({ bytes }) => bytes)
   const bySize = Map.groupBy(answered, ({ reply }) => reply?.bytes ?? 0)
@@ -67,8 +75,8 @@ function haveDistinctReplySizes(answered: readonly Message[]): boolean {
 }
 
 /**
- * The requests to members that had no request of their own answered at about that time. While timers are in phase and
- * keep their order, the last member seems to answer others and is never answered.
+ * The requests whose recipient had no request of its own answered at about that time. If timers are in phase and fire
+ * in a fixed order, the member that fires last appears to answer the others but never to get an answer.
  */
 function oneSidedRequests(
   answered: readonly Message[],
@@ -78,7 +86,7 @@ function oneSidedRequests(
   const delivered = answered.filter(({ reply }) => reply?.arrivesNs !== null)
   const oneSided = [...Map.groupBy(delivered, ({ to }) => to)].flatMap(([replier, requests]) => {
     const replierRequests = requestsBySender.get(replier) ?? []
-    // Only a part of another member's requests reaches an observer.
+    // The trace of one process contains only some of another member's requests.
     if (replier !== (observer ?? replier))
       return replierRequests.length === 0 && requests.length >= EVIDENCE_MIN ? requests : []
     return requests.filter(
@@ -90,8 +98,9 @@ function oneSidedRequests(
 }
 
 /**
- * True replies come on top of what a member sends anyway. With timers in phase and in a changing order, each apparent
- * reply takes the place of one of its other messages. This compares the moment of each reply with one period later.
+ * Whether a member sends fewer other messages when it appears to reply. True replies are sent in addition to its
+ * regular messages. If timers are in phase and fire in a varying order, each apparent reply is instead one of those
+ * regular messages. The test compares the message counts around each reply with those one period later.
  */
 function repliesReplaceOwnMessages(
   traffic: Traffic,
@@ -115,7 +124,10 @@ function repliesReplaceOwnMessages(
   return variance >= EVIDENCE_MIN / 2 && covariance < -0.35 * variance
 }
 
-/** A link with heartbeats carries one message per tick. One with probes carries two series: requests and replies. */
+/**
+ * Whether most replies are evenly spaced among the messages on their link, which suggests heartbeats. A link with
+ * heartbeats carries one message per tick, whereas a link with probes carries two series: requests and replies.
+ */
 function areRepliesEvenlySpaced(
   traffic: Traffic,
   answered: readonly Message[],
@@ -127,7 +139,8 @@ function areRepliesEvenlySpaced(
     const gapsNs = link.slice(1).map(({ sentNs }, at) => sentNs - (link[at]?.sentNs ?? 0))
     const usualNs = gapsNs.length === 0 ? 0 : median(gapsNs)
     const isUsual = (gapNs = 0): boolean => Math.abs(gapNs - usualNs) < 0.1 * usualNs
-    // Two true patterns are even too: members that probe each other in turn, and a ring of fixed targets.
+    // Two real probe patterns are also evenly spaced, and are exempt: members that probe each other alternately, and a
+    // ring in which each member has a fixed target.
     const isInTurn =
       link.filter(({ isReply }, at) => isReply === link[at + 1]?.isReply).length < 0.1 * link.length
     const isRing = isOnTimer && link.every(({ isReply }) => isReply)

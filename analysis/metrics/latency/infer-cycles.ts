@@ -1,6 +1,7 @@
 /**
- * Infers probe cycles from messages of an unknown format, or says why it cannot. It takes a whole cluster's traffic,
- * or one process's sends and receives. docs/benchmarking.md describes the method and its limits.
+ * Infers probe cycles from messages of an unknown format, or returns the reason why that is not possible. The input is
+ * a whole cluster's traffic, or one process's sends and receives. docs/benchmarking.md describes the method and its
+ * limits.
  */
 import { areTimersInPhase } from './in-phase.ts'
 import {
@@ -34,11 +35,15 @@ export type InferredCycle = {
 
 export type Inference =
   | {
-      /** In the order of sending. The last of each prober may still be open. */
+      /** In send order. Each prober's last cycle may still be waiting for its reply. */
       readonly cycles: readonly InferredCycle[]
-      /** Null unless members send one request per period, as in SWIM. Only then are unanswered ones listed. */
+      /**
+       * The probe period. Null unless members send one request per period, as in SWIM. Unanswered requests are listed
+       * in `cycles` only if the period is known.
+       */
       readonly periodNs: number | null
     }
+  /** `withheld` is the reason why no cycles could be inferred. */
   | { readonly withheld: string }
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
@@ -48,14 +53,14 @@ const IN_PHASE = "replies cannot be told apart from messages on the members' own
 const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
 
 const PAIRS_MIN = 8
-/** A message looks like a request if its score is at least this share of the clearest requests' score. */
+/** A message counts as a request if its `requestScore` is at least this share of the p95 score of answered messages. */
 const REQUEST_LIKENESS = 0.6
-/** How long after a failed ping its ping-reqs may come. */
+/** The maximum time between a failed ping and its ping-reqs. */
 const FALLBACK_NS = 6e9
 /** The weight of a message that was paired as a reply, but could be a probe that was sent at the same moment. */
 const MISTAKEN_WEIGHT = 0.3
 
-/** `observer`: the process whose sends and receives these are, if the traffic between the others is missing. */
+/** Set `observer` to the traced process if `transfers` has only that process's sends and receives. */
 export function inferCycles(transfers: readonly Transfer[], observer?: string): Inference {
   if (transfers.length < 2 * PAIRS_MIN) return { withheld: TOO_FEW_MESSAGES }
   const traffic = new Traffic(transfers)
@@ -86,7 +91,8 @@ export function inferCycles(transfers: readonly Transfer[], observer?: string): 
   const isFromObserver = ({ from }: Message): boolean => from === (observer ?? from)
   const onTicks = ticks.filter((one) => one.reply && isDirect(one) && isFromObserver(one))
   const periodicShare = onTicks.length / answered.filter(isFromObserver).length
-  // Without a timer to go by, there must be little one-way traffic that could be mistaken for requests.
+  // If requests do not follow a timer, inference is reliable only when there is little one-way traffic that could be
+  // mistaken for requests.
   const receipts = receiptsOf(traffic, windowNs)
   const arrived = traffic.messages.filter(({ arrivesNs }) => arrivesNs !== null)
   const oneWayShare =
@@ -128,21 +134,27 @@ function sendTimes(requests: readonly Message[], windowNs: number, observer?: st
     )
 }
 
-/** The third messages of three-way exchanges. */
+/** The final messages of three-way handshakes (request, reply, acknowledgement). */
 function receiptsOf(traffic: Traffic, windowNs: number): Set<Message> {
   const replies = traffic.messages.filter(({ isReply }) => isReply)
   const next = replies.flatMap((reply) => traffic.responses(reply, 4 * windowNs).slice(0, 1))
   return new Set(next.filter(({ reply }) => reply === undefined))
 }
 
-/** A reply that missed the window is mistaken for a request and paired with the third message. Its size identifies it. */
+/**
+ * Removes false requests. In a three-way handshake, a reply that missed the reply window is mistaken for a request and
+ * paired with the third message. It can be recognized because its size is typical of replies.
+ */
 function withoutSlowReplies(requests: readonly Message[]): Message[] {
   const scores = requests.map(({ replyScore }) => replyScore).sort((a, b) => a - b)
   const usualScore = scores[scores.length >> 1] ?? 0
   return requests.filter(({ replyScore }) => replyScore < Math.max(0.6, usualScore + 0.4))
 }
 
-/** An unanswered message weighs so little that it is taken for a probe only when one was due. */
+/**
+ * A message's weight as a probe candidate. An unanswered message gets a low weight, so that it is selected as a probe
+ * only if the timer was due at that time.
+ */
 function weightOf({ reply, arrivesNs }: Message, likeness: number): number {
   if (reply !== undefined) return 0.15 + 0.85 * likeness
   if (likeness < 0.05) return 0
@@ -169,8 +181,9 @@ function unpairedResponse(
 }
 
 /**
- * When two members ping each other at once, ping, ping, ack, ack looks like two exchanges that the first one began.
- * The timer shows that the second ping was due, so this pairs it with the first ack.
+ * Corrects the pairing of crossed pings. When two members ping each other at the same time, the sequence ping, ping,
+ * ack, ack looks like two request-reply pairs that the first member started. The timer shows that the second ping was a
+ * scheduled probe, so it is paired with the first ack instead.
  */
 function withCrossingsUndone(
   traffic: Traffic,
@@ -193,7 +206,10 @@ function withCrossingsUndone(
   return [...requests].sort((a, b) => a.sentNs - b.sentNs)
 }
 
-/** Indirect probes, by the failed ping: its sender writes to a third member, which at once writes to the target. */
+/**
+ * Finds indirect probes, keyed by the failed ping. The pattern is that the prober sends a message to a third member,
+ * which immediately sends a message to the target.
+ */
 function findRelays(
   traffic: Traffic,
   isRequest: (one: Message) => boolean,
@@ -250,7 +266,10 @@ function relayOf(
   return { request, ping, ack, forwarded: ack && following(ack, request.from)[0] }
 }
 
-/** The slow replies are the tail of the distribution: a spare message of a reply's size answers an open request. */
+/**
+ * Pairs unanswered requests with later unpaired messages whose size is typical of replies. Without these slow replies,
+ * the tail of the RTT distribution would be missing.
+ */
 function pairLateReplies(traffic: Traffic, requests: readonly Message[], withinNs: number): void {
   const knownRequests = new Set(requests)
   const scores = requests.flatMap(({ reply }) => reply?.replyScore ?? []).sort((a, b) => a - b)

@@ -16,14 +16,15 @@ export type Transfer = {
 
 export type Message = Transfer & {
   readonly transfer: Transfer
-  /** The share of similar messages that are promptly answered, and that promptly follow one from their recipient. */
+  /** The share of similar messages that are promptly answered. */
   requestScore: number
+  /** The share of messages of this size that promptly follow a message in the opposite direction. */
   replyScore: number
   reply: Message | undefined
   isReply: boolean
 }
 
-/** Bounds the work per message in a flood. */
+/** The maximum number of candidate replies per message, which bounds the work under heavy traffic. */
 const CANDIDATES_MAX = 8
 const WINDOWS_NS = Array.from({ length: 11 }, (_, power) => 500_000 * 2 ** power)
 /** A window is useless if more than this share of messages would find a partner in it by chance. */
@@ -32,7 +33,10 @@ const CHANCE_SHARE_MAX = 0.25
 const BURST_GAP_NS = 1e6
 /** Differences between response times that are much smaller than this are noise. */
 const RESOLUTION_NS = 50_000
-/** The cost of the less likely of two messages that a reply follows. Any evidence from their scores outweighs it. */
+/**
+ * A tie-breaking penalty for when a reply could answer either of two messages. It is small, so that any real difference
+ * between their scores outweighs it.
+ */
 const TIE_COST = 0.02
 
 /** The messages between members, indexed by link. */
@@ -81,17 +85,20 @@ export function sentBetween(
 export type ReplyWindow = {
   /** A prompt reply is sent within this time of the request's arrival. */
   readonly windowNs: number
-  /** The median of that time. */
+  /** The median time from a request's arrival until its reply is sent. */
   readonly typicalNs: number
 }
 
-/** Undefined if messages are followed by one in the opposite direction no more often than chance explains. */
+/**
+ * Estimates how soon replies are sent. Undefined if messages are followed by a message in the opposite direction no
+ * more often than would happen by chance.
+ */
 export function replyWindow(traffic: Traffic): ReplyWindow | undefined {
   const { messages } = traffic
   const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
   const delaysNs: number[] = []
-  // How soon each message followed one from its recipient. A message that follows much sooner than it is answered is
-  // itself a reply.
+  // For each message, the time since the preceding message in the opposite direction arrived. If that is much shorter
+  // than the wait for a response, the message is itself a reply and not a request.
   const leadsNs = new Map<Message, number>()
   let chancePerNs = 0
   for (const message of messages) {
@@ -125,17 +132,19 @@ export function pairMessages(traffic: Traffic, { windowNs, typicalNs }: ReplyWin
   const reactions = new Set([...responses.values()].flat())
   score(traffic, (message) => (responses.get(message)?.length ?? 0) > 0, reactions)
   const followers = followersOf(traffic, reactions)
-  // A ping is smaller than the gossip beside it. Failing that, a reply that always waits for both answers the second.
+  // When a reply follows two messages sent together, one is a ping and the other is gossip. If the first is nearly
+  // always smaller, prefer it, because pings are smaller than gossip. Otherwise prefer the second, because the reply
+  // was not sent until both had arrived.
   const smaller = [...followers].filter(([first, second]) => first.bytes < second.bytes)
   const firstCost = smaller.length > 0.9 * followers.size ? -TIE_COST : TIE_COST
   const candidates = [...responses].flatMap(([request, replies]) =>
     replies.map((reply, order) => {
       const follower = followers.get(request)
       const rival = follower && responses.get(follower)?.includes(reply) ? follower : undefined
-      // The delay says nothing about which of two messages that came together was answered.
+      // If two messages arrived together, the delay does not show which was answered, so both get the same delay.
       const delayNs = reply.sentNs - ((rival ?? request).arrivesNs ?? 0)
       const surprise = Math.abs(Math.log((delayNs + RESOLUTION_NS) / (typicalNs + RESOLUTION_NS)))
-      // A message that may itself be a reply is the last choice for a request: think of SYN, SYN-ACK, ACK.
+      // Penalize a request that may itself be a reply, like the SYN-ACK in SYN, SYN-ACK, ACK.
       const replyPenalty = reactions.has(request) ? 2 - Math.log(1.01 - request.replyScore) : 0
       const cost = surprise / 2 + order / 4 + replyPenalty + (rival ? firstCost : 0)
       return { request, reply, fit: Math.log(request.requestScore * reply.replyScore) - cost }
@@ -160,7 +169,10 @@ function followersOf(traffic: Traffic, reactions: ReadonlySet<Message>): Map<Mes
   return followers
 }
 
-/** Messages are similar if they have the same size and the same place in a burst of sends. */
+/**
+ * Sets each message's `requestScore` and `replyScore` from similar messages: those with the same size and, for
+ * `requestScore`, the same position in a burst of sends.
+ */
 function score(
   traffic: Traffic,
   isAnswered: (message: Message) => boolean,

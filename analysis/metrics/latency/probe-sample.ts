@@ -13,7 +13,10 @@ import { ProbeTableBuilder } from '../../records/probe-table-builder.ts'
 import { seededRandom } from '../../statistics/seeded-random.ts'
 import { WHOLE_CYCLES_MAX } from './cycle-figures.ts'
 
-/** The share of rows kept for the slowest cycles. After thinning, the other cycles take as many, and the rest is free. */
+/**
+ * The share of rows kept for the slowest cycles. After thinning, the other cycles use the same share, and the remaining
+ * rows are free for new cycles.
+ */
 const SLOWEST_SHARE = 0.25
 
 export class ProbeSample {
@@ -77,7 +80,7 @@ export function thinned(
 
 /** Returns a predicate for the slowest rows, of which there are at most `rowsMax`. A timeout counts as infinitely slow. */
 function slowestOf({ answerS, length }: ProbeTable, rowsMax: number): (row: number) => boolean {
-  // NaN comes last.
+  // Timeouts are NaN, which sorts last.
   const limitS = answerS.toSorted()[length - rowsMax - 1] ?? 0
   return (row) => !Number.isNaN(limitS) && !((answerS[row] as number) <= limitS)
 }

@@ -1,10 +1,10 @@
-/** Finds the probe timer in the times of a cluster's requests, and the messages that each of its ticks sent. */
+/** Estimates the probe period from the send times of a cluster's requests, and finds the message sent at each tick. */
 import { median, quantile } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 
 export type ProbeTimer = {
   readonly periodNs: number
-  /** How far a gap between two ticks may be from the period, as a share of it. */
+  /** The allowed deviation of the gap between two ticks from the period, as a share of the period. */
   readonly tolerance: number
 }
 
@@ -12,10 +12,16 @@ export type ProbeTimer = {
 type Candidate = { readonly sentNs: number; readonly weight: number }
 
 const [TOLERANCE_MIN, TOLERANCE_MAX] = [0.03, 0.6]
-/** What a gap costs, in weights: skipped ticks, a timer that slipped, and two probes in one period. */
+/**
+ * Penalties for irregular gaps, in the unit of `Candidate.weight`: for skipped ticks, for a tick that is off schedule,
+ * and for two probes in one period.
+ */
 const [SKIPPED, SLIPPED, EARLY] = [0.1, 0.35, 1]
 
-/** `series`: when each member sent its answered requests, in order. Some are missing, and some are not probes. */
+/**
+ * `series` has the send times of each member's answered requests, in order. Some probes may be missing from it, and
+ * some entries may not be probes.
+ */
 export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer | undefined {
   const gapsAt = (lag: number): number[] =>
     series.flatMap((times) => times.slice(lag).map((atNs, index) => atNs - (times[index] ?? 0)))
@@ -31,7 +37,10 @@ export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer |
   return { periodNs, tolerance }
 }
 
-/** The period of an exact timer: the shortest gap that recurs about as often as any, and `countMin` times or more. */
+/**
+ * The period of a timer without jitter: the shortest gap that occurs nearly as often as the most frequent gap.
+ * Undefined if no gap occurs at least `countMin` times.
+ */
 function commonGap(gapsNs: number[], countMin: number): number | undefined {
   gapsNs.sort((a, b) => a - b)
   const counts = gapsNs.map((gapNs, first) => {
@@ -44,14 +53,17 @@ function commonGap(gapsNs: number[], countMin: number): number | undefined {
   return gapsNs[first + ((counts[first] ?? 0) >> 1)]
 }
 
-/** The heaviest sequence of one member's candidates that keeps to the timer. They are in the order of sending. */
+/**
+ * Selects the subsequence of one member's candidates with the highest total weight minus gap penalties, by dynamic
+ * programming. `candidates` must be in send order.
+ */
 export function onTimer<Item extends Candidate>(
   candidates: readonly Item[],
   timer: ProbeTimer,
 ): Item[] {
   type Step = { readonly item: Item; readonly total: number; readonly before: Step | undefined }
   const steps: Step[] = []
-  // The best of the steps that are too long ago for the timer to matter.
+  // The highest-scoring step among those too old for their gap to be checked against the period.
   let bestDistantStep: Step | undefined
   let firstRecentIndex = 0
   for (const item of candidates) {

@@ -51,8 +51,7 @@ type Weights = {
 }
 
 /**
- * Binomial probabilities up to a common factor. Each follows from its neighbour, beginning with the largest,
- * so that nothing overflows.
+ * Unnormalized binomial probabilities. Each is computed from its neighbour, starting at the mode, to avoid overflow.
  */
 function weightsAround(mode: number, n: number, q: number): Weights {
   const odds = q / (1 - q)

@@ -25,8 +25,8 @@ export class Ranked {
   }
 
   /**
-   * The smallest sample that has at least the share `q` of all at or below it: nearest rank; Hyndman & Fan
-   * 1996, definition 1; HdrHistogram does the same. There must be at least one sample.
+   * The nearest-rank quantile: the smallest sample such that at least the share `q` of all samples are at or below it.
+   * This is definition 1 of Hyndman & Fan (1996), which HdrHistogram also uses. There must be at least one sample.
    */
   quantile(q: number): number {
     // The epsilon absorbs rounding errors: 0.07 · 100 evaluates to 7.000000000000001, but its rank must be 7.

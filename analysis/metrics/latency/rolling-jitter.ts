@@ -22,7 +22,7 @@ export function rollingJitter(
   const counts = new Float64Array(steps)
   const sums = new Float64Array(steps)
   const squares = new Float64Array(steps)
-  // Squares of large numbers lose digits when they are subtracted, so everything is measured from the first sample.
+  // Subtracting large squares loses precision, so all values are taken relative to the first sample.
   let origin = Number.NaN
   for (let row = 0; row < table.length; row += 1) {
     const rttS = rttOf(table, row)

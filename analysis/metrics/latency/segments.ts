@@ -26,7 +26,7 @@ export const SEGMENT_LABELS: Readonly<Record<SegmentName, string>> = {
   handling: 'prober handling',
 }
 
-/** The member whose thread spends each segment. */
+/** The member (prober or peer) on which each segment's time is spent. */
 export const SEGMENT_SIDES: Readonly<Record<SegmentName, 'prober' | 'peer'>> = {
   send: 'prober',
   peerWakeUp: 'peer',

@@ -1,6 +1,6 @@
 /**
- * Keeps the slowest probe cycles of a run as they stream in. A cycle without a direct ack is always slower than one with,
- * so such cycles are limited to a share of the list.
+ * Keeps the slowest probe cycles of a run as they stream in. Cycles without a direct ack are always the slowest and
+ * would fill the list, so their number is limited.
  */
 import type { ProbeCycle } from '../../records/probe-table.ts'
 import type { SlowCycle } from '../../records/run-record.ts'

@@ -19,7 +19,7 @@ export const PERCENTILE_LABELS: Readonly<Record<PercentileName, string>> = {
   p999: 'p99.9',
 }
 
-/** Seconds; one sequence per agent, in time order. All samples must be finite. */
+/** Takes one sequence of samples per agent, in seconds and in time order. All samples must be finite. */
 export function summarizeLatency(sequences: readonly Float64Array[]): Distribution {
   return summarizeSamples(sequences.map(samplesOf))
 }
@@ -38,7 +38,7 @@ export function summarizeSamples(perAgent: readonly Samples[]): Distribution {
   return {
     count,
     min: minS ?? null,
-    // Rounding may put the mean of equal samples a hair outside them.
+    // Rounding errors can put the mean of equal samples slightly outside their range.
     mean: count === 0 ? null : Math.min(maxS, Math.max(minS, meanS)),
     ...byPercentile((q) => (count < samplesNeeded(q) ? null : ranked.quantile(q))),
     max: maxS ?? null,

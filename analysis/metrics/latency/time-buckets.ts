@@ -26,7 +26,7 @@ export type RttBucket = {
   readonly relayed: number
   readonly timedOut: number
   readonly p50S: number
-  /** Undefined where it would be the maximum. */
+  /** Undefined if there are so few samples that p99 would equal the maximum. */
   readonly p99S: number | undefined
   readonly maxS: number
 }

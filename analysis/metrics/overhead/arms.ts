@@ -11,7 +11,7 @@ export type ArmRun = {
   readonly round: number
   readonly rttP50S: number | null
   readonly rttP99S: number | null
-  /** CPU of an agent's process, mean over the agents. */
+  /** The CPU usage of an agent's process in cores, averaged over the agents. */
   readonly cpuCores: number | null
   readonly probes: number
   readonly timedOut: number

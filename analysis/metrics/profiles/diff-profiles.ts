@@ -116,8 +116,8 @@ type Side = {
 }
 
 /**
- * One file for each compiled function whose name is unique on both sides. Two builds may have different file
- * names, and pprof names source files where perf names executables.
+ * Assigns one file name to each compiled function whose name is unique on both sides, so that the sides can be matched.
+ * Two builds may have different file names, and pprof reports source files where perf reports executables.
  */
 function commonFiles(before: Profile, after: Profile): ReadonlyMap<string, string> {
   const pairs = Map.groupBy([...before.frames, ...after.frames], ({ name }) => name)

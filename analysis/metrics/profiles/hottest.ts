@@ -16,7 +16,7 @@ import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
 export type Hot = {
   readonly self: number
   readonly total: number
-  /** The same as counts of samples. */
+  /** Self time and total time as sample counts. */
   readonly selfSamples: number
   readonly totalSamples: number
 }
@@ -186,7 +186,7 @@ class Tally {
   }
 }
 
-/** Which nodes were not called, directly or indirectly, from another node of the same group. */
+/** For each node, whether none of its ancestors belongs to the same group. */
 function outermostNodes(tree: StackTree, groups: readonly number[]): boolean[] {
   const children: number[][] = groups.map(() => [])
   tree.parents.forEach((parent, node) => {
@@ -200,7 +200,7 @@ function outermostNodes(tree: StackTree, groups: readonly number[]): boolean[] {
     if (change > 0) outermost[node] = depth === 0
     depthByGroup.set(group, depth + change)
   }
-  // Depth first; ~node on the list means that the walk leaves that node.
+  // Depth-first traversal. An entry `~node` on the stack marks the point at which the traversal leaves that node.
   const next = [0]
   for (let node = next.pop(); node !== undefined; node = next.pop()) {
     if (node < 0) {

@@ -14,7 +14,7 @@ import {
 } from './hottest.ts'
 
 const FUNCTIONS_MAX = 40
-/** Sums of the same weights in another order differ by less than this. */
+/** The tolerance for floating-point error when the same weights are summed in a different order. */
 const ROUNDING = 1e-12
 const OWN_FUNCTIONS_MAX = 20
 

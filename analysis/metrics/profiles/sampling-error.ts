@@ -12,7 +12,7 @@ export type Exposure = {
 }
 export type Counts = { readonly before: number; readonly after: number }
 
-/** Fewer samples than these, both sides together, are too few for a normal approximation. */
+/** The minimum number of samples, over both sides together, for the normal approximation to hold. */
 const SAMPLES_MIN = 10
 /** The family-wise error rate: the probability that any difference reported as significant is due to chance. */
 export const ERROR_RATE = 0.05

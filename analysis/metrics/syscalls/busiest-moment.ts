@@ -40,7 +40,7 @@ export class BusiestWindow {
   /** Takes calls roughly in the order in which they ended; their times must be known. */
   add(call: Readonly<MomentCall>): void {
     const endNs = call.startNs + call.durationNs
-    // Time went back by more than a window: the next file of a capture in several files begins.
+    // A jump back in time by more than one window marks the start of the next file in a multi-file capture.
     if (endNs < this.#newestNs - LENGTH_NS) this.#restart()
     this.#newestNs = endNs
     while (this.#from < this.#next && this.#firstEndsBefore(endNs - LENGTH_NS)) this.#dropFirst()
@@ -119,7 +119,7 @@ export class BusiestWindow {
   }
 }
 
-/** Field by field, because this is done for every call and Object.assign takes ten times as long. */
+/** Copies field by field, because this runs for every call and Object.assign takes ten times as long. */
 function copy(call: Readonly<MomentCall>, into: MomentCall): void {
   into.tid = call.tid
   into.name = call.name

@@ -72,7 +72,7 @@ export class ThreadTally {
     })
   }
 
-  /** Takes over the calls of `other`, which turned out to be the same thread. */
+  /** Merges in the calls of `other`, after both tallies were found to belong to the same thread. */
   absorb(other: ThreadTally): void {
     for (const cell of other.cells.values()) {
       this.cells.at(cell.tally.name).calls += cell.calls

@@ -1,7 +1,7 @@
 /**
- * A histogram of durations whose bins are less than 1 % wide, in memory that does not grow with the number of
- * calls. It is our own because a capture has millions of calls: hdr-histogram-js takes five times as long for each.
- * To check: time a million calls of `record` here and of `recordValue` there.
+ * A histogram of durations with bins less than 1 % wide, in constant memory. A capture has millions of calls, and
+ * hdr-histogram-js takes five times as long to record each, so it is not used here. To verify, time a million calls of
+ * this class's `record` and of the library's `recordValue`.
  */
 
 import type { CallTiming, SyscallRow } from '../../records/syscall-report.ts'
@@ -17,7 +17,7 @@ const OCTAVE_BITS = 7
 /** 2^50 ns are thirteen days; longer durations are counted as that long. */
 const BITS_MAX = 50
 const NS_MAX = 2 ** BITS_MAX - 1
-/** Durations too long for 32-bit arithmetic are shortened by this many bits first. */
+/** Durations too long for 32-bit arithmetic are first shifted right by this many bits. */
 const FAR_BITS = 20
 const NEAR_NS = 2 ** 31
 
@@ -92,10 +92,7 @@ export class DurationHistogram {
     }))
   }
 
-  /**
-   * The sample of that rank in seconds: the middle of its bin, but never beyond the shortest and the longest
-   * sample.
-   */
+  /** The sample of that rank in seconds: the midpoint of its bin, clamped to the range of the samples. */
   #atRank(rank: number): number {
     let cumulativeCount = 0
     const bin = this.#counts.findIndex((count) => {

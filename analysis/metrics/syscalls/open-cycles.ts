@@ -9,7 +9,7 @@
  * later.
  */
 const ATTRIBUTED_NS_MAX = 1e9
-/** If more cycles than this are open, the oldest is charged with no more calls. */
+/** If more cycles than this are open, no further calls are charged to the oldest. */
 const OPEN_MAX = 16
 
 /** The cost to a cycle of the calls with one name. `calls` may be a fraction, because calls are shared. */

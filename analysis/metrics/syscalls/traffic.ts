@@ -105,7 +105,7 @@ export class Peers {
   }
 }
 
-/** A call that carried several datagrams counts for each of its peers in part, so the sums are rounded here. */
+/** A call that carried several datagrams is split fractionally among their peers, so the sums are rounded here. */
 function rowOf({ address, sent, received }: PeerRow): PeerRow {
   const withRoundedCalls = (sum: Traffic) => ({ ...sum, calls: Math.round(sum.calls) })
   return { address, sent: withRoundedCalls(sent), received: withRoundedCalls(received) }

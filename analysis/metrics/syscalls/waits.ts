@@ -25,11 +25,14 @@ const LENGTHS: readonly { readonly length: WaitRow['length']; readonly toNs: num
 /** One thread's calls of one name so far, and how many of them blocked. */
 export type BlockingHistory = { calls: number; blocked: number }
 
-/** A thread that blocks in this share of its receives has a blocking socket, so its short waits are waits too. */
+/**
+ * A thread that blocks in at least this share of its receives is assumed to use a blocking socket, so its receives
+ * count as waits even if they took less than a millisecond.
+ */
 const BLOCKING_SHARE = 0.25
 const BLOCKED_MIN = 3
 
-/** Also adds a call that blocked to `history`. */
+/** Whether the call counts as waiting time. A call that blocked is also counted in `history`. */
 export function isWaiting(
   { name, nature }: { readonly name: string; readonly nature: CallNature },
   { durationNs, result }: Pick<Syscall, 'durationNs' | 'result'>,

@@ -89,7 +89,8 @@ function stepsOf(
     let worst: Counts | undefined
     for (const [index, change] of columnChanges.entries()) {
       counts[change.status] = (counts[change.status] as number) + change.by
-      // Leaving one status and entering the next are two simultaneous changes. The counts between them are not a real view.
+      // Leaving one status and entering the next are two simultaneous changes. The intermediate counts never existed,
+      // so they are skipped.
       const isConsistentView = columnChanges[index + 1]?.atS !== change.atS
       if (isConsistentView && (worst === undefined || severity(counts) > severity(worst)))
         worst = [...counts]
