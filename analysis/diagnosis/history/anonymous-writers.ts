@@ -1,26 +1,38 @@
-/** Matches logs without a start banner to members, where either the members or the logs are known by generated ids. */
+/**
+ * Infers which member wrote a log that has no start banner. This is needed when a log's label (its file, pod or
+ * container name) differs from the member's name, typically because one of the two is a generated id.
+ */
 import type { Event, Traits } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { append, during, only, peersIn } from './events.ts'
 import { hostOf, isGeneratedId, parseAddress, withoutRandomSuffix } from './labels.ts'
 
 export type WriterMatches = {
-  /** By log label. */
+  /** Maps a log's label to the member that wrote the log. */
   readonly members: ReadonlyMap<string, string>
-  /** Labels that are probably among the anonymous members, though it is unknown which. */
+  /**
+   * Labels of logs that were probably written by an already known member, but could not be matched to a specific one.
+   * Counting them as additional members would overstate the cluster size.
+   */
   readonly unmatched: readonly string[]
 }
 
 /** A reachable member refutes a suspicion within this time. */
 const REFUTATION_S = 2
 
-/** One or two other names are more likely faulty members whose logs are missing. */
+/**
+ * The minimum number of member names without a log before we assume that logs and members are named differently. One or
+ * two such names are more likely faulty members whose logs are missing.
+ */
 const RENAMED_MIN = 3
 
-/** The share of members that must have a log. The others may have left before the logs mention them. */
+/**
+ * The share of members that must have a log for the input to count as complete. It is below 1 because some members may
+ * have left before the logs mention them.
+ */
 const COMPLETE_MIN = 0.75
 
-/** A container, task or stream id, or a number. */
+/** Matches a label that is a container, task or stream id, or a number. */
 const OPAQUE_ID =
   /[\da-f]{12}|\d{9}|(?:^|\/)(?:[\da-f]{8}|(?=[a-z]{0,19}\d)[a-z\d]{20,}|(?:stream|task|container|instance|alloc|id|vm)?[_-]?\d+)$/i
 const MEMBER_KINDS = new Set(['membership', 'suspicion', 'refutation', 'probe'])
@@ -36,7 +48,7 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   const unnamedWriters = [...writers].filter((one) => !subjects.has(one) && !parseAddress(one))
   const membersWithoutLog = [...subjects].filter((one) => !writers.has(one))
   const hasIdNames = membersWithoutLog.some(isAnonymous)
-  // Where members are named by such ids, an id in a label is a name too.
+  // If the members themselves are named by opaque ids, an id in a log's label is an ordinary member name.
   const hasIdLabels = !membersWithoutLog.some((name) => OPAQUE_ID.test(withoutRandomSuffix(name)))
   const isRenamed =
     hasIdLabels &&
@@ -110,7 +122,10 @@ function useDifferentNames(labels: readonly string[], names: readonly string[]):
   )
 }
 
-/** The members that are at the given end of failed state syncs or UDP probes with several peers. */
+/**
+ * Returns the members whose state syncs or UDP probes failed with several peers. `end` selects the members that
+ * reported the failures (`observer`) or the members that could not be reached (`subject`).
+ */
 function failingIn(contacts: readonly Event[], end: 'observer' | 'subject'): Set<string> {
   const failures = only(
     contacts,
@@ -127,19 +142,25 @@ function failingIn(contacts: readonly Event[], end: 'observer' | 'subject'): Set
   )
 }
 
-/** Other connections are logged by address, and may come from anywhere. */
+/**
+ * Whether the event's subject is a cluster member. Rejections and connections other than state syncs are logged by
+ * address, and the remote end may be any host.
+ */
 function isAboutMember(traits: Traits): boolean {
   return traits.kind === 'stream' ? traits.purpose === 'sync' : traits.kind !== 'rejection'
 }
 
-/** A member never probes or syncs with itself, and never sees itself fail. */
+/**
+ * Whether the event proves that its subject is not the log's writer: a member never probes itself, syncs with itself or
+ * reports its own failure.
+ */
 function isContact({ signal, traits }: Event, hasIdNames: boolean): boolean {
   if (traits.kind === 'stream') return traits.purpose === 'sync'
   if (signal === 'membership:dead') return !hasIdNames
   return traits.kind === 'probe' || traits.kind === 'suspicion' || traits.kind === 'identity'
 }
 
-/** Cloud hosts are named after their address, as in `ip-10-0-0-4`. */
+/** Matches logs to members by the IP address in a cloud host name, such as `ip-10-0-0-4`. */
 function matchByAddress(
   labels: readonly string[],
   names: ReadonlySet<string>,
@@ -162,7 +183,10 @@ function matchByAddress(
   return members
 }
 
-/** A suspicion in one log and its refutation in another each name the other log's writer. */
+/**
+ * Returns candidate writers for each log label, by pairing a suspicion with its refutation in another log. The
+ * suspected member wrote the refutation, and the reporter named in the refutation wrote the suspicion.
+ */
 function votesIn(events: readonly Event[]): Map<string, string[]> {
   const suspicions = only(events, 'suspicion')
   const votes = new Map<string, string[]>()

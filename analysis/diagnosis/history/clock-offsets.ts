@@ -1,4 +1,4 @@
-/** Estimates how far the clocks of logs differ, from the events that several of them report. */
+/** Estimates the clock offset of each log by comparing the timestamps of events that several logs report. */
 import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
@@ -19,20 +19,26 @@ const [ZONE_STEP_S, OFFSET_S_MAX] = [900, 26 * 3600]
 const SKEW_S_MAX = 300
 /** A member that misses gossip learns of an update at the next state sync. */
 const LATE_S = 60
-/** A join has one anchor of its own and one per peer, so reaching this number takes two peers. */
+/**
+ * The minimum number of anchors or logs that must agree on a time. A join produces one anchor for the joining member
+ * and one per peer, so a single join needs two peers to reach this number.
+ */
 const AGREEING_MIN = 3
-/** A pause or a healed partition delays one or two bursts of updates, but not this many by the same time. */
+/**
+ * The minimum number of separate bursts of updates ("moments") that must show the same offset. A pause or a healed
+ * partition can delay one or two bursts, but does not delay this many by the same amount.
+ */
 const MOMENTS_MIN = 3
 const ROUNDS_MAX = 3
-/** The limit per update. More occurrences cost time and add no information. */
+/** How many occurrences of the same event are kept per log. More would cost time and add no information. */
 const OCCURRENCES_MAX = 50
-/** Captures and runs have one clock, which is trusted. */
+/** The log label used for packet captures and recorded runs. They have a single clock, which is trusted. */
 const CAPTURE = ''
 
 /**
- * An event that several logs can report. `update`: a death, leave or join as gossip delivered it. `join`: the writer's
- * own join, which it cannot learn of late. `reply`: a suspicion or its refutation, which a pause can separate by
- * minutes.
+ * An event that several logs can report, and that can therefore align their clocks. `update`: a death, leave or join
+ * received by gossip. `join`: the writer's own join, whose timestamp has no gossip delay. `reply`: a suspicion or its
+ * refutation, which can be minutes apart if the member was paused.
  */
 type Anchor = {
   readonly key: string
@@ -64,7 +70,7 @@ export function clocksOf(events: readonly Event[]): Clocks {
   }
   const isSkewed = [...offsets.values()].some((offsetS) => offsetS !== 0)
   if (isSkewed) realignWithPeers(offsets, byLog)
-  // Each round enlarges the majority.
+  // Repeat, because each realigned log adds to the majority that the next round compares against.
   for (let round = 0; round < ROUNDS_MAX && (isSkewed || pendingLogs.length > 0); round++) {
     if (!followMajority(offsets, byLog)) break
   }
@@ -111,8 +117,9 @@ function realignWithPeers(
 }
 
 /**
- * Moves logs that disagree with the majority, and returns whether any moved. This is needed because one misaligned log
- * adds a second time for every event, and later logs can then fit either.
+ * Corrects the offsets of logs that disagree with the majority, and returns whether any offset changed. This is needed
+ * because one misaligned log adds a second timestamp for each event to the timeline, and logs that are aligned later
+ * can then match the wrong timestamp.
  */
 function followMajority(
   offsets: Map<string, number>,
@@ -136,8 +143,8 @@ function followMajority(
 }
 
 /**
- * Finds logs that contradict the majority. Each side of a partition can be consistent in itself and offset from the
- * other, which shows in the joins that both sides saw.
+ * Finds logs whose times contradict the majority. The logs on each side of a partition can agree with each other and
+ * still be offset from the other side. Joins that both sides logged reveal this.
  */
 function contradictingLogs(
   offsets: ReadonlyMap<string, number>,
@@ -162,7 +169,10 @@ function alignedUpdates(
   return { updatesOf, timeline: majorityTimeline([...offsets.keys()].flatMap(updatesOf)) }
 }
 
-/** The times of each event on which several logs agree, and more than half as many as on any other time. */
+/**
+ * Builds a timeline of the times that most logs agree on. A time is kept for an event if at least `AGREEING_MIN`
+ * reports support it, and more than half as many as support the event's most common time.
+ */
 function majorityTimeline(anchors: readonly Anchor[]): Timeline {
   const timeline: Timeline = new Map()
   for (const [key, reports] of Map.groupBy(anchors, (anchor) => anchor.key)) {
@@ -217,7 +227,7 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
         joinedS.set(log, atS)
         for (const key of ['joined', 'back']) add(log, `${key} ${observer}`, atS, 'join')
       } else if (atS > (joinedS.get(log) ?? Number.NEGATIVE_INFINITY) + 1) {
-        // This skips the members that it learned of while joining, which may have been running for a long time.
+        // The 1 s margin skips peers that the writer discovered during its own join: they may have joined long before.
         const isBack = counts.has(`${log} gone ${subject}`)
         add(log, `${isBack ? 'back' : 'joined'} ${subject}`, atS, 'update')
       }
@@ -231,7 +241,10 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
   return anchors
 }
 
-/** The shift that aligns the most moments. Undefined if there is none or the evidence for it is too weak. */
+/**
+ * Returns the clock offset that aligns the most bursts of the log's anchors with the timeline, or undefined if no
+ * offset has enough evidence.
+ */
 function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | undefined {
   const sharedAnchors = anchors.filter(({ key }) => timeline.has(key))
   const onTime = sharedAnchors.filter((anchor) => isOnTime(anchor, timeline))
@@ -246,7 +259,7 @@ function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | unde
   const runnerUp = candidates.find(
     ({ offsetS }) => Math.abs(offsetS - (best?.offsetS ?? 0)) > 2 * SPREAD_S,
   )
-  // Clocks usually agree, so a shift needs twice the support of no shift, and more than one point.
+  // Clocks usually agree, so a non-zero offset must score more than twice as high as offset 0, plus one point.
   if (best === undefined || best.support <= 2 * unshiftedMoments + 1)
     return unshiftedMoments > 0 ? 0 : undefined
   return best.support > (runnerUp?.support ?? 0)
@@ -269,7 +282,8 @@ function offsetByPeers(joins: readonly Anchor[], timeline: Timeline): number | u
   if (best === undefined || best.peers <= 2 * onTime.length)
     return onTime.length > 0 ? 0 : undefined
   const runnerUp = others.find(({ offsetS }) => Math.abs(offsetS - best.offsetS) > 2 * SPREAD_S)
-  // Peers meet a member again when it returns, so a near tie is left to the other events.
+  // Peers log a member's join again after it restarts, which suggests a second offset. If two offsets have similar
+  // support, the caller decides from the other events.
   const isClear = best.peers >= AGREEING_MIN && best.peers > 2 * (runnerUp?.peers ?? 0)
   return isClear && Math.abs(best.offsetS) <= SKEW_S_MAX ? best.offsetS : undefined
 }
@@ -278,7 +292,7 @@ function isJoin({ kind }: Anchor): boolean {
   return kind === 'join'
 }
 
-/** The shifts that would align some of the anchors. */
+/** Returns candidate clock offsets, each with the anchors that it would align with the timeline. */
 function shiftsOf(
   anchors: readonly Anchor[],
   timeline: Timeline,
@@ -288,7 +302,7 @@ function shiftsOf(
       (timeline.get(anchor.key) ?? []).map((atS) => ({ anchor, offsetS: anchor.atS - atS })),
     )
     .filter(({ offsetS }) => Math.abs(offsetS) > SPREAD_S && Math.abs(offsetS) <= OFFSET_S_MAX)
-  // Overlapping bins, so that none cuts a group of votes in two.
+  // Group the offsets into overlapping bins, so that a bin boundary cannot split a cluster of similar offsets.
   return [0, 0.5]
     .flatMap((shift) => [
       ...Map.groupBy(votes, ({ offsetS }) => Math.floor(offsetS / (2 * SPREAD_S) + shift)).values(),
@@ -299,7 +313,7 @@ function shiftsOf(
     }))
 }
 
-/** Scores a shift: one point per aligned moment, plus one if the shift is unlikely to arise by chance. */
+/** Scores an offset: one point per aligned burst of anchors, plus one if the offset is unlikely to arise by chance. */
 function supportOf(offsetS: number, anchors: readonly Anchor[]): number {
   const isSkew = Math.abs(offsetS) <= SKEW_S_MAX
   if (isSkew && anchors.every(({ kind }) => kind === 'reply')) return 0
@@ -309,7 +323,7 @@ function supportOf(offsetS: number, anchors: readonly Anchor[]): number {
   return momentsIn(anchors) + Number(isPlausible)
 }
 
-/** Updates that arrive together, as after a pause, are one piece of evidence. */
+/** Counts the bursts of anchors. Updates that arrive together, as after a pause, are only one piece of evidence. */
 function momentsIn(anchors: readonly Anchor[]): number {
   let [count, lastS] = [0, Number.NEGATIVE_INFINITY]
   for (const { atS } of anchors) {

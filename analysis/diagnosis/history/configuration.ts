@@ -5,7 +5,7 @@ import { parseAddress } from './labels.ts'
 
 export class Configuration {
   readonly #profile: Profile
-  /** By pool, then by port: how often members were listed with it. */
+  /** For each pool and port: how many times a member's address had that port. */
   readonly #ports = { lan: new Map<string, number>(), wan: new Map<string, number>() }
   readonly #portsByHost = new Map<string, Set<string>>()
   readonly #seeds = new Map<string, Set<string>>()
@@ -35,7 +35,7 @@ export class Configuration {
     return mostUsedPort ?? (isWan ? wan?.port : undefined) ?? port
   }
 
-  /** Whether members were listed with one port only, and it is not this one. */
+  /** Whether all known member addresses have the same port, and that port differs from `port`. */
   allUseAnotherPort(port: string): boolean {
     const listedPorts = new Set([...this.#ports.lan.keys(), ...this.#ports.wan.keys()])
     return listedPorts.size === 1 && !listedPorts.has(port)

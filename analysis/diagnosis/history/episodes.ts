@@ -38,7 +38,7 @@ export class Episode {
   }
 }
 
-/** Many logs have whole seconds only, so a refutation can precede its suspicion. */
+/** Timestamp tolerance. Many logs have whole seconds only, so a refutation can appear to precede its suspicion. */
 const CLOCK_ERROR_S = 1.1
 /** In probe intervals: a probe that began before a death may fail this much later. */
 const IN_FLIGHT_INTERVALS = 15
@@ -47,7 +47,7 @@ const SUSPICION_TIMEOUT_INTERVALS = 37
 /** How long an outdated update may keep circulating. */
 const STALE_S = 60
 
-/** `isDeath`: whether a departure of unknown kind was a failure. */
+/** Returns all episodes in time order. `isDeath` decides whether a departure of unknown kind was a failure. */
 export function episodesOf(history: History, isDeath: (event: Event) => boolean): Episode[] {
   return [...new Set([...history.members, ...history.writers])]
     .flatMap((member) => {
@@ -57,7 +57,7 @@ export function episodesOf(history: History, isDeath: (event: Event) => boolean)
         if (event.traits.isWan || event.signal === 'started') wan.observe(event, isFailure)
         if (!event.traits.isWan) lan.observe(event, isFailure)
       }
-      // A Consul server fails in both of its pools, later in the slower one.
+      // A Consul server's failure appears in both the LAN pool and, later, the slower WAN pool. Count it once.
       const duplicatesLanEpisode = (episode: Span): boolean =>
         lan.episodes.some((other) => overlaps(episode, widened(other, STALE_S)))
       return lan.episodes.concat(wan.episodes.filter((episode) => !duplicatesLanEpisode(episode)))
@@ -85,9 +85,11 @@ class EpisodeTracker {
   readonly episodes: Episode[] = []
   readonly #member: string
   readonly #history: History
-  /** The state of the latest episode. */
+  /** The members that suspected this member. This field and the following ones describe the latest episode. */
   readonly #reporters = new Set<string>()
+  /** By observer: its report that the member is dead. */
   readonly #declarers = new Map<string, Event>()
+  /** The observers that declared the member dead and later saw it alive. */
   readonly #sawReturn = new Set<string>()
   #incarnation: number | undefined
 

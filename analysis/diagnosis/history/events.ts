@@ -13,8 +13,8 @@ export const MISSED_PINGS: readonly Signal[] = [
 export const REFUSALS: readonly Signal[] = ['stream:refused', 'port-closed']
 
 /**
- * The gap that separates bursts of attempts. The lines of one attempt share a second, and many logs have only whole
- * seconds.
+ * The gap that separates one attempt's log lines from the next attempt's. It is just under a second because the lines
+ * of one attempt share a second, and many logs have timestamps in whole seconds.
  */
 export const SAME_SECOND_S = 0.9
 
@@ -68,7 +68,7 @@ export function gapsOf(events: readonly Event[]): number[] {
   return events.slice(1).map(({ atS }, index) => atS - (events[index] as Event).atS)
 }
 
-/** Splits wherever nothing happens for more than `gapS`. */
+/** Splits events into bursts at every gap longer than `gapS`. */
 export function burstsOf(events: readonly Event[], gapS: number): Event[][] {
   const bursts: Event[][] = []
   let lastS = Number.NEGATIVE_INFINITY
@@ -98,7 +98,7 @@ export function byMember(events: readonly Event[]): Map<string, Event[]> {
     if (event.subject !== '' && event.subject !== event.observer)
       append(lists, event.subject, event)
   }
-  // A copy has none of the spare capacity that a growing array reserves.
+  // Copy each list to release the spare capacity that V8 reserves for a growing array.
   for (const [member, list] of lists) lists.set(member, list.slice())
   return lists
 }

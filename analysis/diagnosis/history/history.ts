@@ -1,4 +1,4 @@
-/** All observations with one name per member, one clock, in time order and without duplicates. */
+/** The normalized input: all observations in time order, with one name per member, aligned clocks and no duplicates. */
 import type { Product, SourceCoverage } from '../model/coverage.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import type { Place } from '../model/incident.ts'
@@ -27,7 +27,7 @@ const MEMBER_KINDS = new Set([
   'listed',
   'terminated',
 ])
-/** The order of cause and effect, for events with the same timestamp. */
+/** Sort order for events with the same timestamp, so that a cause comes before its effect. */
 const ORDER: Partial<Record<Signal, number>> = {
   suspicion: 1,
   'membership:suspect': 2,
@@ -38,7 +38,7 @@ const ORDER: Partial<Record<Signal, number>> = {
   'membership:alive': 6,
 }
 
-/** A probe takes several intervals when the member's local health is poor. */
+/** The longest that a probe can take. It takes several intervals when the member's local health is poor. */
 export const PROBE_S_MAX = 10
 const WAN_PROBE_S = 5
 
@@ -50,6 +50,7 @@ export class History {
   readonly writers = new Set<string>()
   readonly products: ReadonlySet<Product>
   readonly profile: Profile
+  /** By member: how many seconds its log's clock was ahead. Event times are already corrected for this. */
   readonly clockOffsets: ReadonlyMap<string, number>
   /** Members whose logs seem to use another clock, by an unknown amount. */
   readonly unalignedClocks: readonly string[]
@@ -60,7 +61,9 @@ export class History {
   readonly hasRoster: boolean
   /** Whether the probes of every member are known, as in a recorded run. */
   readonly hasAllProbes: boolean
+  /** Looks up an event as it was read, before names and times were normalized. */
   readonly original: Snapshot['original']
+  /** How many successful probes or connections each stored one represents. Above 1 if only a sample was kept. */
   readonly successWeight: number
   #configuration: Configuration | undefined
   #places: readonly Place[] | undefined
@@ -107,7 +110,7 @@ export class History {
     for (const label of ['', UNKNOWN_WRITER, ...unmatched]) this.members.delete(label)
   }
 
-  /** Whether a member lists only itself. Its successful joins then reached its own address. */
+  /** Whether the only known member lists just itself. Any successful join then only reached its own address. */
   get isAlone(): boolean {
     return this.hasRoster && this.members.size === 1
   }
@@ -123,8 +126,8 @@ export class History {
   }
 
   /**
-   * Omits members that joined later or had left for good. With autoscaling, those are most of the members in a long
-   * log.
+   * The members that were in the cluster during the span. Omits those that joined later or had left permanently, which
+   * with autoscaling are most of the members in a long log.
    */
   membersDuring(span: Span): Set<string> {
     this.#lifetimes ??= new Map(
@@ -160,7 +163,7 @@ export class History {
     return span === undefined ? events : during(events, span)
   }
 
-  /** Until when the event's writer is known to have logged. Other members' logs may go on for longer. */
+  /** The last time that the log of the event's writer covers. Other members' logs may end later. */
   endOfLog(event: Event): number {
     const { source } = this.original(event).ref
     const coverage = this.#sources.find((one) => one.source === source)
@@ -169,7 +172,7 @@ export class History {
     return Math.max((coverage?.toS ?? Number.NEGATIVE_INFINITY) - offsetS, (last ?? event).atS)
   }
 
-  /** The log file that the member is named after, if no line confirms that name. */
+  /** Returns the log file from whose name the member's name was guessed, if no log line confirms the guess. */
   namesakeFile(member: string | undefined): string | undefined {
     if (member === undefined || this.identities.aliasesOf(member).length > 0) return undefined
     if (this.of(member).some(({ subject }) => subject === member)) return undefined
@@ -194,7 +197,10 @@ export class History {
     return traits.isWan ? WAN_PROBE_S : this.profile.probeIntervalS
   }
 
-  /** Returns the labels that must not count as further members. */
+  /**
+   * Attributes logs to the members inferred as their writers. Returns the labels that remain unmatched and must not
+   * count as additional members.
+   */
   #matchWriters(events: MutableEvent[]): readonly string[] {
     const { members, unmatched } = matchWriters(events)
     if (members.size === 0) return unmatched

@@ -13,7 +13,10 @@ import {
 import { ownJoinsIn } from './own-joins.ts'
 
 const TIMEOUTS: readonly Signal[] = ['stream:stalled', 'stream:connect-timeout']
-/** Less than the shortest default probe interval, after which the next probe could fail. */
+/**
+ * Two lines this close together are about the same probe. This is less than the shortest default probe interval, after
+ * which the next probe could fail.
+ */
 const SAME_PROBE_S = 0.5
 
 export class Identities {
@@ -33,7 +36,7 @@ export class Identities {
   /** Addresses that passed from one member to another: the owners, oldest first. */
   readonly #reusedAddresses = new Map<string, [name: string, sinceS: number][]>()
 
-  /** `hasRandomSuffixes`: the product gives each process a new name, which begins with that of its pod. */
+  /** `hasRandomSuffixes`: the product names each process after its pod, plus a new random suffix at each start. */
   constructor(events: readonly Event[], hasRandomSuffixes: boolean) {
     for (const event of events) if (event.signal === 'self') this.#learnSelf(event)
     for (const [label, name] of ownJoinsIn(events))
@@ -48,7 +51,7 @@ export class Identities {
     this.#chooseNames(events.some(({ traits }) => traits.isLogged))
   }
 
-  /** The member that a name or address meant at that time. */
+  /** Returns the member that a name or address referred to at the given time. */
   memberOf(label: string, atS = Number.POSITIVE_INFINITY): string {
     const owners = this.#reusedAddresses.get(label)
     const [owner = label] = owners?.findLast(([, sinceS]) => sinceS <= atS) ?? owners?.[0] ?? []
@@ -129,7 +132,7 @@ export class Identities {
     )
   }
 
-  /** `web1.dc1` is the WAN name of `web1`. */
+  /** Merges a member's WAN name with its LAN name, such as `web1.dc1` with `web1`. */
   #mergeWanNames(): void {
     const names = [...this.#parents.keys()].filter((label) => parseAddress(label) === undefined)
     const hosts = new Map<string, string[]>()
@@ -155,7 +158,7 @@ export class Identities {
     }
   }
 
-  /** Names that differ only in the suffix are one member, unless different logs claim them. */
+  /** Merges names that differ only in their random suffix, unless they are the writers of different logs. */
   #mergeRestarts(): void {
     const logs = new Map([...this.#writers].map(([label, name]) => [this.#root(name), label]))
     const suffixedNames = [...this.#subjects].filter((name) => withoutRandomSuffix(name) !== name)
@@ -167,7 +170,10 @@ export class Identities {
     }
   }
 
-  /** A log that never states its writer's name may have it in its label: `consul-ash`, `ash.example.org`, the pod `loki-2`. */
+  /**
+   * Merges a log's label with a member name that it contains, for logs that never state their writer's name. Examples:
+   * `consul-ash` or `ash.example.org` for the member `ash`, or the pod name `loki-2`.
+   */
   #mergeLogLabels(): void {
     const namesByPod = Map.groupBy(this.#subjects, withoutRandomSuffix)
     for (const label of [...this.#parents.keys()]) {
@@ -197,7 +203,7 @@ export class Identities {
     }
   }
 
-  /** A host without a port means a member only if no other member runs on that host. */
+  /** Merges the addresses on a host, with or without a port, if only one member runs on that host. */
   #mergeByHost(): void {
     const addresses = [...this.#parents.keys()].filter((label) => parseAddress(label))
     for (const [host, labels] of Map.groupBy(addresses, hostOf)) {
@@ -215,7 +221,7 @@ export class Identities {
     return label.endsWith(':8302') || (this.#wanNames.has(label) && !label.endsWith(':4648'))
   }
 
-  /** Captures and runs call a member by its address, logs by its name. */
+  /** Chooses each member's display name: its address for captures and recorded runs, and its name for logs. */
   #chooseNames(prefersNames: boolean): void {
     for (const labels of Map.groupBy(this.#parents.keys(), (one) => this.#root(one)).values()) {
       const hosts = new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))
@@ -232,7 +238,7 @@ export class Identities {
       for (const label of labels) this.#members.set(label, member)
       this.#aliases.set(member, aliases)
     }
-    // For a member without a name, the label of its log is what a reader recognizes.
+    // If a member has only an address and an id, list its log's label as the first alias: users recognize that label.
     for (const [label, id] of this.#writers) {
       if (isGeneratedId(id) && !this.#parents.has(label) && parseAddress(this.memberOf(id)))
         this.#aliases.get(this.memberOf(id))?.unshift(label)

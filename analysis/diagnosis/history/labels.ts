@@ -6,7 +6,7 @@ const IPV4 = /^(\d{1,3}(?:\.\d{1,3}){3})(?::(\d{1,5}))?$/
 const BRACKETED_IPV6 = /^\[([\da-f:.]+)(?:%\w+)?\](?::(\d{1,5}))?$/i
 const BARE_IPV6 = /^((?:[\da-f]{0,4}:){2,7}[\da-f.]*)$/i
 
-/** Undefined for names. */
+/** Returns undefined if the label is not an IP address. */
 export function parseAddress(label: string): Address | undefined {
   const [, host, port] =
     IPV4.exec(label) ?? BRACKETED_IPV6.exec(label) ?? BARE_IPV6.exec(label) ?? []
@@ -37,7 +37,7 @@ export function isWildcard(host: string): boolean {
 
 const WORDS_MAX = 16
 
-/** Every run of whole words in a label, longest first. */
+/** Returns every sequence of consecutive words in a label, longest first. */
 export function phrasesIn(label: string): string[] {
   const words = [...label.matchAll(/[\p{L}\p{N}]+/gu)].slice(-WORDS_MAX)
   return words

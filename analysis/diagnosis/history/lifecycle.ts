@@ -16,13 +16,14 @@ const CRASH_LOOP_MIN = 3
 const CHURN_MIN = 3
 /** memberlist's state sync interval on a LAN, for up to 64 members. */
 const SYNC_S = 60
+/** How long after a departure to look for failed attempts to reconnect to the member. */
 const RECONNECTING_S = 300
-/** By then a member that stopped has exited, and its peers no longer probe it. */
+/** This long after a member stops, its process has exited and its peers no longer probe it. */
 const FORGOTTEN_S = 300
-/** The longest pause between two members' turns in a rolling restart. */
+/** The longest gap between the restarts of two consecutive members in a rolling restart. */
 const TURN_GAP_S = 300
 
-/** From the first report that a member is gone until it is back. */
+/** A member's absence, from the first report that it is gone until its return (`end`). */
 type Absence = { readonly reports: Event[]; end: Event | undefined }
 type Restart = Span & { readonly member: string }
 
@@ -30,6 +31,7 @@ export class Lifecycle {
   /** Departures that could be failures or graceful leaves. */
   readonly unclear: readonly Event[]
   readonly #unclearAbsences: Absence[] = []
+  /** Reported failures that may be graceful leaves whose leave intent was lost. */
   readonly #lostLeaves: Absence[] = []
   readonly #restarts: readonly Restart[]
   readonly #history: History
@@ -67,7 +69,7 @@ export class Lifecycle {
     )
   }
 
-  /** For a departure whose log line does not say why. */
+  /** Whether a departure was classified as a failure. Applies to departures whose log line gives no reason. */
   isFailure(departure: Event): boolean {
     return this.#failures.has(departure)
   }
@@ -87,7 +89,7 @@ export class Lifecycle {
     append(this.#plannedAbsences, member, widened({ fromS: first.atS, toS }, SETTLE_S))
   }
 
-  /** An excerpt can lack the lines that show a member's return. */
+  /** Whether the logs show activity by or toward the member. An excerpt can omit the lines that show its return. */
   #isActive(member: string, span: Span): boolean {
     return this.#history.of(member, span).some(({ observer, traits }) => {
       if (traits.kind === 'self' || !traits.isLogged) return false
@@ -95,10 +97,11 @@ export class Lifecycle {
     })
   }
 
-  /** Serf reports a graceful leave as a failure until the leave intent arrives. */
+  /** Whether a reported failure was really a graceful leave. Serf reports a failure until the leave intent arrives. */
   #isLateLeave({ subject, traits, atS }: Event, reports: readonly Event[]): boolean {
     if (traits.kind !== 'membership' || traits.isRestated || traits.isTimeout) return false
-    // The intent can come as late as the next state sync. Without other leaves, a forced one is more likely by then.
+    // The leave intent can arrive as late as the next state sync. Wait that long only if leaves are routine in this
+    // cluster; otherwise such a late leave is more likely a force-leave of a failed member.
     const isRoutine = this.#leaverCount >= CHURN_MIN && countFirstReports(reports).deaths === 1
     const nearbyEvents = this.#history
       .of(subject, { fromS: atS - SUSPECTED_S, toS: atS + (isRoutine ? SYNC_S : SETTLE_S) })
@@ -186,7 +189,10 @@ function countFirstReports(reports: readonly Event[]): { leaves: number; deaths:
   return { leaves: count('membership:left'), deaths: count('membership:dead') }
 }
 
-/** A peer that misses the leave intent reports a failure. After a forced leave, every peer has reported one first. */
+/**
+ * Whether at least as many peers first reported a graceful leave as a failure. A peer that misses the leave intent
+ * reports a failure, so some failure reports are expected. With a force-leave, every peer reports a failure first.
+ */
 function isSeenLeaving(reports: readonly Event[]): boolean {
   const { fromS } = spanOf(reports)
   const { leaves, deaths } = countFirstReports(
@@ -195,7 +201,10 @@ function isSeenLeaving(reports: readonly Event[]): boolean {
   return leaves > 0 && leaves >= deaths
 }
 
-/** Several members were away once each, one after the other, without being suspected. */
+/**
+ * Whether the absences form a rolling restart: several members were each absent once, one after the other, without
+ * being suspected.
+ */
 function isRollingRestart(absences: readonly Absence[]): boolean {
   const turns = absences
     .map(({ reports, end }) => ({ gone: reports[0] as Event, end }))
@@ -209,7 +218,7 @@ function isRollingRestart(absences: readonly Absence[]): boolean {
   )
 }
 
-/** In time order. */
+/** Returns every graceful leave that was followed by a return, in time order. */
 function gracefulRestarts(history: History): Restart[] {
   const members = new Set(only(history.events, 'membership:left').map(({ subject }) => subject))
   return [...members]
@@ -233,7 +242,7 @@ function absencesOf(member: string, events: readonly Event[]): Absence[] {
     const ongoingAbsence = last?.end === undefined ? last : undefined
     if (!knownSinceS.has(observer)) knownSinceS.set(observer, event.atS)
     const isNewcomer = event.atS - (knownSinceS.get(observer) as number) < 1
-    // A newcomer can still learn of a member that is leaving.
+    // A newly joined peer can log a join for a member that is already leaving. That is not the member's return.
     const isStale =
       isNewcomer &&
       event.traits.isLogged &&

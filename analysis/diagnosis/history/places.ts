@@ -5,13 +5,13 @@ import { append } from './events.ts'
 import type { Identities } from './identities.ts'
 import { parseAddress } from './labels.ts'
 
-/** Common prefix lengths come first, because the first of several prefixes with the same members names the subnet. */
+/** Common prefix lengths come first: if several prefixes cover the same members, the first is the one reported. */
 const IPV4_PREFIXES = [24, 16, 20, 22, 19, 18, 21, 23]
 const IPV6_PREFIX_GROUPS = [4, 3]
-/** `ingester-zone-a-0`, `web-eu-west-1b-3`. */
+/** Matches the zone in a name such as `ingester-zone-a-0` or `web-eu-west-1b-3`. */
 const ZONE_IN_NAME = /(?:^|[-.])(zone-[a-z\d]|[a-z]{2}-[a-z]+-\d[a-z])(?=$|[-.])/
 
-/** The places that hold at least two members, and not all. */
+/** Returns the failure domains that contain at least two members, but not the whole cluster. */
 export function placesOf(
   members: ReadonlySet<string>,
   identities: Identities,
@@ -49,7 +49,7 @@ export function placesOf(
   const distinctPlaces = new Map<string, Place>()
   for (const [key, list] of membersByPlace) {
     const kind = kindOf(key)
-    // The only known datacenter or zone probably holds the members without one, too.
+    // If only one datacenter or zone is known, it probably also contains the members whose location is unknown.
     const isOnlyOfKind =
       kind !== 'node' && kind !== 'subnet' && placesByKind.get(kind)?.length === 1
     const placeMembers = new Set(isOnlyOfKind ? [] : list.sort())

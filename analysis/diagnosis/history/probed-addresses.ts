@@ -1,22 +1,28 @@
 /**
- * dskit logs a failed probe twice: the ping that it could not send by address, and the suspicion by name. At info
- * level, little else connects the two.
+ * Links dskit member names to addresses through failed probes. dskit logs a failed probe twice: the send error has the
+ * peer's address, and the suspicion has its name. At info level, little else links a name to an address.
  */
 import type { Event } from '../model/event.ts'
 import { byTime, during, hasPurpose, only } from './events.ts'
 import { withoutRandomSuffix } from './labels.ts'
 
-/** From a ping to its suspicion: dskit's probe interval, doubled when the member's local health is poor. */
+/** The longest time from a ping to its suspicion: dskit's probe interval, doubled when local health is poor. */
 const PROBE_S = 10
 const SUSPICIONS_MIN = 3
 /** The share of a name's suspicions that must follow a failure to reach the address. */
 const SHARE_MIN = 0.8
-/** Failing connections hold up other pings, so healthy members are suspected too, but far less often. */
+/**
+ * The best name/address pair needs this many times the suspicions of any competing pair. Failing connections delay
+ * other pings, so healthy members are suspected too, but far less often.
+ */
 const LEAD_MIN = 2
 
 type Pair = { readonly pod: string; readonly address: string; readonly suspicions: Event[] }
 
-/** Identity events for the names and addresses that fail together and with no other. `events` still have their labels. */
+/**
+ * Returns identity events for each name and address that consistently fail together and have no close competitor.
+ * `events` must still have their raw labels, not resolved member names.
+ */
 export function probedAddresses(events: readonly Event[]): Event[] {
   const identifiedLabels = new Set<string>()
   const pods = new Map<string, string>()

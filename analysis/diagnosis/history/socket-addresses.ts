@@ -1,4 +1,7 @@
-/** At info level, dskit logs its own name but not its address. Its socket errors show the address, as `LOCAL->REMOTE`. */
+/**
+ * Infers a dskit member's own address. At info level, dskit logs its name but not its address. Its socket errors
+ * contain the address, as `LOCAL->REMOTE`.
+ */
 import type { Event } from '../model/event.ts'
 import type { Snapshot } from '../observation-store.ts'
 import { only } from './events.ts'
@@ -6,7 +9,10 @@ import { hostOf, isLoopback, withoutRandomSuffix } from './labels.ts'
 
 const LOCAL_ADDRESS = /(?:read|write) tcp ([\da-f.:[\]]{1,60})->/
 
-/** Identity events for the writers whose errors all have one local host, which no other writer has. */
+/**
+ * Returns identity events that link writers to their addresses. A writer qualifies if all its socket errors have the
+ * same local host and no other writer has that host.
+ */
 export function socketAddresses({ events, original }: Snapshot): Event[] {
   const selfEvents = only(events, 'self').filter(({ subject }) => subject !== '')
   const hostsByWriter = new Map(selfEvents.map(({ observer }) => [observer, new Set<string>()]))

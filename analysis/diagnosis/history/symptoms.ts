@@ -6,7 +6,7 @@ import type { History } from './history.ts'
 import { isGeneratedId } from './labels.ts'
 import type { Lifecycle } from './lifecycle.ts'
 
-/** Deaths and refutations count once per episode instead. */
+/** Event kinds that are not symptoms by themselves. Deaths and refutations are added later, once per episode. */
 const NEUTRAL_KINDS = new Set([
   'identity',
   'self',
@@ -23,12 +23,16 @@ const NEUTRAL_KINDS = new Set([
 const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:alive']
 /** After a start, peers may still hold the previous process's state for this long. */
 const STARTUP_S = 30
+/** Lines logged within this time of each other belong to the same startup or shutdown. */
 const OPENING_S = 2
-/** Correcting that stale state takes one refutation in each of the LAN and WAN pools. */
+/**
+ * The number of refutations that are normal after a start: one each in the LAN and WAN pools, to correct the peers'
+ * state about the previous process.
+ */
 const STARTUP_REFUTATIONS_MAX = 2
 /** A longer wait for a seed is not part of a normal start. */
 const SEED_WAIT_S = 600
-/** dskit's default heartbeat timeout, and Alertmanager's state sync interval. */
+/** How long state may lag behind: dskit's default heartbeat timeout, and Alertmanager's state sync interval. */
 const CATCH_UP_S = 60
 /** Peers stop probing a member's previous name within this time, because they declare it dead. */
 const OLD_NAME_S = 180
@@ -36,7 +40,8 @@ const OLD_NAME_S = 180
 export function isPlanned(episode: Episode, history: History, lifecycle: Lifecycle): boolean {
   const { member, fromS, suspicions, death } = episode
   if (lifecycle.isAway(member, fromS)) return true
-  // dockerd reports its own leave as the failure of an id, which an excerpt does not tie to the writer.
+  // dockerd logs its own graceful leave as the failure of a node id. A log excerpt may not show that this id belongs to
+  // the writer.
   const isOwnLeave =
     death !== undefined &&
     suspicions.length === 0 &&
@@ -111,7 +116,10 @@ function lastingPingsForOldName(history: History): Set<Event> {
   )
 }
 
-/** Swarm and Alertmanager take a new id with each start, and peers ping the old one until they declare it dead. */
+/**
+ * Returns the harmless pings addressed to a member's previous id. Swarm and Alertmanager generate a new id at each
+ * start, and peers ping the old id until they declare it dead.
+ */
 function pingsForOldId(history: History): Set<Event> {
   const pings = only(history.events, 'misdirected').filter(({ subject }) => isGeneratedId(subject))
   const isAfterStart = (idPings: readonly Event[]): boolean =>
@@ -122,7 +130,10 @@ function pingsForOldId(history: History): Set<Event> {
   )
 }
 
-/** The ring and the application's state lag behind during a start or a rollout, and then catch up. */
+/**
+ * Whether the error can be transient: the hash ring and the application's state are briefly out of date during a start
+ * or a rollout.
+ */
 function mayLagBehind({ signal, traits }: Event): boolean {
   return traits.kind === 'ring' || ['foreign-state:key', 'foreign-state:format'].includes(signal)
 }
@@ -131,7 +142,10 @@ function graceOf({ traits }: Event): number {
   return (traits.kind === 'ring' && traits.graceS) || 0
 }
 
-/** Ring errors that are too recent to be a fault, in logs that end before they show whether the errors stopped. */
+/**
+ * Returns ring errors that have not lasted long enough to count as a fault, where the logs end too early to show
+ * whether the errors stopped.
+ */
 export function unsettledErrors(history: History): Event[] {
   const errors = [...briefErrors(history)].filter((event) => graceOf(event) > 0)
   const hasPassed = (burst: readonly Event[]): boolean => {
@@ -163,7 +177,7 @@ function briefErrors({ events, span }: History): Set<Event> {
     const isDuringChange = during(changes, widened({ fromS, toS: fromS }, CATCH_UP_S)).length > 0
     if (!isDuringChange || toS - fromS > CATCH_UP_S) return false
     if (span.toS - toS >= 2 * CATCH_UP_S) return true
-    // Every ring is empty until the join, and components that wait for it say so every few seconds.
+    // A ring is always empty until the member joins, and components that wait for the ring log this every few seconds.
     return (
       burst.every(({ signal }) => signal === 'ring:empty') &&
       (span.toS - toS >= Math.max(STARTUP_S, 2 * (toS - fromS)) ||
@@ -178,8 +192,9 @@ function briefErrors({ events, span }: History): Set<Event> {
 }
 
 /**
- * dskit does not log a leave, and keeps sending to the pod that left for a while. A pod that crashed would be suspected,
- * which a log shows if it has info lines.
+ * Returns the harmless send failures to pods that left gracefully. dskit does not log a leave, and keeps sending to the
+ * departed pod for a while. A crashed pod would also be suspected, so the absence of suspicions indicates a leave,
+ * provided that the logs include info level.
  */
 function gossipToDeparted(history: History): Set<Event> {
   const { events, profile, span } = history
@@ -266,7 +281,7 @@ class Contacts {
     return (lastS ?? Number.NEGATIVE_INFINITY) >= atS - 1
   }
 
-  /** Whether a failed connection is normal: a seed that had not started yet, or a health check. */
+  /** Whether a failed connection is harmless, such as a join to a seed that had not started yet, or a health check. */
   isExpectedFailure(event: Event): boolean {
     const { signal, observer, subject, atS } = event
     const { members } = this.#history

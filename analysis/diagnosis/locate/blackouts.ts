@@ -10,7 +10,10 @@ const PROBES_MIN = 3
 /** The accepted probability that random loss causes such a streak anywhere in the input. */
 const CHANCE_MAX = 0.01
 
-/** Adds each blackout's failures to `symptoms`. The longest go first, because they cause short ones in their peers. */
+/**
+ * Finds the blackouts and adds their failures to `symptoms`. The longest are processed first, because one member's long
+ * blackout makes its peers appear to have short ones.
+ */
 export function takeBlackouts(
   investigation: Investigation,
   symptoms: Map<string, Event[]>,
@@ -20,7 +23,7 @@ export function takeBlackouts(
   const failedProbes = investigation
     .unexplained('probe:failed')
     .filter(({ traits }) => !traits.isLogged)
-  // A sample of the successes has gaps that look like blackouts.
+  // If successful probes were only sampled, the gaps in the sample would look like blackouts.
   if (failedProbes.length === 0 || history.successWeight > 1) return blackouts
   const streaks = [...new Set(failedProbes.map(({ subject }) => subject))]
     .flatMap((member) => streaksOf(member, history.of(member)))

@@ -33,7 +33,7 @@ export class HubFinder {
     this.#history = history
   }
 
-  /** A greedy cover: each hub takes the events that earlier hubs left. */
+  /** Greedy set cover: picks the highest-scoring member, assigns it its remaining failures, and repeats. */
   find(events: readonly Event[]): Hub[] {
     const graph = graphOf(events)
     const scores = new Map(
@@ -70,7 +70,7 @@ export class HubFinder {
     const failedProbeCount = Math.max(links.size, total / 3)
     const expectedPeers = visiblePeerCount * (1 - (1 - 1 / visiblePeerCount) ** failedProbeCount)
     const spread = Math.min(1, peers / expectedPeers)
-    // Two members that fall silent are more common than one that misses exactly two of its peers.
+    // Two peers failing independently is more likely than one member failing to reach exactly two of its peers.
     const isCoincidence =
       blamedCount === 0 &&
       links.size === 2 &&
@@ -103,14 +103,14 @@ export class HubFinder {
   #connectsElsewhere(member: string, failures: readonly Event[]): boolean {
     if (!failures.every(({ traits }) => traits.kind === 'stream')) return false
     const { fromS, toS } = spanOf(failures)
-    // Another faulty member may have absorbed its failures on other links.
+    // Check the full history: this member's failures on other links may already be attributed to another member.
     const nearby = this.#history.of(member, widened({ fromS, toS }, SYNC_INTERVAL_S))
     const timeouts = only(nearby, 'stream:connect-timeout').filter(
       (event) => event.subject === member,
     )
     const isTarget = failures.some((event) => event.subject === member)
     if (isTarget && peersIn(timeouts, member).size > 1) return false
-    // Every member starts syncs regularly, so its own log would have a failed one too.
+    // Every member starts state syncs regularly, so if this member were faulty, its own log would show a failed sync.
     const isOnlyTarget = failures.every(
       (event) => event.subject === member && hasPurpose(event, 'sync'),
     )
@@ -145,7 +145,7 @@ export function wasSuspected(member: string, { fromS, toS }: Span, history: Hist
     )
 }
 
-/** Breaks ties by blaming the silent side, or the newcomer whose join was rejected. */
+/** The member to blame in a tie: the one that did not respond, or the one whose join was rejected. */
 function defaultCulprit({ traits, observer, subject }: Event): string {
   return traits.kind === 'rejection' && traits.isOutbound ? observer : subject || observer
 }

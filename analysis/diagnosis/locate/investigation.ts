@@ -13,10 +13,11 @@ export class Investigation {
   readonly history: History
   readonly lifecycle: Lifecycle
   readonly hubs: HubFinder
-  /** Including those of planned restarts. */
+  /** All episodes, including those caused by planned restarts. */
   readonly allEpisodes: readonly Episode[]
+  /** The episodes that no planned start, leave or restart explains. */
   readonly episodes: readonly Episode[]
-  /** Errors that are neither symptoms nor known to have passed. */
+  /** Errors that are too recent to count as symptoms, and are not known to have stopped. */
   readonly unsettled: ReadonlySet<Event>
   readonly #symptoms: readonly Event[]
   readonly #byMember: ReadonlyMap<string, readonly Event[]>
@@ -87,7 +88,7 @@ export class Investigation {
   }
 }
 
-/** One member failed to reach another. */
+/** Whether the event shows that one member failed to reach another. */
 export function isFailure({ signal, traits: { kind } }: Event): boolean {
   return FAILURE_KINDS.has(kind) || signal === 'suspicion'
 }

@@ -21,7 +21,7 @@ import { divergence, type Widespread, widespreadIn } from './widespread.ts'
 export type Located = {
   readonly perMember: readonly MemberFailures[]
   readonly widespread: readonly Widespread[]
-  /** Failures all over the cluster that single out no member. */
+  /** Failures that are spread across the cluster and point to no particular member. */
   readonly scattered: readonly Event[]
 }
 
@@ -29,18 +29,18 @@ const BURST_GAP_S = 10
 /** Outdated suspicions and deaths circulate for this long after a member that was cut off returns. */
 export const AFTERMATH_S = 45
 /**
- * A member with blocked UDP has TCP-only acks with each of its peers, so it has at least three times as many as any one
- * peer.
+ * A TCP-only ack is reassigned to the peer if the peer has more than this many times as many. A member with blocked UDP
+ * has TCP-only acks with all its peers, so it has at least three times as many as any one of them.
  */
 const STRAY_FACTOR = 3
 
-/** `disruptions`: the times of faults that have been found already. */
+/** Attributes the unexplained failures. `disruptions` are the time spans of faults that were already found. */
 export function locate(investigation: Investigation, disruptions: readonly Span[]): Located {
   const { history, hubs } = investigation
   const outages = takeOutages(investigation)
   const { symptoms } = outages
   const attributeToHub = ({ member, events }: Hub): void => {
-    // Failures on one link belong to the end that is known to be faulty at that time.
+    // If all failures are on one link and the peer is already known to be faulty at that time, blame the peer.
     const [peer = '', ...otherPeers] = peersIn(events, member)
     const peerSymptoms =
       otherPeers.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
@@ -55,7 +55,7 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   for (const burst of burstsOf(investigation.unexplained().filter(isFailure), BURST_GAP_S)) {
     const [hub] = peersIn(burst, undefined).size > 3 ? hubs.find(burst) : []
     if (hub === undefined || hub.events.length < BULK * burst.length) continue
-    // The writer of a single log takes part in every failure, so one burst cannot single it out.
+    // With only one log, its writer is part of every failure, so one burst is not evidence against it.
     if (history.writers.size !== 1) attributeToHub(hub)
   }
   takeRepeats(investigation, symptoms)
@@ -114,8 +114,8 @@ function withBriefOutages(
 }
 
 /**
- * Reassigns TCP-only acks to a peer that has them with all members. An outage first takes all the failures around it,
- * including those.
+ * Reassigns TCP-only acks to the peer that has them with all members. This is needed because an outage is first
+ * assigned all failures around its time, including TCP-only acks that the peer caused.
  */
 function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
   const counts = new Map(
@@ -178,7 +178,10 @@ function takeFalseDeaths(
   }
 }
 
-/** A member's health score also rises when a peer fails. */
+/**
+ * Attributes local health warnings to their writer, unless it is involved in a faulty peer's failures: a member's
+ * health score also rises when a peer fails.
+ */
 function takeHealthWarnings(investigation: Investigation, symptoms: Map<string, Event[]>): void {
   const warnings = investigation.unexplained('degraded')
   if (warnings.length === 0) return
@@ -191,8 +194,8 @@ function takeHealthWarnings(investigation: Investigation, symptoms: Map<string, 
 }
 
 /**
- * A member that returns spreads the deaths that it declared while it was cut off. Its peers restate them as
- * suspicions of their own, without a failed probe.
+ * Marks second-hand suspicions after an outage as explained. When a member that was cut off returns, it gossips the
+ * deaths that it declared meanwhile. Its peers repeat them as their own suspicions, without a failed probe.
  */
 function dropAftermath(
   investigation: Investigation,
@@ -217,10 +220,13 @@ function dropAftermath(
   }
 }
 
-/** Keeps only the hubs that chance does not explain. If every link loses packets, some member is always the worst. */
+/**
+ * Keeps only the statistically significant hubs. If every link loses packets, some member has the most failures by
+ * chance.
+ */
 function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly Hub[] {
   const members = peersIn(events, undefined).size
-  // Seen from one member, failures spread over all peers already make that member the hub.
+  // If one member had failures with all its peers, it would be the hub. Hubs with a single peer need no further test.
   if (hubs.every(({ member, events: hubEvents }) => peersIn(hubEvents, member).size <= 1))
     return hubs
   const topTwo = (hubs[0]?.events.length ?? 0) + (hubs[1]?.events.length ?? 0)

@@ -24,7 +24,7 @@ export type MemberFailures = {
   readonly missRate: number | undefined
   /** Whether several healthy peers failed to reach the member. */
   readonly isCorroborated: boolean
-  /** Whether failures were attributed to another member too. */
+  /** Whether failures were also attributed to the given peer. */
   readonly isFaulty: (peer: string) => boolean
 }
 

@@ -22,7 +22,10 @@ export type Outages = {
   readonly blackouts: Map<string, Span[]>
 }
 
-/** Explains the failures of each member that was really silent. The best supported deaths go first. */
+/**
+ * Attributes failures to each member that really stopped responding, and marks them as explained. Deaths with the most
+ * reporters or confirmations are processed first.
+ */
 export function takeOutages(investigation: Investigation): Outages {
   const symptoms = new Map<string, Event[]>()
   const blackouts = takeBlackouts(investigation, symptoms)
@@ -65,7 +68,7 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   if (refusals.some(({ subject }) => subject === member)) return true
   const answers = only(history.of(member, silence), 'probe:acked', 'probe:indirect')
   if (answers.length > 1) return false
-  // The failures of an earlier outage's aftermath already belong to this member.
+  // The death was already attributed to this member, as part of the aftermath of an earlier outage.
   if (!investigation.isUnexplained(death)) return true
   if (remainsDeadInSeveralLogs(episode, death, history)) return true
   const unexplainedSuspicions = suspicions.filter((event) => investigation.isUnexplained(event))
@@ -83,7 +86,10 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   return reporters.some(({ observer }) => !investigation.failsWithOthers(observer, member, context))
 }
 
-/** Whether several logs report the death and the member does not refute it. The first reporter then no longer matters. */
+/**
+ * Whether several logs report the death and the member does not refute it. The outage is then real even if the first
+ * reporter was faulty.
+ */
 function remainsDeadInSeveralLogs(episode: Episode, death: Event, history: History): boolean {
   const untilS = Math.min(durationOf(episode).toS, history.span.toS)
   if (untilS - death.atS <= BRIEF_S) return false

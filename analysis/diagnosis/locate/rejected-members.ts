@@ -9,7 +9,10 @@ type Rejected = {
   readonly isCertain: boolean
 }
 
-/** The side without a working cluster is at fault; failing that, the side that disagrees with most peers. */
+/**
+ * Blames the side that has no working cluster. If that does not decide it, blames the member that has rejections with
+ * the most peers.
+ */
 export function rejectedMembers(
   rejections: readonly Event[],
   { history, hubs }: Investigation,

@@ -25,11 +25,11 @@ export type Split = {
   readonly isCertain: boolean
 }
 
-/** In probe intervals: the deaths that one cut causes follow each other within this time. */
+/** In probe intervals: the longest gap between the deaths that one partition causes. */
 const WAVE_GAP_INTERVALS = 20
 /** A member that receives a suspicion refutes it within this time. */
 const LASTING_S = 3
-/** Fewer lost members fall on one side of some boundary by chance. */
+/** The minimum number of lost members. Fewer could all be on one side of some failure domain's boundary by chance. */
 const PLACE_LOST_MIN = 3
 
 export function splitsOf(investigation: Investigation): Split[] {
@@ -57,7 +57,7 @@ export function splitsOf(investigation: Investigation): Split[] {
   })
 }
 
-/** Lasting episodes that began close together, before any of them ended. */
+/** Groups long episodes into waves: episodes that began close together, before any of them ended. */
 function wavesOf(investigation: Investigation): Episode[][] {
   const waves: Episode[][] = []
   let [quietS, healedS] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY]
@@ -120,7 +120,8 @@ function splitFromProbes(
 }
 
 /**
- * Finds a partition along a place's boundary. A few logs show few failed probes, but each side declares the other dead.
+ * Finds a partition along the boundary of a failure domain, using deaths. When only a few logs are available they
+ * contain few failed probes, but each side still declares the other dead.
  */
 function splitAlongPlace(
   lostMembers: ReadonlySet<string>,
@@ -146,8 +147,8 @@ function splitAlongPlace(
       crossing.map(({ subject }) => subject).filter((one) => !members.has(one)),
     )
     const lostInside = new Set(crossing.map(({ subject }) => subject)).size - lostOutside.size
-    // Without a report from outside, the other members could all have been terminated. That is rarer if they are the majority.
-    // If the others lost only one member of the place, that member was cut off alone.
+    // If no outside member reported losing the inside, the outside members may simply have been terminated. That is
+    // less likely if they are the majority. If the outside lost only one inside member, that member alone was cut off.
     const isConclusive =
       lostInside > 0
         ? lostInside > 1 && lostOutside.size >= PLACE_LOST_MIN
@@ -159,7 +160,10 @@ function splitAlongPlace(
   return candidates.sort((one, other) => other.group.length - one.group.length)[0]
 }
 
-/** A log that lost only members outside a place is from inside it, provided that other logs lost the place itself. */
+/**
+ * Returns the labels of the logs that were written inside a failure domain: those that report (almost) only outside
+ * members as dead. This requires that other logs report deaths inside the domain.
+ */
 function labelsInside(
   place: ReadonlySet<string>,
   deathsByLabel: ReadonlyMap<string, readonly Event[]>,

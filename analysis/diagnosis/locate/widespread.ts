@@ -1,4 +1,4 @@
-/** Finds failures that belong to a place or to the whole network, before single members are blamed for them. */
+/** Finds failures caused by a failure domain ("place") or by the whole network, before single members are blamed. */
 import {
   burstsOf,
   byTime,
@@ -27,13 +27,16 @@ export const MEMBERS_MIN = 6
 /** Fewer failed links do not show a pattern. */
 const ATTEMPTS_MIN = 4
 const CLUSTER_ATTEMPTS_MIN = 10
-/** One observer sees light loss only every minute or two. */
+/**
+ * The gap that separates two periods of failures. Under light packet loss, one observer sees a failure only every
+ * minute or two.
+ */
 export const QUIET_S = 180
-/** A shorter burst is a stall or a restart, not a state of the network. */
+/** The minimum duration of a network fault. A shorter burst of failures is a stall or a restart. */
 const LASTING_S = 15
 /** One failed probe is reported up to three times within this time: by UDP, by TCP and as a suspicion. */
 const SAME_PROBE_S = 5
-/** As a natural logarithm: chance produces such a pattern less than once in 50 times. */
+/** The significance threshold, as -ln(p): chance produces such a pattern less than once in 50 times. */
 const SURPRISE_MIN = 4
 /**
  * The share of failures that must cross a boundary. The rest are second-hand: in a state sync, members adopt suspicions
@@ -42,9 +45,12 @@ const SURPRISE_MIN = 4
 const CROSSING_MIN = 0.8
 /** A member with this many times its share of the failures has a fault of its own. */
 const OUTLIER_FACTOR = 3
-/** With loss on every link, few observers are spared. */
+/** The share of observers that must be affected. With loss on every link, nearly all observers see failures. */
 const AFFECTED_MIN = 0.75
-/** The minimum share of the members that random failures would reach. A few faulty members in one place stay below it. */
+/**
+ * The failures must involve at least this share of the members that random failures would involve. A few faulty members
+ * in one failure domain stay below this threshold.
+ */
 const SPREAD_MIN = 0.55
 
 export function widespreadIn(failures: readonly Event[], history: History): Widespread[] {
@@ -82,8 +88,8 @@ export function widespreadIn(failures: readonly Event[], history: History): Wide
       ? { place, symptoms: period.filter(involvesNoOutlier), linkShare: 1 }
       : []
   })
-  // An excerpt does not map these addresses to members, so they cannot form a pattern. They are added to a fault that
-  // occurs around the same time.
+  // A log excerpt may not map these addresses to members, so these stalls cannot be used to detect a fault. Add them to
+  // any fault found around the same time.
   const stallsWithUnknownPeers = only(failures, 'stream:stalled').filter(
     ({ subject }) => !members.has(subject),
   )
@@ -93,7 +99,7 @@ export function widespreadIn(failures: readonly Event[], history: History): Wide
   })
 }
 
-/** Which links the input shows: those of the members that wrote a log or were captured. */
+/** The links that the input can show: those of members that wrote a log or whose traffic was captured. */
 class ObservedLinks {
   readonly #members: ReadonlySet<string>
   readonly #places: readonly Place[]
@@ -112,7 +118,10 @@ class ObservedLinks {
     this.#observers = knownObservers.size === 0 || history.hasAllProbes ? members : knownObservers
   }
 
-  /** The place whose boundary nearly all failures cross, if chance and single members do not explain that. */
+  /**
+   * Returns the failure domain whose boundary nearly all failures cross, unless chance or a few faulty members explain
+   * that.
+   */
   placeOf(attempts: readonly Event[]): Place | undefined {
     if (attempts.length < ATTEMPTS_MIN || !isLasting(attempts)) return undefined
     if (this.#observers.size > 1 && this.#isOneObserver(attempts)) return undefined
@@ -127,7 +136,7 @@ class ObservedLinks {
       const isSpread = [true, false].every((side) => this.#isSpread(crossing, place, side))
       return surprise >= SURPRISE_MIN && isSpread ? { place, surprise } : []
     })
-    // A place and the rest of the cluster have the same boundary.
+    // A failure domain and the rest of the cluster share a boundary and score the same, so prefer the smaller one.
     const observersIn = ({ members }: Place): number =>
       [...this.#observers].filter((one) => members.has(one)).length
     candidates.sort(
@@ -194,10 +203,10 @@ class ObservedLinks {
     )
   }
 
-  /** Whether about as many members on one side take part as random failures would reach. */
+  /** Whether the failures involve about as many members on one side of the boundary as random failures would. */
   #isSpread(crossing: readonly Event[], { members: inside }: Place, isInside: boolean): boolean {
     const isOnSide = (member: string): boolean => inside.has(member) === isInside
-    // Observers that are all on this side are the only members on it whose failures show.
+    // If all observers are on this side, the input cannot show failures of its other members, so skip the test.
     const hasAllObservers = [...this.#observers].every(isOnSide)
     if (hasAllObservers) return true
     const size = isInside ? inside.size : this.#members.size - inside.size
@@ -214,7 +223,7 @@ class ObservedLinks {
   }
 }
 
-/** The members that take part in many more of the captured probes than their share. */
+/** Infers where the capture was taken: at the members involved in far more than their share of the captured probes. */
 function captureHosts({ events, members, hasAllProbes }: History): string[] {
   const acked = hasAllProbes ? [] : only(events, 'probe:acked')
   const limit = Math.min(0.75, (OUTLIER_FACTOR * 2) / members.size) * acked.length

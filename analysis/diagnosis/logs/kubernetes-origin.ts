@@ -1,4 +1,4 @@
-/** Where in Kubernetes a member runs, if the input came from there. */
+/** Finds a member's Kubernetes namespace and pod, if the input came from Kubernetes. */
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { withoutRandomSuffix } from '../history/labels.ts'
 import type { SourceCoverage } from '../model/coverage.ts'

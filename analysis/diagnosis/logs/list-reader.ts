@@ -14,7 +14,7 @@ export class ListReader {
   readonly #coverage: LogCoverage
   readonly #listings: Listings
   readonly #text = new TextRows()
-  /** The names in the current list. Other text, or a name that comes again, starts the next one. */
+  /** The names in the current list. Unrelated text or a repeated name starts a new list. */
   #list = new Set<string>()
   #kind: Row['kind'] | undefined
 
@@ -24,7 +24,7 @@ export class ListReader {
     this.#listings = listings
   }
 
-  /** False if the line or document is left to the log reader. */
+  /** Consumes a line or document that belongs to a list. Returns false if the log reader should handle it instead. */
   claims(content: unknown, line: number): boolean {
     const isText = typeof content === 'string'
     const rows = isText ? this.#text.read(content) : documentRows(content)

@@ -5,7 +5,7 @@ import type { Event } from '../model/event.ts'
 import type { Cause, Draft } from '../model/finding.ts'
 import { hasLocalAddress } from '../rules/wrong-address.ts'
 
-/** To its peers, a member whose container exited looks like any of these. */
+/** Causes that can be diagnosed from the peers' logs when a member's container has really exited. */
 const SILENCES: readonly Cause[] = ['down', 'unreachable', 'stalled', 'flapping', 'unknown']
 /** Peers notice an exit within this time. */
 const NOTICED_S = 120
@@ -46,7 +46,7 @@ function withExit(drafts: readonly Draft[], exit: Event): Draft[] {
     return traits.isDown || (fromS - NOTICED_S <= atS && atS <= toS + NOTICED_S)
   })
   const silences = concurrentDrafts.filter(({ cause }) => SILENCES.includes(cause))
-  // A member that exits because it cannot bind or join has its cause already.
+  // If the member exited with an error and another finding explains why (it could not bind or join), keep that finding.
   if (traits.reason === 'error' && silences.length < concurrentDrafts.length) return [...drafts]
   const isLoop =
     silences.some(({ cause }) => cause === 'flapping') ||

@@ -1,6 +1,7 @@
 /**
- * Turns pasted lists into observations. Lists are processed at the end of the input, because a list without a time
- * describes the present, and a pod or ring entry must be matched to the name that the logs use for it.
+ * Turns member lists, ring pages and pod lists (such as the output of `consul members` or `kubectl get pods`) into
+ * observations. They are processed after all other input, for two reasons: a list without a timestamp is dated to the
+ * end of the input, and each pod or ring entry must be matched to the name that the logs use for it.
  */
 import { plural } from '../../formatting/format.ts'
 import type { MemberRow, PodRow, Row } from '../../readers/logs/listings/row.ts'
@@ -26,19 +27,25 @@ export type ListedRow<Kind extends Row = Row> = {
   readonly warn: (warning: CoverageWarning) => void
 }
 
-/** `subject` is the member's name in the other input, and `addresses` are its spellings of the pod's address. */
+/** A pod from a pod list, matched to a member in the logs or captures. */
 type PodMatch = {
   readonly listed: ListedRow<PodRow>
+  /** The name that the logs or captures use for this pod. */
   readonly subject: string
+  /** The forms of the pod's address, with and without ports. `['']` if the address is shared or was reused. */
   readonly addresses: readonly string[]
+  /** Whether the pod's name or address appears in the other input. */
   readonly isKnown: boolean
 }
 
-/** Notes on pods, besides the reasons why a log was not collected. */
+/**
+ * Keys that group pods for warnings: the pod restarted, or it is down and not known to be a member. All other keys are
+ * reasons why a pod's log was not collected; the NUL prefix avoids collisions with them.
+ */
 const [RESTARTED, OUTSIDE] = ['\0restarted', '\0outside']
 const LABELS_MAX = 100_000
 const NAMES_SHOWN = 3
-/** Clocks differ, and a peer needs time to notice an exit. */
+/** Tolerance when comparing pod times with log times: clocks differ, and peers need time to notice an exit. */
 const SLACK_S = 60
 
 export class Listings {
@@ -47,14 +54,14 @@ export class Listings {
   /** The names and addresses in other observations, and when each first appeared. */
   readonly #firstS = new Map<string, number>()
   readonly #namesByAddress = new Map<string, Set<string>>()
-  /** By log label: the name that its writer gave itself, or an empty string. */
+  /** Maps a log's label to the member name that its writer logged for itself, or to '' if it logged none. */
   readonly #writers = new Map<string, string>()
 
   constructor(sink: ObservationSink) {
     this.#sink = sink
   }
 
-  /** Every observation of the input passes through here. */
+  /** Forwards an observation to the sink, and records its names and addresses for matching list rows later. */
   readonly observe: ObservationSink = (observation) => {
     if (this.#firstS.size < LABELS_MAX) this.#learn(observation)
     this.#sink(observation)
@@ -64,7 +71,7 @@ export class Listings {
     if (this.#rows.length < LABELS_MAX) this.#rows.push(row)
   }
 
-  /** `fromS` and `toS` are the span of the other input; NaN if there is none. */
+  /** Emits the observations for all lists. `fromS` and `toS` are the time span of the other input, or NaN if none. */
   finish(fromS: number, toS: number): void {
     const members = this.#rows.filter((one): one is ListedRow<MemberRow> => one.row.kind !== 'pod')
     const lists = [...Map.groupBy(members, ({ list }) => list).values()]
@@ -75,7 +82,7 @@ export class Listings {
     for (const list of lists.filter(([first]) => first?.row.kind === 'ring'))
       this.#readList(list, toS, ({ name }) => byPod.get(name)?.at(-1) ?? name)
     const pods = this.#rows.filter((one): one is ListedRow<PodRow> => one.row.kind === 'pod')
-    // A pod that is listed again, as by `kubectl get pods -w`, has its last state.
+    // If a pod is listed several times, as by `kubectl get pods -w`, use its last row.
     const latestByPod = new Map(pods.map((one) => [one.row.name, one]))
     this.#readPods([...latestByPod.values()], fromS, toS)
   }
@@ -158,7 +165,7 @@ export class Listings {
     for (const { listed, subject, addresses } of matches) {
       const { name: pod, node, restarts, exit, notCollected } = listed.row
       if (notCollected !== undefined) append(notes, notCollected, listed)
-      // A namespace contains other pods too. Only the logs show which of them gossip.
+      // A namespace also contains pods that do not gossip. Skip workloads that the other input never mentions.
       if (hasMembers && !workloads.has(workloadOf(listed.row))) {
         if (exit?.isDown) append(notes, OUTSIDE, listed)
         continue
@@ -253,7 +260,7 @@ function podWarning(note: string, pods: readonly ListedRow<PodRow>[]): CoverageW
   }
 }
 
-/** Members that list different peers may be in separate clusters. */
+/** Warns if member lists from the same pool disagree on who is alive, which suggests a split cluster. */
 function warnOfDifferences(lists: readonly (readonly ListedRow<MemberRow>[])[]): void {
   const poolOf = ([first]: readonly ListedRow<MemberRow>[]): string =>
     `${first?.row.kind} ${first?.row.address.endsWith(':8302') || first?.row.datacenter}`
@@ -282,7 +289,7 @@ function namesOf(rows: readonly ListedRow[]): string {
   return rows.length > NAMES_SHOWN ? `${names} and ${rows.length - NAMES_SHOWN} more` : names
 }
 
-/** In V8 a substring keeps its whole line alive. */
+/** Copies a string. In V8, a substring would keep the whole source line in memory. */
 function copy(text: string): string {
   return ` ${text}`.slice(1)
 }

@@ -8,9 +8,12 @@ const DAY_S = 86_400
 const ZONE_STEP_S = 900
 
 export class LogClock {
-  /** A time close to those of the log, which supplies a missing year. */
+  /** A reference time close to the log's timestamps, used to infer a missing year. */
   #nearS: number
-  /** By completeness: what to add to such a timestamp, learned from lines that also have a better one. */
+  /**
+   * By timestamp completeness (such as no date or no zone): the correction to add to such timestamps. It is learned
+   * from lines that have both an incomplete timestamp and a more complete one.
+   */
   readonly #offsetsS = new Map<number, number>()
   #lastUndatedS: number | undefined
 
@@ -56,7 +59,10 @@ export function isNewestFirst(events: readonly LogEvent[]): boolean {
   return trend < 0
 }
 
-/** Gives a banner the time of the line after it, and any other untimed line that of the line before it. */
+/**
+ * Fills in missing timestamps. A start banner gets the time of the next line, and any other line gets the time of the
+ * previous line.
+ */
 export function fillTimes(events: readonly LogEvent[], previousS: number): void {
   let beforeS = previousS
   for (const event of events) {

@@ -1,4 +1,4 @@
-/** Accounts for every entry of a log file, and notes what the file cannot show. */
+/** Counts the understood and skipped entries of a log file, and warns about evidence that the file lacks. */
 import { plural } from '../../formatting/format.ts'
 import type { Row } from '../../readers/logs/listings/row.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
@@ -28,7 +28,7 @@ export class LogCoverage {
   readonly #products = new Set<Product>()
   readonly #levels: Set<LogRecord['level']>
   readonly #unrecognizedGroups = new Map<string, { count: number; example: Reference }>()
-  /** Products that only their non-gossip messages distinguish from the gossip code that they embed. */
+  /** Products recognized by a non-gossip message, because their gossip messages are those of an embedded library. */
   readonly #markedProfiles = new Set<Profile>()
   /** Products that the messages suggest, used if no logger names the product. */
   readonly #suggestedProfiles = new Set<Profile>()
@@ -42,8 +42,8 @@ export class LogCoverage {
   #untimed = 0
   #isMixed = false
   /**
-   * The evidence in the mixed lines. If there are no failures, a completed join or a change that several members logged
-   * proves contact.
+   * What the lines with unknown writers show. `trouble`: at least one failure. `contact`: no failures, and a completed
+   * join or a change logged by several members proves that members reached each other.
    */
   #mixedEvidence: 'nothing' | 'contact' | 'trouble' = 'nothing'
   #writerField: string | undefined
@@ -103,7 +103,7 @@ export class LogCoverage {
     else this.#products.add(row.kind === 'ring' || row.kind === 'memberlist' ? 'dskit' : row.kind)
   }
 
-  /** Advice puts these names into commands, so only valid ones are kept. */
+  /** Records a pod. The advice inserts these names into shell commands, so only valid Kubernetes names are kept. */
   addPod(name: string, namespace: string | undefined): void {
     if (this.#pods.size < PODS_MAX && KUBERNETES_NAME.test(name)) this.#pods.add(name)
     if (namespace !== undefined && KUBERNETES_NAME.test(namespace)) this.#namespaces.add(namespace)
@@ -138,7 +138,10 @@ export class LogCoverage {
       this.#mixedEvidence = 'contact'
   }
 
-  /** A Serf agent may use any port, but it is not a product that embeds only memberlist. */
+  /**
+   * Adds the product that ports or names suggest, if exactly one fits and no product was identified. If the log has
+   * Serf messages, products that embed only memberlist are ruled out, since a Serf agent may use any port.
+   */
   #addSuggestedProduct(): void {
     const products = this.#products
     if ([...products].some((product) => product !== 'memberlist' && product !== 'serf')) return

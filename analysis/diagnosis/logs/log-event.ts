@@ -10,7 +10,9 @@ export type LogEvent = {
   readonly isWan: boolean
   readonly product: Product | undefined
   facts: readonly Fact[]
-  /** NaN until the clock has been applied, and afterwards if there is no timestamp. */
+  /**
+   * The time in seconds. NaN until `LogClock` has resolved it, and still NaN afterwards if the line has no timestamp.
+   */
   atS: number
   /** The cached result of `gistOf`. */
   gist?: string

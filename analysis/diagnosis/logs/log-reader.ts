@@ -1,6 +1,6 @@
 /**
- * Turns log files into observations. Events are held in batches, because the order of a file, the time of a banner
- * and the writer of a line only show from the lines around them. Memory does not grow with the length of a file.
+ * Turns log files into observations. Events are processed in batches, because a file's sort order, a banner's time and
+ * a line's writer can only be inferred from the surrounding lines. Memory use does not grow with file length.
  */
 import { EntryReader } from '../../readers/logs/entry-reader.ts'
 import { ENTRY_CHARS_MAX, type Section } from '../../readers/logs/framing/framer.ts'
@@ -24,13 +24,19 @@ import { WriterField } from './writer-field.ts'
 import { Writers } from './writers.ts'
 
 const BATCH_CHARS = 2 ** 20
-/** Unrelated lines only supply the time span and log level: the first ones, a sample and the last one are parsed. */
+/**
+ * Non-gossip lines only supply the time span and log level, so only the first lines, the last line and one line in this
+ * many are parsed.
+ */
 const SAMPLE_EVERY = 500
 
-/** A second header on a line means that line breaks were lost, and that entries go unmatched. */
+/**
+ * Matches the start of a log entry. A second match on one line means that line breaks were lost, so some entries cannot
+ * be recognized.
+ */
 const ENTRY_HEADER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /g
 
-/** These facts mean nothing without their writer. */
+/** Facts about the writer itself. They are dropped if the writer is unknown. */
 const ABOUT_WRITER = new Set(['self', 'started', 'stopping'])
 
 const quote = memoized(quotable)
@@ -52,12 +58,17 @@ export class LogReader {
     this.#context = { listings: new Listings(observe), nearS, writers: new Map() }
   }
 
-  /** For the observations of captures beside the logs, whose addresses a pod list can name. */
+  /**
+   * The sink for observations from packet captures that accompany the logs, so that a pod list can map their addresses
+   * to names.
+   */
   get observe(): ObservationSink {
     return this.#context.listings.observe
   }
 
-  /** Call once, after all input: reads the pasted lists. `captureCoverage` covers the captures. */
+  /**
+   * Processes the member and pod lists. Call once, after all input. `captureCoverage` describes the packet captures.
+   */
   finish(captureCoverage: readonly SourceCoverage[] = []): void {
     const timesS = [...this.coverage(), ...captureCoverage]
       .flatMap(({ fromS, toS }) => [fromS ?? [], toS ?? []].flat())
@@ -154,7 +165,7 @@ export class LogFile {
       this.#events.push({ record, line, text, isWan, product, facts, atS: Number.NaN })
     }
     if (this.#batchChars < BATCH_CHARS) return
-    // A banner stays with the lines that follow it.
+    // Delay the flush after a start banner, so that it is in the same batch as the lines that follow it.
     if (this.#batchChars > 2 * BATCH_CHARS || !this.#events.slice(-3).some(isBanner)) this.#flush()
   }
 

@@ -9,7 +9,7 @@ import { MESSAGE_TABLES } from './products/registry.ts'
 
 /** A message of the gossip layer. */
 export type MessageMatch = {
-  /** Undefined for a warning or error that no table knows. */
+  /** Undefined for a warning or error that matches no message table. */
   readonly facts: readonly Fact[] | undefined
   readonly product: Product | undefined
   readonly isWan: boolean
@@ -18,14 +18,16 @@ export type MessageMatch = {
 }
 
 const MESSAGE_CHARS_MAX = 8192
-/** journald's array of bytes hides the text from the hints. */
+/**
+ * journald can export a message as an array of bytes. The `hint` patterns cannot match that, so it is always parsed.
+ */
 const ENCODED = /"MESSAGE" ?: ?\[/
 const HINT = anyOf([ENCODED, ...MESSAGE_TABLES.map(({ hint }) => hint)])
 const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipLogger ?? []))
 const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
 const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB|unhealthy instances)\b/i
 const TROUBLE = /\b(?:fail|err\b|error|warn|unable|cannot|invalid|unexpected|drop|reject|timeout)/i
-/** What a pager or a line wrap leaves of the info messages that report a failure. */
+/** Matches the start of an info-level failure message that a pager or a line wrap has truncated. */
 const CUT_OFF = /^(?:Susp|Mark|EventMemberF)/
 const ROWS: readonly { row: Row; product?: Product }[] = MESSAGE_TABLES.flatMap(
   ({ product, rows, sharedRows = [] }) => [
@@ -37,7 +39,7 @@ const ROWS: readonly { row: Row; product?: Product }[] = MESSAGE_TABLES.flatMap(
 const redacted = memoized(redact)
 const firstMatchingRow = memoized((text) => ROWS.findIndex(({ row }) => row[0].test(text)))
 
-/** False for most lines of most logs, which then need no parsing. */
+/** A cheap prefilter. It returns false for most lines of most logs, which then need no parsing. */
 export function mayBeGossip(entry: string): boolean {
   return HINT.test(entry)
 }
@@ -47,7 +49,7 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
   const { fields, logger, level } = record
   const error = fields?.get('err') || fields?.get('error') || fields?.get('last_error')
   const fullText = record.message + (record.message && error ? ': ' : '') + (error ?? '')
-  // Before any fact is extracted: a seed or a name can contain a secret.
+  // Redact before extracting facts, because a seed or a name can contain a secret.
   const text = redacted(fullText.slice(0, MESSAGE_CHARS_MAX))
   let quoted = text
   const message: Message = {

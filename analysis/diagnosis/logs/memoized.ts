@@ -1,4 +1,4 @@
-/** A bounded cache for work on log messages, which repeat far more often than they vary. */
+/** A bounded cache for functions of log messages. It is effective because most messages repeat. */
 
 const KEY_CHARS_MAX = 2 ** 19
 
@@ -15,7 +15,7 @@ export function memoized<Result extends string | number>(
       results.clear()
       keyChars = text.length
     }
-    // A copy, so that the key does not keep its whole line alive.
+    // Copy the key: in V8, a substring keeps the whole source line in memory.
     const key = ` ${text}`.slice(1)
     const result = compute(key)
     results.set(key, result)

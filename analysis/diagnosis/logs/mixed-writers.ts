@@ -5,10 +5,10 @@ import { differ, identityIn, splitAtStarts } from './writers.ts'
 
 /** Gossip reaches most members within this time. */
 const SPREAD_S = 2
-/** A member probes its peers in turn, so it cannot miss the same one three times in an interval. */
+/** A member probes one peer at a time, so it cannot log three failed probes of the same peer in one interval. */
 const PROBE_INTERVAL_S = 1
 const REPORTS_MIN = 3
-/** One new name could be a replaced container. */
+/** The number of new member names that indicates several writers. A single one could be a replaced container. */
 const NEW_NAMES_MIN = 2
 /** Above this share of doubled lines, the log was collected twice, such as through both syslog and stdout. */
 const DOUBLED_SHARE = 0.8
@@ -16,7 +16,10 @@ const SOCKET = /(?:tcp|udp)[46]? (\S{1,64}:\d+)->(\S{1,64}:\d+)/
 /** A process logs these once per change of a member's state. */
 const TRANSITION = /EventMember(?:Join|Failed)|^Notify|Marking /
 
-/** Takes events oldest first. Whole logs that follow each other with their banners are not mixed. */
+/**
+ * Whether lines from several members are interleaved. `events` must be oldest first. Complete logs that are
+ * concatenated, each with its start banner, do not count as interleaved.
+ */
 export function hasSeveralWriters(events: readonly LogEvent[]): boolean {
   const runs = splitAtStarts(events)
   return (
@@ -42,7 +45,10 @@ export function gistOf(event: LogEvent): string {
   return event.gist
 }
 
-/** Whether members start one after another on one time line, and none has stopped. */
+/**
+ * Whether different members start in chronological order without a stop in between. In concatenated logs, the time
+ * would jump backwards instead.
+ */
 function hasInterleavedStarts(runs: readonly (readonly LogEvent[])[]): boolean {
   let newNames = 0
   let previous = { name: '', address: '' }
@@ -80,7 +86,8 @@ function repeatsReports(events: readonly LogEvent[]): boolean {
     const key = gistOf(event)
     const sinceS = event.atS - (kind === 'membership' ? SPREAD_S : PROBE_INTERVAL_S)
     const recentTimesS = (recent.get(key) ?? []).filter((atS) => atS >= sinceS)
-    // Overlapping exports repeat a line with its timestamp. Only whole seconds coincide by chance.
+    // Ignore duplicates from overlapping exports, which have identical timestamps. Timestamps in whole seconds can also
+    // be equal by chance, so more copies are counted for those.
     const copies = recentTimesS.filter((atS) => atS === event.atS).length
     if (copies >= (Number.isInteger(event.atS) ? REPORTS_MIN - 1 : 1)) continue
     if (recentTimesS.push(event.atS) >= REPORTS_MIN) return true
@@ -116,7 +123,7 @@ function repeatsTransitions(events: readonly LogEvent[]): boolean {
       count > 1 && TRANSITION.test(first.text) && (isSpread || Number.isInteger(first.atS)),
   )
   if (repeats.some(({ count, isSpread }) => isSpread || count >= REPORTS_MIN)) return true
-  // An overlap of two exports doubles every line in it.
+  // Overlapping exports duplicate every line in the overlap, so a single line between repeats rules them out.
   const [fromS = 0, toS = 0] = [repeats[0]?.first.atS, repeats.at(-1)?.first.atS]
   return groups.some(({ first, count }) => count === 1 && fromS < first.atS && first.atS < toS)
 }

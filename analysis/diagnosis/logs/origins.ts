@@ -1,9 +1,15 @@
-/** Decides from the envelopes of a file which pod, host or container wrote each line. */
+/**
+ * Decides which pod, host or container wrote each line of a file, using the line's envelope: the metadata that a log
+ * collector, such as syslog or Docker, adds around the message.
+ */
 import { isGenericName, labelFiles } from '../../readers/logs/file-labels.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { redact } from '../../readers/logs/redact.ts'
 
-/** Fewer lines could each come from another container. */
+/**
+ * The minimum number of lines needed to conclude that a tag is a per-line id. With fewer, each line could really come
+ * from a different container.
+ */
 const LINE_IDS_MIN = 10
 
 export class Origins {
@@ -12,13 +18,13 @@ export class Origins {
   readonly #partsByHost = new Map<string, Set<string>>()
   readonly #hostCountByPart = new Map<string, number>()
   readonly #fileLabels = new Map<string, string>()
-  /** A decision applies to the rest of the file. */
+  /** Caches the label chosen for each origin, so that it stays the same for the rest of the file. */
   readonly #labelsByOrigin = new Map<string, string>()
 
-  /** Host names ignore case; the first spelling is used. */
+  /** Maps a lower-case label to its first spelling, because host names are case-insensitive. */
   readonly #spellings = new Map<string, string>()
   #previousLabel: string
-  /** Set if the prefix that looked like a name is a number or id of each line. */
+  /** Set if the tags (line prefixes) turn out to be per-line numbers or ids rather than writer names. */
   #ignoresTags = false
 
   /** `fileLabel` names the writer of lines that do not state their origin. */
@@ -27,7 +33,7 @@ export class Origins {
     this.#previousLabel = fileLabel
   }
 
-  /** Must see records before `labelOf` does: whether a name identifies a writer depends on the other names. */
+  /** Call this before `labelOf`: whether a name identifies a writer depends on the other names in the file. */
   learn(records: readonly LogRecord[]): void {
     const files = new Set(records.map(({ file }) => file).filter((file) => file !== undefined))
     if ([...files].some((file) => !this.#fileLabels.has(file))) {
@@ -51,7 +57,10 @@ export class Origins {
     }
   }
 
-  /** Takes records in order: a line with neither a time nor an origin continues the one before it. */
+  /**
+   * Returns the label of the record's writer. Call it in file order: a line with neither a time nor an origin is a
+   * continuation of the previous line.
+   */
   labelOf(record: LogRecord): string {
     const { time, pod, host, tag, file } = record
     if ((time ?? pod ?? host ?? tag ?? file) === undefined) return this.#previousLabel
@@ -78,7 +87,7 @@ export class Origins {
     if (this.#partsByHost.get(host)?.size !== 1) {
       return host === '' || this.#hostCountByPart.get(part) === 1 ? part : `${host}/${part}`
     }
-    // Compose calls the container "consul-1" on every host.
+    // Docker Compose names the container "consul-1" on every host, so such a name does not identify the writer.
     return host || (isGenericName(part) && /(?:\D|\D1)$/.test(part) ? this.#fileLabel : part)
   }
 

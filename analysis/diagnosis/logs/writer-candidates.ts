@@ -11,8 +11,9 @@ import { gistOf, hasSeveralWriters } from './mixed-writers.ts'
 import { differ, identityIn, splitAtStarts } from './writers.ts'
 
 export type Candidate = {
-  /** A layer's position and a field's name, or a word counted from the end of the message. */
+  /** Identifies the field: an envelope layer's index and a field name, or one of `LAST_WORDS`. */
   readonly key: string
+  /** The number of distinct values. */
   readonly values: number
   /** How many of its values are names or addresses of members. */
   readonly named: number
@@ -21,10 +22,11 @@ export type Candidate = {
   /** A collector added the field, and several values that look like names or ids are in use at one time. */
   readonly isPlausible: boolean
   /**
-   * The field's name or form suggests a writer, or its values log different messages, which the values of a shard key
-   * would not.
+   * Whether further evidence suggests a writer field: its name, the form of its values, or different messages for
+   * different values (which would not be the case for a shard key).
    */
   readonly isCorroborated: boolean
+  /** Whether the value is a word in the message rather than an envelope field. */
   readonly isInMessage: boolean
 }
 
@@ -37,9 +39,12 @@ const OTHER_KEY =
 /** The id of a container or machine, or the generated name of a pod. */
 const INSTANCE_ID = /[\da-f]{12}|[\da-f]{8}-[\da-z]{4}|\d+[.-]\d+[.-]\d+[.-]\d+/
 const PROGRAM_FIELDS = ['caller', 'msg', '@module']
-/** Continuation lines lack the field. */
+/** The share of lines that may lack the field, since continuation lines do not have it. */
 const ABSENT_SHARE_MAX = 0.25
-/** Lines that are spread at random show this much dependence about once in a hundred files. */
+/**
+ * The threshold, in bits, for concluding that messages depend on the field's value. If values were assigned at random,
+ * about one file in a hundred would reach it.
+ */
 const DEPENDENCE_BITS = 7
 const VALUE_CHARS_MAX = 300
 const KEYS_MAX = 100
@@ -57,7 +62,7 @@ export function candidatesIn(groups: readonly Events[], unrelated: Events): Cand
     .sort((a, b) => b.named - a.named || b.concurrent - a.concurrent || a.values - b.values)
 }
 
-/** A line without the field continues the one before it. */
+/** Groups events by the field's value. A line without the field inherits the value of the previous line. */
 export function splitBy(events: Events, key: string): Map<string, LogEvent[]> {
   let previous = ''
   return Map.groupBy(events, (event) => {
@@ -103,7 +108,7 @@ function markOf({ record }: LogEvent, key: string): string | undefined {
   return value && value.length <= VALUE_CHARS_MAX && !/\s/.test(value) ? value : undefined
 }
 
-/** Whether most lines have the field, and it is not the peer that they are about. */
+/** Whether most lines have the field, and its value is not simply the peer that the message is about. */
 function isIndependent(events: Events, key: string): boolean {
   let [absentCount, aboutPeerCount] = [0, 0]
   for (const event of events) {
@@ -119,7 +124,7 @@ function isIndependent(events: Events, key: string): boolean {
           (name) => name && hostOf(name) === hostOf(value),
         ),
     )
-    // A member logs its own join, but mostly those of others.
+    // A writer is the subject of a few of its own lines, such as its join, but most lines are about peers.
     if (isSubject && ++aboutPeerCount > events.length / 2) return false
   }
   return events.length > 0
@@ -142,7 +147,7 @@ function candidateOf(
   if (isLineId || parts.some((part) => hasSeveralWriters(part) || hasSeveralNames(part)))
     return undefined
   const { isShared, bits } = dependenceOf(parts)
-  // Otherwise the value follows from the message, as a category does.
+  // If no message occurs with several values, the field is probably a message category rather than a writer.
   if (!isShared && !ORIGIN_KEY.test(key) && !/^\d+ word/.test(key)) return undefined
   const layer = events[0]?.record.marks[Number.parseInt(key, 10)]
   const concurrent = Math.max(...splits.map((split) => concurrencyOf([...split.values()])))
@@ -165,7 +170,10 @@ function candidateOf(
   }
 }
 
-/** Adds the values without gossip events that run the same program, judged by the messages they share. */
+/**
+ * Adds writers that logged no gossip events. A field value counts as a writer if it shares non-gossip messages with a
+ * known writer, which suggests the same program.
+ */
 function withQuietWriters(
   split: Map<string, LogEvent[]>,
   nonGossipEvents: Events,
@@ -191,8 +199,8 @@ function hasSeveralNames(events: Events): boolean {
 }
 
 /**
- * Whether any message occurs with several values, and how improbable (in bits) it is that the others each occur with
- * only one.
+ * Measures how strongly messages depend on the field's value. `isShared`: some message occurs with several values.
+ * `bits`: how improbable it is that a message would occur with only one value by chance.
  */
 function dependenceOf(parts: readonly Events[]): { isShared: boolean; bits: number } {
   const total = parts.flat().length

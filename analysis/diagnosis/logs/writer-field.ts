@@ -1,4 +1,7 @@
-/** Splits the lines of a file by a field or prefix word that no envelope knows, or reports them as mixed. */
+/**
+ * Splits a file's lines by writer when no known log format identifies the writer, using an inferred field or prefix
+ * word. If no such field is found, interleaved lines are reported as mixed.
+ */
 import { isGenericName } from '../../readers/logs/file-labels.ts'
 import { redact } from '../../readers/logs/redact.ts'
 import type { LogEvent } from './log-event.ts'
@@ -15,7 +18,7 @@ export type WriterGroup = {
 type Groups = ReadonlyMap<string, LogEvent[]>
 
 export class WriterField {
-  /** A decision applies to the rest of the file. */
+  /** The field chosen to identify the writer. Once chosen, it is used for the rest of the file. */
   #key: string | undefined
   #batchCount = 0
   readonly #mixedLabels = new Set<string>()
@@ -34,7 +37,7 @@ export class WriterField {
     if (this.#key === undefined) {
       const mixedBefore = this.#mixedLabels.size
       this.#noteMixed(groups)
-      // The format of a file rarely changes, so the search is repeated ever less often.
+      // A file's format rarely changes, so search only in batches 1, 2, 4, 8 and so on, or when new mixed lines appear.
       const isDue =
         Number.isInteger(Math.log2(++this.#batchCount)) || this.#mixedLabels.size > mixedBefore
       if (isDue) this.#chooseField(groups, unrelated)

@@ -46,7 +46,8 @@ export class Writers {
 }
 
 export function differ(one: string, other: string): boolean {
-  // Consul's `web1` and Nomad's `web1.global` share a host's journal.
+  // Names that differ only by a dotted suffix count as equal: Consul's `web1` and Nomad's `web1.global` write to the
+  // same host's journal.
   return (
     one !== '' && other !== '' && !`${one}.`.startsWith(`${other}.`) && !other.startsWith(`${one}.`)
   )
@@ -92,7 +93,7 @@ function markOwnJoin(run: readonly LogEvent[]): void {
   event.facts = [{ kind: 'self', subject: join.subject, address: join.address }, ...event.facts]
 }
 
-/** A Consul server joins its WAN pool first, as `name.datacenter`. */
+/** Returns the first join, skipping the WAN join (`name.datacenter`) that a Consul server logs before its LAN join. */
 function firstJoin(events: readonly LogEvent[]): LogEvent | undefined {
   const joins = events.filter((event) => !factOf(event, 'stream')).sort((a, b) => a.atS - b.atS)
   const [first, second] = joins.slice(0, 2).map((event) => factOf(event, 'membership')?.subject)
@@ -106,6 +107,6 @@ export function identityIn(run: readonly LogEvent[]): Identity {
   const name =
     selfFacts.find(({ subject }) => subject !== '')?.subject.replace(RANDOM_PART, '') ?? ''
   const address = selfFacts.findLast((self) => self.address)?.address ?? ''
-  // Without a lasting name, only the port separates members on one host.
+  // Without a stable name, keep the port: it is the only way to distinguish members on the same host.
   return { name, address: name === '' ? address : hostOf(address) }
 }

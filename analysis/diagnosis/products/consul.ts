@@ -1,4 +1,6 @@
-/** HashiCorp Consul. All agents are in a LAN pool, and servers are also in a WAN pool with its own port and settings. */
+/**
+ * HashiCorp Consul. All agents are in a LAN pool, and servers are also in a WAN pool with its own port and settings.
+ */
 import { GENERIC, type Profile, profileLike } from './profile.ts'
 
 const RESTART_SERVERS = 'Restart servers one at a time, or Raft loses its quorum'

@@ -10,7 +10,7 @@ export const dskit: Profile = profileLike(GENERIC, {
   product: 'dskit',
   transport: 'tcp',
   embeds: 'memberlist',
-  // A pod of one of these products, with the random suffix, or the error of its module.
+  // Matches a pod name of one of these products with dskit's random suffix, or an error from its memberlist module.
   traces:
     /\b(?:loki|mimir|tempo|cortex|ingester|distributor|querier|compactor)-(?:[\w-]{1,80}-)?[\da-f]{8}(?![\w.-])|memberlist-kv|failed: failed to create memberlist/,
   port: '7946',
@@ -55,11 +55,13 @@ export const dskit: Profile = profileLike(GENERIC, {
   },
 })
 
-/** For the products that have this setting. */
+/** Advice for the products that have the `readiness_check_ring_health` setting. */
 export const RING_READINESS =
   'To prevent it, give ingesters a termination grace period that lets them leave the ring. With ingester.lifecycler.readiness_check_ring_health off, the others become ready regardless'
 
-/** `automatic`: how the product can do this by itself. */
+/**
+ * Returns the advice for removing an instance from the ring. `automatic` says how to have the product do this itself.
+ */
 export function forgetOn(page: string, automatic?: string): string {
   const later = automatic === undefined ? '' : `. From then on, ${automatic}`
   return `press Forget on ${page}. That can lose the data that an ingester has not flushed: first start it again with its volume, and forget it only if it is gone for good${later}`

@@ -2,7 +2,7 @@
 import { withoutRandomSuffix } from '../history/labels.ts'
 
 const PRODUCT = /(?:^|-)(?:loki|mimir|tempo|cortex|pyroscope)(?:-|$)/
-/** The first word of a component's name, or the ordinal of a single binary. */
+/** Matches the part of a pod name after the release: a component's first word, or the ordinal in single-binary mode. */
 const COMPONENT =
   /-(?:(?:write|read|backend|ingester|ingest|dataobj|distributor|querier|query|compactor|store|ruler|alertmanager|index|metrics|pattern|bloom|block|live|overrides|admin|gateway|zone)(?:-|$)|\d+$)/
 /** Alloy's charts run one cluster for each kind of telemetry. */

@@ -1,4 +1,6 @@
-/** MetalLB's speakers, which gossip on the host network. The Helm chart sets these variables from speaker.memberlist. */
+/**
+ * MetalLB's speakers, which gossip on the host network. The Helm chart sets these variables from speaker.memberlist.
+ */
 import { GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const metallb: Profile = profileLike(GENERIC, {

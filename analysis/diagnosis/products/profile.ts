@@ -4,13 +4,13 @@ import type { Cause, Variant } from '../model/finding.ts'
 
 export type Profile = {
   readonly product: Product
-  /** The product whose messages it shares, because it embeds that code. */
+  /** The product whose code this product embeds, and whose log messages it therefore shares. */
   readonly embeds?: Product
   /** Matches a message or logger, about any topic, that only this product prints. */
   readonly marks?: RegExp
   /** Matches the names that its installers give to pods and members. */
   readonly names?: RegExp
-  /** Matches a port or member name that suggests it, in a message of a library that names no product. */
+  /** Matches a port or member name that suggests this product, in a library message that does not name the product. */
   readonly traces?: RegExp | undefined
   /** `udp`: probes over UDP and state syncs over TCP. `udp-only`: no streams. Otherwise both share that protocol. */
   readonly transport: 'udp' | 'udp-only' | 'tcp' | 'http2'
@@ -46,7 +46,10 @@ export type Settings = {
   readonly seedExample: string
   /** The settings that must match for members to accept each other. */
   readonly cluster: string
-  /** This and the following fields are instructions. This one completes the phrase "give it more CPU, and". */
+  /**
+   * How to relieve a full message queue; completes the phrase "give it more CPU, and". This field and the following
+   * ones are instructions rather than setting names.
+   */
   readonly queue: string
   /** How to tolerate longer pauses, if the product allows it. */
   readonly tolerance: string | undefined
@@ -104,7 +107,7 @@ export const GENERIC: Profile = {
   },
 }
 
-/** For a product that cannot accept two labels at once. */
+/** Returns the instructions for changing the cluster label, for a product that cannot accept two labels at once. */
 export function labelSteps(label: string): string {
   return `give each cluster its own ${label}. Members with different values reject each other, so a cluster is split until all its members have restarted: change one cluster at a time, all its members together`
 }

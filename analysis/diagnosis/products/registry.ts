@@ -52,12 +52,15 @@ export function profileOf(
   return first.embeds === 'dskit' && second?.embeds === 'dskit' ? dskit : first
 }
 
-/** The product whose `marks` match this text. Only these distinguish some products from the code that they embed. */
+/**
+ * Returns the product whose `marks` match this text. For some products, only `marks` distinguishes them from the
+ * library that they embed.
+ */
 export function profileMarkedIn(text: string): Profile | undefined {
   return PROFILES.find(({ marks }) => marks?.test(text))
 }
 
-/** The product that a message of memberlist or Serf points to. */
+/** Returns the product that a port or name in a memberlist or Serf message suggests. */
 export function profileTracedIn(text: string): Profile | undefined {
   return TRACEABLE.find(({ traces }) => traces?.test(text))
 }

@@ -18,7 +18,10 @@ import {
   undecodableState,
 } from './message-table.ts'
 
-/** The queue is pruned every 15 minutes. A peer takes this many messages in seconds. */
+/**
+ * The largest queue overflow that indicates a member without peers rather than overload. The queue is pruned every 15
+ * minutes, and a peer would drain this many messages in seconds.
+ */
 const IDLE_EXCESS_MAX = 500
 
 export const alertmanager: MessageTable = {
@@ -58,7 +61,7 @@ export const alertmanager: MessageTable = {
         const subject = message.field('addr')
         if (subject === '') return undefined
         if (message.field('err')) return joinFailures(groups, message)
-        // Alertmanager joins a seed by name only after the lookup has failed.
+        // Alertmanager uses a seed's host name for a join only if the DNS lookup failed, so a name means "unresolved".
         const failure = /^[\w.-]*[a-z][\w.-]*:\d+$/i.test(subject) ? 'unresolved' : 'failed'
         const outcome = message.field('result') === 'failure' ? failure : 'ok'
         return { kind: 'stream', purpose: 'join', outcome, subject }

@@ -12,7 +12,7 @@ import {
   undecodableState,
 } from './message-table.ts'
 
-/** A long list is cut short, with an ellipsis. */
+/** Parses a change of peers. Alloy truncates a long peer list with an ellipsis. */
 const peersChanged: MessageParser = (_, { field }) => {
   const names = (field('peers') || field('new_peers')).split(',').filter((name) => name !== '')
   const size = Number(field('peers_count')) || names.length

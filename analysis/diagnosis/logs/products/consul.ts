@@ -24,7 +24,7 @@ const raftPeer: MessageParser = (_, { text, field }) => {
 
 export const consul: MessageTable = {
   product: 'consul',
-  // Older versions print `bootstrap_expect` before their banner and without a time. The hint leaves that out.
+  // Older versions print `bootstrap_expect` before their banner and without a timestamp. `hint` excludes that line.
   hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
@@ -77,7 +77,8 @@ export const consul: MessageTable = {
       /[Ff]ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|[Uu]nable to get address for server/,
       raftPeer,
     ],
-    // The hint admits this from Consul and Nomad only: other programs use the same Raft library without gossip.
+    // `hint` matches this line only from Consul and Nomad, because other programs use the same Raft library without
+    // gossip.
     [/no known peers, aborting election/, () => FOUND_NO_PEERS],
     [
       /Only one node should be in bootstrap mode/,
@@ -85,7 +86,8 @@ export const consul: MessageTable = {
     ],
     [/No cluster leader/, () => ({ kind: 'leaderless', subject: '' })],
     [/^(?:server|client) starting leave/, selfEvent('stopping')],
-    // memberlist's types of a compressed, an encrypted and a labelled stream. Nomad logs this too.
+    // These bytes are memberlist's message types for compressed, encrypted and labelled streams, so gossip was sent to
+    // the RPC port. Nomad logs this too.
     [
       /unrecognized RPC byte(?:: (\d+))?/,
       ([byte], { field }) =>

@@ -117,7 +117,8 @@ export const dskit: MessageTable = {
       /^(?!could not find advertise).*[Nn]o (?:useable )?address found for (?:interfaces )?\[/,
       noAdvertiseAddress,
     ],
-    // This is the only message for a dns+ seed that fails. Other services are looked up in the same way.
+    // This is the only message logged when a dns+ seed fails to resolve. Lookups of other services log the same
+    // message, so the host name is checked.
     [
       /^failed to lookup (?:IP addresses|SRV records)|^IP address lookup yielded no results/,
       (_, { field }) =>

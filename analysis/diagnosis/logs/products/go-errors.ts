@@ -6,7 +6,7 @@ type Reason = Extract<Fact, { kind: 'rejection' }>['reason']
 
 /** The first letters of CONNECT, DELETE, GET, HEAD or HTTP, OPTIONS, and POST, PUT or PRI, read as a message type. */
 export const HTTP_BYTES: readonly string[] = ['67', '68', '71', '72', '79', '80']
-/** Istio's sidecar passes inbound connections on from these. */
+/** The source addresses from which Istio's sidecar forwards inbound connections. */
 const SIDECAR_HOSTS: readonly string[] = ['127.0.0.6', '::6']
 const PROXY_ERROR =
   /upstream connect error|no healthy upstream|status(?: code)?:? 50[23]\b|50[23] (?:Bad Gateway|Service Unavailable)/
@@ -48,7 +48,7 @@ const OUTCOMES: readonly (readonly [RegExp, Stream['outcome']])[] = [
 
 const SEED_FAILURE = /failed to (join|resolve) (\S{0,300}): ((?:(?!\* failed to ).)*)/gi
 
-/** The host of an address whose port is ephemeral. */
+/** Removes the port from an address, for use where the port is ephemeral. */
 export function hostOf(address: string): string {
   return /^\[(.+)\]/.exec(address)?.[1] ?? address.replace(/^([^:]*):\d+$/, '$1')
 }
@@ -87,7 +87,7 @@ export function streamFailure(
     const problem = reason === 'http' ? 'not-gossip' : seedProblem(error)
     if (problem) return { kind: 'bad-seed', reason: problem, seed: subject, subject: '' }
   }
-  // A state sync is refused as a whole for one incompatible member in it.
+  // One incompatible member in the exchanged state causes the whole state sync to be rejected, so blame that member.
   const incompatibleMember = reason === 'version' && /Node '([^']+)'/.exec(error)?.[1]
   if (incompatibleMember)
     return { kind: 'rejection', reason: 'version', subject: incompatibleMember, isOutbound: false }
@@ -119,7 +119,8 @@ export function proxyFailure(
   error: string,
 ): Fact | undefined {
   if (GATEWAY_ERROR.test(error)) return { kind: 'proxy', reason: 'gateway', subject }
-  // A member never answers a state sync with HTTP, but a seed may simply be the wrong port.
+  // A member never answers a state sync or ping with HTTP, so a proxy did. Joins are excluded, because a seed may
+  // simply have the wrong port.
   const isAnsweredInHttp = ['sync', 'ping'].includes(purpose) && rejectionReason(error) === 'http'
   if (isAnsweredInHttp || PROXY_ERROR.test(error))
     return { kind: 'proxy', reason: 'sidecar', subject }
@@ -131,7 +132,7 @@ export function proxyFailure(
 }
 
 function seedProblem(error: string): 'no-port' | 'malformed' | 'not-gossip' | undefined {
-  // Alloy lists every way in which it tried to read a name, and the last one is the lookup.
+  // Alloy lists an error for each way it tried to interpret a seed. Only the last one, the DNS lookup, is relevant.
   if (/failed to resolve \S+ records/.test(error)) return undefined
   if (/missing port in address/.test(error)) return 'no-port'
   if (
@@ -140,7 +141,8 @@ function seedProblem(error: string): 'no-port' | 'malformed' | 'not-gossip' | un
     )
   )
     return 'malformed'
-  // The first bytes of an HTTP/2 frame, which a gRPC port sends, read as a ping. The others are Alloy's.
+  // A gRPC port replies with an HTTP/2 frame, whose first byte memberlist reads as a ping (type 0). The other patterns
+  // are Alloy's errors.
   return /invalid msgType \(0\), expected pushPullMsg|"http:.{0,300}http2: frame too large|404 Not Found/.test(
     error,
   )

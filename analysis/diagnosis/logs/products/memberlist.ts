@@ -21,14 +21,14 @@ import {
   selfEvent,
 } from './message-table.ts'
 
-/** Message types that are really the first byte of something else. */
+/** Invalid message types that are really the first byte of a TLS handshake, a cluster label or an HTTP message. */
 const FOREIGN_TYPES: Readonly<Record<string, 'tls' | 'label' | 'http'>> = {
   22: 'tls',
   244: 'label',
   ...Object.fromEntries(HTTP_BYTES.map((byte) => [byte, 'http'] as const)),
 }
 
-/** Defaults that other protocols do not share. */
+/** Default gossip ports that no other protocol uses. */
 const GOSSIP_PORTS: readonly string[] = ['7946', '8301', '8302', '4648']
 
 const inbound: MessageParser = (_, { text }) =>
@@ -105,7 +105,7 @@ export const memberlist: MessageTable = {
       /Push\/Pull with (\S.{0,255}?) failed(.*)/,
       ([subject, error]) => {
         const failure = streamFailure('sync', subject, error)
-        // Behind a gateway, the address is the gateway's.
+        // Behind a gateway, the remote address belongs to the gateway and does not identify the member.
         return [
           failure ?? [],
           failure?.kind === 'proxy' ? [] : identity(subject, remoteOf(error)),
@@ -114,7 +114,7 @@ export const memberlist: MessageTable = {
     ],
     [
       /Initiating push\/pull sync with: +(?:(\S+) (?=\S+:\d))?(\S+)/,
-      // A join has no name yet.
+      // During a join, the peer's name is not known yet, so the address is a seed.
       ([subject, address]) =>
         subject === ''
           ? { kind: 'self', subject, seeds: [address], isSync: true }
@@ -143,7 +143,7 @@ export const memberlist: MessageTable = {
       ([subject, ...addresses], { text }) => ({
         kind: 'name-conflict',
         subject,
-        // 0 is alive.
+        // memberlist's state 0 is alive; 1 to 3 are suspect, dead and left.
         isOldSilent: /Old state: [1-3]/.test(text) || undefined,
         addresses: addresses.map(standardAddress),
       }),

@@ -1,4 +1,7 @@
-/** The form of a product's message table. A table sees messages and their fields, never an envelope. */
+/**
+ * The types for a product's message table, which maps log messages to facts. A table sees only the message and its
+ * fields, not the envelope that a log collector adds.
+ */
 import type { Product } from '../../model/coverage.ts'
 import type { Observation } from '../../model/observation.ts'
 
@@ -10,13 +13,13 @@ export type Fact = WithoutContext<Observation>
 export type Message = {
   /** The message, followed by its `err` or `error` field. */
   readonly text: string
-  /** Whether it is known to come from the gossip layer, for wording that any program could use. */
+  /** Whether the message is known to come from the gossip layer. Needed for wording that any program could log. */
   readonly isGossipLogger: boolean
   /** Empty if the message has no such field. */
   field(name: string): string
 }
 
-/** Returns undefined to leave the message to later rows. A group that did not match is empty. */
+/** Parses a matched message. Returns undefined to let later rows try. Unmatched capture groups are empty strings. */
 export type MessageParser = (
   groups: readonly [string, string, string],
   message: Message,
@@ -34,7 +37,7 @@ export type MessageTable = {
   readonly field?: readonly [name: string, value: string]
   /** Loggers of its gossip layer, whose unknown warnings are reported. */
   readonly gossipLogger?: RegExp
-  /** Tried in order; they identify the product too. */
+  /** The patterns and their parsers, tried in order. A match also identifies the product. */
   readonly rows: readonly Row[]
   /** Rows whose wording other programs share. */
   readonly sharedRows?: readonly Row[]
@@ -99,7 +102,7 @@ export function membership(
 
 const SEEDS_MAX = 8
 
-/** From a list as Go prints it: separated by commas, or by spaces within brackets. */
+/** Parses the seeds from a list as Go prints it: separated by commas, or by spaces within brackets. */
 export function seedsIn(list: string): string[] {
   return list
     .replace(/^\[(?![\da-f:]+\])(.*)\]$/, '$1')

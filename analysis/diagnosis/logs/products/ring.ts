@@ -5,22 +5,23 @@ import { type Fact, harmless, type MessageParser, type MessageTable } from './me
 
 const INSTANCES_MAX = 20
 
-/** An ingester replays its write-ahead log before it becomes active. */
+/** The grace period for a starting ingester, which replays its write-ahead log before it becomes active. */
 const STARTING_S = 600
-/** Twice the default heartbeat timeout, after which no request goes to an instance that has stopped. */
+/** The grace period for a stopping instance: twice the default heartbeat timeout, after which it gets no requests. */
 const STOPPING_S = 120
 
 const unhealthy = (address: string): Fact => ({
   kind: 'ring',
   reason: 'unhealthy',
-  // The ring has the instance's gRPC port.
+  // The ring lists the instance's gRPC port rather than its gossip port, so keep only the host.
   subject: hostOf(address),
 })
 
 const tooFewReplicas: MessageParser = (_, { text }) => {
   const listedInstances = /unhealthy instances: ([\w.:[\],-]+)/.exec(text)?.[1]?.split(',') ?? []
-  // Older versions do not list the instances. A ring without any instance has a different error. A quorum above 2 is
-  // rarely configured, but those versions raise it for each instance that is not active.
+  // Older versions do not list the unhealthy instances, so infer them from the counts. "Could only find 0" implies
+  // unhealthy instances, because an empty ring has a different error. So does a quorum above 2: it is rarely
+  // configured, but those versions raise the quorum for each instance that is not active.
   if (listedInstances.length === 0 && /could only find 0|at least [3-9] live/.test(text))
     return unhealthy('')
   if (listedInstances.length === 0) return { kind: 'ring', reason: 'few-replicas', subject: '' }
@@ -55,7 +56,7 @@ export const ring: MessageTable = {
         graceS: STOPPING_S,
       }),
     ],
-    // A ring without a configured store is kept in a Consul on localhost.
+    // If no key-value store is configured for a ring, it defaults to Consul on localhost.
     [
       /(?:localhost|127\.0\.0\.1):8500\/v1\/kv\/(?:collectors|rulers|alertmanagers|\w{0,20}ring)\b.{0,300}(?:refused|cannot assign)/,
       () => ({ kind: 'ring', reason: 'store', subject: '' }),

@@ -82,7 +82,7 @@ export const serf: MessageTable = {
       ([bindAddress]) => ({ kind: 'self', subject: '', bindAddress }),
     ],
     [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
-    // The failure to re-join known nodes is also logged by a new member, whose snapshot is empty.
+    // Failing to re-join known nodes is harmless, because a new member with an empty snapshot logs it too.
     [
       /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
       harmless,
