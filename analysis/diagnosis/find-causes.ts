@@ -1,4 +1,6 @@
-/** Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures. */
+/**
+ * Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures.
+ */
 
 import { burstsOf, byTime, only, overlaps, peersIn, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'

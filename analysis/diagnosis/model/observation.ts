@@ -66,7 +66,8 @@ type Stream = {
   readonly purpose: 'join' | 'sync' | 'ping' | 'packet' | 'inbound' | 'unknown'
   /**
    * `connect-timeout`: no handshake. `stalled`: connected, then a timeout. `closed`: connected, then EOF or a reset.
-   * `large-lost`: small segments were acknowledged and a large one never was. `unresolved`: DNS. `failed`: anything else.
+   * `large-lost`: small segments were acknowledged and a large one never was. `unresolved`: the DNS lookup failed.
+   * `failed`: any other error.
    */
   readonly outcome:
     | 'ok'

@@ -38,7 +38,10 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
   return { variant: 'inbound', isCertain: isCorroborated, evidence: [...inbound].sort(byTime) }
 }
 
-/** Whether peers suspect only the member's earlier processes. Any signs of life then come from a new pod at another address. */
+/**
+ * Whether peers suspect only the member's earlier processes. Any signs of life then come from a new pod at another
+ * address.
+ */
 function hasBeenReplaced({ member, history, inbound }: MemberFailures): boolean {
   if (!history.profile.hasRandomSuffix) return false
   const nameIn = (event: Event): string => history.original(event).subject

@@ -14,7 +14,9 @@ export type Rule = {
   readonly cause: Cause
   /** Finds the cause from evidence that identifies the member too. Runs before failures are attributed. */
   readonly detect?: (investigation: Investigation) => Detection[]
-  /** Like `detect`, for evidence that may only be the effect of another cause. Runs after all other causes are found. */
+  /**
+   * Like `detect`, for evidence that may only be the effect of another cause. Runs after all other causes are found.
+   */
   readonly detectLast?: (investigation: Investigation, drafts: readonly Draft[]) => Detection[]
   /** Decides whether the failures attributed to one member have this cause. */
   readonly classify?: (memberFailures: MemberFailures) => Conclusion | undefined

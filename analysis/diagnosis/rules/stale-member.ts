@@ -74,7 +74,10 @@ export const staleMember: Rule = {
   },
 }
 
-/** Raft keeps dialling a server that has left, or that gossip does not know. A failed server gets a separate finding. */
+/**
+ * Detects servers that Raft keeps dialling although they have left or are unknown to gossip. A failed server gets a
+ * separate finding.
+ */
 function staleRaftPeers(history: History): Detection[] {
   // A log that begins with a join is assumed to contain the joins of all members.
   const hasJoins = history.hasRoster || history.events[0]?.signal === 'membership:alive'

@@ -71,7 +71,7 @@ export function incidentBlocks(diagnosis: Diagnosis): Block[] {
     clock === 'none' || allLanes.length === 0
       ? undefined
       : memberLanesChart(diagnosis, allLanes, (atS) => timeText(atS, diagnosis))
-  // Only the rows of members whose log or traffic is in the input have anything to show.
+  // Prefer members whose log or traffic is in the input, because the matrix rows of the others would be empty.
   const observers = unaffected.toSorted(
     (a, b) =>
       Number(history.writers.has(b)) - Number(history.writers.has(a)) ||
@@ -101,7 +101,10 @@ export function incidentBlocks(diagnosis: Diagnosis): Block[] {
   ])
 }
 
-/** Long names lose a ReplicaSet's hash and their beginning, and keep the end that tells pods apart. */
+/**
+ * Returns a function that shortens long names. It drops the ReplicaSet hash and the start of a name, and keeps the
+ * suffix that distinguishes pods.
+ */
 export function distinctNames(members: readonly string[]): (member: string) => string {
   const wordsOf = (name: string): string[] => withoutRandomSuffix(name).split('-')
   const abbreviated = (name: string): string => {

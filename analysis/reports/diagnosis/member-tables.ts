@@ -75,7 +75,10 @@ export function timelineTable(
   return table && suspicions.length > ROWS_MAX ? { ...table, more } : table
 }
 
-/** An ack through a relay or over TCP counts as a failed direct probe. `by`: only that member's probes. */
+/**
+ * Probe statistics per target. An ack through a relay or over TCP counts as a failed direct probe. If `by` is given,
+ * only that member's probes are counted.
+ */
 export function peerTable({ history }: Diagnosis, by?: string): Table | undefined {
   const events =
     by === undefined ? history.events : history.of(by).filter((one) => one.observer === by)

@@ -7,9 +7,12 @@ import type { AccuserState } from '../../records/accuser-state.ts'
 /** One sample covers all of a member's suspicions in the same second. */
 const SAMPLE_WINDOW_S = 1
 const WAITED_S_MIN = 0.05
-/** The time spent waiting for a CPU, as a share of the elapsed time. */
+/** A member is short of CPU if it waits for one for at least this share of the elapsed time. */
 const WAITED_SHARE_MIN = 0.1
-/** Members need little CPU: on a machine that is merely busy they wait about as long as they run. */
+/**
+ * A member is also short of CPU if it waits this many times as long as it runs. Members need little CPU, and on a
+ * machine that is merely busy they wait about as long as they run.
+ */
 const WAITED_PER_USED_MIN = 5
 const GARBAGE_S_MIN = 0.05
 /** A single unanswered ping already raises the local health score to 1. */

@@ -80,7 +80,7 @@ function precedes(sentAtS: number, { startedAtS }: Suspicion): boolean {
   return sentAtS <= startedAtS && startedAtS - sentAtS <= PROBE_S_MAX
 }
 
-/** A false death is worse than a refuted suspicion, which is worse than a correct one. */
+/** Ranks a suspicion: wrongly declaring a member dead is worst, then a refuted suspicion, then a correct one. */
 function severityOf({ outcome, finding }: Suspicion): number {
   if (outcome === 'confirmed') return finding?.cause === 'down' ? 0 : 2
   return outcome === 'refuted' ? 1 : 0

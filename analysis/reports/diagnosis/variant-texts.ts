@@ -1,4 +1,4 @@
-/** The texts with which each variant overrides those of its cause. */
+/** For each variant, the texts that override the default texts of its cause. */
 import type { Variant } from '../../diagnosis/model/finding.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import {
