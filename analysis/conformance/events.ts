@@ -21,7 +21,10 @@ export function allEvents(faults: readonly Fault[], reports: readonly StateRepor
   return [...faults.flatMap(faultEvents), ...reports.map(reportEvent)].sort(byTime)
 }
 
-/** The last faults before a violation, and the last reports of the view that its description names. */
+/**
+ * Selects the events that explain a violation: the last faults before it, and the last state changes in the view that
+ * the violation's description names.
+ */
 export function keyEvents(
   faults: readonly Fault[],
   reports: readonly StateReport[],

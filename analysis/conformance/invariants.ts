@@ -38,7 +38,7 @@ export function exited(observed: string, atS: number): Finding {
   return { state: 'violated', reason: 'exited', expected, observed, atS }
 }
 
-/** For a scenario that gave up waiting for a member to start. */
+/** Checks for a member that hung at startup. Used when the scenario gave up waiting for a member to start. */
 export function hungAtStart({ lives, endS }: History): Finding | undefined {
   const life = lives.find(({ readyAtS }) => readyAtS === null)
   if (life === undefined) return undefined

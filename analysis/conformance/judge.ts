@@ -18,9 +18,9 @@ export type CaseRecord = Pick<
   'outcome' | 'durationS' | 'faults' | 'marks' | 'timeline' | 'warnings' | 'cpuDelay'
 > & { readonly perAgent: readonly Pick<AgentRecord, 'outcome'>[] }
 
-/** These violations come from the steps that all cases share, which no implementation can opt out of. */
+/** Violations of the steps that all cases share. An implementation cannot declare itself exempt from these. */
 const MANDATORY_REASONS: readonly ViolationReason[] = ['not-formed', 'flood', 'unresponsive']
-/** With these warnings, the record does not show what the members did. */
+/** Warning codes which mean that the harness failed, so the record does not reliably show what the members did. */
 const HARNESS_FAILURES = ['network-lost', 'captures-cut-off', 'adapter-failed']
 const NO_VIOLATION = { expected: null, exemption: null, events: [], wrongViews: [] }
 
@@ -39,7 +39,7 @@ export function judgeCase(
     timeline === undefined
       ? neverStarted(record)
       : judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declaredExemption)
-  // A flood causes a CPU shortage, rather than the other way round.
+  // A packet flood itself causes a CPU shortage, so the shortage must not make this result inconclusive.
   if (judgement.reason === 'flood') return judgement
   const shortage = cpuShortage(record)
   if (shortage !== undefined)
@@ -55,7 +55,7 @@ export function inconclusive(reason: Reason, observed: string): Judgement {
   return { result: 'inconclusive', reason, observed, ...NO_VIOLATION }
 }
 
-/** Why a violated expectation does not fail its case, if there is a reason. */
+/** Returns the reason why a violated expectation does not fail its case, or undefined if no exemption applies. */
 export function exemptionFor(
   reason: ViolationReason,
   limits: Limits,
@@ -116,7 +116,10 @@ function violation(record: CaseRecord, finding: Finding, exemption?: string): Ju
   }
 }
 
-/** `perAgent` has only members that became ready. An earlier exit is more likely a mistake in the command. */
+/**
+ * Judges a run without a timeline. An exit is a violation only for members that became ready, which are those in
+ * `perAgent`. An earlier exit is more likely a mistake in the start command, so it is inconclusive.
+ */
 function neverStarted(record: CaseRecord): Judgement {
   const cause = warningOf(record, NOT_FORMED)
   if (cause === undefined) return unfinished(record)
@@ -125,8 +128,8 @@ function neverStarted(record: CaseRecord): Judgement {
 }
 
 /**
- * Members that never found each other may be misconfigured. Members that did, and then removed each other, fail the
- * case.
+ * Judges a run whose cluster did not form. If members never discovered each other, they may be misconfigured, so the
+ * result is inconclusive. If they did and then removed each other, the case fails.
  */
 function neverFormed(
   record: CaseRecord,
@@ -165,7 +168,9 @@ function withoutEffect(
     : { ...judgement, result: 'not-guaranteed', exemption: declaredExemption }
 }
 
-/** The length of a pause may have been measured rather than stated, so the result gives it. */
+/**
+ * Formats the pause duration for the result, because it may have been derived from a measurement instead of declared.
+ */
 function pauseNote({ faults }: CaseRecord): string {
   const pause = faults.find(({ kind }) => kind === 'pause')
   return pause?.endedAtS
@@ -174,7 +179,7 @@ function pauseNote({ faults }: CaseRecord): string {
 }
 
 function passed(record: CaseRecord, findings: readonly Finding[]): Judgement {
-  // The case's own expectations lie between formation and the shared test for a flood.
+  // The findings specific to this case come after the first (cluster formation) and before the shared flood check.
   const sharedFrom = findings.findIndex(({ reason }) => reason === 'flood')
   const caseFindings = findings.slice(1, sharedFrom)
   const lastOfEachKind = new Map(caseFindings.map(({ reason, observed }) => [reason, observed]))

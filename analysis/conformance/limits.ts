@@ -15,9 +15,14 @@ export const limits = z.object({
   trafficWindowS: z.number(),
   /** A member that keeps sending more than this is flooding, whatever its baseline. */
   floodPacketsPerS: z.number(),
-  /** Unless `crash` itself is exempt, no case excuses a missed death or a resurrection. */
+  /**
+   * Whether the implementation is exempt from the `crash` case. If not, an undetected crash or a resurrected member
+   * fails every case, even an exempt one.
+   */
   isCrashExempt: z.boolean().default(false),
-  /** Exit codes after a signal vary too much between programs to be judged. */
+  /**
+   * Whether members are told to leave by a signal. Exit codes after a signal vary too much between programs to check.
+   */
   leavesBySignal: z.boolean().default(false),
 })
 

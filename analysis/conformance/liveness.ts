@@ -48,8 +48,8 @@ export const isolationNoticed: Expectation = (history, period, { detectionS }) =
   })
 
 /**
- * The first member was killed, and the others listed it until then. An observer that does not report the crash has hung
- * or gone silent.
+ * Checks that members still respond. `period.members` lists a killed member, then the observers that listed it until it
+ * was killed. An observer that does not report the crash has hung or stopped reporting.
  */
 export const responsive: Expectation = (history, period, { detectionS }) => {
   const [victim = '', ...observers] = period.members
@@ -57,13 +57,16 @@ export const responsive: Expectation = (history, period, { detectionS }) => {
     ...removal(pairsOf(observers, [victim]), detectionS),
     expected: `members are still responsive: each reports a final crash of ${victim}`,
     reached: 'final crash detected',
-    // A suspicion is enough: without a quorum, some protocols go no further.
+    // A suspicion counts as a response, because some protocols cannot declare a member dead without a quorum.
     problem: (views, pair) =>
       views.status(pair) === 'suspect' ? undefined : unlessRemoved(views, pair),
   })
 }
 
-/** The hang test for a member without peers. The second member joins through the first. */
+/**
+ * Checks that a member without peers still responds. `period.members` lists that member, then a new member that joins
+ * through it and that it must report as alive.
+ */
 export const admits: Expectation = (history, period, { repairS }) => {
   const [agent = '', member = ''] = period.members
   return eventually(history, period, {
@@ -92,11 +95,11 @@ export const formed: Expectation = (history, period, { repairS }) =>
 export const converged: Expectation = (history, period, { repairS, settleS }) =>
   eventually(history, period, agreement(history, period, repairS, settleS))
 
-/** Convergence that may first need a failure to be detected. */
+/** Expects convergence, with extra time because a failure may have to be detected first. */
 export const recovered: Expectation = (history, period, { detectionS, repairS, settleS }) =>
   eventually(history, period, agreement(history, period, detectionS + repairS, settleS))
 
-/** Catches a member that was accepted at first and timed out later. */
+/** Checks convergence again, to catch a member that its peers accepted at first but later timed out. */
 export const stillConverged: Expectation = (history, period, { detectionS, repairS }) =>
   eventually(history, period, agreement(history, period, detectionS + repairS, 0))
 

@@ -37,7 +37,7 @@ export const stable: Expectation = (history, period) => {
 }
 
 export const staysRemoved: Expectation = (history, period) => {
-  // A revival can come between the removal and the start of this period.
+  // A peer may have listed the member again between its removal and the start of this period, so check that too.
   const views = new Views(history, period.fromS)
   const running = runningAt(history, period.fromS)
   const revival = history.reports.findLast(
@@ -58,7 +58,10 @@ export const staysRemoved: Expectation = (history, period) => {
   )
 }
 
-/** On a healthy network nothing excuses a revival, from each member's own first removal to the end of the run. */
+/**
+ * Expects that no peer lists a member again after removing it, which is never justified on a healthy network. Each peer
+ * is checked from its own first removal of the member to the end of the run.
+ */
 export const neverRevived: Expectation = (history, period) =>
   never(
     history,

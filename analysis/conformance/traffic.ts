@@ -4,14 +4,14 @@ import { formatBytes, formatDurationShort, formatNumber } from '../formatting/fo
 import { runningAt } from '../metrics/detection/member-lists.ts'
 import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
 
-/** Per member and second. */
+/** Traffic per member per second. */
 type Rate = { packets: number; bytes: number }
 type Rates = Readonly<Record<'udp' | 'tcp' | 'all', Rate>>
 
 type TrafficLimit = {
   readonly expected: string
   readonly windowS: number
-  /** The latest start of a normal window. */
+  /** The latest time, from the start of the period, at which a window with normal traffic may begin. */
   readonly deadlineS: number
   /** Describes how a window exceeds the baseline, if it does. */
   excess(rates: Rates, baseline: Rates): string | undefined
@@ -20,7 +20,10 @@ type TrafficLimit = {
 const PROTOCOLS = ['udp', 'tcp'] as const
 /** Traffic is sampled once a second, so the newest part of a running case is incomplete. */
 const SAMPLE_LAG_S = 1.25
-/** Leaves room for reconnecting to dead members. */
+/**
+ * Traffic above `factor` × baseline + `packets` or `bytes` is a storm. The limit allows for attempts to reconnect to
+ * dead members.
+ */
 const STORM = { factor: 3, packets: 50, bytes: 20_000 }
 const LEAK = { factor: 2, packets: 1, bytes: 100 }
 /** Leaked state makes sync packets larger long before it doubles the total traffic. */

@@ -1,4 +1,7 @@
-/** Picks the lines that say why a program ended. A stack trace is often long, and its last lines say the least. */
+/**
+ * Selects the output lines that explain why a program exited. The last lines alone are not enough: a stack trace is
+ * often long, and its end is the least informative part.
+ */
 import type { MemberExit } from '../records/member-exit.ts'
 import { quotable } from './logs/redact.ts'
 
@@ -6,14 +9,14 @@ const LINES_MAX = 5
 /** The first line of a crash report: Go, Rust, the JVM, C and C++, and the innermost frame of a Python traceback. */
 const REPORT_START =
   /^(?:panic: |fatal error: |SIG[A-Z]+: |Exception in thread |terminate called |FATAL ERROR: |\s+File ".+", line \d)|\bpanicked at |: Assertion .+ failed|ERROR: \w+Sanitizer/
-/** Programs also log errors that they survive, so these start a report only above a stack frame. */
+/** Programs also log non-fatal errors, so a matching line starts a crash report only if a stack frame follows it. */
 const ERROR = /^[\w.$]*(?:Error|Exception)\b/
 const STACK_FRAME = /^\s+at /
 /** The lines that a crash report contains after its first. Any other output shows that the program kept running. */
 const REPORT_LINE =
   /^(?:\s|goroutine |created by |runtime stack|Caused by|Node\.js v|note: |stack backtrace|exit status|[[\]{}#=]|\S+\(.*\)$|\w+ +0x|[\w.$]*(?:Error|Exception)\b)/
 const OTHER_LINES_MAX = 20
-/** The carets under a source line mean nothing once the indentation is gone. */
+/** Matches blank lines and the carets that point into a source line, which are useless once indentation is removed. */
 const NO_TEXT = /^[\s^~]*$/
 
 const CRASH_SIGNALS: readonly string[] = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']

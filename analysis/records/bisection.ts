@@ -28,7 +28,10 @@ const step = z.object({
   confidence: z.number().nullable(),
   /** Why it was skipped. */
   reason: z.string().nullable(),
-  /** Absent if no run failed. The base is GOOD. If BAD is blamed, the search is for its failure instead of the metric. */
+  /**
+   * Failed runs, with GOOD as the base; absent if no run failed. If the failures are attributed to BAD, the bisection
+   * searches for the commit that introduced them instead of a change in the metric.
+   */
   failures: failures.optional(),
 })
 
@@ -59,9 +62,9 @@ const bisection = z.object({
   /** Set if the search stopped because runs stayed invalid. It can be resumed. */
   reason: z.string().optional(),
   culprit: bisectionCommit.nullable(),
-  /** What untimed trials found between the culprit and its parent. Absent if there were none. */
+  /** Differences between the culprit commit and its parent, found in untimed trials. Absent if there were none. */
   changes: z.array(change).readonly().optional(),
-  /** What those trials could not compare, and any CPU shortage during the blocks. */
+  /** Warnings about anything the untimed trials could not compare, and about CPU shortage during the blocks. */
   warnings: z.array(warning).readonly().optional(),
   /** Commits that may have caused the change; exactly one if the outcome is `found`. */
   suspects: z.array(bisectionCommit),

@@ -7,15 +7,15 @@ export type CallKind = (typeof CALL_KINDS)[number]
 /** Properties of a system call that follow from its name. */
 export type CallNature = {
   readonly kind: CallKind
-  /** It returns bytes or datagrams that were sent or received. */
+  /** Whether the call's return value counts the bytes or datagrams that were sent or received. */
   readonly carries: boolean
-  /** It operates only on sockets. */
+  /** Whether the call operates only on sockets. */
   readonly isOfSockets: boolean
-  /** It returns how many datagrams, not how many bytes. */
+  /** Whether the call returns a number of datagrams instead of a number of bytes. */
   readonly isBatch: boolean
-  /** It may block, although waiting is not its purpose. */
+  /** Whether the call may block, although waiting is not its purpose. */
   readonly mayBlock: boolean
-  /** It waits for descriptors and returns 0 on timeout. */
+  /** Whether the call waits for file descriptors and returns 0 on timeout. */
   readonly isPoll: boolean
 }
 

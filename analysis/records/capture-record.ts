@@ -29,7 +29,10 @@ const cost = z.object({
   rttSource: z.string().nullable(),
 })
 
-/** Programs for 37d17c4 read this as a required number, and those for a3ca451 may omit it. Only `any` accepts both. */
+/**
+ * Programs written against commit 37d17c4 read the probe interval as a required number, and those written against
+ * a3ca451 may omit it. Only the type `any` is compatible with both.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 const probeInterval: z.ZodType<any> = z.number().positive()
 
@@ -76,7 +79,7 @@ const captureRecord = z.discriminatedUnion('kind', [
   common.extend({ kind: z.literal('flamegraph'), profile: profileReport }),
   common.extend({
     kind: z.literal('clinic'),
-    /** `page` is among the files. */
+    /** The result of clinic doctor. `page` names its report, which is also listed in `files`. */
     clinic: z.object({
       view: z.string(),
       page: z.string(),

@@ -56,7 +56,7 @@ const compareOptions = z
   .object({
     /** The smallest change that matters, as a share: 0.05. */
     margin: z.number().positive(),
-    /** One to three metric ids. They alone make the verdict. */
+    /** One to three metric ids. Only these metrics determine the verdict. */
     primary: z.array(metricId).readonly(),
     normalizeBy: named(['none', 'bare-rtt']),
     design: z.enum(['interleaved', 'recorded']),
@@ -69,13 +69,14 @@ const compareOptions = z
     /** Two-sided significance level; 0.05 by default. Lower it for repeated testing. */
     alpha: z.number().optional(),
     /**
-     * The block counts at which it could stop. `alpha` is then the level of each look, and intervals are 95 % over all.
+     * Sequential testing. `looks` lists the block counts at which the comparison could stop. `alpha` is then the
+     * significance level of each interim analysis, and intervals have 95 % coverage across all of them.
      */
     sequential: z
       .object({ looks: z.array(z.number()).readonly() })
       .readonly()
       .optional(),
-    /** Primary metrics that count if they changed, but need not be shown equivalent. */
+    /** Primary metrics that affect the verdict if they changed, but do not have to be shown equivalent. */
     bounded: z.array(metricId).readonly().optional(),
   })
   .readonly()

@@ -22,14 +22,14 @@ export const cpuDelay = z.object({
   limits: z.object({
     peakS: z.number(),
     typicalS: z.number(),
-    /** Replaces `peakS` for the harness, if that may be later than the members. */
+    /** The limit for the harness's own delay, used instead of `peakS` if the harness may lag more than the members. */
     harnessPeakS: z.number().optional(),
   }),
-  /** Whether a delay exceeded its limit, so that the run was short of CPU. */
+  /** Whether a delay exceeded its limit, which means that the run had a CPU shortage. */
   isShort: z.boolean(),
   /**
-   * No delay exceeded its limit before this moment of the run. Absent unless the run was short, and the moment is
-   * known.
+   * The time in the run up to which no delay exceeded its limit. Present only if the run had a CPU shortage whose start
+   * is known.
    */
   validUntilS: z.number().optional(),
   /** The cluster itself used at least 40 % of the machine's cores when the shortage began. */

@@ -1,6 +1,6 @@
 /**
- * The format of `explanation.json`: what the members of both sides did in untimed trials. Each instrument's reading
- * is absent if the instrument was not available.
+ * The format of `explanation.json`: the activity of the base and candidate members in untimed trials. A measurement is
+ * absent if the tool that takes it was not available.
  */
 import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
@@ -22,7 +22,7 @@ const memberTrial = z.object({
     .optional(),
   /** Each entry has an index into `stacks`, the number of samples, and their CPU time in seconds. */
   cpu: period.extend({ samples: z.array(z.tuple([index, amount, amount])) }).optional(),
-  /** In user space. */
+  /** Instructions executed in user space. */
   instructions: period.extend({ count: amount }).optional(),
   /** Readings of anonymous memory: seconds since the first, and bytes. */
   memory: z.array(z.tuple([amount, amount])).optional(),

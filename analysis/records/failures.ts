@@ -13,7 +13,7 @@ export const runFailure = z
     /** For a `convergence` failure: a predicate such as `hung`, and what was observed. */
     symptom: z.string().optional(),
     detail: z.string().optional(),
-    /** The cluster broke before its measurement could begin. */
+    /** Whether the cluster failed before the measurement began. */
     isAtStart: z.boolean(),
     advice: z.string().nullable(),
   })
@@ -36,8 +36,8 @@ export const failures = z
     base: failureCount,
     candidate: failureCount,
     /**
-     * A side that fails more often than chance explains, or `both` if their failures prevented a verdict. Null
-     * otherwise.
+     * The side that fails significantly more often, or `both` if failures on both sides prevented a verdict. Otherwise
+     * null.
      */
     blamed: z.enum(['base', 'candidate', 'both']).nullable(),
   })

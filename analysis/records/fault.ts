@@ -11,7 +11,7 @@ const FAULT_KINDS = [
   'leave',
   /** Stopped as by SIGSTOP. */
   'pause',
-  /** Reads packets late, while its timers run on time; the amount is how late, in seconds. */
+  /** Slow receiver: the member reads packets late while its timers run on time. The amount is the delay in seconds. */
   'starve',
   /** No packet arrives. */
   'cut',
@@ -19,13 +19,13 @@ const FAULT_KINDS = [
   'loss',
   /** The amount is how much longer packets take, in seconds. */
   'delay',
-  /** The amount is by how much delays vary to either side, in seconds. */
+  /** The amount is the variation of the packet delay in either direction, in seconds. */
   'jitter',
   /** The amount is the share of packets that arrive twice. */
   'duplicates',
   /** The amount is the share of packets delivered out of order. */
   'reordering',
-  /** The amount is how many bytes a second get through in each direction between two members. */
+  /** Bandwidth limit. The amount is bytes per second in each direction between two members. */
   'rate',
   /** The member receives nothing, and its sends fail. */
   'interface-down',
@@ -37,7 +37,7 @@ const FAULT_KINDS = [
   'wrong-address',
   /** Packets are held, and delivered when the fault ends. */
   'hold',
-  /** Packets are delivered, and again when the fault ends. */
+  /** Packets are delivered normally, and delivered a second time when the fault ends. */
   'replay',
   /** A member starts at a new address; ends when it is ready. `value` is its previous address, if it moved. */
   'join',

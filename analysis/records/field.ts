@@ -61,7 +61,7 @@ const entry = z.object({
   tuned: z.union([configuration, z.enum(['on-target', 'untunable', 'preset'])]),
 })
 
-/** Null stands for a wait that timed out. */
+/** Null means that the wait timed out. */
 const samples = z.array(amount.nullable())
 const rate = z.object({ events: count.max(1_000_000), hours: amount })
 
@@ -112,7 +112,7 @@ const field = z.object({
   }),
   design,
   plannedRuns: count,
-  /** While runs are outstanding: the last round that has none, apart from cost runs. */
+  /** Set while the comparison is incomplete: the last round in which all runs have finished, not counting cost runs. */
   wholeRounds: count.optional(),
   invalidRuns: invalidRuns.optional(),
   entries: z.array(entry),

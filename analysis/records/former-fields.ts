@@ -17,7 +17,7 @@ export function withFormerFields(record: RunRecord, add: AddFields = withFields)
     ...record,
     config: add(config, {
       protocol: implementation.settings,
-      // Only a user's own scenario can give this name to an option that is not a number.
+      // The cast is wrong only if a user-defined scenario has a non-numeric option named `crashes`.
       crashes: (config.scenarioOptions['crashes'] ?? null) as number | null,
     }),
     detection: detection.map((one) =>

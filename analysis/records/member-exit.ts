@@ -1,4 +1,4 @@
-/** The exit of a member's process that neither a scenario nor the harness ordered, or that was a crash. */
+/** An exit of a member's process that was a crash, or that neither the scenario nor the harness requested. */
 import { z } from 'zod'
 
 export const memberExit = z.object({
@@ -10,7 +10,7 @@ export const memberExit = z.object({
   afterS: z.number().nullable(),
   /** The start of its crash report, or else the end of its output. Secrets are masked. */
   lastLines: z.array(z.string()),
-  /** It had been told to leave or stop, and crashed instead. Its run keeps its timings. */
+  /** Set if the process crashed after being told to leave or stop. The run's timings remain valid. */
   isOnStop: z.literal(true).exactOptional(),
 })
 

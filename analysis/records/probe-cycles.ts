@@ -9,7 +9,7 @@ export const probeCycles = z.object({
   /** Cycles that the inspected member began during the capture; null if unknown. */
   count: z.number().int().nonnegative().nullable(),
   source: z.enum(CYCLE_SOURCES).nullable(),
-  /** Why there are none; null if there are some. */
+  /** Why no probe cycles were counted; null if some were. */
   reason: z.string().nullable(),
 })
 
@@ -19,7 +19,7 @@ export function noCycles(reason: string): ProbeCycles {
   return { count: null, source: null, reason }
 }
 
-/** Each completes "200 probe cycles, …". */
+/** A description of each source, worded to follow a count as in "200 probe cycles, …". */
 export const CYCLE_SOURCE_WORDS: Readonly<Record<NonNullable<ProbeCycles['source']>, string>> = {
   events: 'reported by the member',
   log: 'read from its log',

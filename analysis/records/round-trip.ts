@@ -71,7 +71,7 @@ export const segments = z.object({
 export const rtt = distribution.extend({
   /** Null if no cycle could be split. */
   segments: segments.nullable(),
-  /** The observed values of the percentiles that are null for want of a confidence interval. For display only. */
+  /** The observed values of percentiles that are null because they have no confidence interval. For display only. */
   rough: z.partialRecord(distribution.shape.intervals.keyof(), seconds).exactOptional(),
 })
 

@@ -74,7 +74,7 @@ const detection = z.object({
   allDeadS: seconds.nullable(),
   survivors: count,
   detectedBy: count,
-  /** When it answered again; null when it did not. */
+  /** When the member responded again; null if it never did. */
   backAtS: seconds.nullable(),
   /** When all survivors saw it alive again. */
   rejoinedAtS: seconds.nullable(),
@@ -125,7 +125,7 @@ const spanSummary = z.object({
 
 const agentRecord = z.object({
   agent: address,
-  /** Null for members without a process. */
+  /** Null for members that do not run as a process. */
   pid: reportedCount,
   /** `stopped`: shut down by the harness. `killed`: ended by an injected fault. `died`: exited unexpectedly. */
   outcome: z.enum(['stopped', 'killed', 'died']),
@@ -298,7 +298,7 @@ const runRecord = z.object({
   runtime: runtime.nullable(),
   lag: distribution.nullable(),
   probes: probeCounts,
-  /** Processes that exited although nothing had told them to, earliest first. Absent if there were none. */
+  /** Processes that exited unexpectedly, earliest first. Absent if there were none. */
   exits: z.array(memberExit).exactOptional(),
   /** One entry per injected crash. */
   detection: z.array(detection),

@@ -7,7 +7,7 @@ import { memberTraffic } from './traffic.ts'
 
 export const memberStatus = z.enum(['alive', 'suspect', 'dead', 'left', 'reaped'])
 
-/** One member in one process. Every restart begins a new life, with an empty view. */
+/** One lifetime of a member in one process. Every restart begins a new lifetime, with an empty member list. */
 const life = z.object({
   /** The address. */
   member: z.string(),

@@ -59,7 +59,7 @@ function cumulativeCountsOf(
     const count = histogram.getCountAtIndex(index)
     if (count === 0) continue
     const middle = histogram.medianEquivalentValue(histogram.valueFromIndex(index))
-    // The middle of the last bin may lie beyond the greatest value that is in it.
+    // Clamped because the midpoint of the last bin may exceed the largest recorded value.
     const slot = Math.min(cells - 1, Math.max(0, cellOf(middle) - firstCell)) + 1
     below[slot] = (below[slot] as number) + count
   }

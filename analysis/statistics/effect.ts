@@ -21,7 +21,10 @@ export type Effect = {
   readonly interval: readonly [number, number] | null
   readonly p: number | null
   readonly test: 'sign-flip' | 'sign-flip-sampled' | 'welch'
-  /** The largest distance between the true change and the interval's end that this many blocks give 80 % of the time. */
+  /**
+   * Returns an upper bound, which holds 80 % of the time, on the distance between the true change and the end of the
+   * confidence interval after this many blocks.
+   */
   readonly reachOf: (blocks: number) => number
 }
 

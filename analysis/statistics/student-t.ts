@@ -1,7 +1,7 @@
 /** Student's t distribution for integer degrees of freedom, and confidence intervals for a mean. */
 import { mean, sampleStandardDeviation } from 'simple-statistics'
 
-/** An interval that reaches further than this factor from its mean is withheld. */
+/** No interval is reported if one of its ends differs from the mean by more than this factor. */
 const DURATION_FACTOR_MAX = 10
 
 /** P(|T| ≤ t): the finite trigonometric series of Abramowitz & Stegun 26.7.3 and 26.7.4. */

@@ -12,7 +12,7 @@ export type Side = {
   /** When this side first sent data, and when it sent FIN or RST. */
   dataNs: number | undefined
   closedNs: number | undefined
-  /** The length at the last attempt to decode. */
+  /** The length of the stream at the last attempt to decode it. */
   attempted: number
 }
 

@@ -186,7 +186,8 @@ export function layerOf(fields: Fields, explicitMessage?: string): Layer | undef
       .map((name) => fields.get(name))
       .join(' '),
     pod: find(POD),
-    // In a program's own entry, `node` and `node name` are a peer. dskit's resolver logs the name it looks up.
+    // In an entry written by the program itself, `node` and `node name` identify a peer, not the host. Likewise,
+    // dskit's resolver logs the name that it looks up, not its own host.
     host:
       (fields.has('caller') ? firstValue(fields, isLookup(fields) ? [] : HOST) : find(HOST)) ??
       (firstValue(fields, PROGRAM_MESSAGE) ? undefined : fields.get('node')),
@@ -195,7 +196,7 @@ export function layerOf(fields: Fields, explicitMessage?: string): Layer | undef
   }
 }
 
-/** Under an unknown name, the message is recognized by the prefix of the gossip libraries. */
+/** Fallback for an unknown message field name: finds the message by the log prefix of the gossip libraries. */
 function gossipText(fields: Fields): string | undefined {
   return [...fields.values()].find((value) => /(?:^|[\]:] +)(?:memberlist|serf): /.test(value))
 }

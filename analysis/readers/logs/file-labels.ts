@@ -1,4 +1,7 @@
-/** Names the writer of each log file after its path. Rotated files share a label; different hosts' files do not. */
+/**
+ * Derives a label for the source of each log file from its path. Rotated files share a label; files from different
+ * hosts do not.
+ */
 
 /** Words that name a program or a kind of file, not a host. */
 const GENERIC_WORD =

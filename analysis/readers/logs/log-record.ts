@@ -20,7 +20,7 @@ export type Layer = {
   tag?: string | undefined
   /** The file that the line was copied from. */
   file?: string | undefined
-  /** Values that are not part of the message and could name its writer, by field name or position. */
+  /** Values outside the message that may identify the member that logged it, keyed by field name or position. */
   marks?: Fields | undefined
 }
 

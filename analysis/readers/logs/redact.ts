@@ -36,9 +36,9 @@ const VALUE = new RegExp(
   ].join('|'),
   'isy',
 )
-/** These headers have several parts. */
+/** HTTP headers and settings whose values have several parts, so the rest of the line is masked. */
 const WHOLE_LINE = /(?:cookie|authori[sz]ation|connection.?string)$/i
-/** What follows a colon in a chain of Go errors, and settings that hide nothing. */
+/** Values that are not secrets: words that follow a colon in a chain of Go errors, and harmless setting values. */
 const ORDINARY =
   /^(?:lookup|dial|read|write|no|not|EOF|i\/o|connect(?:ion)?|context|address|missing|too|failed|invalid|unknown|unexpected|cannot|error|remote|server|timeout|permission|illegal|tls|x509|rpc|true|false|null|nil|none|<nil>|\[redacted\].*|redacted)$/i
 const ADDRESS = /^(?:[\d.]+|\[?[\da-f]*:[\da-f:.]+\]?|[\w.-]+(?=:\d))(?::\d{1,5})?$/i
@@ -62,7 +62,7 @@ const SHAPES: readonly RegExp[] = [
   /(?<![\w.:/-])pass(?:word|wd|phrase) (?!(?:[a-z]+(?:ed|ing|ion)|is|was|not|file|policy|reset|change|mismatch|incorrect|invalid|wrong|empty|error|failure|prompt|hash|check|auth|set|found|only|again|expiry|expires|length|field|from|for|and|or)\b|[\d.]{7}|\S*[=:])([^\s"'[(][^\s"']{2,})(?=$|["'\n]| [\w.-]+=)/gi,
   // A passphrase has several words. It ends at the next field or punctuation.
   /pass_?phrase(?:=|: )(?![\s"'\\[]|(?:no|not|failed|invalid|cannot|error|lookup|dial|read) )((?:[^\s"'=:,;]+ ){1,23}[^\s"'=:,;]+)(?![^\s"':,;])/gi,
-  // So can a password, up to a word with which an error goes on.
+  // A password can also have several words. It ends before a word that typically continues an error message.
   /pass(?:word|wd)=(?![\s"'\\[])([^\s"'=:,;]+(?: (?!(?:failed|error|invalid|cannot|lookup|dial|read|from|for|on|in|at|is|was|not|no)\b|[-\d[(])[^\s"'=:,;]+){1,11})(?![^\s"':,;])/gi,
   // An SNMP community but not a BGP one, and a refresh token but not an interval.
   /(?<![\w.-])community=(?!\\*["']?\d+:\d)\\*["']?([^\s"'\\&,;]+)/gi,
@@ -92,7 +92,8 @@ export function redact(text: string): string {
     if (from >= end) masked += text.slice(end, from) + MASK
     end = Math.max(end, to)
   }
-  // An error repeats its input without the name, and memberlist cuts a seed at its first slash.
+  // Also mask other occurrences of each secret, because an error may repeat the value without its name. The part after
+  // the first slash is included, because memberlist splits a seed address there.
   return spans
     .slice(0, REPEATED_MAX)
     .map(([from, to]) => text.slice(from, to))
@@ -153,7 +154,7 @@ function valueAt(text: string, start: number, name: string, separator: string): 
   const isProse = !isField && !name.startsWith('-') && !/[=:：%>(\\]/.test(separator)
   if (bare === undefined) {
     const inner = match.slice(1).find((group) => group !== undefined) ?? ''
-    // A quote after a quoted name and a space starts the next phrase.
+    // In prose, a quote that follows a quoted name and a space starts the next phrase, not the name's value.
     return isProse && /^\S/.test(separator) ? undefined : spanOf(match, inner)
   }
   const [from] = spanOf(match, bare)
@@ -173,7 +174,7 @@ function isValue(value: string, name: string, separator: string, isProse: boolea
     const isRandom = value.length >= 8 && /\d|[a-z][A-Z]|[A-Z]{2}[a-z]/.test(value)
     return isRandom && !/=[^=]/.test(value) && !ADDRESS.test(value)
   }
-  // A call, and not dockerd's `host(id)`.
+  // Treat `name(value)` as a function call only if the name has a capital, which excludes dockerd's `host(id)`.
   if (separator === '(') return /[A-Z]/.test(name)
   if (separator.trim() === '') return !value.startsWith('-')
   const isPort = separator === ':' && /^\d{1,5}(?:$|[,:\]]|->)/.test(value)

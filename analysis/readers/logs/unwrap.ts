@@ -30,7 +30,7 @@ export function unwrap(entry: string, section: Section = {}): LogRecord {
     if (layer.logger) logger += ` ${layer.logger}`
     if (layer.time && layer.time.completeness >= (time?.completeness ?? 0)) time = layer.time
     outerTime ??= layer.time
-    // The program knows its level best; the collector knows the origin best.
+    // Prefer the innermost level, which the program wrote, and the outermost origin, which the log collector wrote.
     level = layer.level ?? level
     fields = layer.fields ?? fields
     isInProgram ||= layer.fields ? layer.fields.has('caller') : layer.level !== undefined

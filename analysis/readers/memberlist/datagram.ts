@@ -35,7 +35,7 @@ function readParts(datagram: Uint8Array): MemberlistDatagram {
   const messages: MemberlistMessage[] = []
   const problems: string[] = []
   let remainingBytes = UNPACKED_BYTES_MAX
-  // A stack instead of recursion, because the nesting depth is up to the sender.
+  // Uses a stack instead of recursion, because the sender controls the nesting depth.
   const parts = [datagram]
   for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
     if (part[0] === TYPES.compound) {

@@ -25,7 +25,7 @@ export function withoutLabel(bytes: Uint8Array): Uint8Array {
   return bytes[0] === TYPES.labelled ? bytes.subarray(2 + uint8(bytes, 1)) : bytes
 }
 
-/** A plaintext ping passes this test too: encryption versions and message types overlap. */
+/** Also true for a plaintext ping, because encryption version numbers overlap with message type numbers. */
 export function mayBeCiphertext(bytes: Uint8Array): boolean {
   return uint8(bytes, 0) <= 1 && bytes.length >= ENCRYPTION_OVERHEAD_BYTES
 }

@@ -107,7 +107,7 @@ export class Fields {
     return ((this.#ends[slot] as number) - (this.#values[slot] as number)) | 0
   }
 
-  /** Iterative, because the nesting depth is up to the sender. */
+  /** Iterative instead of recursive, because the sender controls the nesting depth. */
   #skipContents(first: Token): boolean {
     let remaining = 0
     for (let token = first; token !== 'invalid'; token = this.#next()) {

@@ -67,7 +67,7 @@ function offsetBetween(one: ClockSample, other: ClockSample): number | undefined
   }
   const identified = matches.filter((match) => match.hasIdentifier)
   if (identified.length >= 2) return agreedOffset(identified)
-  // Equal payloads alone may be repeated gossip, or the pings of a restarted member.
+  // Require more matches without an identifier: equal payloads may be repeated gossip or a restarted member's pings.
   const times = matches.map(({ atS }) => atS)
   return matches.length >= 8 && Math.max(...times) - Math.min(...times) > 5
     ? agreedOffset(matches)

@@ -115,7 +115,10 @@ function isCopy(pending: PendingPacket, packet: Packet, atNs: number, capture: n
   )
 }
 
-/** The public addresses are the source after translation and the destination before it. */
+/**
+ * Merges a copy into the pending packet. With NAT, the public addresses are the source address after translation and
+ * the destination address before translation.
+ */
 function merge(pending: PendingPacket, copy: Packet, atNs: number): void {
   const { packet } = pending
   pending.arrivesNs = Math.max(pending.arrivesNs, atNs)

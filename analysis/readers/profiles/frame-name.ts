@@ -9,7 +9,7 @@ import type { Tier } from './profile.ts'
 export function shortFile(file: string): string {
   const path = file.replace(/^file:\/\//, '').replace(/[?#].*$/s, '')
   const modules = path.lastIndexOf('node_modules/')
-  // The agent of an installed swimbench has the same frames as that of a checkout.
+  // Strip the package prefix, so that agent frames are the same for an installed swimbench and a source checkout.
   if (modules >= 0)
     return path.slice(modules).replace(/^node_modules\/swimbench\/(?:dist\/)?(?=agent\/)/, '')
   const agentPath =

@@ -140,7 +140,7 @@ function measuresOf({ sampleType, periodType, ...pprof }: PprofProfile, text: Te
     const unit = isMemory ? 'bytes' : 'seconds'
     return [{ kind, unit, weightAt, scale, countAt: types.indexOf(counter), period: periodS }]
   })
-  // /debug/pprof/allocs and /debug/pprof/heap differ only in their default.
+  // /debug/pprof/allocs and /debug/pprof/heap differ only in their default sample type.
   if (text(pprof.defaultSampleType) === 'alloc_space') measures.reverse()
   if (measures.length > 0 || types.join() !== 'samples') return measures
   const kind = /^wall/.test(text(periodType?.type ?? 0)) ? 'wall' : 'on-cpu'

@@ -87,7 +87,7 @@ export class Datagrams {
     while (at < to && messages.length < result) {
       const draft = new MessageDraft()
       at = this.#readMessage(draft, 'vectors', bytes, at, to)
-      // Only the end of the list was left.
+      // Skip an empty draft: only the closing text of the list remained, not another message.
       if (!draft.hasPayload && draft.peer === '' && Number.isNaN(draft.sizeBytes)) continue
       messages.push(this.#toMessage(draft, connectedPeer))
     }

@@ -255,13 +255,13 @@ export class StraceParser implements CaptureParser {
     }
     const called = this.#names.get(bytes, nameFrom, nameTo)
     if (hasPid) {
-      // It began when there was only one process, whose lines had no pid yet.
+      // The call may have begun while only one process was traced, when strace printed no pid.
       const first = this.#unfinished.of(0)
       if (first?.called !== called) return undefined
       this.#unprefixed.identify(tid)
       return first
     }
-    // Only one process is left on stderr, and its lines lose their pid.
+    // On stderr, strace stops printing the pid once only one process is left.
     const last = tid === 0 ? this.#unfinished.named(called) : undefined
     if (last !== undefined) this.#leader.setSoleThread(last.tid)
     return last
@@ -275,7 +275,7 @@ export class StraceParser implements CaptureParser {
   ): void {
     const { tid, hasPid, timeNs } = this.#leader
     if (beginning === undefined) {
-      // It began before the capture did.
+      // The call began before the capture started.
       const startNs = timeNs - this.#tail.durationNs
       this.#finish(called, tid, startNs, undefined, bytes, from)
     } else {

@@ -13,7 +13,7 @@ export function json(text: string): Layer | undefined {
   return layerOf(fields) ?? layerOf(fields, longestText(fields))
 }
 
-/** Under an unknown name, the message is the longest value that has several words. */
+/** Fallback for an unknown message field name: returns the longest value that has several words. */
 function longestText(fields: Fields): string | undefined {
   if (fields.has('caller')) return undefined
   let longest: string | undefined

@@ -4,7 +4,10 @@ import type { Layer } from '../log-record.ts'
 import { wordsOf } from './unknown-prefix.ts'
 
 const LEADING_PAIRS = /^(?:[\w@.-]{1,64}=(?:"[^"\\]*(?:\\.[^"\\]*)*"|\S*)\s*)+/
-/** A message without quotes, of which only the first word reads as the value. */
+/**
+ * Matches the first word of an unquoted message, which logfmt parses as the whole value. Only the last `OPENING_CHARS`
+ * characters of the pairs are searched.
+ */
 const [OPENING_WORD, OPENING_CHARS] = [/(?<!level|lvl)=([A-Z][a-z]+|memberlist:|serf:) $/, 40]
 
 export function logfmt(text: string): Layer | undefined {
@@ -22,7 +25,8 @@ export function logfmt(text: string): Layer | undefined {
     return layerOf(parseLogfmt(text), `${firstWord} ${trailingText}`)
   if (layer === undefined) {
     const fields = parseLogfmt(pairs)
-    // An entry with the usual keys and no message is data, such as a query that quotes log lines.
+    // An entry with standard keys but no message holds data, such as a query that quotes log lines, so none of its
+    // values is used as the message.
     const hasStandardKeys = fields.has('caller') || fields.has('level')
     return layerOf(fields, trailingText || (hasStandardKeys ? '' : sentenceIn(fields.values())))
   }
@@ -31,7 +35,7 @@ export function logfmt(text: string): Layer | undefined {
     : { ...layer, marks: new Map(wordsOf(trailingText, 'later word')) }
 }
 
-/** Under an unknown key, the message is the value with the most words. */
+/** Fallback for an unknown message key: returns the value with the most words, if it has at least three. */
 function sentenceIn(values: Iterable<string>): string {
   const words = (text: string): number => text.split(' ').length
   return [...values].reduce(

@@ -16,7 +16,7 @@ export function rfc3164(entry: string): Layer | undefined {
   const match = start && HEADER.exec(text.slice(start.length))
   if (!match) return undefined
   const [header, host, program, pid] = match
-  // `TIME WARN memberlist: …` and `TIME Node name: …` have the same shape.
+  // Reject `TIME WARN memberlist: …` and `TIME Node name: …`, which look like syslog headers but are not.
   if (
     pid === undefined &&
     (host === undefined || parseLevel(host) || /^(?:Node|Bind|Cluster)$/.test(host))
@@ -29,7 +29,7 @@ export function rfc3164(entry: string): Layer | undefined {
       .replaceAll('#011', '\t'),
     time: start.time,
     host,
-    // Without the program's own prefix, "serf" would be taken for the gossip library.
+    // The `[]` marks a program name. Otherwise a program named "serf" would be mistaken for the library's log prefix.
     logger: `${program}[]`,
     marks: new Map([
       ['program', program ?? ''],

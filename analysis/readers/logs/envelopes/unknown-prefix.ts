@@ -1,4 +1,7 @@
-/** Any other text before a complete log line. Its words are kept by position, since one may name the writer. */
+/**
+ * Fallback for unrecognized text before a complete log line. The words of the prefix are stored by position, because
+ * one of them may identify the member that wrote the line.
+ */
 import { unescaped } from '../fields.ts'
 import type { Layer } from '../log-record.ts'
 import { findTimestamp } from '../timestamps.ts'
@@ -19,9 +22,9 @@ export function unknownPrefix(text: string): Layer | undefined {
   const line = isMarkup ? withoutEntities(text) : text
   const start = line.slice(0, PREFIX_CHARS_MAX).search(LINE_START)
   const prefix = line.slice(0, start)
-  // Otherwise a line break was lost, and the prefix is an entry itself.
+  // A prefix that contains a gossip log message is a separate entry whose line break was lost, not an envelope.
   if (start <= 0 || /(?:memberlist|serf): /.test(prefix)) return undefined
-  // The errors of one join are a list within one message.
+  // A failed join lists its errors as `* …` items in one message, so an item does not start a new log line.
   if (line.startsWith('* ', start) && /occurred:|Failed to (?:join|resolve) /.test(prefix))
     return undefined
   const [message, suffix] = splitEnd(
@@ -36,7 +39,7 @@ export function unknownPrefix(text: string): Layer | undefined {
   }
 }
 
-/** The line ends where the quote or element that it is in does. */
+/** Splits `rest` into the log line and the text after it. The log line ends at its closing quote or markup tag. */
 function splitEnd(rest: string, opener: string | undefined, isMarkup: boolean): [string, string] {
   if (opener === '"' || opener === "'") {
     const end = rest.search(new RegExp(`(?<![\\\\${opener}])${opener}(?:$|[,;}\\])\t])`))
@@ -48,7 +51,7 @@ function splitEnd(rest: string, opener: string | undefined, isMarkup: boolean): 
   return end < 0 ? [rest, ''] : [rest.slice(0, end), rest.slice(end)]
 }
 
-/** Times are left out, because their number of words can vary. */
+/** Returns the words of a text, keyed by position. Timestamps are omitted, because their number of words varies. */
 export function wordsOf(text: string, name: string): [string, string][] {
   return text
     .split(/[^\p{L}\w.:/-]+|:(?=\D|$)/u)

@@ -22,7 +22,10 @@ export type Framer = {
 /** Returns a framer if the first characters of a file are in this format. */
 export type Framing = (head: string, sink: EntrySink) => Framer | undefined
 
-/** A damaged document is read line by line unless it matches this pattern, because a pod's environment must never be read. */
+/**
+ * Matches Kubernetes objects. Other malformed documents are read line by line, but these are not, because a pod's
+ * environment variables must never be read.
+ */
 export const KUBERNETES_OBJECT = /\b(?:apiVersion|containers)"?:/
 
 /** A longer entry is skipped and counted. */

@@ -129,7 +129,7 @@ export class JsonDocuments implements Framer {
     else this.#readAsPlainLines(this.#text)
   }
 
-  /** Emits the items of the innermost list if it is long, and keeps what leads to that list. */
+  /** Emits the items of the innermost list if it is long, and keeps the JSON text that precedes them. */
   #endItem(): void {
     const frames = this.#frames
     const { closer, openAt } = frames.at(-1) as Frame

@@ -13,7 +13,7 @@ const HEADERS: readonly RegExp[] = [
   /^==== START logs for container \S+ of pod [\w-]+\/(?<pod>\S+) ====$/,
 ]
 const END = /^==== END logs for container /
-/** `### web-1`, `--- web-1 ---` and the like. The word may or may not be a writer. */
+/** Headings such as `### web-1` and `--- web-1 ---`. The word in the heading may or may not name the log's source. */
 const HEADING =
   /^(?!==> )[#=*~>-]{2,80} ?(?:[A-Za-z ]{1,20}:? )?(\w[\w./@-]{0,200}):?(?: ?[#=*~<-]{2,80})?$/
 const LOGS_COMMAND =

@@ -20,7 +20,7 @@ export function yamlDocuments(head: string, sink: EntrySink): Framer | undefined
   if (!START.test(head)) return undefined
   let text = ''
   let firstLine = 1
-  // Inspecting `text` for this would copy it once per line.
+  // Tracked separately, because inspecting `text` would copy the string once per line.
   let isListItem = false
   const flush = (): void => {
     if (text.length > DOCUMENT_CHARS_MAX) sink.skip('too-long')

@@ -1,4 +1,7 @@
-/** Rows as commands print them, as a browser copies them, and as HTML. Most need no header, which `grep` drops. */
+/**
+ * Parses rows of member and pod lists from command output, text copied from a browser, or HTML. Most formats are
+ * recognized without their header, because `grep` removes it.
+ */
 import { withoutEntities } from '../envelopes/unknown-prefix.ts'
 import { findTimestamp } from '../timestamps.ts'
 import { type MemberRow, type PodRow, type Row, stateOf, withPort } from './row.ts'
@@ -19,14 +22,14 @@ const MEMBERLIST = row(`${NAME} ${ADDRESS}`)
 const POD = row(
   String.raw`(?:([a-z\d-]{1,63}) )?(?:pod/)?([a-z\d][a-z\d.-]{0,252}) \d+/\d+ ([A-Z][\w:/]+) (\d+)(?: \(\w+ ago\))? \d\w*`,
 )
-/** Rejects log lines at the cost of one test. */
+/** A prefilter that rejects ordinary log lines with a single regular expression test. */
 const MAY_BE_ROW =
   /^[\s>|`]{0,40}(?:[^\s|]{1,253}[\s|]{1,200}){1,2}?(?:[\w.[\]:-]{1,260}:\d{1,5}(?:[\s|]|$)|[\da-f.:]{3,45}[\s|]+\d{1,5}[\s|]+[alf]|\d+\/\d+[\s|]+[A-Z]|[A-Z]{4,9}[\s|]+\S+:\d|Unhealthy|Address|time: )/
 const PAGE_TITLE = /<(?:title|h1)[^>]{0,200}>[^<]{0,80}(?:ring|memberlist) status/i
 const DOWN = /^(?:CrashLoopBackOff|OOMKilled|Error|Evicted|RunContainerError)$/
 
 export class TextRows {
-  /** After the header of a memberlist page, whose rows have no distinctive word. */
+  /** True after the header of a memberlist status page, whose rows cannot be recognized by their content alone. */
   #isInMembers = false
   #isPage = false
   #atS: number | undefined
