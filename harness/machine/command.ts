@@ -21,7 +21,7 @@ export type CommandOptions = {
   /** Added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: 'pipe' | 'ignore'
-  /** Starts the program in its own session, so that the terminal's Ctrl-C misses it and the harness ends it instead. */
+  /** Starts the program in its own session, so that Ctrl-C in the terminal does not reach it; the harness stops it. */
   readonly bound?: boolean
   /** Signals reach all of the program's descendants, and it counts as exited once they are gone. Implies `bound`. */
   readonly wholeTree?: boolean

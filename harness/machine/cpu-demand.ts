@@ -8,7 +8,7 @@ export type Saturation = { readonly usedCores: number; readonly waitingCores: nu
 type Reading = ThreadTimes & { readonly atS: number }
 
 const INTERVAL_MS = 1000
-/** Every program is busy for a moment after it starts. */
+/** The minimum observation time, because every program is briefly busy after it starts. */
 const WINDOW_S_MIN = 2
 const SATURATED_CORES = 0.8
 /** Members do the same work, so a few of them are representative. */

@@ -12,7 +12,7 @@ export type CpuWait = Pick<ThreadTimes, 'usedS' | 'waitedS'> & {
 type Sample = ThreadTimes & { readonly atS: number }
 
 const INTERVAL_MS = 1000
-/** Half of this budget is reserved for calls to `of`. */
+/** The maximum number of threads read per second. Half of this budget is reserved for calls to `of`. */
 const THREADS_PER_SECOND_MAX = 600
 /** The minimum time between two samples of a process. It covers a probe cycle, which takes about a second. */
 const SAMPLE_GAP_S_MIN = 2.5

@@ -29,7 +29,7 @@ let knownSecrets: readonly string[] = []
 
 /** From now on, the credentials in `command` are masked wherever this process stores or prints them. */
 export function rememberSecrets(command: string): void {
-  // Placeholders and shell variables only stand for a value.
+  // Placeholders and shell variables are references to values, not secrets themselves.
   const literal = command.replaceAll(/\$?\{\w+\}|\$\w+/g, '-')
   const values = [...command.matchAll(SECRET_OPTION)].map(([all, option = '']) =>
     all.slice(option.length).replace(/^(['"])(.*)\1$/s, '$2'),
@@ -102,7 +102,10 @@ function maskAll(text: string, secrets: readonly string[]): string {
 const CONFIGURATION_NAME =
   '(?:pass(?:word|wd|phrase)?|secret|token|key(?:_base)?|credential|encrypt|auth)s?'
 const ASSIGNMENT = `${CONFIGURATION_NAME}["']?(?: *[=:] *| +)`
-/** In a configuration, any word after such a name is its value. In a log it could be prose. */
+/**
+ * Patterns for secrets in a configuration, where any word after a secret's name is its value. In a log, that word could
+ * be ordinary text.
+ */
 const CONFIGURATION_PATTERNS = [
   // --token=VALUE, -encrypt VALUE, password: VALUE
   String.raw`${ASSIGNMENT}["']?(?:Bearer |Basic )?(?!-)([^\s"',]+)`,
@@ -128,7 +131,10 @@ export function isMasked(value: unknown): boolean {
   return JSON.stringify(value).includes(MASK)
 }
 
-/** strace cannot name the protocol of a socket in another network namespace; an export is then known by its `POST`. */
+/**
+ * Matches reads and writes on TCP sockets. strace cannot name the protocol of a socket in another network namespace, so
+ * a telemetry export on such a socket is recognized by its `POST`.
+ */
 const STREAM_DATA = /^[^"]*\b(?:readv?|writev?|send\w*|recv\w*)\(\d+<(?:TCP|socket[^"]*"POST )/
 const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g
 

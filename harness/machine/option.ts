@@ -32,7 +32,7 @@ type Details = {
 export type Option<Value = unknown> = Details & {
   readonly summary: string
   readonly kind: 'switch' | 'single' | 'repeatable'
-  /** The unit of a number that a program passes. */
+  /** The unit that is assumed when a library caller passes a number, such as `ms`. */
   readonly unit?: string
   /** Throws a `UserError`. */
   parse(texts: readonly string[]): Value

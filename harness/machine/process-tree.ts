@@ -16,7 +16,7 @@ import {
 
 export const TREE_MARKER = 'SWIMBENCH_PROCESS_TREE'
 
-/** Sampling many trees in a row shares one scan of /proc. */
+/** How long a scan of /proc is reused, so that sampling many trees in a row needs only one scan. */
 const SCAN_VALID_MS = 100
 const POLL_MS = 10
 /** These limits bound the work spent on processes that cannot be signalled, such as those of another user. */
@@ -25,7 +25,7 @@ const KILL_WAIT_MS_MAX = 2000
 
 /** By the pid of the root. */
 const trees = new Map<number, ProcessTree>()
-/** Each process on the machine is examined only once. */
+/** The pids that have been examined already, so that each process on the machine is examined only once. */
 let examinedPids: ReadonlySet<number> = new Set()
 let scannedVersion: string | undefined
 let scannedAtMs = Number.NEGATIVE_INFINITY
@@ -66,7 +66,7 @@ export class ProcessTree {
       this.#signalGroup(signal)
       return
     }
-    // Stopping first keeps a supervisor from restarting a killed child, and children from escaping as orphans.
+    // Sends SIGSTOP first, so that a supervisor cannot restart a killed child and children cannot escape as orphans.
     if (signal === 'SIGSTOP' || signal === 'SIGKILL') this.#stopAll()
     // SIGCONT needs no scan, because every stopped process is already known.
     else if (signal !== 'SIGCONT') ProcessTree.#scan()
@@ -129,7 +129,7 @@ export class ProcessTree {
     )
   }
 
-  /** With hundreds of members, listing /proc for each signal would block the event loop. */
+  /** Rescans only when needed: with hundreds of members, listing /proc for each signal would block the event loop. */
   static #scan(): void {
     const version = readProcessTableVersion()
     if (version === undefined || version !== scannedVersion) ProcessTree.#update()

@@ -1,4 +1,4 @@
-/** Sizes as people write them: `500MB`, `2GB`, `1.5 TiB`. A number without a unit is refused, except 0. */
+/** Parses human-readable sizes: `500MB`, `2GB`, `1.5 TiB`. A number without a unit is rejected, except 0. */
 
 const UNITS = ['', 'K', 'M', 'G', 'T']
 const SIZE = /^(\d+\.?\d*|\.\d+) ?([KMGT]?)(i?)B$/i

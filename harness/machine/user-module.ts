@@ -29,7 +29,10 @@ export function requireUserModule(path: string, virtualPath: string = path): unk
   return module.default
 }
 
-/** Loaders read only UTF-8 files, in place. This evaluates any other file and puts its module into their cache. */
+/**
+ * Module loaders read only UTF-8 files, and only at their real path. For a file in another encoding or at a virtual
+ * path, this evaluates the module and puts it into the loader's cache.
+ */
 function preload(loader: Jiti, path: string, async: boolean, filename: string = path): unknown {
   const bytes = readFileSync(path)
   if (!bytes.includes(0) && filename === path) return undefined

@@ -51,7 +51,10 @@ export type Captured<R extends CaptureRecord = CaptureRecord> = {
 }
 
 const WARM_UP_MS = 2000
-/** How long the exit code may take after a member is gone. A tool that started the member first writes its report. */
+/**
+ * How long to wait for the exit code after a member has ended. A tool that started the member takes longer, because it
+ * writes its report before it exits.
+ */
 const EXIT_MS_MAX = { member: 2000, tool: 180_000 }
 
 /** The fields that start the record of every capture. */
@@ -112,7 +115,7 @@ export class Capturing {
   readonly folders: RunFolders
   readonly head: RecordHeader
   hasAttached = false
-  /** From when the tool had attached until it was told to stop. */
+  /** The period from when the tool finished attaching until it was told to stop. */
   window: TimeWindow = { fromNs: 0, toNs: 0 }
   readonly #options: CaptureOptions
   readonly #observer: CaptureObserver
@@ -178,7 +181,7 @@ export class Capturing {
     await this.#recordExits(target, !target.isAlive(), EXIT_MS_MAX.member)
   }
 
-  /** Keeps the start-up work of a new member out of the measurement. */
+  /** Waits for a newly started member to warm up, so that its start-up work is not measured. */
   async warmUp(target: Target): Promise<void> {
     if (!target.isOurs) return
     const neededMs = Math.max(WARM_UP_MS, target.warmupMs ?? 0)
@@ -186,7 +189,7 @@ export class Capturing {
     if (target.probes !== undefined) target.probes.isWarm = true
   }
 
-  /** Measures the process without the tool, for as long as it will be watched, but at most for `msMax`. */
+  /** Measures the process without the tool, for the planned duration of the capture but no longer than `msMax`. */
   async measureBaseline(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<WindowUsage> {
     using usageWindow = await UsageWindow.begin(target)
     await this.waitPhase(

@@ -8,7 +8,7 @@ import type { Target } from '../target/target.ts'
 
 export type WindowUsage = {
   readonly durationS: number
-  /** 1 is one core kept busy; undefined when the process was gone. */
+  /** CPU use, where 1 is one fully busy core. Undefined if the process had exited. */
   readonly cpuCores: number | undefined
   /** Undefined if there is no source of probe cycles. */
   readonly rttS: readonly number[] | undefined

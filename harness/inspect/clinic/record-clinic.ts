@@ -114,7 +114,7 @@ function readsStdin(program: MemberProgram | undefined): boolean {
   return program?.adapted !== undefined && speaksContract(program.adapted.adapter)
 }
 
-/** clinic watches the agent from its start, and makes its page when the agent has shut down. */
+/** clinic records the agent from its start, and generates its report after the agent has shut down. */
 function watchOf(target: Target, tool: ClinicTool): Watch<string> {
   const { agent } = target
   if (agent === undefined) throw new Error('clinic cannot attach to a running process')
@@ -124,7 +124,7 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
       if (CLINIC_TOOLS[tool].closesStdin || !isBuiltIn(target)) {
         for (const child of descendantsOf(target.pid)) killProcess(child, 'SIGINT')
       }
-      // Stopping an adapted member would signal clinic too, before it has written its page.
+      // Stopping a member that runs through an adapter would also signal clinic, before it has written its report.
       if (!isBuiltIn(target)) {
         await Promise.race([agent.process.exited, sleep(PAGE_MS_MAX, undefined, { ref: false })])
       }

@@ -19,7 +19,7 @@ import { openSubject } from '../../subjects/subject.ts'
 import { learnPatterns } from './learn-patterns.ts'
 
 const MEMBERS = 3
-/** A server may need a majority to declare a failure, and two members will be gone. */
+/** Two members will leave or be killed, and a server may still need a majority to declare a failure. */
 const SERVERS = 5
 /** The time that memberlist's slowest preset needs to detect a crash in a cluster this small. */
 const DETECTION_TIMEOUT_MS = 30_000
@@ -27,7 +27,10 @@ const DETECTION_TIMEOUT_MS = 30_000
 /** Even a slow machine reads a line within this time, so a timestamp that differs by more is from another clock. */
 const READ_DELAY_NS_MAX = 60e9
 
-/** The optional parts of the contract: a word that shows each, what it adds to a run, and an example. */
+/**
+ * The optional parts of the agent contract. Each entry has a keyword that shows the part is implemented, what the part
+ * adds to a run's results, and an example.
+ */
 const OPTIONAL_PARTS = [
   ['suspect', 'when a crash was first suspected', '"state": "suspect", "by": "10.77.0.2:9000"'],
   ['incarnation', 'incarnation numbers', '"incarnation": 1'],
@@ -99,7 +102,7 @@ function notConverged(
   return requiredCheck('alive', false, message, advice ?? fallback)
 }
 
-/** Checks the lines of a program that speaks the contract. `events` has them all as JSON. */
+/** Checks the output of a program that implements the agent contract. `events` holds all its events as JSON. */
 function examineOutput(cluster: ProcessCluster, events: string, isOtherClock: boolean): Finding[] {
   const findings: Finding[] = []
   const [unreadableLine] = cluster.processes.flatMap(({ problems }) => problems)

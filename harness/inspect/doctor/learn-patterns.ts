@@ -12,7 +12,7 @@ import { openSubject } from '../../subjects/subject.ts'
 const PROBE_FAILURE = /\b(?:ping|probe|ack|send|sending|connect|dial)/i
 const MATCHES_NOTHING = /(?<address>(?!))/
 const STEADY_MS = 3000
-/** memberlist takes this long to declare a crash that few members confirm. */
+/** The time that memberlist needs to declare a member dead when few others confirm the suspicion. */
 const DETECTION_MS = 30_000
 const LINES_MAX = 10_000
 

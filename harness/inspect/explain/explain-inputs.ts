@@ -30,7 +30,7 @@ export type Diagnosed = Pick<DocumentOptions, 'label' | 'details' | 'faults'> & 
   readonly diagnosis: Diagnosis
 }
 
-/** The packets of unanswered pings are kept for the step-by-step view only. */
+/** Limits the unanswered pings whose packets are kept. Only the step-by-step view needs those packets. */
 const PINGS_MAX = 20_000
 
 /** `inputs`: files, folders and archives, or one run (by default the latest). Returns what `explain --json` prints. */
@@ -68,7 +68,7 @@ export async function diagnoseInputs(
   return diagnoseRun(inputs[0] ?? 'latest', options.resultsDir ?? 'results')
 }
 
-/** A run's record, its folder, or a name that is not a path. */
+/** Whether `name` refers to a stored run: its record file, its folder, or a name that is not a path. */
 function isRun(name: string): boolean {
   if (!existsSync(name)) return name !== '-' && !/\.\w+$|:\/\//.test(name)
   return statSync(name).isDirectory()

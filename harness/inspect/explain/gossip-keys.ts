@@ -22,11 +22,11 @@ export async function readGossipKeys(path: string | undefined): Promise<Uint8Arr
 
 function keyFrom(word: string): Uint8Array[] {
   const key = Buffer.from(word, 'base64')
-  // Ids in hexadecimal are as long as some keys.
+  // Rejects hexadecimal words: an id in hexadecimal can have the same length as a base64 key.
   return key.toString('base64') === word && !/^[\da-f]*$/.test(word) ? [key] : []
 }
 
-/** `Keys:[[170 209 …] [35 244 …]]`: dockerd logs them when it joins a swarm. */
+/** Extracts the keys that dockerd logs when it joins a swarm, in the form `Keys:[[170 209 …] [35 244 …]]`. */
 function keysInDockerdLog(text: string): Uint8Array[] {
   const keys = [...text.matchAll(DOCKERD_KEYS)].flatMap(([, keys = '']) => keys.split('] ['))
   return [...new Set(keys)].map((bytes) => Uint8Array.from(bytes.split(' '), Number))

@@ -22,7 +22,7 @@ export type InputOptions = Pick<CaptureOptions, 'observe' | 'onUnanswered'> & {
   readonly onProgress?: ((progress: { source: string; bytes: number }) => void) | undefined
 }
 
-/** Without any date, logs are taken to be from the last twelve months. */
+/** If no log states a full date, the reference date is half a year ago, so logs are dated to the last twelve months. */
 const HALF_YEAR_S = 180 * 86_400
 
 /** An input, identified by its source file and its position in that file, so that it can be opened again. */
@@ -51,7 +51,7 @@ export async function readInputs(
     )
   }
   const logReader = await inputReader.readLogs(logs)
-  // Without logs there is no list to match, and a capture has many observations.
+  // Without logs there is nothing to match a capture's many observations against, so they bypass the log reader.
   const captureCoverage = await inputReader.readCaptures(
     captures,
     logs.length > 0 ? logReader.observe : options.observe,
@@ -83,14 +83,14 @@ class InputReader {
   readonly unreadable = new Map<string, Unreadable>()
   readonly #options: InputOptions
   #bytes = 0
-  /** The latest date at the start of a gossip log, for the logs that state no year. */
+  /** The latest date found at the start of any gossip log. It is used to date logs whose timestamps have no year. */
   #latestDateS: number | undefined
 
   constructor(options: InputOptions) {
     this.#options = options
   }
 
-  /** A first pass, because the label of a file depends on the names of all the others. */
+  /** Lists the inputs in a first pass, because the label of a file depends on the names of all the others. */
   async list(sources: readonly Source[]): Promise<ListedInput[]> {
     const listed: ListedInput[] = []
     for (const source of sources) {

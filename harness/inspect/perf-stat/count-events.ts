@@ -19,7 +19,7 @@ const EVENTS = [
   'cache-misses',
 ]
 
-/** perf opens a file descriptor for every event of every thread, and descriptors are limited. */
+/** The limit for per-thread counts: perf opens a file descriptor per event and thread, and descriptors are limited. */
 export const THREADS_MAX = 64
 
 /** Counts until it is stopped, and then writes `capturePath`, with counts per thread or in total. */

@@ -19,7 +19,7 @@ import { readProfiles } from './stored-profile.ts'
 
 export type DiffedProfiles = {
   readonly diffs: readonly ProfileDiff[]
-  /** First the pages, one for each diff, then the same as Markdown. */
+  /** The written files: one HTML page for each diff, followed by the same diffs as Markdown. */
   readonly files: readonly string[]
 }
 

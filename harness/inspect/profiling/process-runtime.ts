@@ -7,7 +7,7 @@ const EXECUTABLE = /^(?:node|nodejs)(?:-?\d[\w.]*)?(?: \(deleted\))?$/
 
 export function isNode(pid: number): boolean {
   if (!EXECUTABLE.test(executableOf(pid) ?? '')) return false
-  // `node` is also a likely name for a member written in another language.
+  // Inspects the executable's contents, because a program in another language may well be named `node` too.
   using elf = ElfFile.open(`/proc/${pid}/exe`)
   return (
     elf === undefined ||

@@ -18,11 +18,11 @@ import { sourceLocator } from './source-maps.ts'
 import { demangled } from './symbols/binutils.ts'
 
 const HEAD_BYTES = 256 * 1024
-/** Uncompressed. Decoding takes about fifty times as much memory. */
+/** The maximum uncompressed size of a pprof file. Decoding takes about fifty times as much memory. */
 const PPROF_BYTES_MAX = 32 * 1024 ** 2
 /** For formats that are parsed in memory; perf output is streamed. */
 const SIZE_MAX = 256 * 1024 ** 2
-/** How often a character may occur. Each starts a value, which takes up to a hundred times its size in memory. */
+/** The maximum count of each character. Each one starts a value, which takes up to 100 times its size in memory. */
 const JSON_LIMITS = { '{': 4_000_000, '[': 4_000_000, ',': 30_000_000 }
 const FOLDED_LIMITS = { '\n': 8_000_000 }
 
@@ -56,7 +56,7 @@ async function parseFile(
 ): Promise<Profile[]> {
   const title = inputName(path)
   const headBytes = await readUpTo(remainingChunks, HEAD_BYTES)
-  // pprof is gzipped by its writer, and sometimes once more by its owner.
+  // pprof files are gzipped when written, and users sometimes gzip them a second time.
   if (isPprof(headBytes) || isGzip(headBytes)) {
     const bytes = Buffer.concat([headBytes, await readUpTo(remainingChunks, PPROF_BYTES_MAX)])
     return readPprof(title, isGzip(bytes) ? gunzipped(title, bytes) : bytes)
@@ -115,8 +115,8 @@ async function wholeText(
 const IDLE_THREAD = /^[^;\r\n]+-\d+;\(idle\) \d+\s*$/m
 
 /**
- * swimbench names its own folded files after the kind of time, and starts each stack with the thread.
- * A wall-clock file is also recognized when renamed, or its waiting would count as CPU time.
+ * Reads folded stacks. swimbench names its own folded files after the profile kind, and starts each stack with the
+ * thread. A renamed wall-clock file is recognized by its content; otherwise its idle time would count as CPU time.
  */
 function foldedProfile(text: string, title: string): Profile {
   const kind =

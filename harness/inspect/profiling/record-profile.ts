@@ -66,11 +66,11 @@ type ProfilingResult = Watched<Profiled> & {
 }
 
 const CONTROL_MS_MAX = 2000
-/** At least one probe interval of a member that probes slowly. */
+/** How long CPU use is measured. It covers at least one probe interval, even of a member that probes slowly. */
 const CPU_READING_MS = 1000
 /** Added members get no full warm-up: with it, the waits of a default capture would add up to 29 s. */
 const JOINING_MS = 1000
-/** Starting a JVM takes about a second of CPU time. */
+/** The number of JVMs is limited, because starting each takes about a second of CPU time. */
 const JVMS_MAX = 8
 
 export async function recordProfile(

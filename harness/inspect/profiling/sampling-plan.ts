@@ -21,7 +21,7 @@ const HIGH_HZ = 19_997
 /** A last resort, because the interrupts then take a noticeable part of the time. */
 const HIGHEST_HZ = 49_999
 const FREQUENCIES_HZ = [DEFAULT_HZ, 1999, 4999, 9973, HIGH_HZ]
-/** Part of the free memory that added members may take. */
+/** The fraction of free memory that added members may use. */
 const MEMORY_SHARE = 0.25
 
 /** `cores` is the CPU use of all profiled members, where 1 is one busy core. */
@@ -52,7 +52,7 @@ export function membersThatFit(pids: readonly number[]): number {
   return Math.floor((freemem() * MEMORY_SHARE) / Math.max(1, readTreeRssBytes(pids)))
 }
 
-/** CPU time of processes in nanoseconds. Their usual counters advance only in steps of 10 ms. */
+/** Measures the CPU time of processes with nanosecond resolution. The usual counters advance in steps of 10 ms. */
 export class CpuMeter {
   readonly #pids: readonly number[]
   readonly #startNsByThread: ReadonlyMap<string, number>
@@ -78,7 +78,9 @@ export class CpuMeter {
     return hasStatistics ? (1000 * this.usedS) / (performance.now() - this.#startMs) : undefined
   }
 
-  /** Whether sampling since the meter was made has surely reached the minimum. */
+  /**
+   * Whether sampling at `frequencyHz` since this meter was created has safely produced the minimum number of samples.
+   */
   hasEnough(frequencyHz: number): boolean {
     // At the highest frequency, one sample can take longer than the period.
     const samples = this.usedS * Math.min(frequencyHz, HIGH_HZ)

@@ -44,7 +44,7 @@ async function readCapture(
       suggestion: INPUT_ADVICE,
     })
   }
-  // A capture that was copied to another place has its traces beside its results there.
+  // If the capture was copied elsewhere, its traces folder is next to its results folder in the new location.
   const siblingTraces = join(folder, '..', '..', 'traces', id)
   const traces = (await isFolder(siblingTraces)) ? siblingTraces : join(tracesDir, id)
   const { periodS, members, views } = record.profile

@@ -32,8 +32,8 @@ export async function findByAddress(
   const ownerlessSocket = sockets.find(({ inode }) => !ownedInodes.has(inode))
   const [holder] = holders
   if (holder === undefined || ownerlessSocket !== undefined) {
-    // A socket without a visible owner belongs to another user, or its process has just exited. If it still exists,
-    // it is the former.
+    // A socket without a visible owner belongs to another user, or its process has just exited. If the socket is still
+    // there on a second lookup, it belongs to another user.
     const remaining =
       ownerlessSocket && (await findSockets(targetAddress)).find(isSame(ownerlessSocket))
     if (remaining !== undefined) throw otherUserError(remaining)
@@ -113,7 +113,7 @@ function addressAmong(sockets: readonly BoundSocket[]): string | undefined {
 
 function requireInspectable({ pid, uid }: ProcessInfo): void {
   if (canInspectProcess(pid)) return
-  // It may have ended since it was found.
+  // The process may have exited since it was found.
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
   throw new UserError(`no permission to inspect process ${pid}, which belongs to user ${uid}`, {
     suggestion: 'Run this as that user or as root (sudo).',

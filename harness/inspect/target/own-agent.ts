@@ -1,4 +1,4 @@
-/** Starts one built-in agent outside any cluster of ours, so that it can join the user's cluster (`--join`). */
+/** Starts one standalone built-in agent, so that it can join the user's cluster (`--join`). */
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'

@@ -33,11 +33,17 @@ export type SubjectClusterOptions = {
 
 export const REPORT_MS = 1000
 const SEED_MAX = 2 ** 32 - 1
-/** A subject's own warm-up assumes its usual probe rate. The JIT compiler gets as many cycles in far less time here. */
+/**
+ * Caps the warm-up. A subject's declared warm-up assumes its usual probe rate; captures probe much faster, so the JIT
+ * compiler sees as many cycles in far less time.
+ */
 const WARM_UP_MS_MAX = 5000
 const FAST_INTERVAL_MS = 250
 
-/** Throws if the cluster breaks. A cluster that is merely late is inspected anyway, with a warning if it never converges. */
+/**
+ * Throws if the cluster fails. A cluster that is only slow to converge is inspected anyway, with a warning if it never
+ * converges.
+ */
 export async function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
@@ -110,13 +116,13 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
     // A loopback address that the user chose needs no key, so that their own agents can join it.
     key: keyFile ?? (isLoopback(lastAddress?.host) ? false : undefined),
     launch: { ...launch, isForLastOnly: program.isOurs || isUnderTool },
-    // With slow probes, inference needs every packet.
+    // Start-up packets are skipped only with fast probes: with slow ones, inferring cycles needs every packet.
     packets: { skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS },
     keepsCycles: true,
   }
 }
 
-/** Captures have their own code for a cluster that did not converge. */
+/** Converts a run's `partial-views` warning into the `not-converged` warning that captures use. */
 function withCaptureCode(warning: Warning): Warning {
   if (warning.code !== 'partial-views') return warning
   const message = `the capture is not of a steady cluster: ${warning.message}`

@@ -37,7 +37,7 @@ export type TargetOrClusterOptions = {
   readonly signal: AbortSignal
 }
 
-/** A command's own defaults. Settings apply only if the subject has them. */
+/** A command's default cluster size and protocol settings. Settings that the subject does not support are ignored. */
 export type Load = {
   readonly nodes?: number
   readonly probeIntervalMs?: number
@@ -47,7 +47,7 @@ export type Load = {
 /** A tool that needs members to be started in a special way. */
 export interface MemberLauncher {
   readonly name: string
-  /** Whether it can watch a running process. If not, it starts a Node.js member as its child. */
+  /** Whether the tool can attach to a running process. If not, it starts a Node.js member as its child. */
   readonly attaches: boolean
   /** `folder`: where the tool may write files of its own. */
   launch(folder: string, program?: MemberProgram): ToolLaunch
@@ -67,7 +67,7 @@ const INTERVAL_MS = {
 } as const
 /** Long enough that late acks on a busy machine do not get a member declared dead. */
 const SUSPICION_MS = 5000
-/** For subjects whose suspicion timeout shrinks with the probe interval and cannot be set. */
+/** A longer interval, for subjects whose suspicion timeout shrinks with the probe interval and cannot be set. */
 const CAUTIOUS_INTERVAL_MS = 50
 
 /** `profiler` is omitted for tools that need no special launch. */
@@ -164,7 +164,7 @@ export function busySettings(
   const { knobs } = implementation
   if (!knobs.includes('probeIntervalMs')) {
     const preferred = { gossipIntervalMs: Math.max(intervalMs, CAUTIOUS_INTERVAL_MS) }
-    // Faster gossip beside a fixed probe interval would inflate the figures per cycle.
+    // If the probe interval is fixed, faster gossip would inflate the per-cycle metrics.
     const { probeIntervalMs } = chooseSettings(implementation, { preferred }).protocol
     const isGossipTheCycle = probeIntervalMs === preferred.gossipIntervalMs
     return isGossipTheCycle || purpose === 'profiling' ? preferred : {}

@@ -63,7 +63,7 @@ export interface Target extends AsyncDisposable {
   addMembers?(count: number): Promise<void>
 }
 
-/** Where an agent is started when only a port was named. */
+/** The host that an agent binds to when the user gave only a port. */
 export const HOST = '127.0.0.1'
 
 export async function openTarget(request: TargetRequest, start: StartAgent): Promise<Target> {

@@ -38,7 +38,7 @@ export type TraceOptions = CaptureOptions &
     readonly filterText: string
   }
 
-/** No tracer takes this long to start or stop, so times beyond it are from another clock. */
+/** No tracer takes this long to start or stop, so timestamps further outside the window must be from another clock. */
 const MARGIN_NS_MAX = 60e9
 
 export async function recordTrace(
@@ -85,7 +85,7 @@ type TracingResult = Watched<readonly string[]> & {
   readonly control: Control | undefined
   readonly probes: ProbeLog | undefined
   readonly warnings: readonly Warning[]
-  /** What the analysis cannot learn from the calls. */
+  /** Details of the target that the analysis cannot derive from its system calls. */
   readonly targetFacts: {
     readonly address: string | undefined
     readonly rtts: ReportedRtts
@@ -145,7 +145,10 @@ function pathOf({ tool }: ChosenTool, { folders }: Capturing): string {
   return join(folders.traces, tool.captureName)
 }
 
-/** A tracer also records while it starts and stops, bpftrace for up to a second. The cycles of that time count too. */
+/**
+ * Widens the planned window, because a tracer also records while it starts and stops (bpftrace for up to a second), and
+ * the probe cycles in that time must be counted too.
+ */
 function tracedWindow(
   plannedWindow: TimeWindow,
   { span, originS }: Pick<AnalyzedTrace, 'span' | 'originS'>,

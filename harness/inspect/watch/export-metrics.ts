@@ -15,14 +15,14 @@ import type { Watcher } from './watcher.ts'
 export type MetricsOptions = {
   /** Where to serve `/metrics`. */
   readonly prometheus: { readonly host: string; readonly port: number } | undefined
-  /** The pods of this host; empty to use the routing table. */
+  /** The subnets of this host's pods. If empty, they are read from the routing table. */
   readonly local: readonly Subnet[]
   readonly note: (text: string) => void
 }
 
 /** Findings are diagnosed from this much recent traffic. */
 const WINDOW_S = 600
-/** Pods come and go, and so do their routes. */
+/** How often the routing table is read again, because routes change as pods start and stop. */
 const ROUTE_REFRESH_TICKS = 10
 const OUTCOMES = ['acked', 'indirect', 'tcp-only', 'no-direct-ack', 'failed']
 
@@ -114,7 +114,7 @@ export class MetricsExport implements Watcher, AsyncDisposable {
   }
 }
 
-/** Every key is present, so that its series exists before its first event. */
+/** Counts the values by key. Every key starts at zero, so that its metric series exists before its first event. */
 function tally(keys: readonly string[], values: Iterable<string> = []): Record<string, number> {
   const counts = Object.fromEntries(keys.map((key) => [key, 0]))
   for (const value of values) counts[value] = (counts[value] ?? 0) + 1

@@ -40,7 +40,10 @@ export class LocalHosts {
     return new LocalHosts(hostAddresses, localSubnets)
   }
 
-  /** For a probe or suspicion by `observer` of `subject`. */
+  /**
+   * Classifies a probe or suspicion of `subject` by `observer`: received here (`got`), sent from here (`made`), or
+   * between two remote members (`elsewhere`).
+   */
   sideOf(observer: string, subject: string): Side {
     const nearness = this.#nearnessOf(observer)
     if (this.#nearnessOf(subject) > nearness) return 'got'
@@ -97,7 +100,7 @@ function parseRoute(line: string): Route {
   }
 }
 
-/** Hardware, a tunnel, or a bridge, bond or VLAN on top of one. */
+/** Whether a device leads off this host: hardware, a tunnel, or a bridge, bond or VLAN on top of either. */
 function leavesHost(device: string): boolean {
   const folder = `/sys/class/net/${device}`
   try {
@@ -108,7 +111,7 @@ function leavesHost(device: string): boolean {
         name === 'device' || (name.startsWith('lower_') && leavesHost(name.slice('lower_'.length))),
     )
   } catch {
-    // The device of a pod that has just ended.
+    // The device has disappeared, because its pod has just stopped.
     return false
   }
 }

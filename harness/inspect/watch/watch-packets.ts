@@ -64,7 +64,7 @@ export async function watchPackets(options: WatchOptions): Promise<WatchResult> 
   })
 }
 
-/** `watchers` may grow later. */
+/** Creates a live capture that feeds `watchers`. The caller may add to that array later. */
 export function openCapture(
   port: number,
   keys: readonly Uint8Array[],
@@ -119,7 +119,7 @@ async function runTcpdump(
     await using file = new LastPackets(folder)
     for await (const chunk of tcpdump.stdout as AsyncIterable<Buffer>) {
       capture.push(chunk)
-      // Waiting for a slow disk is not silence on the network.
+      // Suspends the idle count, so that time spent waiting for a slow disk is not mistaken for a lack of traffic.
       idleTicks = -Infinity
       await file.write(chunk)
       idleTicks = 0
@@ -135,7 +135,7 @@ async function runTcpdump(
   })
 }
 
-/** The port, ICMP "unreachable" errors that quote it, and UDP fragments, which show no port. */
+/** A tcpdump filter for the port, ICMP "unreachable" errors about it, and UDP fragments, which have no port field. */
 function captureFilter(port: number): string {
   return [
     `port ${port}`,

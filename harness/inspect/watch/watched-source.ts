@@ -33,7 +33,10 @@ export class WatchedSource implements LiveSource, Watcher {
     { onChange: (event) => this.#onChange(event) },
     DISPLAYED_MEMBERS_MAX,
   )
-  /** Pairs of prober and target. A quiet cluster sends no updates, but a member probes only peers that it considers members. */
+  /**
+   * Pairs of prober and target. A stable cluster sends no membership updates, so probes are used as evidence instead: a
+   * member probes only peers that are in its member list.
+   */
   readonly #probedPairs = new RecentMap<string, 'alive'>(CHANGES_MAX)
 
   constructor(capture: LiveCapture, port: number, store: ObservationStore) {
@@ -115,7 +118,7 @@ export class WatchedSource implements LiveSource, Watcher {
   }
 }
 
-/** The mean interval of the busiest prober: only a local member's probes are all captured. */
+/** The mean probe interval of the member with the most probes, because only local members are captured completely. */
 function probeInterval({ agent, sentAtS }: ProbeTable): number {
   const byProber = Map.groupBy(sentAtS, (_, row) => agent[row])
   const [times = []] = [...byProber.values()].sort((one, other) => other.length - one.length)

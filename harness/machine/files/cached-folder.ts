@@ -7,7 +7,7 @@ import { writeFailure } from './capture.ts'
 import { makeFolder, removeFolder } from './write.ts'
 
 const STAGING_PREFIX = '.unfinished-'
-/** Much longer than any build may take. */
+/** An unfinished folder counts as abandoned after this time, which is much longer than any build may take. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000
 
 type Fill = (folders: { readonly output: string; readonly scratch: string }) => Promise<void>

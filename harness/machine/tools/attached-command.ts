@@ -144,7 +144,8 @@ class RunningAttachment implements Attachment {
     if (this.#haveTargetsExited) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
     const wasRunning = running.signal('SIGINT')
     const exit = await running.endWithin(detachMs)
-    // strace first tests tracing on a child. If it ends just then, that child stays stopped and holds the pipes open.
+    // At start-up, strace tests tracing on a child. If strace exits during that test, the child stays stopped and holds
+    // the pipes open.
     await running.lastWords()
     if (!wasRunning) {
       // A tool normally exits once all its targets have exited.

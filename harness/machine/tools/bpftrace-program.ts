@@ -15,7 +15,9 @@
  */
 import type { OpenDescriptor } from '../open-descriptors.ts'
 
-/** Linux lays these out alike on all 64-bit machines: msghdr.msg_iov, mmsghdr.msg_len, all of mmsghdr. */
+/**
+ * Struct layout on all 64-bit Linux machines: the offsets of msghdr.msg_iov and mmsghdr.msg_len, and mmsghdr's size.
+ */
 const IOV_OFFSET = 16
 const LENGTH_OFFSET = 56
 const MESSAGE_BYTES = 64
@@ -74,7 +76,7 @@ export function bpftraceProgram(request: BpftraceRequest): string {
     ...headerOf(request, calls).map((line) => `printf("${line}\\n");`),
     '}',
     `tracepoint:raw_syscalls:sys_enter /${pidCondition}/ {`,
-    // The time is read first, because what follows takes time itself.
+    // The timestamp is read first, so that the statements after it do not delay it.
     `$from = ${now}; $id = (int64)args->id;`,
     `if (${callCondition}) { @call[tid] = ($from, args->args[0], args->args[1], args->args[4], $id); }`,
     '}',
@@ -83,8 +85,8 @@ export function bpftraceProgram(request: BpftraceRequest): string {
     `$to = ${now}; $result = (int64)args->ret; $id = (int64)args->id; $call = @call[tid];`,
     'if ($call.0 != 0) {',
     'delete(@call[tid]);',
-    // A call that ended before this probe was attached has left its entry behind, which must not be paired with the
-    // end of another call. rt_sigreturn ends without a number.
+    // A call that ended before this probe was attached leaves a stale entry, which must not be paired with the exit of
+    // another call. The exit event of rt_sigreturn has no call number (-1).
     'if ($id == $call.4 || $id == -1) {',
     '$id = $call.4; @seen = count();',
     ...recordCall(calls),

@@ -60,7 +60,7 @@ export class PerfTraceLines {
     const call = CALL.exec(detail)
     if (call === null) return ''
     const [, printedNumber, args, result] = call
-    // rt_sigreturn ends without a number.
+    // The exit event of rt_sigreturn has no call number (-1), so the number from its entry event is used.
     const number = printedNumber === '-1' ? this.#openCalls.get(tid)?.number : printedNumber
     if (number === undefined) return ''
     const name = this.#names.get(Number(number)) ?? `syscall_${number}`

@@ -13,8 +13,8 @@ import type { Attachment, AttachOptions, Availability } from './tool.ts'
 
 const INSTALL = 'sudo apt-get install linux-perf'
 /**
- * At this level users may only sample their own processes, and not the kernel. Above it, Debian's kernels
- * allow them nothing.
+ * At this perf_event_paranoid level, users may sample only their own processes, and not the kernel. At higher levels,
+ * Debian's kernels let them sample nothing.
  */
 const USER_SPACE_ONLY = 2
 const TRACEPOINTS = ['/sys/kernel/tracing/events', '/sys/kernel/debug/tracing/events']
@@ -63,9 +63,9 @@ export function perfSeesSwitches(machine: Machine): boolean {
 
 export type PerfRecordOptions = AttachOptions & {
   readonly frequencyHz: number
-  /** Context switches too, each with its stack. */
+  /** Whether to also record context switches, each with its stack. */
   readonly isOffCpu: boolean
-  /** For code without frame pointers. Undefined follows frame pointers. */
+  /** Set for code without frame pointers. If undefined, stacks are unwound by frame pointers. */
   readonly stackCopies?: StackCopies | undefined
 }
 
@@ -79,10 +79,10 @@ export type StackCopies = {
 /** The most that the kernel copies. Programs often keep a datagram buffer of many KiB on the stack. */
 const STACK_BYTES_MAX = 65_528
 const STACK_BYTES_SMALL = 16_384
-/** Per CPU and in total. A burst of samples must fit until perf gets to run. */
+/** Limits on perf's buffer size. The buffer must hold a burst of samples until perf is scheduled to read them. */
 const BUFFER_KIB = { perCpu: 64 * 1024, total: 512 * 1024, forLargeStacks: 8 * 1024 } as const
 
-/** The largest copies that the limit on locked memory allows. Undefined if this perf cannot unwind them. */
+/** The largest stack copies that the locked-memory limit allows. Undefined if this perf cannot unwind them. */
 export async function perfStackCopies(
   machine: Machine,
   isOffCpu: boolean,
@@ -173,7 +173,8 @@ function paranoidLevel(machine: Machine): number {
 export function isRecording(pid: number): boolean {
   if (!hasEvents(pid)) return false
   const waitChannel = readText(`/proc/${pid}/wchan`)
-  // wchan is 0 for a running process, and always 0 if this user may not read it. It then suffices that perf sleeps.
+  // wchan is 0 for a running process, and always 0 if this user may not read it. In that case, perf counts as recording
+  // once it is sleeping.
   const isWaiting = () => / S /.test(readText(`/proc/${pid}/stat`))
   return waitChannel.includes('poll') || (waitChannel === '0' && isWaiting())
 }

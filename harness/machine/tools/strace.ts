@@ -44,7 +44,7 @@ export const strace: Tool = {
       const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
       return { ok: false, reason, advice: 'Install a newer version.' }
     }
-    // At level 1 strace may only attach to its own children, and we start the agents.
+    // At ptrace_scope 1, strace may attach only to its own children, and the agents are children of the harness.
     const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
     if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
       const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`

@@ -10,7 +10,7 @@ export async function* tarEntries(chunks: Chunks): AsyncGenerator<ArchiveEntry> 
   const { extract } = await import('tar-stream')
   const parser = extract()
   const input = chunks[Symbol.asyncIterator]()
-  // The parser is fed only when its output is used up, so a truncated archive yields all that it has.
+  // The parser gets more input only after its output is consumed, so a truncated archive yields all its intact data.
   const parsed: (string | Uint8Array | null)[] = []
   let failure: unknown
   let isEnded = false
@@ -52,7 +52,7 @@ export async function* zipEntries(
   archive: string | Buffer,
 ): AsyncGenerator<ArchiveEntry> {
   const { default: yauzl } = await import('yauzl')
-  // Names are only labels here, so absolute ones need not be rejected.
+  // Entry names are used only as labels, never as paths, so absolute names need not be rejected.
   const options = { decodeStrings: false }
   const zip = await (typeof archive === 'string'
     ? yauzl.openPromise(archive, options)

@@ -4,7 +4,7 @@ import zlib from 'node:zlib'
 import { type Chunks, sliced } from './byte-stream.ts'
 import { checkExpansion } from './limits.ts'
 
-/** Small, because all output of one step is held in memory. */
+/** Compressed bytes per decompression step. Kept small, because all output of one step is held in memory. */
 const STEP_BYTES = { gzip: 2 ** 14, zstd: 2 ** 11 }
 const OPTIONS = { chunkSize: 2 ** 16 }
 

@@ -54,7 +54,7 @@ function unreadable(path: string, cause: unknown): UserError {
     systemCode(cause) === 'ENOENT'
       ? `there is no file ${path}`
       : `cannot read ${path}: ${messageOf(cause)}`
-  // A URL in place of a path may have a password.
+  // A URL that was given in place of a path may contain a password, so it is redacted.
   return new UserError(path.includes('://') ? redact(message) : message, {
     suggestion: 'Check the path and its permissions.',
     exitCode: 2,

@@ -2,9 +2,9 @@
 import { refuse } from '../../../machine/option.ts'
 
 const FILES_MAX = 100_000
-/** A `.tar.gz` is two layers. */
+/** The maximum nesting of compression and archives. A `.tar.gz` counts as two layers. */
 const LAYERS_MAX = 6
-/** Repetitive logs compress by a factor of a few hundred; runs of one byte by a thousand. */
+/** The maximum compression ratio. Repetitive logs reach a few hundred; one repeated byte reaches a thousand. */
 const EXPANSION_MAX = 500
 /** Output up to this size is accepted at any ratio. */
 const EXPANSION_FREE_BYTES = 64 * 2 ** 20

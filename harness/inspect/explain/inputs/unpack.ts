@@ -1,4 +1,4 @@
-/** Walks through the compression and archives of a source to the logs and captures inside. */
+/** Recursively unpacks a compressed file or an archive, and yields the logs and captures inside. */
 import { createReadStream } from 'node:fs'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { tarEntries, zipEntries } from './archives.ts'

@@ -35,7 +35,7 @@ type Controls = {
 }
 
 export type Collection = AsyncDisposable & {
-  /** By path: the name to show. */
+  /** The display name of each file, keyed by its path. */
   readonly names: ReadonlyMap<string, string>
   readonly label: string
 }
@@ -45,7 +45,7 @@ type Log = { readonly pod: Pod; readonly container: string; readonly isPrevious:
 const SINCE_MS = 3_600_000
 const PODS_MAX = 500
 const LIST_BYTES_MAX = 2 ** 28
-/** The newest lines are kept. --limit-bytes would keep the oldest. */
+/** The line limit per log, which keeps the newest lines. kubectl's --limit-bytes would keep the oldest. */
 const LINES_MAX = 200_000
 const REQUESTS_AT_ONCE = 6
 
@@ -78,7 +78,7 @@ export async function collectPods(
     ]
     const { bytes, failure } = await saveLog(join(folder, file), args, signal)
     if (bytes > 0) files.push(file)
-    // Kubernetes removes previous logs at any time.
+    // A failure to fetch a previous container's log is ignored, because Kubernetes may remove it at any time.
     if (failure !== undefined && !isPrevious) {
       pod.metadata.annotations[NOT_COLLECTED] ??= logFailure(failure)
     }
@@ -179,7 +179,7 @@ async function saveLog(
   }
 }
 
-/** With `=`, no value can be taken for another flag. */
+/** Formats flags as `--name=value`, so that a value cannot be mistaken for another flag. */
 function flags(values: Readonly<Record<string, string | undefined>>): string[] {
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : `--${name}=${value}`,

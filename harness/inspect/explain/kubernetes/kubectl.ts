@@ -5,14 +5,17 @@ import { interrupted, UserError } from '../../../machine/errors.ts'
 import { onAbort } from '../../../machine/wait.ts'
 
 export type KubectlCall = {
-  /** `get` and `logs` change nothing in the cluster. */
+  /** Only read-only verbs are allowed, so the cluster is never changed. */
   readonly verb: 'get' | 'logs'
   readonly args: readonly string[]
   readonly signal: AbortSignal | undefined
   readonly take: (chunk: Buffer) => Promise<void> | void
 }
 
-/** kubectl's own --request-timeout would turn off its in-cluster configuration. */
+/**
+ * How long kubectl may produce no output. Its own --request-timeout is not used, because that flag turns off its
+ * in-cluster configuration.
+ */
 const SILENCE_S_MAX = 60
 const INSTALL =
   'Install kubectl (https://kubernetes.io/docs/tasks/tools/), or pass saved logs as files.'

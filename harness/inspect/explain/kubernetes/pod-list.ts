@@ -1,7 +1,7 @@
 /** The fields of a pod that a collection keeps. Parsing drops all others, such as its environment and arguments. */
 import { z } from 'zod'
 
-/** Names become paths and arguments. */
+/** Names are validated strictly, because they are used in file paths and command arguments. */
 const Name = z.string().regex(/^[a-z\d][a-z\d.-]{0,252}$/)
 const Text = z.string().nullish()
 const State = z

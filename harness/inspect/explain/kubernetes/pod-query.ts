@@ -6,7 +6,7 @@ import type { PodQuery } from './collect-pods.ts'
 export function podQuery(query: PodQuery): PodQuery | undefined {
   const { namespace, selector, context, sinceMs, save } = query
   for (const [name, value] of Object.entries({ namespace, selector, context, save })) {
-    // An unset shell variable must not select every pod, or another cluster.
+    // Rejects empty values, so that an unset shell variable cannot select every pod or another cluster.
     if (value?.trim() === '')
       throw refusal(`--${name} is empty`, 'Give it a value, or leave it out.')
   }

@@ -14,7 +14,7 @@ export type InspectorEvents = {
   /** Called for each running worker, and for each one that starts later. */
   readonly thread: (thread: InspectedThread) => void
   readonly threadEnded: (thread: InspectedThread) => void
-  /** The main thread has nothing left to do, and waits for us to disconnect. */
+  /** Called when the main thread has finished and is waiting for this client to disconnect. */
   readonly ending: () => void
 }
 
@@ -33,7 +33,7 @@ type PendingReply = ReturnType<typeof Promise.withResolvers<unknown>>
 
 const ANSWER_MS_MAX = 15_000
 const MAIN_THREAD = 'main'
-/** As in `[worker 1] protocol`. */
+/** Matches the prefix of a worker's title, as in `[worker 1] protocol`. */
 const WORKER_TITLE = /^\[worker \d+\] (?=.)/
 
 export class InspectorClient {

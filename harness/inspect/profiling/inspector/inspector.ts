@@ -25,7 +25,7 @@ export const inspector: Backend = {
   name: 'inspector',
   attaches: true,
   supportsOffCpu: false,
-  // The default port may be taken by another agent or another program.
+  // Port 0 picks a free port, because the default port may be taken by another agent or program.
   launch: () => ({ nodeOptions: ['--inspect-port=0'] }),
 
   requireAttachable(pid) {
@@ -133,12 +133,12 @@ class InspectorWatch implements Watch<Profiled> {
 
   #onThreadStarted(thread: InspectedThread): void {
     this.#threads.add(thread)
-    // A worker that has just started, and may end before it can be sampled.
+    // This worker has only just started and may exit before sampling begins, in which case it is dropped.
     if (this.#isSampling) this.#startSampling(thread).catch(() => this.#threads.delete(thread))
   }
 
   async #startSampling(thread: InspectedThread): Promise<void> {
-    // Sent together, so that none of them waits for the answer to the one before.
+    // The commands are sent together, to avoid waiting for a response to each.
     await Promise.all([
       thread.call('Profiler.enable'),
       thread.call('Profiler.setSamplingInterval', { interval: this.#intervalUs }),

@@ -17,14 +17,14 @@ import { runtimeOf } from '../process-runtime.ts'
 import { askJvm, attachSocket, jvmEnvironment } from './attach.ts'
 import { downloadLibrary, libraryPath, VERSION } from './download.ts'
 
-/** The profiler stops by itself after this, in case swimbench is killed. Longer than any capture. */
+/** The profiler stops itself after this time, in case swimbench is killed. It is longer than any capture. */
 const TIMEOUT_S = 660
 
 export const asyncProfiler: Backend = {
   name: 'async-profiler',
   attaches: true,
   supportsOffCpu: false,
-  // Each sample is a signal and a stack walk inside the JVM.
+  // The frequency is capped because each sample costs a signal and a stack walk inside the JVM.
   frequencyHzMax: 9973,
   launch: () => ({ environment: jvmEnvironment(), leftovers: (pid) => [attachSocket(pid)] }),
   members: (target) =>

@@ -19,7 +19,7 @@ const JVM_OPTIONS = [
   '-XX:+DebugNonSafepoints',
 ]
 
-/** Every JVM reads this variable, also one that a script starts. */
+/** Passes the options in JAVA_TOOL_OPTIONS, which every JVM reads, even if it is started by a script. */
 export function jvmEnvironment(): Record<string, string> {
   const options = [...JVM_OPTIONS, process.env['JAVA_TOOL_OPTIONS'] ?? '']
   return { JAVA_TOOL_OPTIONS: options.join(' ').trim() }
@@ -45,11 +45,11 @@ export async function askJvm(
   return lines.join('\n')
 }
 
-/** jcmd asks for the socket with SIGQUIT, which would end a JVM that does not handle it (-Xrs). */
+/** Opens the attach socket with jcmd. jcmd sends SIGQUIT, which would kill a JVM that does not handle it (-Xrs). */
 async function openSocket(pid: number): Promise<void> {
   const handledSignals = /^SigCgt:\s+(\w+)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? '0'
   const bundledJcmd = join(dirname(readlinkSync(`/proc/${pid}/exe`)), 'jcmd')
-  // Another user's JVM may have any program of that name beside it.
+  // The `jcmd` next to another user's JVM could be any program, so it is run only if root or this user owns it.
   const owner = statSync(bundledJcmd, { throwIfNoEntry: false })?.uid
   const isTrusted = owner === 0 || owner === process.getuid?.()
   const jcmd = findProgram('jcmd') ?? (isTrusted ? bundledJcmd : undefined)

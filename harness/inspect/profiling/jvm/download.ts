@@ -14,7 +14,7 @@ export const VERSION = '4.6'
 const JAR_SHA256 = 'a5d3d9f4582c2033fa9db518046e73ef97219801f3e7542b82e3e09261ebe493'
 const LIBRARY = 'libasyncProfiler.so'
 const DOWNLOAD_MS_MAX = 60_000
-/** As a build extension, the jar is fetched without the dozens of jars that the dependency plugin needs. */
+/** Declaring the jar as a build extension fetches it without the dozens of jars that the dependency plugin needs. */
 const POM = `<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>swimbench</groupId><artifactId>profiler</artifactId><version>0</version><packaging>pom</packaging>

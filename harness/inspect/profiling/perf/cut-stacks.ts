@@ -19,7 +19,7 @@ const ADVICE: Readonly<Record<Runtime, string | null>> = {
     'perf copies at most 64 KiB of each stack (16 KiB with --off-cpu or without root). Look for large local buffers.',
 }
 
-/** Undefined when few stacks are cut. */
+/** Returns a warning about truncated stacks, or undefined if only a few are truncated. */
 export function cutStacksWarning(
   profiles: readonly Profile[],
   runtime: Runtime = 'native',
@@ -50,7 +50,7 @@ export function cutStacksWarning(
   return { code: 'stacks-cut', message, advice: ADVICE[runtime] }
 }
 
-/** Undefined unless much of the time passes through unnamed functions of the executable. */
+/** Returns a warning if much of the time is spent in or below unnamed functions of the executable. */
 export function strippedWarning(
   [profile]: readonly Profile[],
   executable: string | undefined,

@@ -6,7 +6,7 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { namesIn, readText } from '../../../machine/process-info.ts'
 
-/** How far around a waiting thread's stack pointer its frames are expected. */
+/** How many bytes to read on each side of a waiting thread's stack pointer, to cover its stack frames. */
 const REACH_BYTES = 256 * 1024
 
 export function mapStackPages(pid: number): void {
@@ -17,7 +17,7 @@ export function mapStackPages(pid: number): void {
     to: Number.parseInt(to, 16),
     isMain: main !== undefined,
   }))
-  // The last two numbers of a thread that is not running are its stack pointer and program counter.
+  // For a thread that is not running, this file ends with the stack pointer and the program counter.
   const pointers = namesIn(`/proc/${pid}/task`).map((tid) =>
     Number(readText(`/proc/${pid}/task/${tid}/syscall`).split(' ').at(-2)),
   )
@@ -33,7 +33,7 @@ export function mapStackPages(pid: number): void {
       }
     }
   } catch {
-    // Without permission to read the process's memory, such stacks stay cut and are counted in a warning.
+    // Without permission to read the process's memory, such stacks stay truncated and are counted in a warning.
   } finally {
     if (fd !== undefined) closeSync(fd)
   }

@@ -43,7 +43,7 @@ export const perf: Backend = {
   members: membersOf,
   launch: (folder) => ({
     environment: { ...jvmEnvironment(), PYTHONPERFSUPPORT: '1' },
-    // Without these two V8 writes a log for every thread into the current folder.
+    // Without the last two options, V8 writes a log for every thread into the current folder.
     nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
     leftovers: (pid) => [perfMapPath(pid), v8LogPath(folder), attachSocket(pid)],
   }),
@@ -66,7 +66,7 @@ export const perf: Backend = {
     const stackCopies = hasFramePointers
       ? undefined
       : await perfStackCopies(thisMachine(), isOffCpu)
-    // Copies of the stack can hold keys, so they are not kept with the capture.
+    // Stack copies can contain secret keys, so they go to a temporary folder and are not kept with the capture.
     const recordingFolder =
       stackCopies === undefined ? folder : resources.use(await temporaryFolder()).path
     const recording = {

@@ -18,7 +18,7 @@ type Stack = readonly PerfFrame[]
 type Binary = {
   readonly elf: ElfFile
   readonly go: GoTable | undefined
-  /** By file offset: the functions that run there, innermost first. */
+  /** The names of the functions at each file offset, innermost first. */
   readonly names: ReadonlyMap<number, readonly string[]>
 }
 
@@ -81,7 +81,7 @@ async function readBinary(
       const names = [...symbols.keys()].map((at) => [at, go?.namesAt(addressOf(at)) ?? []] as const)
       return { elf, go, names: new Map(names) }
     } catch (error) {
-      // A damaged table leaves perf's names.
+      // If the table is damaged, the names from perf are kept.
       if (!(error instanceof RangeError)) throw error
       return { elf, go: undefined, names: new Map() }
     }
@@ -94,7 +94,7 @@ async function readBinary(
   return { elf, go: undefined, names: new Map(names) }
 }
 
-/** Adds the inlined functions to a stack, and the caller that a Go function without a stack frame hides. */
+/** Adds the frames that perf misses: inlined functions, and the caller of a Go function that has no stack frame. */
 function withMissingFrames(stack: Stack, binaries: ReadonlyMap<string, Binary>): Stack {
   const leaf = stack.findIndex((frame) => !isKernel(frame))
   return stack.flatMap((frame, index) => {

@@ -20,7 +20,7 @@ export async function inlinedFunctions(
   addresses: readonly number[],
 ): Promise<Map<number, string[]>> {
   const words = addresses.map((address) => `0x${address.toString(16)}`)
-  // GNU's version misses the innermost function of static C++ and link-time optimized code.
+  // Prefers LLVM's addr2line: GNU's misses the innermost function of static C++ and link-time optimized code.
   const program = findProgram('llvm-addr2line') === undefined ? 'addr2line' : 'llvm-addr2line'
   const output = await inBatches(program, ['-a', '-f', '-i', '-C', '-e', path], words)
   const namesByAddress = new Map<number, string[]>()

@@ -13,7 +13,7 @@ type Layout = {
     readonly nameAt: number
     readonly parentAt: number
   }
-  /** Which word of the module data holds the base address of functions' data. */
+  /** The index of the word in Go's module data that holds the base address of the per-function data. */
   readonly functionDataWord: number
 }
 
@@ -91,8 +91,8 @@ export class GoTable {
   }
 
   /**
-   * A function without a stack frame hides its caller from a walk along frame pointers. Returns that caller:
-   * the function that the next return address called, unless that is the leaf itself.
+   * Frame-pointer unwinding skips the caller of a function that has no stack frame. This recovers that caller: it is
+   * the target of the call before `returnAddress`, unless that target is the leaf function itself.
    */
   hiddenCaller(leaf: number, returnAddress: number): string | undefined {
     const call = this.#elf.readAt(returnAddress - CALL_BYTES, CALL_BYTES)
@@ -140,7 +140,9 @@ export class GoTable {
     return names
   }
 
-  /** Looks up an offset in a list of pairs: a zigzag change of the value, and how many instructions it holds for. */
+  /**
+   * Looks up the value at `offset` in a table of pairs: a zigzag-encoded delta, and the instruction range it covers.
+   */
   #valueAt(table: number, offset: number): number {
     let at = table
     const varint = (): number => {

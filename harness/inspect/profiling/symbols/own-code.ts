@@ -13,7 +13,7 @@ import type { Frame, Profile } from '../../../../analysis/readers/profiles/profi
 import type { ElfFile } from './elf-file.ts'
 import { isGoBinary } from './go-table.ts'
 
-/** Undefined leaves the layer that the name suggested. */
+/** Classifies a frame by the origin of its code. Undefined keeps the layer that was guessed from the frame's name. */
 export type OriginRule = (frame: Pick<Frame, 'name' | 'file' | 'layer'>) => Origin | undefined
 
 export function originRule(elf: ElfFile): OriginRule {
@@ -26,7 +26,7 @@ export function originRule(elf: ElfFile): OriginRule {
   }
 }
 
-/** Crates named after the subject are its own code, also in a shared object such as a Python extension. */
+/** Marks crates named after the subject as its own code, even in a shared object such as a Python extension. */
 export function withSubjectAsOwn(profile: Profile, subject: string): Profile {
   const isOwn = ({ name, layer }: Frame) =>
     layer === 'library' && namespacesOf(name)?.some((crate) => isNamedAfter(crate, subject))
@@ -36,7 +36,7 @@ export function withSubjectAsOwn(profile: Profile, subject: string): Profile {
   })
 }
 
-/** The main module is own code. */
+/** Classifies the functions of a Go binary's main module as the program's own code. */
 export function goRule(buildInfo: string): OriginRule {
   const module =
     /\nmod\t(\S+)/.exec(buildInfo)?.[1] ?? /path\t((?:[^\s/]+\/){2}[^\s/]+)/.exec(buildInfo)?.[1]
@@ -79,7 +79,7 @@ export function rustRule(strings: string): OriginRule {
   return ({ name, file, layer }) => {
     const crates = namespacesOf(name)?.filter((crate) => !isStandardNamespace(crate))
     if (crates === undefined) {
-      // The compiler generates `main`. A crate such as zstd-sys brings C functions with its prefix.
+      // The compiler generates `main`. C functions from a crate such as zstd-sys start with that crate's prefix.
       if (name === 'main') return 'stdlib'
       return layer === 'own' && prefixes.has(prefixOf(name)) ? 'library' : undefined
     }
