@@ -195,7 +195,7 @@ function trialOf(
 
 function armRun(round: number, { rtt, cpu, probes }: RunRecord): ArmRun {
   const [rttP50S, rttP99S, cpuCores] = [rtt?.p50 ?? null, rtt?.p99 ?? null, cpu.perAgent]
-  // Our agent reports both counts.
+  // The built-in agent always reports `sent` and `timedOut`, so the fallbacks to 0 are never used.
   return {
     round,
     rttP50S,

@@ -205,7 +205,7 @@ export class MeasuredRun {
     }
 
     phases.enter('stopping')
-    // The last members to stop would agree among themselves, which is not a recovery.
+    // Stop recording convergence: the last members to stop would see each other alive, which is not a recovery.
     cluster.views.whenAgreed = () => {}
     await cluster.stop()
     const incomplete = options.signal.aborted ? 'interrupted' : 'failed'

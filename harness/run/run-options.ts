@@ -22,7 +22,9 @@ export type MeasuredProgram = MemberProgram & {
   readonly isSoleAgent?: true
 }
 
-/** The built-in agent as the only subject of a measurement. Its notes concern comparisons, so it has none. */
+/**
+ * Returns the built-in agent as the only subject of a measurement. Its notes are omitted: they apply to comparisons.
+ */
 export function soleAgent(commit: RunRecord['commit']): MeasuredProgram {
   const { notes: _, ...agent } = ownAgent()
   return { ...agent, commit, isSoleAgent: true }
@@ -109,7 +111,7 @@ export interface RunOptions
   readonly scenario: string
   /** Options that are absent get the scenario's defaults. */
   readonly scenarioOptions: Readonly<Record<string, number>>
-  /** Members exist on virtual time only. */
+  /** The members are simulated on a virtual clock, and are not real processes. */
   readonly isSimulated?: boolean
   /** Runs the code of `program` on virtual time. Without it, a simulation is of the built-in agent. */
   readonly simulator?: SimulatorLaunch

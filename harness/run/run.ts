@@ -233,7 +233,7 @@ function clusterSpec(
       exporter: options.spansOfPackets
         ? new SpanExporter(name, { ...process.env, ...receiver?.environment() })
         : undefined,
-      // A parallel run has no RTT to infer or to align.
+      // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
       ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
     },
     environment: async (reach) => ({

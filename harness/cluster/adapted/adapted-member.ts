@@ -1,4 +1,7 @@
-/** Drives one life of a member through its adapter: matches its output, polls it, joins it, and emits contract events. */
+/**
+ * Drives one member process through its adapter: parses its output, polls it, runs its join step, and emits the events
+ * defined in agent/contract.ts.
+ */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
@@ -172,7 +175,8 @@ export class AdaptedMember implements AsyncDisposable {
   #report(report: Report, timeNs: number): void {
     const { address: agent } = this.#access.member
     const { peer, state, id } = report
-    // A member lists itself before it learns of an earlier life at its address, so this id is its current one.
+    // A member lists itself before it learns of any earlier process at its address, so the first id that it reports for
+    // itself is its current identity.
     if (peer === agent && state === 'alive' && id !== undefined && this.#id === undefined) {
       this.#id = id
       this.#directory.identify(agent, id)

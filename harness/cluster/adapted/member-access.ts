@@ -103,7 +103,7 @@ async function exchange(path: string, text: string, signal: AbortSignal): Promis
   using _abort = onAbort(signal, () => socket.destroy())
   socket.write(text)
   const answer = await readText(socket)
-  // Silence must not be mistaken for an empty member list.
+  // An empty response is an error, so that it is not mistaken for an empty member list.
   if (answer === '') throw new Error('the connection was refused, or closed without an answer')
   return answer
 }

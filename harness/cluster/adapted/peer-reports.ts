@@ -1,4 +1,6 @@
-/** Resolves the peers that one member names to addresses, and finds the changes between its member lists. */
+/**
+ * Maps the peers in one member's reports to addresses, and computes the changes between its successive member lists.
+ */
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { Peer } from '../../subjects/adapter.ts'
 import type { MemberDirectory } from '../members/member-directory.ts'
@@ -28,7 +30,8 @@ export class PeerReports {
       this.#addresses.get(id),
       this.#directory.addressOf(name ?? id),
     ]
-    // A name that comes alive may have moved. Any other report is about the address that this member knows.
+    // A peer reported alive may have moved, so prefer its current address. For any other state, prefer the address at
+    // which this member last saw it.
     const peer =
       statedAddress ??
       (state === 'alive'
@@ -43,7 +46,10 @@ export class PeerReports {
     return { peer, state, id }
   }
 
-  /** A program may print an id in only some of its lines. Those with and without it are about the same life. */
+  /**
+   * Returns the id to use for a peer that was reported alive earlier. A program may print an id in only some of its
+   * lines, and lines with and without the id must resolve to the same identity.
+   */
   #idWhenAlive(address: string, { name, id }: Peer): string | undefined {
     const aliveReport = this.#aliveReports
       .get(address)

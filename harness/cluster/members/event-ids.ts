@@ -1,6 +1,7 @@
 /**
- * Distinguishes an `id` that names a member's life from one with another meaning, such as an event number. If event
- * numbers were taken for identities, each report would be about a new life, and the first life would never die.
+ * Detects whether the `id` in a report identifies a member's life (one run of its process) or means something else,
+ * such as an event number. If event numbers were treated as identities, each report would appear to describe a new
+ * life, and the first life would never be recorded as dead.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
 import { isLiving } from './peer-lives.ts'
@@ -39,7 +40,10 @@ export class ClusterIds {
     if (starts <= 1 && !firstIds.has(observer)) firstIds.set(observer, id)
   }
 
-  /** Whether `id` can be a life at `peer` that an observer has missed. `reportedIds`: the ids that it has reported alive. */
+  /**
+   * Whether `id` could identify a life at address `peer` that the observer has not reported yet. `reportedIds` holds
+   * the ids that the observer has reported alive at that address.
+   */
   isOtherLife(peer: string, id: string, reportedIds: ReadonlySet<string>): boolean {
     const { announced, seenAlive } = this.#historyOf(peer)
     if (announced.has(id)) return true
@@ -47,7 +51,10 @@ export class ClusterIds {
     return (seenAlive.has(id) || knowsAnnounced) && this.#observersAgree()
   }
 
-  /** Observers give one life the same id. Counters can coincide, but not at every address. */
+  /**
+   * Whether all observers first reported the same id for each address, as they would if ids are identities. Event
+   * counters can match by chance, but not at every address.
+   */
   #observersAgree(): boolean {
     return [...this.#addresses.values()].every(
       ({ firstIds, announced }) =>
@@ -82,7 +89,10 @@ export class ObserverIds {
     this.#cluster = cluster
   }
 
-  /** Returns the report itself or, if its id is unrelated, a copy for each life that it is really about. */
+  /**
+   * Returns the report unchanged if its id is an identity. Otherwise returns one copy for each life that the observer
+   * still lists at that address, with that life's id.
+   */
   resolve(line: MemberLine): MemberLine[] {
     const { agent, peer, id, state, replaces } = line
     if (id === undefined) return [line]

@@ -1,17 +1,26 @@
-/** Reduces one member's reports about identities to a state per address, which is what metrics are computed from. */
+/**
+ * Reduces one member's per-identity reports to one state per address, from which metrics are computed. An address can
+ * have several identities ("lives"), for example after a restart.
+ */
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { MemberState } from '../../../agent/protocol/event.ts'
 
 type Lives = {
   readonly states: Map<string, MemberState>
   lastState?: MemberState
-  /** For this observer, `id` has succeeded these identities, among them the one that the peer announced last. */
+  /**
+   * An identity change seen by this observer: `id` has replaced the identities in `succeeded`, which include the one
+   * that the peer announced last.
+   */
   renewal?: { readonly succeeded: readonly string[]; readonly id: string } | undefined
-  /** `id` appeared while the life `after` was current, and is not announced yet. It becomes current if `after` ends. */
+  /**
+   * An identity (`id`) that the observer reported while identity `after` was current, and that the peer has not
+   * announced yet. It becomes the current identity if `after` ends.
+   */
   unannounced?: { readonly after: string; readonly id: string }
 }
 
-/** Per address. The life that was mentioned longest ago is forgotten first. */
+/** The most identities kept per address. The least recently reported is evicted first. */
 const LIVES_MAX = 64
 const LIVING = ['alive', 'suspect'] as const
 
@@ -31,8 +40,9 @@ export class PeerLives {
   }
 
   /**
-   * Returns the change in the address's state, if any. Once the observer has mentioned `announcedId`, the identity that
-   * the peer itself announced last, only that life counts. Otherwise the address is as healthy as its healthiest life.
+   * Returns the change in the address's state, if any. `announcedId` is the identity that the peer itself announced
+   * last. Once the observer has reported that identity, it alone determines the state. Until then, the address takes
+   * the healthiest state of any of its identities.
    */
   take(line: MemberLine, announcedId?: string): MemberLine | undefined {
     if (line.id === undefined) {
@@ -68,7 +78,10 @@ export class PeerLives {
   }
 }
 
-/** Each process has its own pipe, so an observer's report of a renewal can be read before the peer's announcement. */
+/**
+ * Returns the peer's current identity from this observer's point of view. It can be newer than `announced`: each
+ * process has its own pipe, so an observer's report of a new identity can be read before the peer's announcement.
+ */
 function currentIdOf(
   lives: Lives,
   { peer, id, state, replaces }: MemberLine,

@@ -40,7 +40,7 @@ export function loopback(basePort: number | undefined): Place {
   }
 }
 
-/** Free ports on the host of `last`, which is the last address of the first batch. */
+/** Allocates free ports on the host of `last`. The first batch of addresses ends with `last` itself. */
 export function loopbackEndingAt(last: { readonly host: string; readonly port: number }): Place {
   const pending = [last.port]
   return {

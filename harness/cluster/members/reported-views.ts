@@ -12,7 +12,7 @@ export type PeerView = {
   readonly status: MemberLine['state']
 }
 
-/** Per address and observer. */
+/** The most identities kept per address and observer. */
 const IDENTITIES_MAX = 64
 
 export class ReportedViews {

@@ -16,10 +16,13 @@ export type MemberView = {
 export class MemberViews {
   /** Called whenever all running agents have come to see each other alive. */
   whenAgreed: (atNs: number) => void = () => {}
-  /** By agent, then by member. Without an entry, an agent in `#firstLives` has `#startingView` of a member in `#roster`. */
+  /**
+   * Views by agent, then by member. A missing entry defaults to `#startingView` if the agent is in `#firstLives` and
+   * the member is in `#roster`.
+   */
   readonly #views = new Map<string, Map<string, MemberView>>()
   readonly #running = new Set<string>()
-  /** The members that started as a converged cluster, and those of them that are still in their first life. */
+  /** `#roster`: the members that started as a converged cluster. `#firstLives`: those that have not stopped since. */
   #roster: ReadonlySet<string> = new Set()
   #firstLives: Set<string> = new Set()
   #rosterRunning = 0
@@ -130,7 +133,10 @@ export class MemberViews {
     return otherAgents === 0 || (undecided === 0 && (this.#goneBy.get(member) ?? 0) > 0)
   }
 
-  /** The number of running agents that at least half of the others see alive. A new agent sees no peers yet, hence half. */
+  /**
+   * The number of running agents that at least half of the others see alive. Requiring all of them would not work,
+   * because a newly started agent sees no peers yet.
+   */
   get membersAlive(): number {
     const otherAgents = this.#running.size - 1
     let members = 0

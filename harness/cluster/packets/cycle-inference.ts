@@ -22,7 +22,7 @@ export type ClosedCycle = ObservedCycle & {
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
 const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
 const RETRY_MESSAGES_MIN = 400
-/** Fewer messages since the warm-up may be too few to analyze by themselves. */
+/** The minimum number of messages since the warm-up for analyzing them without the earlier traffic. */
 const WARM_MESSAGES_MIN = 100
 
 export class CycleInference {
@@ -33,7 +33,7 @@ export class CycleInference {
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
   #lastAnalysis: { readonly atNs: number; readonly count: number } | undefined
   #firstNs = Number.POSITIVE_INFINITY
-  /** The time for which cycles are known, and its end. */
+  /** The total time for which cycles were inferred, and the time at which that coverage ends. */
   #covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
@@ -87,7 +87,8 @@ export class CycleInference {
         sentNs: Number.NEGATIVE_INFINITY,
       }
       const { sentNs } = cycle.request
-      // A later analysis may choose another message of the same tick.
+      // Skip cycles already reported. A later analysis may pick a different message from the same probe tick, so allow
+      // a quarter of a period.
       if (sentNs <= last.sentNs + (periodNs ?? 0) / 4) return []
       const closed = closedCycle(cycle, last.count + 1, periodNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
@@ -117,7 +118,8 @@ function closedCycle(
   const never = Number.POSITIVE_INFINITY
   const directNs = reply?.arrivesNs ?? never
   const atNs = Math.min(directNs, ...relays.map(({ forwarded }) => forwarded?.arrivesNs ?? never))
-  // A direct ack is an RTT sample however late, because a long path may take longer than a short period.
+  // A direct ack counts as an RTT sample even if it arrives after the period ends, because the network RTT may exceed a
+  // short probe period.
   const isAnswered = atNs === directNs ? atNs < never : atNs <= periodEndNs
   if (!isAnswered && periodNs === null) return undefined
   return {

@@ -22,7 +22,7 @@ export type LiveObserverOptions = {
   readonly decoder?: Decoder | undefined
   /** Our agents report their own events and spans, which are more exact. */
   readonly isOurs: boolean
-  /** Better sources than this are ignored, so that the sides of a comparison use the same one. */
+  /** The best RTT source allowed. Better ones are ignored, so that both sides of a comparison use the same source. */
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
@@ -33,11 +33,14 @@ export type LiveObserverOptions = {
 
 /** The virtual switch reports a packet within this time. */
 const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
-/** If cycles were inferred for a smaller share of a run, they are more likely a coincidence than a sample. */
+/**
+ * The minimum share of a run with inferred cycles. Below it, the cycles are more likely chance patterns in the traffic
+ * than real probes.
+ */
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
-  /** When each host had sent packets at the last `catchUp`. Undefined if no packet was seen. */
+  /** The timing of each host's outgoing packets, as of the last `catchUp`. Undefined if no packet was seen. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   readonly #rhythms = new Map<string, Rhythm>()
   readonly #ip = new IpReader()
@@ -47,7 +50,7 @@ export class LiveObserver {
   /** Undefined once there is a better source. */
   #inference: CycleInference | undefined
   #source: RttSource | undefined
-  /** The start of the latest cycle that each source has had exported. */
+  /** By source: the start time of the latest cycle exported as a trace. */
   readonly #exportedNs = new Map<RttSource, number>()
   #hasCaughtUp = false
   #listener: (event: ReceivedEvent) => void = () => {}
@@ -100,7 +103,10 @@ export class LiveObserver {
     this.#memberAt = memberAt
   }
 
-  /** Takes note of an event from a member or its log. False for probe cycles from a source that is not in use. */
+  /**
+   * Records an event from a member or its log, and returns whether to use it. Returns false for probe cycles from a
+   * source that is not in use.
+   */
   admits(event: ReceivedEvent): boolean {
     if (event.event !== 'probes') return true
     const { source = 'events' } = event

@@ -14,7 +14,7 @@ type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'>
 
 const SETTLE_MS_MAX = 5000
 const SETTLE_STEP_MS = 100
-/** If inference worked for less of the time, too many cycles are missing to divide by their number. */
+/** The minimum share of the time with inferred cycles. Below it, too many are missing to compute per-cycle values. */
 const COVERAGE_MIN = 0.95
 
 /** Without a packet observer, the only source is the members' own events. */

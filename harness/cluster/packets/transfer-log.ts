@@ -71,7 +71,7 @@ export class TransferLog {
     if (write === segment) this.#transfers.tcp.push(write)
     else write.bytes += length
     if (segment.arrivesNs === null) flow.lost = [...flow.lost.slice(-LOST_MAX), { sequence, write }]
-    // The receiver reads nothing beyond a gap until it is filled.
+    // TCP delivers in order, so the receiver cannot read this data until the lost segments are retransmitted.
     else if (flow.lost.length > 0)
       flow.lost = [...flow.lost.slice(-LOST_MAX), { sequence: flow.lost[0]?.sequence ?? 0, write }]
     write.arrivesNs = flow.lost.length > 0 ? null : segment.arrivesNs
@@ -79,7 +79,7 @@ export class TransferLog {
   }
 }
 
-/** A write arrives with the last of its segments that was missing. */
+/** Records a retransmission. A write counts as delivered when its last missing segment arrives. */
 function retransmit(flow: Flow, sequence: number, length: number, arrivesNs: number | null): void {
   if (arrivesNs === null) return
   const repaired = flow.lost.filter((one) => (one.sequence - sequence) >>> 0 < length)

@@ -17,7 +17,7 @@ export function unsealWith(keys: readonly Uint8Array[]): Unseal {
       try {
         return Buffer.concat([decipher.update(text), decipher.final()])
       } catch {
-        // Another key, or not ciphertext.
+        // Decryption failed: the data was encrypted with another key, or is not encrypted.
       }
     }
     return undefined

@@ -44,7 +44,7 @@ export type LaunchOptions = MemberOptions & {
 export interface ProcessObserver {
   /** Called for every line, events or not. The process cannot write more until this resolves. */
   line?(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
-  /** `member` events give the state of an address, whatever lives it has had. */
+  /** Called for each event. `member` events are reduced to one state per address, across all identities it has had. */
   event?(process: LaunchedProcess, event: ReceivedEvent): void
   /** Every `member` event as the member reported it, per identity. Called before `event`. */
   report?(process: LaunchedProcess, line: MemberLine): void
@@ -84,7 +84,7 @@ export class LaunchedProcess {
   readonly #redact: (text: string) => string
   readonly #lives = new PeerLives((peer, id) => this.#directory.ids.wasAnnounced(peer, id))
   readonly #ids: ObserverIds
-  /** The end of the log of a program that does not speak the contract. */
+  /** The last log lines of a program that does not print contract events. */
   readonly #lastLines: string[] = []
   #command: MemberProcess
   #observer: ProcessObserver
@@ -193,7 +193,7 @@ export class LaunchedProcess {
     }
   }
 
-  /** The last lines on stderr, unless the observer has already had them together with stdout. */
+  /** The last lines on stderr, unless the observer has already received them merged into stdout. */
   get unreadStderr(): string[] {
     return this.#speaksContract ? this.stderrTail.split('\n').filter((line) => line !== '') : []
   }
@@ -202,7 +202,7 @@ export class LaunchedProcess {
     return this.#lastError?.code === 'adapter' ? this.#lastError.message : undefined
   }
 
-  /** The adapter's pattern for dead peers, as long as it has matched for no member of the cluster. */
+  /** The adapter's pattern for dead peers. Undefined once any member of the cluster has reported a dead peer. */
   get unmatchedDeadPattern(): RegExp | undefined {
     const pattern = this.program.adapted?.adapter.patterns?.dead
     return this.#directory.reportedStates.has('dead') ? undefined : pattern
@@ -330,7 +330,9 @@ export class LaunchedProcess {
     this.#take(event)
   }
 
-  /** Ends a member whose adapter has failed: its frozen view would pass for a measurement. */
+  /**
+   * Stops a member whose adapter has failed. Its view no longer updates, and would be mistaken for a valid measurement.
+   */
   #abandon(reason: string): void {
     if (this.#requestedEnd !== undefined) return
     const [agent = ''] = this.addresses

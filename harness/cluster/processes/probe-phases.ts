@@ -1,7 +1,8 @@
 /**
- * Keeps members from probing in step. A probe that always follows another finds an awake core and warm caches. With
- * fixed offsets between members, RTT would depend on those offsets and vary between runs, however long they are.
- * To check: make `withOwnInterval` return `protocol`, and see the sd that `npm run bench:compare -- --only resample` prints.
+ * Keeps members from probing in lockstep. A probe that always follows another runs faster, because the core is awake
+ * and the caches are warm. With fixed offsets between members, RTT would depend on those offsets and vary between runs
+ * of any length. To verify, make `withOwnInterval` return `protocol` unchanged, and check the standard deviation that
+ * `npm run bench:compare -- --only resample` prints.
  */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
@@ -16,7 +17,10 @@ const INTERVAL_MS_MIN = 10
 /** The usual probe interval. Starts that are spread over it are also spread over a shorter one. */
 const PERIOD_MS = 1000
 
-/** The settings of the member that starts `index`-th. The first keeps the interval, and the others' intervals average to it. */
+/**
+ * Returns the settings for the member with this start index. The first member keeps the configured probe interval. The
+ * others get slightly different intervals, whose mean is the configured one.
+ */
 export function withOwnInterval(
   protocol: ProtocolConfig,
   index: number,
@@ -42,7 +46,10 @@ export function withOwnInterval(
   return configProblems(adjusted).length > configProblems(protocol).length ? protocol : adjusted
 }
 
-/** Between −1 and 1, with a sum of 0. The signs + + − + − − + … make the sum small before it is corrected. */
+/**
+ * Returns interval offsets between −1 and 1 that sum to 0. The sign pattern + + − + − − + … keeps the raw sum small
+ * before the mean is subtracted.
+ */
 function offsetsFor(nodes: number): number[] {
   const raw = Array.from({ length: nodes - 1 }, (_, index) =>
     index < 3

@@ -35,7 +35,7 @@ export type AgentFailure = {
 export const REPORT_MS_MAX = 2000
 /** The agents of one process join one after the other, so the join deadline grows with their number. */
 const JOIN_MS_PER_AGENT = 200
-/** The events that can change a condition that a caller waits for. Probe cycles come by the thousand, and cannot. */
+/** The events that can change a condition that a caller waits for. Probe cycles cannot, and are very frequent. */
 const STATE_EVENTS: ReadonlySet<ReceivedEvent['event']> = new Set([
   'joined',
   'member',
@@ -314,7 +314,7 @@ export class ProcessCluster implements Cluster {
       },
       report: (launched, line) => {
         for (const observer of this.#observers) observer.report?.(launched, line)
-        // For our agents `views` holds the same: they have no identities, and nothing is inferred.
+        // For the built-in agent, `views` already has this data: it reports no identities, and no states are inferred.
         if (launched.program.isOurs) return
         this.#reportedViews.take(line)
         this.#waiters.check()

@@ -39,7 +39,7 @@ export class PlainLogError extends UserError {
 export function startupAdvice(start: FailedStart): string | undefined {
   const { program, exit, stderrTail, errorCode, hasPrinted } = start
   if (program.isOurs) {
-    // That agent asked for real-time priority; one started by hand would not, and would show nothing.
+    // An agent started manually would not request real-time priority, so it would not reproduce this error.
     if (errorCode === 'realtime-refused') return undefined
     return 'Start an agent manually to see its output: swimbench agent --bind 127.0.0.1:0'
   }

@@ -15,8 +15,9 @@ export function usesReceiver(user: Environment): boolean {
 }
 
 /**
- * Variables to lay over the user's. A signal with its own endpoint keeps the user's protocol and headers. The other
- * goes to the receiver without those headers, which may hold credentials.
+ * Returns the variables that override the user's environment. A telemetry signal (traces or metrics) with its own
+ * endpoint keeps the user's protocol and headers. Any other signal goes to the receiver without those headers, which
+ * may hold credentials.
  */
 export function receiverEnvironment(
   user: Environment,

@@ -72,7 +72,8 @@ export class SpanExporter {
       const spans = this.#queue.splice(0, this.#batch.batchSizeMax)
       const delivery = await sender.send(this.#request(spans))
       if (delivery.outcome !== 'accepted') this.#problem ??= delivery.problem
-      // A dead collector delays the record by one timeout, not by one per batch.
+      // During shutdown, stop at the first failure, so that an unreachable collector costs one timeout, not one per
+      // batch.
       if (delivery.outcome === 'failed' && this.#isEnding) break
     }
     this.#sending = undefined

@@ -345,7 +345,7 @@ function judgeCommit(
     ends === undefined
       ? decideEnds(logRatios, Math.log1p(margin), look)
       : decideCommit(logRatios, Math.log1p(ends.change ?? 0), look)
-  // The ends are not called equal while only BAD has failed.
+  // Do not conclude that GOOD and BAD are equivalent while only BAD has had failed runs.
   const isOpen = ends === undefined && decision.verdict === 'not-moved' && isSuspected(failures)
   return stepOf(
     candidate.checkout,

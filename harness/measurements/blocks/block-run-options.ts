@@ -22,7 +22,7 @@ export type BlockRunOptions = Omit<
   | 'phasePosition'
 > & {
   readonly project?: ProjectCommands | undefined
-  /** The options were fitted to the subjects (sizing.ts), and members probe out of step. */
+  /** The options were chosen by sizing.ts to suit the subjects, and the members' probe phases are staggered. */
   readonly isSized?: true | undefined
   /** Both runs of a block measure at the same time. */
   readonly isDuet?: true | undefined
@@ -65,7 +65,10 @@ export function storedOptions(options: BlockRunOptions): Values {
   return storable({ ...rest, jobs: isParallel(options) ? jobs : undefined })
 }
 
-/** For comparing stored options. The number of jobs may change, but serial and parallel runs do not mix. */
+/**
+ * Returns the options that must match when stored options are compared. The number of jobs may differ, but serial and
+ * parallel runs cannot be mixed.
+ */
 export function decisiveOptions(stored: Values): Values {
   return { ...stored, jobs: stored['jobs'] === undefined ? 'serial' : 'parallel' }
 }

@@ -57,7 +57,9 @@ const blockEntry = z.object({
 const warmUpRun = z.object({
   side: z.enum(SIDES),
   failure: runFailure.nullable(),
-  /** The clusters failed only when they ran at once, so this is reported but not held against the side. */
+  /**
+   * The clusters failed only when they ran simultaneously, so the failure is reported but not attributed to this side.
+   */
   isConflict: z.literal(true).optional(),
 })
 

@@ -18,7 +18,7 @@ export function blockTrials(
   seed: number,
 ): BlockTrial[][] {
   const programs = SIDES.map((side) => builds[side].program)
-  // Other programs need a virtual host each. The built-in agent uses the same network, so it has no shorter path.
+  // Other programs need a virtual host each. The built-in agent then uses the same network, to keep it comparable.
   const needsHosts = programs.some(({ isOurs }) => !isOurs)
   return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
     order.map((arm, position) => ({

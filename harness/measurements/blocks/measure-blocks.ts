@@ -78,7 +78,7 @@ export async function measureBlocks(
   if (resumed !== undefined) {
     refuseChanges(set.id, changesTo(resumed.set, set))
     await checkContracts(sides, request.signal)
-    // Other criteria may need more blocks.
+    // Keep the stored stop reason only if it still applies: changed criteria may need more blocks.
     const isSettled =
       resumed.set.stopped === 'budget' || isDeepStrictEqual(resumed.set.criteria, set.criteria)
     if (isSettled) set.stopped = resumed.set.stopped

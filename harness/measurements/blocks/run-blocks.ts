@@ -35,9 +35,9 @@ const NO_RTT_NOTE =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
 /**
- * Measures the missing blocks among the first `count`, and up to as many again to replace lost ones or to settle
- * repeated failures of the candidate. It ends early, and sets `stopped` or `abandoned`, at a verdict or when blocks
- * keep being lost. If runs keep failing for a reason other than the subject's own, it throws.
+ * Measures the missing blocks among the first `count`. Runs up to `count` extra blocks to replace lost ones, or to
+ * determine whether the candidate is at fault for repeated failures. Ends early, and sets `stopped` or `abandoned`, at
+ * a verdict or when blocks keep being lost. Throws if runs keep failing for a reason other than the subject.
  */
 export async function runBlocks(pairing: Pairing, count: number, context: Context): Promise<void> {
   const { set, folder, runOptions } = pairing
@@ -56,7 +56,7 @@ export async function runBlocks(pairing: Pairing, count: number, context: Contex
     pairing.isWarm = true
   }
   await runner.run(0, count)
-  // A sequential plan has its own limit, and fewer blocks than the minimum give no verdict in any case.
+  // No extra blocks: a sequential plan has its own limit, and a plan below the minimum gives no verdict anyway.
   if (set.sequential !== undefined || count < BLOCKS_MIN) return
   for (let next = count; next < 2 * count && !runner.isOver; next++) {
     const { failures } = await readBlocks(pairing)

@@ -12,7 +12,7 @@ const MACHINE_SOURCES: readonly string[] = ['steal', 'throttling', 'harness']
 export class Shortages {
   readonly #latestRunBySide = new Map<SideName, RunRecord>()
   readonly #acceptedRunIds: Set<string | null>
-  /** The names of the trials that have had an attempt that was short of CPU. */
+  /** The names of the trials in which at least one attempt was short of CPU. */
   readonly #trialsShortOfCpu = new Set<string>()
 
   /** The runs that stored blocks accepted stay accepted. */
@@ -23,7 +23,7 @@ export class Shortages {
     )
   }
 
-  /** Takes attempts that were made at the same time. */
+  /** Decides which of these simultaneous attempts to accept despite a CPU shortage. */
   take(
     attempts: readonly {
       readonly trial: { readonly name: string; readonly arm: SideName }

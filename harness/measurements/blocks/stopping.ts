@@ -31,10 +31,16 @@ const ONE_SIDED_BLOCKS_MAX = 3
 /** Limits on consecutive lost blocks: before the first complete block, after it, and while one side may be at fault. */
 const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
 
-/** The p99 is too noisy to prove equivalent in minutes. Unless the user names this metric, it only has to be no worse. */
+/**
+ * Metrics that only have to be no worse, unless the user names them. The p99 is too noisy to show equivalence within
+ * minutes.
+ */
 const BOUNDED_BY_DEFAULT = ['rtt.p99']
 
-/** An A/A test has a single look, because a noise floor must not depend on where the test happened to stop. */
+/**
+ * Plans the blocks for a time budget. An A/A test is analyzed only once, at the end, because a noise floor must not
+ * depend on where the test happened to stop.
+ */
 export function planWithin(
   budgetMs: number | undefined,
   blockMs: number,
@@ -107,7 +113,10 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }
 
-/** While one side seems to be at fault, the measurement goes on until that side can be blamed. */
+/**
+ * Whether to give up after consecutive lost blocks. If one side seems to be at fault, the measurement continues longer,
+ * to collect enough evidence to attribute the failures to that side.
+ */
 export function shouldAbandon({ blocks, failures }: Progress, lostInARow: number): boolean {
   const { atFirst, later, forBlame } = LOST_IN_A_ROW_MAX
   const [better, worse] = [failures.base, failures.candidate].sort((a, b) => a.failed - b.failed)

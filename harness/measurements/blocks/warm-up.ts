@@ -60,7 +60,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
           return void context.observer.note({ text: text + advice, tone: 'attention' })
         }
         const problem = usualProblem(attempt)
-        // The blocks handle a busy machine, which is not the build's fault.
+        // A busy machine is not a failure of the build. The measured blocks handle that case themselves.
         if (problem?.kind !== 'failed') return
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
         const Failure = arm === 'base' ? UserError : UnmeasurableError

@@ -75,7 +75,7 @@ export async function buildSide(
       },
     )
     const { program, protocol, preset, changed } = subject
-    // The commit identifies its own files, and building it again need not give the same bytes.
+    // The commit hash already identifies a build, and rebuilding may give different bytes, so its files are not hashed.
     const isBuilt = revision.commit !== null && typeof spec !== 'string'
     const files = Object.entries(isBuilt ? {} : await subject.fingerprint())
     return {

@@ -132,7 +132,7 @@ async function commitNamed(
   return { kind: 'revision', label: describeRevision(revision), runs: commitRuns, broken, revision }
 }
 
-/** Refuses two names for one commit or for the same runs: a page of zeros would look like an answer. */
+/** Refuses two names for the same commit or runs: a report of zero differences would look like a real result. */
 export function refuseSame(base: NamedSide, candidate: NamedSide): void {
   if (base.kind === 'samples' || candidate.kind === 'samples') return
   if (base.revision && candidate.revision) refuseSameCommit(base.revision, candidate.revision)

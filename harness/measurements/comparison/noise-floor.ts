@@ -162,7 +162,8 @@ function parseVersion1Fact([name, text]: readonly [string, string]): Circumstanc
     priority: { realtime: text === 'real-time' },
     machine: { host: text },
     CPU: { cores: Number(first), cpuModel: text.replace(/^\d+ × /, '') },
-    // Three digits do not always determine the whole GiB that version 2 stores, and the host name identifies it anyway.
+    // Dropped: version 1's three digits do not always determine the whole GiB that version 2 stores, and the host name
+    // already identifies the machine.
     memory: {},
     system: { platform: first, arch: second },
   }

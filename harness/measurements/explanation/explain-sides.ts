@@ -1,6 +1,7 @@
 /**
- * Traces, profiles and counts both sides of a measurement, in clusters of their own that never enter the timings.
- * All clusters run at once: first under strace, then under a profiler. Memory is sampled throughout.
+ * Collects system call traces, profiles and counters for both sides of a measurement. It uses separate clusters, so
+ * that the tools do not affect the timed runs. All clusters run at once: first under strace, then under a profiler.
+ * Memory is sampled throughout.
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -52,8 +53,8 @@ const ROUNDS = [0, 1] as const
  */
 const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
 /**
- * Fewer members give too few values, and more would crowd the machine. Subjects with a warm-up, such as JVMs, are
- * large.
+ * Cluster size limits. Fewer members give too few samples, and more would overload the machine. Subjects that need a
+ * warm-up, such as JVMs, use more resources per member.
  */
 const NODES = { min: 4, max: 8 } as const
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
@@ -273,7 +274,7 @@ async function readInstruments(
   await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
   const profiling = { cores: meter.cores ?? 0, table, warn: (one: Warning) => warnings.push(one) }
   const traceThenProfile = async (): Promise<Reading[]> => {
-    // The wait keeps the schedule when there is no tracer.
+    // Wait for the full tracing phase even if no tracer is available, so that profiling starts at the same time.
     const [syscalls] = await Promise.all([
       readOrWarn('system calls', countSyscalls(during(tracingMs))),
       waitFor(tracingMs, signal),

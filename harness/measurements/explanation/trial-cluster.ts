@@ -10,7 +10,7 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 
-/** Cumulative counts, and the time for which they hold. */
+/** Cumulative counts of sent messages, as of `atNs`. */
 type SentTotals = {
   readonly atNs: number
   readonly totals: NonNullable<MemberTrial['messages']>['sent']

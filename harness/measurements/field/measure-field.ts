@@ -272,7 +272,8 @@ export function resumeField(stored: Field, newField: Field): Field {
   }
   const storedEntryOf = (entry: Entry): Entry =>
     stored.entries.find(({ name }) => name === entry.name) ?? entry
-  // Our version is the checkout's commit, which --publish alone makes dirty. `pinConditions` covers the agent's files.
+  // Ignore the built-in agent's version: it is the checkout's commit, which becomes dirty as soon as --publish writes
+  // its files. `pinConditions` detects changes to the agent's files instead.
   const planned = newField.entries.map((entry) =>
     entry.isOurs ? { ...entry, version: storedEntryOf(entry).version } : entry,
   )

@@ -33,8 +33,9 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
 }
 
 /**
- * The scenarios wait for convergence themselves, so a run with any values counts. One that was short of CPU is repeated
- * for its later phases, unless the cluster's own load would spoil them again.
+ * Returns why the run should be repeated, if it should. The scenarios wait for convergence themselves, so a run with
+ * any values is usable. A run that was short of CPU is repeated to measure its later phases, unless the cluster's own
+ * load would cause the shortage again.
  */
 export function reasonToRepeat(
   outcome: Outcome,

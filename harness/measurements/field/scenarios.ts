@@ -68,7 +68,7 @@ const SCRIPTS: Readonly<Record<RunKind, (run: Run) => Promise<void>>> = {
       const member = await stage.join({ seeds: stage.members.slice(0, 1) })
       if (!(await phase(stage, 'join', [member], () => converged(run)))) return
     }
-    // Periodic state sync starts one interval late, and belongs in the traffic.
+    // Periodic state sync starts only after its first interval. Wait, so that the measured traffic includes it.
     await stage.wait(1000 * Math.max(warmupS, design.phaseS))
     await phase(stage, 'traffic', [], () => stage.wait(1000 * design.phaseS))
   },
@@ -150,7 +150,8 @@ async function timeDetection({ stage, design }: Run, failure: Failure): Promise<
     ends.push(await stage.disturb({ loss: design.detectionLoss }))
     await stage.wait(LOSS_LEAD_MS)
   }
-  // A member that loss has already removed somewhere would seem to be detected early. The first member is the seed.
+  // Skip members that a peer has already removed because of packet loss: their detection time would be too short. Also
+  // skip the first member, which is the seed.
   const missing = new Set(missingPairs(stage).map(({ member }) => member))
   const candidates = stage.members.slice(1).filter((member) => !missing.has(member))
   const [victim] = stage.pick(candidates, 1)
@@ -182,7 +183,8 @@ async function timeRecovery(run: Run): Promise<void> {
   const majority = stage.members.filter((member) => !minority.includes(member))
   const heal = await cut(stage, minority, majority)
   await stage.wait(1000 * design.partitionS)
-  // Periodic timers run from the cluster's start, so the moment of healing is chosen on that clock.
+  // The members' periodic timers count from the cluster's start. Heal at a different offset on that clock in each
+  // round, so that the rounds sample different timer phases.
   const cycleMs = 1000 * design.healSpreadS
   await stage.wait(cycleMs * (1 - ((stage.nowMs() / cycleMs + round * GOLDEN_RATIO) % 1)))
   await heal()
@@ -252,7 +254,7 @@ async function settle(run: Run, quietS: number, after: string): Promise<void> {
   await requireConverged(run, after)
 }
 
-/** Ends the run unless the cluster converges, so that one fault's damage is never charged to the next. */
+/** Ends the run unless the cluster converges, so that one fault's effects are never attributed to the next fault. */
 async function requireConverged(run: Run, after: string): Promise<void> {
   if (await converged(run)) return
   throw new UserError(`the cluster did not converge within ${run.design.timeoutS} s after ${after}`)

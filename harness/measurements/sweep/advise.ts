@@ -36,9 +36,9 @@ export type AdviceRequest = {
   readonly options: RunOptions
   /** Undefined unless the user gave it. */
   readonly durationMs: number | undefined
-  /** The runs of a confirmation. Default: as before a resume, or as many as needed. */
+  /** The number of runs that confirm a candidate. Default: the stored number when resuming, or as many as needed. */
   readonly runs: number | undefined
-  /** `options` with settings by the library's own names. */
+  /** Returns `options` with these settings applied. The settings use the library's own names. */
   optionsFor(settings: Readonly<Record<string, string>>): Promise<RunOptions>
 }
 

@@ -100,7 +100,7 @@ async function simulate(
   options: readonly RunOptions[],
   request: SweepRequest & { readonly executor: Executor },
 ): Promise<MeasuredSweep> {
-  // A search compares its points only at the end.
+  // A settings search (--advise) shows no interim results, because it compares its points only at the end.
   const displayedPoints = survey.plan.wish ? [] : survey.plan.points
   const interim = displayedPoints.map((point) => ({ ...point, records: [] as RunRecord[] }))
   const figures = () => (interim.some(({ records }) => records[0]) ? surveyFigures(interim) : [])

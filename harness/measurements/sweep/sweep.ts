@@ -120,7 +120,7 @@ export async function measureSweep(
   const programs = builds.flatMap(({ build }) => build?.program ?? [])
   const trialOptions = options.map((common, index) => {
     const { program, settings } = builds[index]?.build ?? {}
-    // Other programs need a virtual host each. The built-in agent uses the same network, so it has no shorter path.
+    // Other programs need a virtual host each. The built-in agent then uses the same network, to keep it comparable.
     return (
       program && {
         ...common,

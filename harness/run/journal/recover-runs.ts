@@ -27,7 +27,10 @@ import {
   type ProcessState,
 } from './journal.ts'
 
-/** Our agents report at least every 15 s. A member that is further behind the others has stopped reporting. */
+/**
+ * The built-in agent reports at least every 15 s. A member that lags the others by more than this limit is assumed to
+ * have stopped reporting.
+ */
 const REPORT_LAG_NS_MAX = 20e9
 /** A smaller loss is covered by the general warning about a recovered run. */
 const LOSS_WARNING_S_MIN = 1

@@ -18,7 +18,7 @@ export type Candidate = {
   /** Measured on this run or a similar one; undefined if there has been none. */
   readonly cost: Cost | undefined
   readonly isBursty?: boolean | undefined
-  /** Our agent: its start-up cost is that of loading modules, and does not predict bursts. */
+  /** Set for the built-in agent, whose start-up CPU time is spent loading modules and does not predict later bursts. */
   readonly isOurs?: boolean
   /** The most clusters that may run while this one does. */
   readonly clustersMax: number
@@ -47,9 +47,12 @@ const HARNESS_CORES_MAX = 0.6
 const MEMORY_RESERVE_BYTES = 512 * MIB
 const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
-/** Heaps grow after start-up, when memory is measured. */
+/** A safety factor for memory: it is measured at start-up, and heaps grow afterwards. */
 const MEMORY_GROWTH = 2
-/** Heavy loss raises a cluster's CPU use long after admission, and more so in larger clusters. At this size it doubles. */
+/**
+ * The cluster size at which heavy packet loss doubles CPU use. Such bursts come long after admission, and are larger in
+ * larger clusters.
+ */
 const BURST_NODES = 32
 /**
  * A program that is expensive to start, such as a JVM, is also slow when a fault first runs its cold code. One core is

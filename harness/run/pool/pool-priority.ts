@@ -30,7 +30,7 @@ export function raisePriority(): Disposable | undefined {
   const trySchedule = (scheduling: Scheduling): boolean =>
     loaded.ok && schedule(loaded.libc, loaded.addressOf, pid, scheduling)
   if (!trySchedule(REALTIME)) return undefined
-  // Without CAP_SYS_NICE, a thread may not clear the flag again.
+  // Without CAP_SYS_NICE, a thread cannot clear SCHED_FLAG_RESET_ON_FORK, so the second attempt keeps that flag.
   return {
     [Symbol.dispose]: () =>
       void (trySchedule({}) || trySchedule({ flags: SCHED_FLAG_RESET_ON_FORK })),

@@ -14,7 +14,10 @@ import type { Cost } from './admission.ts'
 import { cpuUsedS, DelayLog, runQueueDelay, type Schedules } from './member-load.ts'
 
 const SAMPLE_MS = 1000
-/** Members do the same work at the same priority, and reading all their threads would itself cause delays. */
+/**
+ * Only this many members are sampled. All do the same work at the same priority, and reading every member's threads
+ * would itself cause delays.
+ */
 const SAMPLED_MEMBERS = 5
 /** The weight of the newest sample in the moving average of CPU use. */
 const SMOOTHING = 0.5
@@ -26,14 +29,17 @@ const STRAIN_MS = 2000
 const STARTUP_MS = 5000
 /** Any machine with other work delays a thread by a few milliseconds. Interleaving spreads that over both sides. */
 const SERIAL_TIMEOUT_MS_MIN = 50
-/** Members that are always runnable wait for each other in many short turns. That is their own load, not a stall. */
+/**
+ * The `busyFactor` of `runQueueDelay` for serial runs. CPU-bound members wait for each other in many short time slices,
+ * which counts as the cluster's own load and not as a stall.
+ */
 const SERIAL_BUSY_FACTOR = 10
-/** The share of all cores above which a cluster's delays are put down to its own load. */
+/** If a cluster uses more than this share of all cores, its delays are attributed to its own load. */
 const OWN_LOAD_SHARE = 0.4
 
 /** The beginning of a CPU shortage. */
 type ShortageOnset = {
-  /** When the earliest excessive delay began, if it was read at once. */
+  /** The start time of the earliest excessive delay, assuming that the delay was sampled as soon as it ended. */
   atNs: number
   /** The delays up to the first excessive one. */
   readonly delays: readonly Delay[]

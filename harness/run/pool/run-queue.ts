@@ -24,7 +24,10 @@ const POLL_MS = 100
 export class RunQueue implements Disposable {
   #waiting: WaitingRun[] = []
   readonly #running = new Set<QueuedRun>()
-  /** The typical cost of each kind of cluster. The latest cost could be a burst, and would admit it only to an empty pool. */
+  /**
+   * The typical cost of each kind of cluster. The latest sample is not used: it could come from a burst, and that kind
+   * of cluster would then be admitted only to an empty pool.
+   */
   readonly #costs = new Map<string, Cost>()
   /** The cost per member, by program. It gives an estimate for the first cluster of another size. */
   readonly #memberCosts = new Map<string, Cost>()
@@ -80,7 +83,7 @@ export class RunQueue implements Disposable {
   }
 
   #hasRoomFor(next: QueuedRun): boolean {
-    // The other side of a duet is waiting for this run, so it always starts.
+    // The other run of a simultaneous pair is waiting for this run, so it always starts.
     if (next.options.partner !== undefined) return true
     const running = [...this.#running].map((entry) => {
       const { isStarting, isStrained } = entry.monitor

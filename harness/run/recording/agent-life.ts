@@ -20,7 +20,10 @@ export type MeasuredProcess = Pick<
 export class AgentLife {
   readonly agent: string
   readonly process: MeasuredProcess
-  /** Includes the warm-up. Inferred cycles are left out, because inference has gaps of its own. */
+  /**
+   * The timing of this agent's probes, including the warm-up. Inferred cycles are excluded, because gaps in inference
+   * would look like gaps in probing.
+   */
   probeRhythm: Rhythm = NO_RHYTHM
   ready: Ready | undefined
   /** Identities taken after `ready`; kept only for a timeline. */

@@ -124,7 +124,7 @@ function membershipMetrics(
   // Simulated members start converged, so a quiet run has no state change to report.
   const reportsStates = measurement.reportedData.members || facts.scenario.world === 'simulated'
   const areStatesKnown = reportsStates && measurement.beganAtNs !== undefined
-  // Deaths that are logged during the shutdown do not show that the adapter's suspect pattern has failed.
+  // Ignore deaths logged during shutdown: they are not evidence that the adapter's suspect pattern failed to match.
   const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
   const omitsSuspicions =
     reportsOwnStates(facts) &&

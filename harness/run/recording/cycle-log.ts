@@ -71,7 +71,7 @@ export class CycleLog {
     const { rtt } = this.figures
     const names = PERCENTILE_NAMES.filter((name) => rtt[name] === null)
     if (rtt.count === 0 || names.length === 0) return {}
-    // The histogram rounds up.
+    // The histogram rounds values up, so cap them at the observed maximum.
     const valueS = (q: number): number =>
       Math.min(rtt.max ?? 0, this.rtts.getValueAtPercentile(100 * q) / 1e9)
     return { rough: Object.fromEntries(names.map((name) => [name, valueS(PERCENTILES[name])])) }

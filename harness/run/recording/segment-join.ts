@@ -1,7 +1,8 @@
 /**
- * Joins the two halves of a probe cycle: the prober's receipt of the ack and the peer's reply. They come from two
- * processes, in any order and up to minutes apart, so both are stored as numbers (about 100 bytes a cycle) and joined
- * in batches. Sequence numbers restart with each process, so the matching reply is the one between ping and ack.
+ * Joins the two halves of a probe cycle: the prober's record of the ack and the peer's record of its reply. They come
+ * from two processes, in any order and up to minutes apart, so both are stored as numbers (about 100 bytes a cycle) and
+ * joined in batches. Sequence numbers restart with each process, so a reply matches only if it was sent between the
+ * ping and the ack.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { splitRoundTrip } from '../../../analysis/metrics/latency/segments.ts'

@@ -13,7 +13,10 @@ import type { Measurement } from './measurement.ts'
 const SILENCE_S_MIN = 1.5
 /** A silence counts as a hang when it is this many times the member's longest earlier gap. */
 const GAP_FACTOR = 10
-/** Packets need more evidence than probes, because joining causes a flurry that says nothing about later traffic. */
+/**
+ * The fewest events needed to judge a silence. Packets need more than probes, because joining causes a burst of packets
+ * that does not predict later traffic.
+ */
 const COUNT_MIN = { probes: 5, packets: 20 }
 
 /** Checks only runs without faults, in which every member must keep probing. */
@@ -22,7 +25,7 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
   const { endedAtNs, lives, sendRhythms, cycles } = measurement
   if (faults.length > 0 || outcome !== 'complete' || world === 'simulated' || !endedAtNs) return []
   const intervalS = Number(implementation.settings['probeIntervalS'] ?? 0)
-  /** The final silence of a rhythm, if it is too long to be one of its gaps. */
+  /** Returns the formatted time since the last activity, if it is too long to be a normal gap. */
   const silenceOf = (rhythm: Rhythm | undefined, countMin: number): string | undefined => {
     if (rhythm === undefined || rhythm.count < countMin) return undefined
     const silenceS = (endedAtNs - rhythm.lastNs) / 1e9

@@ -8,7 +8,7 @@ const ROWS_MAX = 2 ** 17
 
 export class ViewTable {
   readonly #observerNumbers = new Map<string, number>()
-  /** One observer in this many is kept. */
+  /** The sampling stride: every nth observer is kept. */
   #stride = 1
   #rows: ViewChange[] = []
   #isCutOff = false

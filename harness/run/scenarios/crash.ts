@@ -6,7 +6,10 @@ import type { Member, Scenario, Stage } from './scenario.ts'
 
 /** The estimated time for a new process to rejoin the cluster. */
 const RESTART_MS = 1000
-/** The wait for agreement when no crash follows. A restarted member of a large foca cluster takes far longer. */
+/**
+ * How long to wait for convergence after the last crash. It is generous because a restarted member of a large foca
+ * cluster takes far longer than usual to rejoin.
+ */
 const LAST_WAIT = { intervals: 120, minMs: 120_000 }
 
 export const crash: Scenario<'crashes'> = {
@@ -27,7 +30,7 @@ export const crash: Scenario<'crashes'> = {
   run: (stage, { crashes }) =>
     crashOneAtATime(stage, crashes, [], (isLast) => {
       const finalWaitMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
-      // One more interval, so that no crash follows a wait that was cut short.
+      // Wait one interval past the end of the run, so that no further crash starts if this wait times out.
       const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
       return stage.agreed(Math.max(finalWaitMs, leftMs))
     }),

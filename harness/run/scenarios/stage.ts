@@ -145,7 +145,7 @@ async function misconfigure(
   await restartMisconfigured(cluster, member, settings)
   return () =>
     act(async () => {
-      // A graceful leave under a duplicate name would announce the other member's departure.
+      // Kill the member: a graceful leave under a duplicate name would announce the departure of the name's real owner.
       await cluster.kill(member)
       const atNs = cluster.nowNs()
       endFaults(atNs)
@@ -189,7 +189,7 @@ function logFaults(
   }
 }
 
-/** If no member noticed the fault that has just ended, the cluster is still converged and no event will say so. */
+/** Records convergence at once if no member noticed the fault that just ended, because no event will report it then. */
 function logIfConverged({ cluster, faults }: Context): void {
   if (cluster.views.agreedSinceNs !== undefined) faults.agreed(cluster.nowNs())
 }
