@@ -81,8 +81,8 @@ export async function runPlan<T extends Trial>(
 }
 
 /**
- * Whether the stored runs overlapped in time. Killing swimbench can leave one side's last attempt without a record, and
- * that side's previous attempt began at least a whole run earlier.
+ * Whether the stored runs overlapped in time. If swimbench was killed, one side's newest record may be from an earlier
+ * attempt. Such records start at least one run duration apart, and must not be paired.
  */
 function areSimultaneous(results: readonly TrialResult[]): boolean {
   const records = results.flatMap(({ record }) => record ?? [])

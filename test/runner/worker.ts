@@ -6,6 +6,8 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { describe } from 'node:test'
 import { pathToFileURL } from 'node:url'
+// esbuild keeps the working directory in which it is loaded, which must not be one test's temporary folder.
+import 'esbuild'
 import type { WorkerMessage } from './results.ts'
 
 for (;;) {
