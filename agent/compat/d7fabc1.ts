@@ -1,4 +1,4 @@
-/** Exports of `swimbench/agent` in release d7fabc1, as adapters over the current code. */
+/** Exports of `swimbench/agent` in release 0.1.0, as adapters over the current code. */
 import { type BareEcho, openBareEcho } from '../bare-rtt/echo.ts'
 import { type BareProbes, probeBareRtt } from '../bare-rtt/prober.ts'
 import { describeDatagram } from '../wire/describe-datagram.ts'
@@ -27,7 +27,7 @@ export function probeFloor(
   return probeBareRtt(LOOPBACK, `${LOOPBACK}:${port}`, gapMs, count, isRealtime)
 }
 
-/** @deprecated Use `describeDatagram`, unless the datagrams were sent by d7fabc1. */
+/** @deprecated Use `describeDatagram`, unless the datagrams were sent by 0.1.0. */
 export function datagramDescriber(clusters: readonly string[]): Describer {
   const describeVersion1 = version1Describer(clusters)
   return (bytes, sizeBytes) =>

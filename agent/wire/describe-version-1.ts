@@ -1,5 +1,5 @@
 /**
- * Decodes wire version 1, which raw captures of release d7fabc1 contain:
+ * Decodes wire version 1, which raw captures of release 0.1.0 contain:
  *
  *     byte 0      bits 0–3 kind, bit 4 has trace context, bits 5–7 version
  *     bytes 1–4   checksum of the rest, seeded with the cluster name and byte 0

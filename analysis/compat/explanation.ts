@@ -1,4 +1,4 @@
-/** The explanation API of `swimbench/analysis` as released in adf5e96, on top of the diagnosis. */
+/** The explanation API of `swimbench/analysis` as released in 0.2.0, on top of the diagnosis. */
 import { diagnoseStory } from '../diagnosis/recorded/diagnose-story.ts'
 import type { Story } from '../diagnosis/recorded/story.ts'
 import { type Answers, answersAround, type Suspicion } from '../diagnosis/suspicions.ts'

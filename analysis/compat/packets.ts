@@ -1,4 +1,4 @@
-/** The packet readers of `swimbench/analysis` as released in adf5e96. */
+/** The packet readers of `swimbench/analysis` as released in 0.2.0. */
 export {
   type MemberlistDatagram,
   readMemberlistDatagram,

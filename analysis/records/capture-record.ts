@@ -30,8 +30,8 @@ const cost = z.object({
 })
 
 /**
- * Programs written against commit 37d17c4 read the probe interval as a required number, and those written against
- * a3ca451 may omit it. Only the type `any` is compatible with both.
+ * Programs written against release 0.3.0 read the probe interval as a required number, and those written against
+ * 0.4.0 may omit it. Only the type `any` is compatible with both.
  */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 const probeInterval: z.ZodType<any> = z.number().positive()

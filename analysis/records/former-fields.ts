@@ -1,5 +1,5 @@
 /**
- * Deprecated fields of run records, as release d7fabc1 named them. They are added when a record is written
+ * Deprecated fields of run records, as release 0.1.0 named them. They are added when a record is written
  * or handed to another program. Parsing drops them, and nothing in swimbench reads them.
  */
 import type { RunRecord } from './run-record.ts'

@@ -61,7 +61,7 @@ export function argumentsIn(options: Input): string[] {
   )
 }
 
-/** Adds the deprecated fields of release d7fabc1 to the run records in a command's result. */
+/** Adds the deprecated fields of release 0.1.0 to the run records in a command's result. */
 export function withFormerJson(result: unknown): unknown {
   if (Array.isArray(result)) return result.map(withFormerJson)
   return isRunRecord(result) ? withFormerFields(result) : result

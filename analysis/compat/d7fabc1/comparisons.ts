@@ -157,7 +157,7 @@ function asObject(given: AnyCircumstances): Circumstances {
   return given instanceof Map ? Object.fromEntries(given) : (given as Circumstances)
 }
 
-/** Circumstances were a Map in d7fabc1 and are a plain object since adf5e96. */
+/** Circumstances were a Map in 0.1.0 and are a plain object since 0.2.0. */
 function readableAsMap(current: Circumstances): Circumstances & ReadonlyMap<string, string> {
   const map = formerCircumstances(current)
   return withAliases(current, {

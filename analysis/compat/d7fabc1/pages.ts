@@ -1,4 +1,4 @@
-/** The HTML and Markdown functions of d7fabc1. Each builds the current document and renders it. */
+/** The HTML and Markdown functions of 0.1.0. Each builds the current document and renders it. */
 import type { Chart } from '../../charts/chart.ts'
 import type { History } from '../../metrics/history/history.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
@@ -90,7 +90,7 @@ export function historyPage(input: {
     { ...document, about: [...document.about, `swimbench ${input.version}`] },
     input.echartsScript,
   )
-  // d7fabc1 embedded the script even in a page without charts.
+  // 0.1.0 embedded the script even in a page without charts.
   const script = html`<script>${elementText(input.echartsScript)}</script>`.text
   return text.includes(script) ? text : text.replace('</body>', () => `${script}</body>`)
 }

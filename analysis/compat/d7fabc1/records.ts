@@ -46,7 +46,7 @@ export function checkDetection(
   record: Detected | FormerlyDetected,
 ): ReturnType<typeof agreement.checkDetection> {
   if ('implementation' in record) return agreement.checkDetection(currentRecord(record))
-  // d7fabc1 measured only its own agent, and kept the settings in the config.
+  // 0.1.0 measured only its own agent, and kept the settings in the config.
   const implementation = {
     name: 'swimbench',
     version: null,

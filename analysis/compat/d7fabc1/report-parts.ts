@@ -1,4 +1,4 @@
-/** The single tables and sentences that d7fabc1 exported. They are now parts of documents. */
+/** The single tables and sentences that 0.1.0 exported. They are now parts of documents. */
 import type { DataTable } from '../../charts/chart.ts'
 import { extentText, rangeText } from '../../formatting/metric-text.ts'
 import * as perf from '../../metrics/perf-stat.ts'
@@ -160,7 +160,7 @@ export function segmentText(changes: SegmentChanges): string {
   return pieces.map(plainText).join('')
 }
 
-/** The call table as in d7fabc1, which had no column for calls per cycle or second. */
+/** The call table as in 0.1.0, which had no column for calls per cycle or second. */
 function formerCallTable(report: SyscallReport): Table | undefined {
   const table = callTable(report)
   return (

@@ -1,4 +1,4 @@
-/** Converts values between their shape in d7fabc1 and their current shape. */
+/** Converts values between their shape in 0.1.0 and their current shape. */
 import type { Fault } from '../../records/fault.ts'
 import type { AddFields } from '../../records/former-fields.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
@@ -12,7 +12,7 @@ export type AnyProbeTable =
 type FaultEvent = { readonly kind: string; readonly member: string; readonly atS: number }
 export type AnyFaults = readonly (Fault | FaultEvent)[]
 
-/** The aliases are not enumerable, so the value still compares and serializes as it did in adf5e96. */
+/** The aliases are not enumerable, so the value still compares and serializes as it did in 0.2.0. */
 export const withAliases: AddFields = (value, aliases) => {
   const copy = { ...value, ...aliases }
   for (const key of Reflect.ownKeys(aliases))

@@ -1,4 +1,4 @@
-/** Batch statistics of d7fabc1, as adapters over the streaming classes that replaced them. */
+/** Batch statistics of 0.1.0, as adapters over the streaming classes that replaced them. */
 import { bareRttP50S } from '../../metrics/comparison/metrics.ts'
 import { Accusations } from '../../metrics/detection/accusations.ts'
 import { detectionOf } from '../../metrics/detection/detections.ts'

@@ -1,4 +1,4 @@
-/** Deprecated fields of a history: release d7fabc1 keyed circumstances by their display names. */
+/** Deprecated fields of a history: release 0.1.0 keyed circumstances by their display names. */
 import type { Circumstances } from '../../records/comparison.ts'
 import { type AddFields, withFields } from '../../records/former-fields.ts'
 import { circumstanceName, circumstanceText } from '../comparison/circumstances.ts'

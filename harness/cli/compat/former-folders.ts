@@ -1,6 +1,6 @@
 /**
- * Without --to, d7fabc1 wrote `visualize` to ./charts and `flamegraph diff` to ./flamegraph-diff, while
- * adf5e96 writes both under results/. Scripts may read either place, so the former one gets a copy.
+ * Without --to, 0.1.0 wrote `visualize` to ./charts and `flamegraph diff` to ./flamegraph-diff, while
+ * 0.2.0 writes both under results/. Scripts may read either place, so the former one gets a copy.
  */
 import { readFile } from 'node:fs/promises'
 import { basename } from 'node:path'
