@@ -23,6 +23,8 @@ export type AgentEvent =
   | SuspicionLine
   | ProbesEvent
   | AnswersEvent
+  | UpdateEvent
+  | CountersEvent
   | StatsEvent
   | LeftEvent
   | SummaryEvent
@@ -44,6 +46,32 @@ export type ReadyEvent = {
   readonly rttMethod?: string
   /** The settings in effect, named as in `ProtocolConfig`. */
   readonly settings?: Readonly<Record<string, number | boolean>>
+  /** Omitted if the agent does not support the `publish` command. */
+  readonly updates?: UpdateDelivery
+}
+
+/** `each`: every update must arrive. `latest`: a newer update from the same publisher also delivers its older ones. */
+export type UpdateDelivery = 'each' | 'latest'
+
+/** The leading characters of a payload that identify its update. No payload is shorter. */
+export const UPDATE_ID_CHARS = 16
+
+/** The agent has received an application update for the first time. A publisher may also report its own. */
+export type UpdateEvent = {
+  readonly event: 'update'
+  readonly agent: Address
+  readonly timeNs: number
+  /** The payload, or at least its first `UPDATE_ID_CHARS` characters. */
+  readonly payload: string
+}
+
+/** Counters of the agent's own choice: `values` are totals since its start, and `gauges` are current levels. */
+export type CountersEvent = {
+  readonly event: 'counters'
+  readonly agent: Address
+  readonly timeNs: number
+  readonly values?: Readonly<Record<string, number>>
+  readonly gauges?: Readonly<Record<string, number>>
 }
 
 /** The running agent has taken a new identity, for example to rejoin after it was declared dead. */
@@ -248,5 +276,7 @@ export type AgentCommand =
   | { readonly command: 'leave'; readonly agent?: Address }
   | { readonly command: 'shutdown' }
   | { readonly command: 'set-metadata'; readonly metadata: string; readonly agent?: Address }
+  /** Spread an application update to all members. The payload is ASCII that needs no escaping in JSON. */
+  | { readonly command: 'publish'; readonly payload: string; readonly agent?: Address }
   /** Flush `probes` and `stats` of all agents now. */
   | { readonly command: 'report' }

@@ -18,6 +18,7 @@ import { fromFormat1 } from './record-format-1.ts'
 import { bareRtt, blame, distribution, RTT_SOURCES, rtt, type segments } from './round-trip.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
 import { networkTraffic } from './traffic.ts'
+import { updates } from './updates.ts'
 
 export const SCHEMA_VERSION = 2
 
@@ -298,6 +299,8 @@ const runRecord = z.object({
   runtime: runtime.nullable(),
   lag: distribution.nullable(),
   probes: probeCounts,
+  /** Absent without --updates. */
+  updates: updates.exactOptional(),
   /** Processes that exited unexpectedly, earliest first. Absent if there were none. */
   exits: z.array(memberExit).exactOptional(),
   /** One entry per injected crash. */

@@ -1,6 +1,8 @@
 /** `run`: its options, and the function behind both the command and the library. */
+
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { updateOptions } from '../cluster/workload/update-options.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { UserError } from '../machine/errors.ts'
 import {
@@ -51,6 +53,7 @@ export const runOptions = {
     placeholder: '<file>',
   }),
   out,
+  ...updateOptions,
   ...conditionOptions,
   ...hostsOptions,
   ...protocolOptions,

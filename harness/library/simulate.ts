@@ -1,5 +1,7 @@
 /** `simulate`: its options, and the function that makes a single run, a sweep or advice on settings. */
+
 import { runsToTell } from '../../analysis/searches/advising/wish.ts'
+import { updateOptions } from '../cluster/workload/update-options.ts'
 import { readCommit } from '../machine/commit.ts'
 import { parseDuration } from '../machine/duration.ts'
 import {
@@ -54,6 +56,7 @@ const sweepable = {
   }),
   warmup,
   ...scenarioOptions,
+  ...updateOptions,
   ...conditionOptions,
   ...protocolOptions,
   set: ownSettings,

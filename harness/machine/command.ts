@@ -51,6 +51,7 @@ export type CommandResult = {
 
 const STDERR_TAIL_CHARS = 64 * 1024
 const PIPE_DRAIN_MS_MAX = 500
+const UNREAD_INPUT_BYTES_MAX = 1024 * 1024
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
 type SpawnWrapper = <T>(start: () => T) => T
@@ -187,6 +188,13 @@ export class RunningCommand implements AsyncDisposable {
     clearTimeout(timer)
     for (const pipe of pipes) pipe.destroy()
     return this.#stderrTail
+  }
+
+  /** Writes to stdin without waiting. Drops the text and returns false if much earlier input is still unread. */
+  write(text: string): boolean {
+    if (this.stdin === undefined || this.stdin.writableLength > UNREAD_INPUT_BYTES_MAX) return false
+    this.stdin.write(text)
+    return true
   }
 
   /** stdout, line by line. The process blocks if its lines are not read. */

@@ -7,6 +7,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { PhasePosition } from '../cluster/processes/probe-phases.ts'
 import type { SimulatorLaunch } from '../cluster/simulation/library/simulated-subject.ts'
+import type { UpdateLoad } from '../cluster/workload/update-options.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
@@ -117,6 +118,8 @@ export interface RunOptions
   readonly simulator?: SimulatorLaunch
   /** Network conditions for all packets, from the warm-up on. */
   readonly weather?: Conditions | undefined
+  /** Application updates to publish, from the warm-up on. */
+  readonly updates?: UpdateLoad | undefined
   /** Default: this machine. */
   readonly hosts?: HostsChoice | undefined
   readonly durationMs: number

@@ -5,6 +5,7 @@
  *     import type { Adapter } from 'swimbench/adapter'
  *     export default { name: 'mine', command: ({ address, seeds }) => ['./mine', address, ...seeds] } satisfies Adapter
  */
+import type { UpdateDelivery } from '../../agent/contract.ts'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { MemberState } from '../../agent/protocol/event.ts'
 import type { PresetName } from '../../agent/protocol/presets.ts'
@@ -62,6 +63,8 @@ export interface Traits {
   readonly warmupMs?: number
   /** What the adapter adds to the program, or changes in it. One sentence each. */
   readonly notes?: readonly string[]
+  /** How it delivers application updates (--updates), and the largest payload that it can carry, if that is known. */
+  readonly updates?: { readonly delivery: UpdateDelivery; readonly bytesMax?: number }
   /** The expected time from a crash until all members have declared it. */
   predictDetection?(protocol: ProtocolConfig, nodes: number, uptimeMs?: number): DetectionRange
   /** The actual suspicion timeout, if it does not follow from the settings as in memberlist. */

@@ -144,6 +144,7 @@ function traitsOf({
   warmupMs = 0,
   notes = [],
   poll,
+  updates,
   predictDetection,
   suspicionTimeoutMs,
   guarantees,
@@ -152,6 +153,7 @@ function traitsOf({
   return {
     warmupMs,
     notes: poll === undefined ? notes : [...notes, pollingNote],
+    ...(updates && { updates }),
     ...(predictDetection && { predictDetection }),
     ...(suspicionTimeoutMs && { suspicionTimeoutMs }),
     ...(guarantees && { guarantees }),

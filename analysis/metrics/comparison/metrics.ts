@@ -7,6 +7,7 @@ import { mean, median } from 'simple-statistics'
 import type { Values } from '../../records/field.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
+import type { Updates } from '../../records/updates.ts'
 import { type DetectionStages, detectionStages } from '../detection/detection-stages.ts'
 import { healingsOf } from '../detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../detection/healthy-members.ts'
@@ -18,7 +19,7 @@ export type MeasuredFigures = Pick<
   | ('rtt' | 'lag' | 'witnessed' | 'probes' | 'convergenceS' | 'bareRtt')
   | ('detection' | 'falsePositives' | 'cpu' | 'memory' | 'messages' | 'traffic')
 > &
-  Partial<Pick<RunRecord, 'accusations' | 'faults'>>
+  Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates'>>
 
 export type Metric = Quantity & {
   /** The value of one run. Null if not measured; undefined if the implementation does not report it. */
@@ -206,6 +207,22 @@ export const CATALOGUE = catalogue([
     ({ traffic }) => traffic?.bytesPerMemberPerSecond ?? null,
     { sweep: { key: 'ipBytes', heading: 'IP bytes/s' } },
   ),
+
+  updateMetric('published', 'updates published', 'count', (one) => one.published, {
+    isDescriptive: true,
+  }),
+  updateMetric('latency.p50', 'update latency p50', 'seconds', ({ latency }) => latency.p50),
+  updateMetric('latency.p99', 'update latency p99', 'seconds', ({ latency }) => latency.p99),
+  updateMetric('full.p50', 'time to reach all members p50', 'seconds', ({ full }) => full.p50),
+  updateMetric('full.p99', 'time to reach all members p99', 'seconds', ({ full }) => full.p99),
+  updateMetric('incomplete', 'incomplete updates', 'share', (one) => one.incomplete, {
+    marginAbsolute: 0.01,
+  }),
+  updateMetric('missed', 'missed deliveries', 'share', (one) => one.missed, {
+    marginAbsolute: 0.001,
+  }),
+  updateMetric('cpuPerUpdate', 'CPU time per update', 'seconds', (one) => one.cpuPerUpdate),
+  updateMetric('bytesPerUpdate', 'bytes sent per update', 'bytes', (one) => one.bytesPerUpdate),
 ])
 
 /** The metrics that thresholds, comparisons, bisection and history accept. */
@@ -257,6 +274,22 @@ function metric(
   const estimator = unit === 'seconds' ? 'positive-mean' : 'mean'
   const defaults = { better: 'lower', marginAbsolute: null, scalesWithBareRtt: false } as const
   return { id, title, unit, of, estimator, ...defaults, ...details }
+}
+
+function updateMetric(
+  field: string,
+  title: string,
+  unit: Quantity['unit'],
+  of: (updates: Updates) => number | null,
+  details?: Details,
+): Definition {
+  return metric(
+    `updates.${field}`,
+    title,
+    unit,
+    (run) => (run.updates ? of(run.updates) : null),
+    details,
+  )
 }
 
 function latencies(

@@ -59,6 +59,8 @@ export class AgentView {
       case 'identity':
       case 'suspicion':
       case 'answers':
+      case 'update':
+      case 'counters':
         return []
     }
   }

@@ -137,7 +137,7 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
   }
 
   write(number: number, text: string): void {
-    this.#commands.get(number)?.stdin?.write(text)
+    this.#commands.get(number)?.write(text)
   }
 
   endInput(number: number): void {

@@ -54,8 +54,9 @@ export class RemoteProcess implements MemberProcess {
     return this.#output
   }
 
-  write(text: string): void {
+  write(text: string): boolean {
     ignoreFailure(this.#host.call('write', this.#number, text))
+    return true
   }
 
   endInput(): void {

@@ -62,6 +62,11 @@ export interface Cluster extends AsyncDisposable {
     signal: AbortSignal,
     members?: readonly string[],
   ): Promise<readonly string[]>
+  /**
+   * Tells a running member to publish an application update, without waiting for it. Returns false if the member is not
+   * taking commands. Undefined if the backend has no updates.
+   */
+  publish?(member: string, payload: string): boolean
   /** Kills a member without a graceful leave, and returns the time of the kill. */
   kill(member: string): Promise<number>
   /** Makes a member leave gracefully and exit. Returns the time of the request. */

@@ -19,7 +19,8 @@ export interface MemberProcess {
   readonly stderrTail: string
   /** Its stdout. The process may block if this is not read. */
   lines(): AsyncIterable<OutputLine>
-  write(text: string): void
+  /** Returns false if the text is known to be dropped, because the process does not read its stdin. */
+  write(text: string): boolean
   endInput(): void
   /** Returns whether there still was a process to signal. */
   signal(signal: NodeJS.Signals): boolean
@@ -67,8 +68,8 @@ class LocalProcess implements MemberProcess {
     await this.#command.lastWords()
   }
 
-  write(text: string): void {
-    this.#command.stdin?.write(text)
+  write(text: string): boolean {
+    return this.#command.write(text)
   }
 
   endInput(): void {

@@ -16,6 +16,7 @@ const outcome = z.enum(PROBE_OUTCOMES)
 
 const traffic = z.record(z.string(), z.object({ count, bytes: count }))
 const counts = z.record(z.string(), count)
+const levels = z.record(z.string(), z.number()).exactOptional()
 const durations = z.object({ count, totalNs: count, maxNs: count })
 
 const totals = {
@@ -68,6 +69,7 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     transport: z.string().exactOptional(),
     rttMethod: z.string().max(200).exactOptional(),
     settings: z.record(z.string(), z.union([z.number(), z.boolean()])).exactOptional(),
+    updates: z.enum(['each', 'latest']).exactOptional(),
   }),
   z.object({ event: z.literal('identity'), ...common, id }),
   z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),
@@ -110,6 +112,8 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     peers: z.array(agent),
     rows: z.array(z.tuple([count, count, timeNs, timeNs, timeNs])),
   }),
+  z.object({ event: z.literal('update'), ...common, payload: z.string() }),
+  z.object({ event: z.literal('counters'), ...common, values: levels, gauges: levels }),
   z.object({ event: z.literal('stats'), ...common, ...totals }),
   z.object({ event: z.literal('left'), ...common }),
   z.object({ event: z.literal('summary'), ...common, ...totals }),

@@ -235,6 +235,12 @@ export class LaunchedProcess {
     if (this.#speaksContract) this.#command.write(`${JSON.stringify(command)}\n`)
   }
 
+  /** Returns false if the process has stopped reading its commands. */
+  publish(agent: string, payload: string): boolean {
+    const command = { command: 'publish', payload, ...(this.addresses.length > 1 && { agent }) }
+    return this.#command.write(`${JSON.stringify(command)}\n`)
+  }
+
   pause(): void {
     this.#adapted?.watchdog.pause()
     if (this.#command.signal('SIGSTOP')) this.#condition = 'paused'

@@ -4,9 +4,9 @@ import type { LaunchedProcess, ProcessObserver } from './launched-process.ts'
 
 export const OUTPUT_FILE = 'events.jsonl'
 
-/** Whether lines of this kind are written for every probe cycle. */
+/** Whether lines of this kind are written for every probe cycle or update. */
 export function isBulk(line: string): boolean {
-  return /"event":"(?:probes|answers)"/.test(line)
+  return /"event": ?"(?:probes|answers|update)"/.test(line)
 }
 
 /** An event is stored as JSON, and anything else as a string. */

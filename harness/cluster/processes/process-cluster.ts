@@ -196,6 +196,10 @@ export class ProcessCluster implements Cluster {
     return [...silent]
   }
 
+  publish(member: string, payload: string): boolean {
+    return this.#slot(member).process.publish(member, payload)
+  }
+
   async kill(member: string): Promise<number> {
     return this.#exclusiveSlot(member, 'killed').process.kill()
   }

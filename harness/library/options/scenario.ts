@@ -1,4 +1,5 @@
 /** The scenario option and the options that scenarios declare, and their conversion to the workload of a run. */
+import { type updateOptions, updatesFrom } from '../../cluster/workload/update-options.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import {
   duration,
@@ -63,10 +64,12 @@ type Workload = Pick<
   | 'durationMs'
   | 'warmupMs'
   | 'weather'
+  | 'updates'
   | 'resultsDir'
   | 'tracesDir'
 >
 type WorkloadValues = Values<typeof conditionOptions> &
+  Partial<Values<typeof updateOptions>> &
   Readonly<Record<'scenario' | 'out', string> & Record<'nodes' | 'duration' | 'warmup', number>>
 
 /** The part of `RunOptions` that real and simulated runs have in common. */
@@ -81,6 +84,7 @@ export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
     warmupMs: warmup,
     ...foldersOf(out),
     scenarioOptions: await scenarioValues(scenario, values),
+    updates: updatesFrom(values),
     weather: hasNoNetworkFaults ? undefined : { ...(loss !== undefined && { loss }), ...delay },
   }
 }

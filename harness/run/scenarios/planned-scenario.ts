@@ -3,6 +3,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
+import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
@@ -102,6 +103,7 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
       `Use at most ${run.nodes - 1}: one member must stay healthy.`,
     )
   }
+  refuseUpdates(run)
   refuseUnsimulated(needs, run)
   refuseMisconfiguration(scenario, run)
   refuseNetwork(name, scenario, run)

@@ -119,6 +119,10 @@ const adapter = fields({
   configure: callback.optional(),
   warmupMs: z.number().min(0).max(HOUR_MS).optional(),
   notes: z.array(z.string()).optional(),
+  updates: fields({
+    delivery: oneOf('delivery', ['each', 'latest']),
+    bytesMax: z.number().int().positive().optional(),
+  }).optional(),
   predictDetection: callback.optional(),
   suspicionTimeoutMs: callback.optional(),
   guarantees: callback.optional(),
