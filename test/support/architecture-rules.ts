@@ -55,6 +55,7 @@ const FOLDER_LAYERS: Readonly<Record<string, readonly string[]>> = {
 }
 /** The layers of `harness/cluster`, from top to bottom. Its top-level files are above all of them. */
 const CLUSTER_LAYERS = [
+  'workload',
   'simulation',
   'processes',
   'hosts',

@@ -76,6 +76,7 @@ type WorkloadValues = Values<typeof conditionOptions> &
 export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
   const { scenario, nodes, duration, warmup, loss, delay, out } = values
   if (duration <= 0) refuse('--duration must be above zero')
+  const updates = updatesFrom(values)
   const hasNoNetworkFaults = loss === undefined && delay === undefined
   return {
     scenario,
@@ -84,7 +85,7 @@ export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
     warmupMs: warmup,
     ...foldersOf(out),
     scenarioOptions: await scenarioValues(scenario, values),
-    updates: updatesFrom(values),
+    ...(updates && { updates }),
     weather: hasNoNetworkFaults ? undefined : { ...(loss !== undefined && { loss }), ...delay },
   }
 }
