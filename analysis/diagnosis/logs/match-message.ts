@@ -4,6 +4,7 @@ import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { redact } from '../../readers/logs/redact.ts'
 import type { Product } from '../model/coverage.ts'
 import { memoized } from './memoized.ts'
+import { exhaustion } from './products/go-errors.ts'
 import type { Fact, Message, Row } from './products/message-table.ts'
 import { MESSAGE_TABLES } from './products/registry.ts'
 
@@ -76,10 +77,12 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
   for (const { row, product } of firstRowIndex < 0 ? [] : ROWS.slice(firstRowIndex)) {
     const match = row[0].exec(text)
     const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
-    if (facts) return result('kind' in facts ? [facts] : facts, product)
+    if (facts) return result([exhaustion(text) ?? facts].flat(), product)
   }
   const isWarning = level === 'warn' || level === 'error'
   if (message.isGossipLogger) {
+    const exhausted = exhaustion(text)
+    if (exhausted) return result([exhausted])
     const isTrouble = isWarning || CUT_OFF.test(text) || (level === undefined && TROUBLE.test(text))
     return result(isTrouble ? undefined : [])
   }

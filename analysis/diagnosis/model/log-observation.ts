@@ -11,6 +11,8 @@ export type LogObservation = ObservationBase &
         readonly address?: string | undefined
         readonly bindAddress?: string | undefined
         readonly datacenter?: string | undefined
+        /** The product's version, such as `1.21.0`. Mimir's weekly builds have none. */
+        readonly version?: string | undefined
         /** Its port in Consul's WAN pool. */
         readonly wanPort?: string | undefined
         /** Its seeds: addresses or names, as configured. */
@@ -38,6 +40,8 @@ export type LogObservation = ObservationBase &
         readonly isIdle?: boolean | undefined
         /** The queue holds broadcasts, which drain only when there are peers. */
         readonly isBacklog?: boolean
+        /** No queue is full: the process has run out of open files, writable disk space or memory. */
+        readonly resource?: 'files' | 'disk' | 'memory'
       }
     /** The observer's own host refused to send to `subject`. */
     | { readonly kind: 'send-failure' }
@@ -66,8 +70,11 @@ export type LogObservation = ObservationBase &
         /** Set if a normal start or rollout also causes this error: how long the error is expected to last. */
         readonly graceS?: number
       }
-    /** Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server. */
-    | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean }
+    /**
+     * Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server.
+     * `isRefused`: its host refused the connection.
+     */
+    | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean; readonly isRefused?: boolean }
     /** A request failed because Raft has no leader, as during any start or election. */
     | { readonly kind: 'leaderless' }
     /** Gossip worked, but carried state from another product, installation or version (`format`). */

@@ -81,6 +81,8 @@ type Stream = {
     | 'failed'
   /** The join reached exactly one member, which may be the observer itself, since seed lists usually include it. */
   readonly mayBeSelf?: boolean | undefined
+  /** With `stalled`: the observer's write timed out, not its read. */
+  readonly isWrite?: boolean | undefined
 }
 
 /** The observer cannot accept traffic from `subject`, or a join to `subject` failed for this reason. */

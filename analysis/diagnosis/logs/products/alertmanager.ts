@@ -15,6 +15,7 @@ import {
   noAdvertiseAddress,
   seedsIn,
   selfEvent,
+  startedWithVersion,
   undecodableState,
 } from './message-table.ts'
 
@@ -30,7 +31,7 @@ export const alertmanager: MessageTable = {
   logger: / cluster (?:cluster|delegate)\.go/,
   gossipLogger: / cluster (?:cluster|delegate|channel|tls_\w+)\.go| cluster$/,
   rows: [
-    [/Starting Alertmanager(?:$|")/, selfEvent('started')],
+    [/Starting Alertmanager(?:$|")/, startedWithVersion],
     [
       /^Notify(Join|Leave)/,
       ([event], { field }) =>

@@ -10,6 +10,7 @@ import {
   noAdvertiseAddress,
   seedsIn,
   selfEvent,
+  versionIn,
 } from './message-table.ts'
 
 /** The RPC ports of Consul and Nomad. Other programs use the same Raft library without gossip. */
@@ -19,13 +20,14 @@ const raftPeer: MessageParser = (_, { text, field }) => {
   const [address] = RAFT_ADDRESS.exec(`${field('peer')} ${field('fallback')} ${text}`) ?? []
   if (address === undefined) return undefined
   const peer = { kind: 'raft-peer', subject: hostOf(address) } as const
+  if (/connection refused/.test(text)) return { ...peer, isRefused: true }
   return /not find address for server/i.test(text) ? { ...peer, isUnlisted: true } : peer
 }
 
 export const consul: MessageTable = {
   product: 'consul',
   // Older versions print `bootstrap_expect` before their banner and without a timestamp. `hint` excludes that line.
-  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
+  hint: /Starting Consul| {2}Version: |Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for ser?ver|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
     [/Starting Consul agent(?! RPC)/, selfEvent('started')],
@@ -73,8 +75,10 @@ export const consul: MessageTable = {
     [/encrypt has invalid key/, invalidKey],
   ],
   sharedRows: [
+    // Nomad's banner has the same line.
+    [/^Version: ('v?\d\S*'|[01]\.\d+\.\d+\S*)$/, ([version]) => versionIn(version)],
     [
-      /[Ff]ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|[Uu]nable to get address for server/,
+      /[Ff]ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|[Uu]nable to get address for ser?ver/,
       raftPeer,
     ],
     // `hint` matches this line only from Consul and Nomad, because other programs use the same Raft library without

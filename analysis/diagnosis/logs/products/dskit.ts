@@ -17,6 +17,7 @@ import {
   seedsIn,
   selfEvent,
   undecodableState,
+  versionIn,
 } from './message-table.ts'
 
 const LOGGER = /memberlist_(?:logger|client)\.go|tcp_transport\.go|TCPTransport/
@@ -43,7 +44,7 @@ const unknownType: MessageParser = (_, { field, text }) => {
 
 export const dskit: MessageTable = {
   product: 'dskit',
-  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started|mimir\.go.{0,80}Application started/,
+  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started|Starting (?:Loki|Tempo|Cortex|application)|mimir\.go.{0,80}Application started/,
   logger: LOGGER,
   gossipLogger: LOGGER,
   rows: [
@@ -106,6 +107,7 @@ export const dskit: MessageTable = {
     ],
   ],
   sharedRows: [
+    [/^Starting (?:Loki|Tempo|Cortex|application)$/, (_, { field }) => versionIn(field('version'))],
     [/^leaving memberlist cluster/, selfEvent('stopping')],
     [
       /^(?:Loki|Tempo|Cortex|Application) started$/,

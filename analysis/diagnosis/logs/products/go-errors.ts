@@ -46,6 +46,12 @@ const OUTCOMES: readonly (readonly [RegExp, Stream['outcome']])[] = [
   [/\bEOF\b|connection reset|broken pipe|forcibly closed/, 'closed'],
 ]
 
+const RESOURCES = [
+  [/too many open files/, 'files'],
+  [/no space left on device|disk quota exceeded|read-only file system/, 'disk'],
+  [/cannot allocate memory/, 'memory'],
+] as const
+
 const SEED_FAILURE = /failed to (join|resolve) (\S{0,300}): ((?:(?!\* failed to ).)*)/gi
 
 /** Removes the port from an address, for use where the port is ephemeral. */
@@ -74,6 +80,12 @@ export function rejectionReason(error: string): Reason | undefined {
   return REJECTIONS.find(([pattern]) => pattern.test(error))?.[1]
 }
 
+/** Classifies an error that means that the observer has run out of a resource. */
+export function exhaustion(error: string): Fact | undefined {
+  const resource = RESOURCES.find(([pattern]) => pattern.test(error))?.[1]
+  return resource && { kind: 'overload', resource, subject: '' }
+}
+
 /** Classifies a failed TCP connection with `subject`. Undefined if the error is not about the connection. */
 export function streamFailure(
   purpose: Stream['purpose'],
@@ -99,8 +111,7 @@ export function streamFailure(
   const conflictingAddress = /name conflict with (\S+:\d+)/.exec(error)?.[1]
   if (conflictingAddress)
     return { kind: 'name-conflict', subject: '', addresses: [conflictingAddress] }
-  if (/larger than limit|exceeds limit|too many open files/.test(error))
-    return { kind: 'overload', subject: '' }
+  if (/larger than limit|exceeds limit/.test(error)) return { kind: 'overload', subject: '' }
   if (
     /connect: (?:operation not permitted|permission denied|invalid argument|cannot assign|no buffer)/.test(
       error,
@@ -110,7 +121,8 @@ export function streamFailure(
   }
   const outcome = OUTCOMES.find(([pattern]) => pattern.test(error))?.[1]
   if (outcome === undefined && purpose === 'inbound') return undefined
-  return { kind: 'stream', purpose, subject, outcome: outcome ?? 'failed' }
+  const stream = { kind: 'stream', purpose, subject, outcome: outcome ?? 'failed' } as const
+  return outcome === 'stalled' && /write tcp/.test(error) ? { ...stream, isWrite: true } : stream
 }
 
 export function proxyFailure(

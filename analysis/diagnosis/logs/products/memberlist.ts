@@ -217,7 +217,6 @@ export const memberlist: MessageTable = {
       /[Ff]ailed to get (?:final )?advertise address|[Nn]o private IP address found/,
       noAdvertiseAddress,
     ],
-    [/(?:Error accepting TCP|Error reading UDP).{0,200}too many open files/, selfEvent('overload')],
     [
       /(?:Error accepting TCP|Error reading UDP).{0,200}use of closed|(?:Stream|TCP) connection from|public address without encryption|not in the node map|Failed to shutdown transport|[Ff]ailed to resize UDP buffer/,
       harmless,

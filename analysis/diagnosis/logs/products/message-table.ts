@@ -61,6 +61,17 @@ export function selfEvent(kind: 'started' | 'stopping' | 'overload' | 'unroutabl
   return () => ({ kind, subject: '' })
 }
 
+/** The version in a start banner. */
+export function versionIn(text: string): Fact[] {
+  const version = /(?:^|[\s='"])v?(\d{1,3}\.\d{1,3}\.\d{1,4})(?!\.?\d)/.exec(text)?.[1]
+  return version === undefined ? [] : [{ kind: 'self', subject: '', version }]
+}
+
+export const startedWithVersion: MessageParser = (_, { field, text }) => [
+  { kind: 'started', subject: '' },
+  ...versionIn(field('version') || text),
+]
+
 /** The observer did not start, because it has no address to advertise. */
 export const noAdvertiseAddress: MessageParser = () => ({
   kind: 'unroutable',

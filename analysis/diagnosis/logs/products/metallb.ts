@@ -6,7 +6,7 @@ import {
   joined,
   type MessageTable,
   membership,
-  selfEvent,
+  startedWithVersion,
 } from './message-table.ts'
 
 export const metallb: MessageTable = {
@@ -15,7 +15,7 @@ export const metallb: MessageTable = {
   logger: /speakerlist\.go|Member[lL]ist/,
   gossipLogger: /speakerlist\.go/,
   rows: [
-    [/MetalLB speaker starting/, selfEvent('started')],
+    [/MetalLB speaker starting/, startedWithVersion],
     [
       /^[Nn]ode event/,
       (_, { field }) => {
