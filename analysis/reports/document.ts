@@ -11,7 +11,7 @@ import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 export type Document = {
   /** The command that produced it: `run`, `compare`. */
   readonly command: string
-  /** A self-contained title: `4 agents, steady, 30 s`. */
+  /** A self-contained title: `4 swimbench agents, steady, 30 s`. */
   readonly title: string
   /** The headline: the main result in one sentence. */
   readonly verdict?: Verdict

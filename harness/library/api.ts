@@ -74,7 +74,7 @@ type WithSweep = WithScenario & {
 }
 
 type WithSubject = {
-  /** A name such as `serf`, an adapter or its file, or a command. Default: the built-in agent. */
+  /** A name such as `serf`, a folder, an adapter or its file, or a command. Default: `swimbench.adapter.ts`, or else the built-in agent. */
   readonly implementation?: string | Adapter | undefined
 }
 

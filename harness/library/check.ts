@@ -123,7 +123,7 @@ export async function performCheck(
     subjectArgument === undefined ? [] : [subjectArgument],
     callerInput,
   )
-  const [spec] = owner.args
+  const spec = owner.subject((text) => session.note(text))
   const { input } = owner
   const given = readOptions(checkOptions, input)
   const { junit, seed, jobs, attempts, out } = withDefaults(checkOptions, given)

@@ -182,6 +182,11 @@ export function questionFrom(
   if (aa) return { base: base ?? 'HEAD', candidate: base ?? 'HEAD', measure: 'always' }
   if (base === undefined && !mustMeasure)
     refuse('compare needs a BASE: a commit, runs, or label=file', SEE_HELP)
+  if (base === '.' && candidate === undefined)
+    refuse(
+      '"." is the working tree, which is also the default candidate',
+      'Name a commit to compare it with: swimbench compare main',
+    )
   if (measure || mustMeasure) return { base, candidate, measure: 'always' }
   return { base, candidate, measure: measure === false ? 'never' : 'needed' }
 }

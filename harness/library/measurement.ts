@@ -17,6 +17,7 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
+import { subjectOrDefault } from '../subjects/default-subject.ts'
 import { out, resume } from './options/common.ts'
 import { formerInvocation } from './options/recorded-command.ts'
 
@@ -78,6 +79,14 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
   /** Stores values that were chosen for this measurement, such as a random seed, as if they had been given. */
   pin(input: Input): void {
     this.input = { ...this.input, ...input }
+  }
+
+  /** The subject argument. A new measurement without one stores the default, and a resumed one keeps what it had. */
+  subject(note: (text: string) => void): string | undefined {
+    const [spec] = this.args
+    const subject = this.resumed ? spec : subjectOrDefault(spec, note)
+    if (subject !== undefined) this.args = [subject]
+    return subject
   }
 
   async lock(folder: string): Promise<void> {

@@ -15,6 +15,7 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { directOptions, type RunOptions, TRACES_BYTES_MAX } from '../run/run-options.ts'
+import { subjectOrDefault } from '../subjects/default-subject.ts'
 import {
   conditionOptions,
   hostsFrom,
@@ -92,7 +93,8 @@ export async function planRun(
   const workload = await workloadFrom(values)
   const thresholds = (values.threshold ?? []).map(readThreshold)
   const hosts = hostsFrom(values)
-  const subject = await openMeasured(spec, values, (text) => session.note(text))
+  const note = (text: string): void => session.note(text)
+  const subject = await openMeasured(subjectOrDefault(spec, note), values, note)
   const { isOurs, name } = subject.program
   const warmupMs = given.warmup ?? Math.max(values.warmup, subject.warmupMs)
   if (warmupMs < subject.warmupMs) {

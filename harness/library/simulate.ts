@@ -112,7 +112,7 @@ export async function performSimulate(
     const currentInvocation = { ...owner.invocation, ...(spec && { args: subjectArguments }) }
     refuseChangedOptions(table, stored.plan, owner.resumed, currentInvocation, ['runs'])
   }
-  const [subject] = owner.args
+  const subject = spec === swimbench.name ? undefined : owner.subject((text) => session.note(text))
   const conflict = ['sweep', 'threshold', 'set', ...Object.keys(protocolOptions)].find(
     (name) => name in given,
   )

@@ -17,6 +17,8 @@ export type Setting = keyof ProtocolConfig
 /** Without `ready`, `patterns` and `poll`, members print contract lines and read commands on stdin. */
 export interface Adapter extends Traits {
   readonly name: string
+  /** A shell command that builds the program. It runs before `prepare`, in the project or in the checkout of a commit. */
+  readonly build?: string
   /** Finds or builds the program, before any member starts. */
   prepare?(request: PrepareRequest): Prepared | Promise<Prepared>
   /** The executable and arguments of one member. No shell reads them. */

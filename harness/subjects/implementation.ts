@@ -19,6 +19,8 @@ export interface Implementation extends Traits {
   readonly presets: readonly PresetName[]
   /** The protocol settings that can be changed individually. */
   readonly knobs: readonly Setting[]
+  /** The `build` of a user's adapter. `open` runs it, except in the checkout of a commit, which is built beforehand. */
+  readonly buildCommand?: string | undefined
   /** For a library with a simulator: the same implementation, with the simulator as its program. */
   readonly simulated?: {
     readonly simulator: LibrarySimulator
@@ -49,7 +51,7 @@ export interface KnownImplementation extends Implementation {
   /** The same implementation, built from a checkout, a release or a commit. Omitted if it cannot be built. */
   at?(versionOrPath: string): KnownImplementation
   /** Whether the folder is a checkout of this implementation. */
-  isIn?(folder: string): Promise<boolean>
+  isIn?(folder: string): boolean
 }
 
 /** A member program that is built or installed, and ready to start. */

@@ -1,4 +1,7 @@
-/** Looks up a subject: a built-in implementation by name, an adapter file, or a command. */
+/** Looks up a subject: a built-in implementation by name, a folder, an adapter file, or a command. */
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { closest } from '../machine/closest.ts'
 import { refuse } from '../machine/option.ts'
 import type { Adapter } from './adapter.ts'
@@ -6,13 +9,20 @@ import { commandLine } from './command-line.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'
 import { LIBRARIES } from './libraries.ts'
 import { swimbench } from './own-agent.ts'
+import {
+  ADAPTER_FILE,
+  checkoutAround,
+  hasAdapter,
+  isFolder,
+  nearestFolder,
+} from './project-folder.ts'
 import { alertmanager } from './servers/alertmanager.ts'
 import { consul } from './servers/consul.ts'
 import { valkey } from './servers/valkey.ts'
 import { adapterObject, userAdapter } from './user/find-adapter.ts'
 import { installedVersion } from './versions.ts'
 
-/** A built-in name, a command, the path of an adapter file, an adapter object, or one of these after lookup. */
+/** A built-in name, a command, the path of a folder or an adapter file, an adapter object, or one of these after lookup. */
 export type SubjectSpec = string | Adapter | Implementation
 
 /** The built-in implementations besides our agent. */
@@ -20,16 +30,18 @@ export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, aler
 
 const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
 /** Characters that occur in commands but never in a name. */
-const COMMAND_CHARACTER = /[\s/{]/
+const COMMAND_CHARACTER = /[\s{]|^\.{0,2}\//
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */
 const NAME_AT_VERSION = /^([a-z]+)@(.+)$/
 const ADDRESS_PLACEHOLDER = /\{(?:address|port)\}/
 
-/** By name, adapter file or command; undefined for anything else, such as a stored run or a commit. */
+/** By name, folder, adapter file or command; undefined for anything else, such as a stored run or a commit. */
 export function implementationNamed(spec: string, folder?: string): Implementation | undefined {
   const builtInMatch = ALL_BUILT_IN.find(({ name }) => name === spec)
   if (builtInMatch !== undefined) return builtInMatch
   if (ADDRESS_PLACEHOLDER.test(spec)) return commandLine(spec, folder)
+  if (isFolder(spec))
+    return hasAdapter(spec) ? userAdapter(join(spec, ADAPTER_FILE)) : implementationIn(spec)
   const [, name, versionOrPath] = NAME_AT_VERSION.exec(spec) ?? []
   const versioned =
     versionOrPath === undefined
@@ -39,9 +51,13 @@ export function implementationNamed(spec: string, folder?: string): Implementati
 }
 
 /** The built-in implementation that the folder is a checkout of, built from that folder. */
-export async function implementationIn(folder: string): Promise<KnownImplementation | undefined> {
-  for (const candidate of KNOWN) if (await candidate.isIn?.(folder)) return candidate.at?.(folder)
-  return undefined
+export function implementationIn(folder: string): KnownImplementation | undefined {
+  return KNOWN.find((candidate) => candidate.isIn?.(folder))?.at?.(resolve(folder))
+}
+
+/** The nearest folder, from `start` up, that has an adapter or is a library's checkout. Loads no adapter. */
+export function subjectFolder(start: string): string | undefined {
+  return nearestFolder(start, (one) => hasAdapter(one) || implementationIn(one) !== undefined)
 }
 
 /** The installed version. Undefined if the implementation has no way to find it. */
@@ -56,14 +72,31 @@ export function findImplementation(spec: SubjectSpec, folder?: string): Implemen
   if (typeof spec !== 'string') return isImplementation(spec) ? spec : adapterObject(spec)
   const implementation = implementationNamed(spec, folder)
   if (implementation !== undefined) return implementation
-  if (COMMAND_CHARACTER.test(spec)) return commandLine(spec, folder)
+  if (isFolder(spec)) refuseFolder(spec)
+  if (COMMAND_CHARACTER.test(spec) || (spec.includes('/') && existsSync(spec)))
+    return commandLine(spec, folder)
   const names = ALL_BUILT_IN.map(({ name }) => name)
   const closestName = closest(spec, names)
+  const commitAdvice =
+    checkoutAround('.') === undefined
+      ? ''
+      : ` A commit is not a subject: check it out and pass "${subjectFolder('.') ?? '.'}", or run swimbench compare ${shellWord(spec)}`
   refuse(
     `unknown implementation ${spec}`,
     closestName === undefined
-      ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
+      ? `Use ${names.join(', ')}, a folder, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.${commitAdvice}`
       : `Did you mean ${closestName}?`,
+  )
+}
+
+/** Explains how to make the folder a subject. */
+export function refuseFolder(folder: string): never {
+  const parent = subjectFolder(folder)
+  refuse(
+    `${resolve(folder)} has no ${ADAPTER_FILE}, and is not a checkout of a built-in library`,
+    parent === undefined
+      ? `To write an adapter, run this in the project: swimbench doctor './mine --bind {address} --join {seeds}' --save`
+      : `Name the root of the project: ${shellWord(parent)}`,
   )
 }
 

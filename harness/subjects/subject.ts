@@ -47,7 +47,7 @@ export async function openSubject(
 ): Promise<Subject> {
   const namedImplementation = findImplementation(spec, folder)
   const implementation =
-    folder === undefined ? namedImplementation : await builtFrom(folder, namedImplementation)
+    folder === undefined ? namedImplementation : builtFrom(folder, namedImplementation)
   const { preset, protocol, changed } = chooseSettings(implementation, request)
   const program = await implementation.open(preset, note, changed, own)
   const hasCommit = program.isOurs || program.checkout !== undefined
@@ -64,13 +64,9 @@ export async function openSubject(
 }
 
 /** If the folder is a checkout of the built-in library, builds the library from that folder. */
-async function builtFrom(
+function builtFrom(
   folder: string,
-  namedImplementation: Implementation & Partial<KnownImplementation>,
-): Promise<Implementation> {
-  return (
-    ((await namedImplementation.isIn?.(folder)) === true
-      ? namedImplementation.at?.(folder)
-      : undefined) ?? namedImplementation
-  )
+  named: Implementation & Partial<KnownImplementation>,
+): Implementation {
+  return (named.isIn?.(folder) ? named.at?.(folder) : undefined) ?? named
 }

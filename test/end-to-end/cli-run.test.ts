@@ -35,7 +35,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]
     const { code, stdout, stderr } = await cli([...args, '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(stdout, /^4 agents, steady, 2(?:\.\d+)? s, preset default\n[✓!] /)
+    assert.match(stdout, /^4 swimbench agents, steady, 2(?:\.\d+)? s, preset default\n[✓!] /)
     assert.match(stdout, /^\S+-steady-4x-\w{4} · started /m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s +[\d.]+ [µm]s$/m)
     assert.match(stderr, /^measuring {2}\d/m)

@@ -16,6 +16,6 @@ export const FAKE_LIBRARY: Library = {
     registryAdvice: 'check the registry',
     failures: [['unreachable-registry', /no route/]],
   },
-  isIn: async (folder) => existsSync(join(folder, 'fake.manifest')),
+  isIn: (folder) => existsSync(join(folder, 'fake.manifest')),
   async compile() {},
 }

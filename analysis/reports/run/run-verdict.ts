@@ -132,12 +132,15 @@ export function verdictOf(record: RunRecord): Verdict {
   return { tone, text: `${asSentence(clauses.join('; ') || 'nothing was measured')}.`, ...quote }
 }
 
-/** The run's title: `4 agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
+/** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
 export function subjectOf({ config, durationS, implementation, world }: RunRecord): string {
   const { name, version } = implementation
   const agents =
     name === 'swimbench'
-      ? plural(config.nodes, world === 'simulated' ? 'simulated agent' : 'agent')
+      ? plural(
+          config.nodes,
+          world === 'simulated' ? 'simulated swimbench agent' : 'swimbench agent',
+        )
       : `${plural(config.nodes, world === 'simulated' ? 'simulated member' : 'member')} of ${name}${version === null ? '' : ` ${version}`}`
   const preset = config.preset === null ? '' : `, preset ${config.preset}`
   return `${agents}, ${config.scenario}, ${formatDurationShort(durationS)}${preset}`

@@ -23,7 +23,7 @@ export default class Check extends LibraryCommand {
   static override args = {
     what: Args.string({
       description:
-        "Implementation to check: a name such as memberlist or foca@1.0.0, an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: the built-in agent.",
+        "Implementation to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
       ignoreStdin: true,
     }),
   }

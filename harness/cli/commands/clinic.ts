@@ -6,7 +6,12 @@ import { CLINIC_TOOLS, type ClinicTool } from '../../inspect/clinic/clinic-tools
 import type { ClinicOptions } from '../../inspect/clinic/record-clinic.ts'
 import { refuse, text, type Values } from '../../machine/option.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
-import { captureOptions, captureOptionsFrom, targetOrClusterFrom } from '../flags/capture-flags.ts'
+import {
+  captureOptions,
+  captureOptionsFrom,
+  requestFrom,
+  targetOrClusterFrom,
+} from '../flags/capture-flags.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 const { duration, join, keyFile, nodes, probeInterval, open, out } = captureOptions
@@ -24,7 +29,7 @@ export const clinicArgs = {
   }),
   implementation: Args.string({
     description:
-      "A Node.js implementation: an adapter file, or a command such as 'node mine.js {address} {seeds}'. Default: the built-in agent.",
+      "A Node.js implementation: a folder, an adapter file, or a command such as 'node mine.js {address} {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
     ignoreStdin: true,
   }),
 }
@@ -42,16 +47,19 @@ export const clinicOptions = {
   out,
 }
 
-export function clinicOptionsFrom(
+export async function clinicOptionsFrom(
   { tool, implementation }: Interfaces.InferredArgs<typeof clinicArgs>,
   values: Values<typeof clinicOptions>,
   signal: AbortSignal,
-): ClinicOptions {
+): Promise<ClinicOptions> {
   if (implementation !== undefined && values.bind !== undefined) {
     refuse('--bind does not apply to an implementation, which gets a new cluster', 'Omit --bind.')
   }
-  const request =
-    implementation === undefined ? { address: values.bind } : { subject: implementation }
+  const request = await requestFrom(
+    implementation === undefined ? 'address' : 'subject',
+    implementation ?? values.bind,
+    values,
+  )
   return {
     tool,
     ...captureOptionsFrom(values, signal, DURATION_MS_MAX),
@@ -80,7 +88,7 @@ export default class ClinicCommand extends CaptureCommand {
     const values = valuesOf(clinicOptions, flags)
     const { recordClinic } = await import('../../inspect/clinic/record-clinic.ts')
     return this.capture(values.open, async (signal, observer) =>
-      recordClinic(clinicOptionsFrom(args, values, signal), observer),
+      recordClinic(await clinicOptionsFrom(args, values, signal), observer),
     )
   }
 }

@@ -5,6 +5,7 @@ import { protocolOptions } from '../../library/options/protocol.ts'
 import { openMeasured } from '../../library/subject.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { directOptions } from '../../run/run-options.ts'
+import { subjectOrDefault } from '../../subjects/default-subject.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -29,7 +30,7 @@ export default class ClusterCommand extends BaseCommand {
   static override args = {
     implementation: Args.string({
       description:
-        'A name, an adapter file or a quoted command, as for run. Default: the built-in agent.',
+        'A name, a folder, an adapter file or a quoted command, as for run. Default: swimbench.adapter.ts, or else the built-in agent.',
       ignoreStdin: true,
     }),
   }
@@ -38,9 +39,9 @@ export default class ClusterCommand extends BaseCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(ClusterCommand)
     const values = valuesOf(options, flags)
-    const { program, protocol } = await openMeasured(args.implementation, values, (text) =>
-      this.log(text),
-    )
+    const note = (text: string): void => this.log(text)
+    const spec = subjectOrDefault(args.implementation, note)
+    const { program, protocol } = await openMeasured(spec, values, note)
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption
     const { runClusterPrompt } = await import('../interactive/cluster-prompt.ts')

@@ -14,7 +14,7 @@ export default class Run extends LibraryCommand {
   static override args = {
     what: Args.string({
       description:
-        "Implementation to measure: a name that doctor lists (NAME or NAME@version), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: the built-in agent.",
+        "Implementation to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
       ignoreStdin: true,
     }),
   }

@@ -13,7 +13,7 @@ export default class Simulate extends LibraryCommand {
   static override args = {
     subject: Args.string({
       description:
-        'Library to simulate: memberlist or foca, optionally with @VERSION or @CHECKOUT. Its simulator is built on first use, with Go or Rust. Default: the built-in agent.',
+        'Library to simulate: memberlist or foca, optionally with @VERSION, or the folder of a checkout. Its simulator is built on first use, with Go or Rust. Default: the built-in agent.',
       ignoreStdin: true,
     }),
   }

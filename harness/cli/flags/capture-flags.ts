@@ -23,7 +23,7 @@ import { foldersOf } from '../../records/store/out-folders.ts'
 import { terminalOptions } from './terminal-options.ts'
 
 export const TARGET_HELP =
-  "An implementation to start (a name that doctor lists, NAME@version, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). If the address is free or omitted, swimbench starts its built-in agent."
+  "An implementation to start (a name that doctor lists, NAME@version, a folder, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). The default is swimbench.adapter.ts, or else the built-in agent, which is also started on a free address."
 
 export const targetArgs = {
   address: Args.string({
@@ -79,7 +79,7 @@ export async function captureArgumentFrom(
 ): Promise<{ readonly file: string } | { readonly request: TargetRequest }> {
   const kind = argument === undefined ? 'address' : await kindOfArgument(argument)
   if (argument === undefined || kind !== 'file')
-    return { request: requestFrom(kind, argument, values) }
+    return { request: await requestFrom(kind, argument, values) }
   refuseLiveOptions(given)
   return { file: argument }
 }
@@ -113,7 +113,7 @@ export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
   }
   // Opening such a subject explains which placeholders the command lacks.
   if (isProgram && stats.isFile() && (await startsLikeProgram(argument))) return 'subject'
-  if (stats !== undefined) return 'file'
+  if (stats !== undefined) return /^[./]+$/.test(argument) ? 'subject' : 'file'
   if (COMMAND.test(argument)) return 'subject'
   const names = ['swimbench', ...KNOWN.map(({ name }) => name)]
   const closestName = closest(argument, names)
@@ -130,12 +130,17 @@ async function startsLikeProgram(path: string): Promise<boolean> {
   return head === '\x7fELF' || head.startsWith('#!/')
 }
 
-export function requestFrom(
+/** Without an argument, `--pid` or `--join`, the request is for the default subject. */
+export async function requestFrom(
   kind: ArgumentKind,
   argument: string | undefined,
-  { pid }: { readonly pid?: number | undefined },
-): TargetRequest {
-  return kind === 'subject' ? { subject: argument, pid } : { address: argument, pid }
+  { pid, join }: Partial<Pick<CaptureValues, 'pid' | 'join'>>,
+): Promise<TargetRequest> {
+  if (kind !== 'subject' && (argument ?? pid ?? join) !== undefined)
+    return { address: argument, pid }
+  const { subjectOrDefault } = await import('../../subjects/default-subject.ts')
+  const subject = subjectOrDefault(argument, (text) => process.stderr.write(`${text}\n`))
+  return subject === undefined ? { address: undefined, pid } : { subject, pid }
 }
 
 export function captureOptionsFrom(

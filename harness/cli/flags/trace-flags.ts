@@ -76,7 +76,7 @@ export async function traceSubjectFrom(
     first === undefined ? 'address' : words.length > 1 ? 'file' : await kindOfTrace(first)
   if (kind !== 'file') {
     const fileOnlyOption = given.find((name) => FILE_ONLY_OPTIONS.includes(name))
-    if (fileOnlyOption === undefined) return { request: requestFrom(kind, first, values) }
+    if (fileOnlyOption === undefined) return { request: await requestFrom(kind, first, values) }
     refuse(`--${fileOnlyOption} applies only to saved traces`, 'Omit the flag, or pass a file.')
   }
   refuseLiveOptions(given, FILE_ONLY_OPTIONS)

@@ -13,7 +13,7 @@ import type { BlockRunOptions } from '../../measurements/blocks/block-run-option
 import type { Sizing } from '../../measurements/blocks/sizing.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
-import { findImplementation } from '../../subjects/registry.ts'
+import { findImplementation, subjectFolder } from '../../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { conditionOptions, hostsFrom, hostsOptions, jobs, out, resume, warmup } from './common.ts'
 import { protocolOptions, settingsRequest } from './protocol.ts'
@@ -41,13 +41,14 @@ export const methodOptions = {
   ...conditionOptions,
   build: command("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
-      'It runs in a checkout of each commit, in the folder that corresponds to the current one.',
+      'It runs in a checkout of each commit, in the folder that corresponds to the current one. The default is the `build` of the adapter.',
     group: 'project',
   }),
   start: command(
-    "What to run in each commit: an adapter file, a built-in name, or a command such as './target/release/mine --bind {address} --join {seeds}'.",
+    "What to run in each commit: a folder, an adapter file, a built-in name, or a command such as './target/release/mine --bind {address} --join {seeds}'.",
     {
-      description: 'As for `swimbench run`, but paths refer to the built checkout.',
+      description:
+        'As for `swimbench run`, but paths refer to the built checkout. The default is swimbench.adapter.ts, or the library whose checkout this is.',
       group: 'project',
     },
   ),
@@ -103,7 +104,8 @@ export async function interleavedRuns(
   values: Values<typeof interleavedOptions>,
   given: Given<typeof interleavedOptions>,
 ): Promise<{ readonly runOptions: BlockRunOptions; readonly settings: SettingsRequest }> {
-  const { build, start, spans, transport, bareRtt, jobs } = values
+  const { build, spans, transport, bareRtt, jobs } = values
+  const start = values.start ?? (build === undefined ? undefined : subjectFolder('.'))
   if (build !== undefined && start === undefined) {
     refuse(
       '--build requires --start',

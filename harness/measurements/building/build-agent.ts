@@ -3,8 +3,11 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { UserError } from '../../machine/errors.ts'
 import type { MeasuredProgram } from '../../run/run-options.ts'
+import { readManifest } from '../../subjects/building/checkout.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
+import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
@@ -17,9 +20,17 @@ import type { Revision } from './revision.ts'
 
 const AGENT_ENTRY = join('dist', 'agent', 'main.js')
 
-const PROJECT_ADVICE =
-  "For your own project, give the build and start commands: --build 'cargo build --release' " +
-  "--start './target/release/mine --bind {address} --join {seeds}'"
+const PROJECT_ADVICE = `Write an adapter with swimbench doctor './mine --bind {address} --join {seeds}' --save, and give it a build command. Or pass both commands: --build 'cargo build --release' --start './target/release/mine --bind {address} --join {seeds}'`
+
+/** Refuses a repository that cannot be a checkout of our agent, before anything is installed or built. */
+export function refuseUnknownProject(repository: string): void {
+  const manifest = readManifest(repository, 'package.json')
+  if (manifest.includes('"build"') && existsSync(join(repository, 'package-lock.json'))) return
+  throw new UserError(
+    `cannot build or start this project: it has no ${ADAPTER_FILE}, and is not a checkout of a built-in library`,
+    { suggestion: PROJECT_ADVICE },
+  )
+}
 
 /** Throws `UnmeasurableError` if the commit cannot be built. */
 export async function buildAgent(

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -10,17 +10,20 @@ import { refuse } from '../../machine/option.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
 import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from '../../subjects/project-folder.ts'
 import {
   findImplementation,
   implementationIn,
   implementationNamed,
   KNOWN,
+  refuseFolder,
   type SubjectSpec,
   versionOf,
 } from '../../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject } from '../../subjects/subject.ts'
-import { buildAgent } from './build-agent.ts'
+import { buildAgent, refuseUnknownProject } from './build-agent.ts'
 import {
   type BuildOptions,
   buildCheckout,
@@ -34,7 +37,7 @@ import { placeInTree, type Revision, repositoryAt, resolveRevision } from './rev
 export type ProjectCommands = {
   /** A shell command; undefined if there is nothing to build. */
   readonly build?: string | undefined
-  /** Any subject: a command, an adapter file or a built-in name. */
+  /** Any subject: a folder, a command, an adapter file or a built-in name. */
   readonly start: string
 }
 
@@ -55,6 +58,10 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
     return resolveRevision(await repositoryAt(folder), name)
   }
   const version = await versionOf(implementation)
+  if (name !== implementation.name && isFolder(name)) {
+    const checkout = [implementation.name, version ?? [], 'in', name].flat().join(' ')
+    return { name, commit: null, checkout, subject: 'its current files' }
+  }
   const checkout = maskCommand(version === undefined ? name : `${name} ${version}`)
   return { name, commit: null, checkout, subject: 'installed version' }
 }
@@ -89,21 +96,21 @@ export async function buildSide(
     }
   }
   if (revision.commit === null) return open(revision.name)
-  const repository = await repositoryAt(folder)
   const { project } = building
-  if (project !== undefined && project.start !== 'swimbench') {
+  const home = projectHome(folder, project?.start)
+  const repository = await repositoryAt(home ?? folder)
+  const start = home === undefined ? project?.start : startIn(home)
+  if (start !== undefined && start !== 'swimbench') {
+    const current = findImplementation(start)
     // Refuses unsupported settings before anything is built.
-    chooseSettings(findImplementation(project.start), settings)
-    const subfolder = await placeInTree(folder)
-    const tree = await buildCheckout(
-      repository,
-      revision,
-      projectRecipe(project, subfolder),
-      building,
-    )
-    return open(await subjectAtCommit(project.start, tree, subfolder), join(tree, subfolder))
+    chooseSettings(current, settings)
+    const subfolder = await placeInTree(home ?? folder)
+    const recipe = projectRecipe({ start, build: project?.build }, subfolder, current.buildCommand)
+    const tree = await buildCheckout(repository, revision, recipe, building)
+    return open(subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
   }
-  const library = await implementationIn(repository)
+  const library = implementationIn(repository)
+  if (library === undefined) refuseUnknownProject(repository)
   if (library?.at === undefined) {
     return { revision, program: await buildAgent(repository, revision, building), fingerprint: {} }
   }
@@ -114,18 +121,27 @@ export async function buildSide(
   return await open(library.at(tree))
 }
 
+/** The folder that `--start` names, or else the nearest one with an adapter. Undefined for other subjects. */
+function projectHome(folder: string, start: string | undefined): string | undefined {
+  if (start === undefined) return nearestFolder(folder, hasAdapter)
+  if (basename(start) === ADAPTER_FILE) return dirname(start)
+  const isBuiltIn = [swimbench, ...KNOWN].some(({ name }) => name === start)
+  return !isBuiltIn && isFolder(start) ? start : undefined
+}
+
+function startIn(home: string): string {
+  if (hasAdapter(home)) return resolve(home, ADAPTER_FILE)
+  return implementationIn(home)?.name ?? refuseFolder(home)
+}
+
 /** A built-in name must refer to something in the checkout, or every commit would run the same program. */
-async function subjectAtCommit(
-  start: string,
-  tree: string,
-  subfolder: string,
-): Promise<SubjectSpec> {
+function subjectAtCommit(start: string, tree: string, subfolder: string): SubjectSpec {
   const [, name, at] = /^([a-z]+)(?:@(.+))?$/.exec(start) ?? []
   const builtIn = KNOWN.find((one) => one.name === name)
   if (builtIn === undefined) return start
   if (at?.startsWith('.')) return findImplementation(`${name}@${resolve(tree, subfolder, at)}`)
   for (const root of at === undefined ? [join(tree, subfolder), tree] : []) {
-    if (await builtIn.isIn?.(root)) return findImplementation(`${name}@${root}`)
+    if (builtIn.isIn?.(root)) return findImplementation(`${name}@${root}`)
   }
   refuse(
     `--start ${start} would run the same program for every commit`,
@@ -133,8 +149,14 @@ async function subjectAtCommit(
   )
 }
 
-function projectRecipe({ build }: ProjectCommands, subfolder: string): Recipe {
-  const digest = createHash('sha256').update(JSON.stringify([build, subfolder]))
+/** Without `--build`, a commit is built as its own adapter says, or else with `currentBuild`, that of today's adapter. */
+function projectRecipe(
+  { build, start }: ProjectCommands,
+  subfolder: string,
+  currentBuild: string | undefined,
+): Recipe {
+  const inputs = [build ?? [start, currentBuild], subfolder]
+  const digest = createHash('sha256').update(JSON.stringify(inputs))
   return {
     id: `-${digest.digest('hex').slice(0, 12)}`,
     isWhole: existsSync,
@@ -142,8 +164,18 @@ function projectRecipe({ build }: ProjectCommands, subfolder: string): Recipe {
       const folder = join(tree, subfolder)
       if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
       const building = { doing: `building ${name}`, failure: `${name} does not build` }
-      if (build !== undefined) await steps.run(building, 'sh', ['-c', build], folder)
+      const command = build ?? buildCommandIn(folder, start) ?? currentBuild
+      if (command !== undefined) await steps.run(building, 'sh', ['-c', command], folder)
       return ''
     },
+  }
+}
+
+function buildCommandIn(checkout: string, start: string): string | undefined {
+  try {
+    return implementationNamed(start, checkout)?.buildCommand
+  } catch {
+    // The adapter may import something that the build installs. Any other error is reported when it is opened.
+    return undefined
   }
 }

@@ -1,7 +1,7 @@
 /** `swimbench compare` with two sides: finds or measures their runs, judges them, and writes the report. */
 
 import { randomInt } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
@@ -33,6 +33,7 @@ import { refuse } from '../../machine/option.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
 import { ableToMeasure, refuseParallel } from '../blocks/block-run-options.ts'
 import {
@@ -192,7 +193,8 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Loca
   )
   const commits = one && other && ([one, other] as const)
   const isParticular = request.isParticular === true && measure !== 'never'
-  const isAlike = (set: BlockSet): boolean => !isParticular || isAsRequested(request, set)
+  const isAlike = (set: BlockSet): boolean =>
+    (!isParticular || isAsRequested(request, set)) && !isAdapterNewerThan(set)
   const blocks = commits && (await findMeasuredBlocks(resultsDir, commits, isAlike))
   if (blocks !== undefined) {
     observer.note(`Reusing the measurement ${blocks.id}; use --measure to measure again.`)
@@ -218,6 +220,12 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Loca
       : `No runs of ${sideWithoutRuns.label} are recorded in ${resultsDir}: measuring.`,
   )
   return measureNow(request)
+}
+
+/** An adapter that is not committed can change while both commits stay the same. */
+function isAdapterNewerThan({ startedAt }: BlockSet): boolean {
+  const project = nearestFolder('.', hasAdapter)
+  return project !== undefined && statSync(join(project, ADAPTER_FILE)).mtime > new Date(startedAt)
 }
 
 async function measureNow(request: CompareRequest & MeasureRequest): Promise<LocatedSides> {

@@ -26,7 +26,7 @@ import {
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
 import { listRuns } from '../../records/store/store.ts'
-import { implementationIn } from '../../subjects/registry.ts'
+import { subjectFolder } from '../../subjects/registry.ts'
 import { type CommitLine, commitOnLine, readCommitLine } from '../building/commits.ts'
 import { readPlainSamples } from '../comparison/plain-samples.ts'
 
@@ -66,7 +66,7 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
   const selectedRuns = complete.filter(
     ({ record: { config } }) => scenario === undefined || config.scenario === scenario,
   )
-  if (selectedRuns.length === 0) throw await nothingRecorded(options)
+  if (selectedRuns.length === 0) throw nothingRecorded(options)
   const like =
     options.like === undefined
       ? undefined
@@ -144,15 +144,11 @@ function metricsNamed(names: readonly string[], availableMetrics: readonly Quant
   })
 }
 
-async function nothingRecorded(options: HistoryOptions): Promise<UserError> {
+function nothingRecorded(options: HistoryOptions): UserError {
   const { resultsDir, scenario, folder } = options
   const runsText =
     scenario === undefined ? 'complete runs' : `complete runs of scenario ${scenario}`
-  const localImplementation = await implementationIn(folder)
-  const run =
-    localImplementation === undefined
-      ? 'swimbench run'
-      : `swimbench run ${localImplementation.name}@.`
+  const run = `swimbench run ${subjectFolder(folder) ?? ''}`.trim()
   return new UserError(`there are no ${runsText} in ${resultsDir}`, {
     suggestion:
       scenario === undefined

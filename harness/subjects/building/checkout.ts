@@ -1,8 +1,10 @@
 /** A folder with a library's source. Builds read it and never write to it. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
-import { readText } from '../../machine/files/read.ts'
+import { isRegular } from '../../machine/files/read.ts'
 
 /** Version control, build output and swimbench's own results. */
 const NOT_SOURCE = [
@@ -22,8 +24,13 @@ export async function copyCheckout(folder: string, to: string): Promise<void> {
 }
 
 /** A file's text, or nothing if it cannot be read. */
-export function readManifest(folder: string, name: string): Promise<string> {
-  return readText(join(folder, name)).catch(() => '')
+export function readManifest(folder: string, name: string): string {
+  const path = join(folder, name)
+  try {
+    return isRegular(path) ? decodeText(readFileSync(path)) : ''
+  } catch {
+    return ''
+  }
 }
 
 /** As git describes it: `v0.5.1-3-g1a2b3c4`, with `-dirty` appended if there are changes. */

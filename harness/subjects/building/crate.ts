@@ -31,7 +31,7 @@ export function crateLibrary(crate: Crate): Library {
     files: ['Cargo.toml', 'Cargo.lock', ...sources],
     toolchain: cargo,
     toolchainMin,
-    isIn: async (folder) => (await findPackage(name, folder)) !== undefined,
+    isIn: (folder) => findPackage(name, folder) !== undefined,
     compile: (build) => compile(crate, build),
   }
 }
@@ -51,7 +51,7 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
     })
   const isPinned = source.from === 'release' && source.isPinned
   if (source.from === 'checkout') {
-    await runCargo('add', name, '--path', (await findPackage(name, source.folder)) ?? source.folder)
+    await runCargo('add', name, '--path', findPackage(name, source.folder) ?? source.folder)
     // Cargo detects changes by modification time, which misses a file restored from an archive.
     await runCargo('clean', '--release', '--package', name)
   } else if (!isPinned) {
@@ -101,12 +101,12 @@ function supportedRange({ oldest, pinned }: Crate): string {
 }
 
 /** The package's folder: the checkout itself, or the workspace member named after it. */
-async function findPackage(name: string, checkout: string): Promise<string | undefined> {
-  const manifest = await readManifest(checkout, 'Cargo.toml')
+function findPackage(name: string, checkout: string): string | undefined {
+  const manifest = readManifest(checkout, 'Cargo.toml')
   if (packageName(manifest) === name) return checkout
   if (!/^[ \t]*\[workspace\]/m.test(manifest)) return undefined
   const member = join(checkout, name)
-  return packageName(await readManifest(member, 'Cargo.toml')) === name ? member : undefined
+  return packageName(readManifest(member, 'Cargo.toml')) === name ? member : undefined
 }
 
 function packageName(manifest: string): string | undefined {

@@ -67,8 +67,8 @@ export function goModule(
 ): Pick<Library, 'toolchain' | 'isIn' | 'resolve' | 'compile'> {
   return {
     toolchain: go,
-    async isIn(folder) {
-      return /^module\s+"?([^\s"]+)/m.exec(await readManifest(folder, 'go.mod'))?.[1] === module
+    isIn(folder) {
+      return /^module\s+"?([^\s"]+)/m.exec(readManifest(folder, 'go.mod'))?.[1] === module
     },
     async resolve(name, run) {
       const query = /^\d+\.\d+$/.test(name) ? `v${name}` : name
@@ -117,7 +117,7 @@ async function replaceDirectiveFor(
   const args = ['list', '-m', '-f', '{{.GoMod}}', `${module}@${source.version}`]
   const manifest =
     source.from === 'checkout'
-      ? await readManifest(source.folder, 'go.mod')
+      ? readManifest(source.folder, 'go.mod')
       : await readText((await run('go', args, GO_ENVIRONMENT)).trim())
   const line = manifest.split('\n').find((text) => text.includes(`${forkedModule} =>`))
   return line === undefined ? '' : `replace ${line.slice(line.indexOf(forkedModule))}`

@@ -14,7 +14,7 @@ export interface Library {
   /** The oldest toolchain that builds the pinned version. */
   readonly toolchainMin: string
   /** Whether the folder is a checkout of this library. */
-  isIn(folder: string): Promise<boolean>
+  isIn(folder: string): boolean
   /** Turns a partial version, branch or commit into an exact version. If omitted, these are refused. */
   resolve?(name: string, run: RunStep): Promise<string>
   compile(build: Build): Promise<void>

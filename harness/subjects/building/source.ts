@@ -32,7 +32,7 @@ export async function resolveSource(
 
   // Shells do not expand a tilde after `@`.
   const folder = resolve(versionOrPath.replace(/^~(?=\/)/, homedir))
-  if (await library.isIn(folder)) {
+  if (library.isIn(folder)) {
     return { from: 'checkout', folder, version: await checkoutVersion(folder, machine) }
   }
   if (PATH.test(versionOrPath)) {

@@ -12,8 +12,7 @@ export const library: Library = {
   toolchain: python,
   toolchainMin: '3.11',
   files: ['member.py', 'requirements.txt'],
-  isIn: async (folder) =>
-    /^name\s*=\s*["']kinship["']/m.test(await readManifest(folder, 'pyproject.toml')),
+  isIn: (folder) => /^name\s*=\s*["']kinship["']/m.test(readManifest(folder, 'pyproject.toml')),
   async compile(build) {
     const { scratch, output, run } = build
     await pipInstall('kinship', build)

@@ -17,10 +17,8 @@ export const library: Library = {
   toolchain: java,
   toolchainMin: '17',
   files: [MEMBER, 'pom.xml', LOCK_FILE],
-  isIn: async (folder) =>
-    (await readManifest(folder, 'cluster/pom.xml')).includes(
-      '<artifactId>scalecube-cluster</artifactId>',
-    ),
+  isIn: (folder) =>
+    readManifest(folder, 'cluster/pom.xml').includes('<artifactId>scalecube-cluster</artifactId>'),
   async compile({ source, scratch, output, run }) {
     const jars = join(output, 'jars')
     const sources = [MEMBER]

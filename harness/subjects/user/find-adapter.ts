@@ -1,12 +1,14 @@
 /** Users' adapters: in a file, or passed to the library as an object. */
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { requireUserModule } from '../../machine/user-module.ts'
 import type { Adapter } from '../adapter.ts'
 import { fromAdapter } from '../from-adapter.ts'
 import type { Implementation } from '../implementation.ts'
+import { ADAPTER_FILE } from '../project-folder.ts'
+import { buildProject } from './build-project.ts'
 import { withGuardedCallbacks } from './guard-callbacks.ts'
 import { validateAdapter } from './validate-adapter.ts'
 
@@ -28,7 +30,7 @@ export function registerAdapter(value: unknown): Disposable & { readonly key: st
 }
 
 export function adapterObject(value: unknown): Implementation {
-  return fromAdapter(validateAndGuard(value, 'adapter'))
+  return fromAdapter(withBuild(validateAndGuard(value, 'adapter'), '.'))
 }
 
 /**
@@ -48,8 +50,11 @@ export function userAdapter(spec: string, folder?: string): Implementation | und
 }
 
 function adapterIn(path: string, at: string | undefined, folder?: string): Implementation {
-  const pathInCheckout =
-    folder === undefined || path.startsWith('..') ? resolve(path) : resolve(folder, path)
+  // A project's adapter belongs to its own folder, wherever the command is run.
+  const project = basename(path) === ADAPTER_FILE ? dirname(resolve(path)) : undefined
+  const cwd = folder ?? project
+  const relativePath = project === undefined ? path : ADAPTER_FILE
+  const pathInCheckout = resolve(relativePath.startsWith('..') ? '.' : (cwd ?? '.'), relativePath)
   const source = existsSync(pathInCheckout) ? pathInCheckout : resolve(path)
   const adapter = validateAndGuard(load(path, source, pathInCheckout), `adapter ${path}`)
   if (at !== undefined && adapter.prepare === undefined) {
@@ -58,14 +63,34 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   }
   const prepare: Adapter['prepare'] = async (request) => {
     const prepared = (await adapter.prepare?.(request)) ?? { program: [] }
-    return folder === undefined
-      ? prepared
-      : { ...prepared, cwd: resolve(folder, prepared.cwd ?? '.') }
+    if (cwd === undefined) return prepared
+    return {
+      ...(project && { checkout: cwd }),
+      ...prepared,
+      cwd: resolve(cwd, prepared.cwd ?? '.'),
+    }
   }
-  const implementation = fromAdapter({ ...adapter, prepare }, at)
+  const located = { ...adapter, prepare }
+  const implementation = fromAdapter(
+    folder === undefined ? withBuild(located, cwd ?? '.') : located,
+    at,
+  )
   return {
     ...implementation,
+    buildCommand: adapter.build,
     open: async (...request) => ({ ...(await implementation.open(...request)), sources: [source] }),
+  }
+}
+
+function withBuild(adapter: Adapter, cwd: string): Adapter {
+  const { name, build } = adapter
+  if (build === undefined) return adapter
+  return {
+    ...adapter,
+    async prepare(request) {
+      await buildProject(name, build, cwd, request.note)
+      return (await adapter.prepare?.(request)) ?? { program: [] }
+    },
   }
 }
 

@@ -87,6 +87,10 @@ const adapter = fields({
       /^[\p{L}\p{N}][\p{L}\p{N} ._+@-]{0,63}$/u,
       'must be 1 to 64 letters, digits, spaces or ._+@-',
     ),
+  build: z
+    .string({ error: "must be a shell command, such as 'cargo build --release'" })
+    .regex(/^[^\0]+$/, 'must not be empty or contain a NUL character')
+    .optional(),
   prepare: callback.optional(),
   command: callback,
   environment: callback.optional(),

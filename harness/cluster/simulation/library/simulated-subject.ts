@@ -75,7 +75,7 @@ export async function openSimulated(
   if (simulated === undefined) {
     const names = KNOWN.filter((one) => one.simulated).map((one) => one.name)
     throw new NotSimulatedError(`${name} has no simulator`, {
-      suggestion: `Simulate ${names.join(' or ')}, or measure real processes with swimbench run.`,
+      suggestion: `Simulate ${names.join(', ')} or swimbench, or measure real processes with swimbench run.`,
       exitCode: 2,
     })
   }

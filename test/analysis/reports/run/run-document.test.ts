@@ -27,7 +27,7 @@ describe('the document of a run', () => {
   const document = runDocument(run.record, run)
 
   test('describes the run, its verdict and how to reproduce it', () => {
-    assert.equal(document.title, '8 agents, crash, 1m, preset default')
+    assert.equal(document.title, '8 swimbench agents, crash, 1m, preset default')
     assert.match(document.verdict?.text ?? '', /all 4 crashes detected by every survivor/)
     assert.deepEqual(runDocument(shownRun()).about, [
       '20261122-193301-steady-3x-ab12',

@@ -14,7 +14,7 @@ describe('the verdict', () => {
       tone: 'good',
       text: 'No false positives; every probe answered.',
     })
-    assert.equal(subjectOf(steady), '4 agents, steady, 30 s, preset default')
+    assert.equal(subjectOf(steady), '4 swimbench agents, steady, 30 s, preset default')
   })
 
   test('has no tick when UDP was blocked, although TCP answered every probe', () => {

@@ -95,7 +95,7 @@ test('the summary of a run fits a small terminal without scrolling', () => {
   })
   assert.match(
     text,
-    /^5 agents, crash, .*\n✓ All 3 crashes detected .*\n\n {2}First suspicion time /,
+    /^5 swimbench agents, crash, .*\n✓ All 3 crashes detected .*\n\n {2}First suspicion time /,
   )
   assert.match(text, /\n {2}! the machine was busy\n\n {2}report {2}results\/latest\/report\.html$/)
   assert.ok(text.split('\n').length <= 12, text)
@@ -107,7 +107,7 @@ test("a run's report has its results, their reliability and its files", () => {
   const document = withFiles(runDocument(shownRun({ warnings })), [{ label: 'report', path }])
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
-    `3 agents, steady, 30 s, preset default
+    `3 swimbench agents, steady, 30 s, preset default
 ✗ 1 of 3 members exited (code 0); 2 probes timed out.
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
 converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)

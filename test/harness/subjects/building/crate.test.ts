@@ -63,7 +63,7 @@ test('a checkout is the package or its workspace, not a dependent or a parent fo
   const own = "[package]\r\nauthors = [\r\n]\r\nname='chitchat' # crate\r\n"
   await mkdir(join(folder.path, 'chitchat'))
   await writeFile(join(folder.path, 'chitchat/Cargo.toml'), own)
-  assert.equal(await chitchatCrate.isIn(folder.path), false)
+  assert.equal(chitchatCrate.isIn(folder.path), false)
   for (const [manifest, expected] of [
     [own, true],
     [`\uFEFF${own}`, true],
@@ -74,6 +74,6 @@ test('a checkout is the package or its workspace, not a dependent or a parent fo
     ],
   ] as const) {
     await writeFile(join(folder.path, 'Cargo.toml'), manifest)
-    assert.equal(await chitchatCrate.isIn(folder.path), expected, manifest)
+    assert.equal(chitchatCrate.isIn(folder.path), expected, manifest)
   }
 })

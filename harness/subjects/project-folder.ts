@@ -1,0 +1,36 @@
+/** Finds the user's project around a folder. Nothing here loads an adapter. */
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+
+/** The adapter that makes its folder a subject. */
+export const ADAPTER_FILE = 'swimbench.adapter.ts'
+
+export function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory()
+}
+
+export function hasAdapter(folder: string): boolean {
+  return existsSync(join(folder, ADAPTER_FILE))
+}
+
+/** The root of the git checkout that contains the folder. */
+export function checkoutAround(folder: string): string | undefined {
+  const path = resolve(folder)
+  if (existsSync(join(path, '.git'))) return path
+  return dirname(path) === path ? undefined : checkoutAround(dirname(path))
+}
+
+/**
+ * The first of `start` and its parents that passes the test, relative to the working directory. The search never
+ * leaves the git checkout, because a file above it may belong to another user.
+ */
+export function nearestFolder(
+  start: string,
+  test: (folder: string) => boolean,
+): string | undefined {
+  const root = checkoutAround(start) ?? resolve(start)
+  for (let folder = resolve(start); ; folder = dirname(folder)) {
+    if (test(folder)) return relative('.', folder) || '.'
+    if (folder === root) return undefined
+  }
+}
