@@ -8,6 +8,8 @@ import { resolve } from 'node:path'
 import type { Jiti } from 'jiti'
 import { decodeText } from '../../analysis/records/text-decoding.ts'
 
+const loadedTexts = new Map<string, string>()
+
 /** Returns the module's default export. The path is relative to the working directory. */
 export async function importUserModule(path: string): Promise<unknown> {
   const { createJiti } = await import('jiti')
@@ -20,6 +22,10 @@ export async function importUserModule(path: string): Promise<unknown> {
 export function requireUserModule(path: string, virtualPath: string = path): unknown {
   const { createJiti }: typeof import('jiti') = createRequire(import.meta.url)('jiti')
   const loader = createJiti(import.meta.url, { fsCache: false, interopDefault: false })
+  // A program that uses the library may edit the file between two calls.
+  const text = readFileSync(path, 'latin1')
+  if (loadedTexts.get(resolve(path)) !== text) delete loader.cache[resolve(path)]
+  loadedTexts.set(resolve(path), text)
   preload(loader, resolve(path), false, resolve(virtualPath))
   const module =
     virtualPath === path ? loader(resolve(path)) : loader.cache[resolve(virtualPath)]?.exports

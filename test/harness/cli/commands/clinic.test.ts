@@ -25,7 +25,7 @@ test('without --bind, clinic starts a cluster of built-in agents', async () => {
 
 test('with --bind, clinic starts one agent, alone or joined to a running cluster', async () => {
   const { request, join } = await options('flame', '--bind', ':9010', '--join', '127.0.0.1:9000')
-  assert.deepEqual([request, join], [{ address: ':9010' }, ['127.0.0.1:9000']])
+  assert.deepEqual([request, join], [{ address: ':9010', pid: undefined }, ['127.0.0.1:9000']])
 })
 
 test('invalid arguments and flags are refused', async () => {
