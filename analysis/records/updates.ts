@@ -1,6 +1,6 @@
 /**
  * `record.updates`: how the application updates of a run spread. A delivery is one member's first receipt of one update.
- * Times are in seconds from the scheduled publication.
+ * Latencies are in seconds from the scheduled publication. docs/file-formats.md describes every field.
  */
 import { z } from 'zod'
 
@@ -14,6 +14,7 @@ const measured = z.number().nullable()
 const percentiles = z.object({
   /** Includes the missing ones. */
   count,
+  missing: count,
   p50: measured,
   p99: measured,
   rough: z.object({ p50: measured, p99: measured }),
@@ -24,6 +25,8 @@ export const updates = z.object({
   rate: z.number(),
   bytes: count,
   delivery: z.enum(['each', 'latest']),
+  /** Only `delivered` is a good result: every expected delivery happened, and no backlog grew. */
+  verdict: z.enum(['delivered', 'missed', 'saturated', 'unmeasured']),
   published: count,
   /** Until one member had an update. */
   latency: percentiles,
@@ -36,6 +39,38 @@ export const updates = z.object({
   /** The whole cluster's CPU seconds and sent bytes, divided by `published`. They include failure detection. */
   cpuPerUpdate: measured,
   bytesPerUpdate: measured,
+  /** What grew during the run, with its value early and late: mean latency, or a member's mean queue length. */
+  growth: z
+    .object({ of: z.enum(['latency', 'queue']), from: z.number(), to: z.number() })
+    .nullable(),
+  /** The wait for late deliveries, and what it showed about the missing ones. Null if the run ended without one. */
+  wait: z
+    .object({
+      durationS: z.number(),
+      limitS: z.number(),
+      /** A member's mean `broadcastQueue` gauge at the end of the wait. */
+      queue: measured,
+      missingAre: z.enum(['queued', 'lost']).nullable(),
+    })
+    .nullable(),
+  /** Updates that reached no member, and updates that their publisher did not take. */
+  unreceived: count,
+  untaken: count,
+  /** Deliveries that were not expected after all, because a member went down while the update was spreading. */
+  excused: count,
+  /** `update` events with an id that was never published, that the member had reported before, or after the limit. */
+  unknown: count,
+  repeated: count,
+  overdue: count,
+  /** Publications that swimbench itself sent more than 10 ms late. That delay is part of their latency. */
+  late: z.object({ count, maxS: z.number() }),
+  /** The share of expected deliveries that had happened some time after publication. */
+  reach: z.array(z.object({ afterS: z.number(), share: z.number() })),
+  /** By time of publication. `meanS` and `maxS` cover the deliveries that happened. */
+  overTime: z.array(
+    z.object({ atS: z.number(), meanS: measured, maxS: measured, missed: z.number() }),
+  ),
 })
 
 export type Updates = z.infer<typeof updates>
+export type UpdatePercentiles = z.infer<typeof percentiles>

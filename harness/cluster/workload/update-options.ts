@@ -9,13 +9,13 @@ export type UpdateLoad = { readonly rate: number; readonly bytes: number }
 
 const DEFAULT_BYTES = 64
 const RATE_MAX = 10_000
-/** Beyond these, swimbench itself would be the bottleneck of a cluster of processes. */
-const DELIVERIES_PER_SECOND_MAX = 50_000
+/** Beyond these, swimbench itself would be the bottleneck. */
+const DELIVERIES_PER_SECOND_MAX = { real: 50_000, simulated: 1_000_000 }
 const BYTES_PER_SECOND_MAX = 16_000_000
 /** Ids have eight hexadecimal digits. This leaves room for chance and for a run that is extended. */
 const UPDATES_MAX = 1e9
 
-const HOW_TO_PUBLISH =
+export const HOW_TO_PUBLISH =
   'A member must print "updates": "each" or "latest" in its ready event, read {"command": "publish", "payload": …} on stdin, and print {"event": "update", "payload": …} on first receipt. An adapter needs `publish` instead. See docs/your-implementation.md.'
 
 export const updateOptions = {
@@ -75,11 +75,12 @@ export function refuseUpdates({
       `Use --update-bytes ${bytesMax} or less.`,
     )
   }
-  const rateMax = Math.min(DELIVERIES_PER_SECOND_MAX / (nodes - 1), BYTES_PER_SECOND_MAX / bytes)
-  if (!isSimulated && rate > rateMax) {
+  const deliveriesMax = DELIVERIES_PER_SECOND_MAX[isSimulated ? 'simulated' : 'real']
+  const rateMax = Math.min(deliveriesMax / (nodes - 1), BYTES_PER_SECOND_MAX / bytes)
+  if (rate > rateMax) {
     refuse(
-      `--updates ${rate} is above swimbench's limit of ${DELIVERIES_PER_SECOND_MAX} deliveries and ${BYTES_PER_SECOND_MAX / 1e6} MB of updates per second`,
-      `Use --updates ${Math.floor(rateMax)} or less, fewer members, or swimbench simulate.`,
+      `--updates ${rate} is above swimbench's limit of ${deliveriesMax} deliveries or ${BYTES_PER_SECOND_MAX / 1e6} MB of updates per second`,
+      `Use --updates ${Math.floor(rateMax)} or less, fewer members or smaller updates.`,
     )
   }
   if ((rate * durationMs) / 1000 > UPDATES_MAX) {

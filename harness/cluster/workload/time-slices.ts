@@ -1,0 +1,102 @@
+/** Deliveries and queue lengths over the time of a run, in a bounded number of slices, and whether they show a backlog. */
+import type { Updates } from '../../../analysis/records/updates.ts'
+
+const SLICES_MAX = 120
+/** A mean has grown if it exceeds `factor` times its early value plus `margin`, which allows for chance. */
+const GROWTH_RULES = [
+  { series: 'published', since: 0, factor: 2, margin: 0.25 },
+  // A queue that sends the newest update first, as memberlist's does, delivers its oldest ones only after the load has
+  // ended. That shows by time of arrival. The wide margin keeps a few repairs by state sync from looking the same.
+  { series: 'arrived', since: 0, factor: 2, margin: 1 },
+  // A queue that grows from zero is 2.3 times as long in the last quarter as in the second.
+  { series: 'queue', since: 0.25, factor: 1.5, margin: 10 },
+] as const
+
+/** `published` holds latencies by time of publication, and `arrived` the same latencies by time of arrival. */
+type Series = 'published' | 'arrived' | 'queue' | 'missing'
+type Sum = { count: number; total: number; max: number }
+export type Missing = { readonly atS: number; readonly count: number }
+
+export class TimeSlices {
+  #widthS = 0.25
+  readonly #series: Record<Series, Sum[]> = {
+    published: [],
+    arrived: [],
+    queue: [],
+    missing: [],
+  }
+
+  add(series: Series, atS: number, value: number): void {
+    while (atS >= this.#widthS * SLICES_MAX) this.#widen()
+    const [sums, index] = [this.#series[series], Math.max(0, Math.floor(atS / this.#widthS))]
+    while (sums.length <= index) sums.push(merged([]))
+    const sum = sums[index] as Sum
+    sum.count += 1
+    sum.total += value
+    sum.max = Math.max(sum.max, value)
+  }
+
+  /** `alsoMissing` are the missing deliveries of updates that are still being followed. */
+  recorded(alsoMissing: readonly Missing[]): Updates['overTime'] {
+    const missing = this.#series.missing.map(({ total }) => total)
+    for (const { atS, count } of alsoMissing) {
+      const index = Math.max(0, Math.floor(atS / this.#widthS))
+      missing[index] = (missing[index] ?? 0) + count
+    }
+    const { published } = this.#series
+    return Array.from({ length: Math.max(published.length, missing.length) }).flatMap(
+      (_, index) => {
+        const [{ count, total, max }, lacking] = [
+          published[index] ?? merged([]),
+          missing[index] ?? 0,
+        ]
+        if (count + lacking === 0) return []
+        const [meanS, maxS] = count === 0 ? [null, null] : [total / count, max]
+        return {
+          atS: (index + 0.5) * this.#widthS,
+          meanS,
+          maxS,
+          missed: lacking / (count + lacking),
+        }
+      },
+    )
+  }
+
+  /** Compares the last quarter of the run with its first half. Latency counts only if a backlog outlasted the load. */
+  growth(durationS: number, hasBacklog: boolean): Updates['growth'] {
+    const sumOf = (series: Series, ...shares: number[]): Sum =>
+      merged(
+        this.#series[series].slice(
+          ...shares.map((share) => Math.floor((share * durationS) / this.#widthS)),
+        ),
+      )
+    for (const { series, since, factor, margin } of GROWTH_RULES) {
+      const [early, late] = [sumOf(series, since, 0.5), sumOf(series, 0.75)]
+      const [from, to] = [early.total / early.count, late.total / late.count]
+      if (!(to > factor * from + margin)) continue
+      if (series === 'queue') return { of: 'queue', from, to }
+      // A fixed share of slow deliveries also raises the late mean, but not the maximum.
+      if (hasBacklog && late.max > 1.5 * early.max) return { of: 'latency', from, to }
+    }
+    return null
+  }
+
+  #widen(): void {
+    this.#widthS *= 2
+    for (const sums of Object.values(this.#series)) {
+      for (let index = 0; index < sums.length; index++)
+        sums.splice(index, 2, merged(sums.slice(index, index + 2)))
+    }
+  }
+}
+
+function merged(sums: readonly Sum[]): Sum {
+  return sums.reduce(
+    (all, { count, total, max }) => ({
+      count: all.count + count,
+      total: all.total + total,
+      max: Math.max(all.max, max),
+    }),
+    { count: 0, total: 0, max: 0 },
+  )
+}

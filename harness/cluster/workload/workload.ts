@@ -1,0 +1,243 @@
+/**
+ * Publishes updates on a started cluster of any backend, at seeded Poisson times that do not depend on the members.
+ * Give it all events from the members' start on, and call `start`, `begin`, `end`, `drain` and `result` in this order.
+ */
+import type { UpdateDelivery } from '../../../agent/contract.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import type { Updates } from '../../../analysis/records/updates.ts'
+import { refuse } from '../../machine/option.ts'
+import type { Cluster } from '../members/cluster.ts'
+import type { ReceivedEvent } from '../members/member-rows.ts'
+import { Audience, type AudienceCluster } from './audience.ts'
+import { DeliveryTracker, FOLLOW_S, type UpdateTrace } from './delivery-tracker.ts'
+import { Payloads } from './payloads.ts'
+import { HOW_TO_PUBLISH, type UpdateLoad } from './update-options.ts'
+
+export type LoadedCluster = AudienceCluster & Pick<Cluster, 'nowNs' | 'wait' | 'report' | 'publish'>
+
+/** How soon a pause or an exit is noticed between publications. */
+const REFRESH_MS = 100
+const QUEUE_READING_MS = 2000
+const LATE_S = 0.01
+/**
+ * The wait for late deliveries ends early after this long without one, or after twice the longest latency. Replicated
+ * state is repaired by a state sync, which commonly runs every 30 s.
+ */
+const QUIET_S = { each: 5, latest: 35 }
+/** Keeps the workload's random numbers apart from those of the scenario and the members. */
+const RANDOM_STREAM = 2 ** 30
+
+type Running = {
+  readonly cluster: LoadedCluster
+  readonly audience: Audience
+  readonly tracker: DeliveryTracker
+}
+
+export class Workload implements Disposable {
+  readonly #load: UpdateLoad
+  readonly #random: () => number
+  readonly #payloads: Payloads
+  readonly #stopped = new AbortController()
+  /** The latest `broadcastQueue` gauge of each member. */
+  readonly #queues = new Map<string, number>()
+  readonly #late = { count: 0, maxS: 0 }
+  #running: Running | undefined
+  #delivery: UpdateDelivery | undefined
+  #memberWithoutUpdates: string | undefined
+  #beganAtNs: number | undefined
+  #dueNs = 0
+  /** Ids count all publications. Those below `#firstId` belong to the warm-up. */
+  #nextId = 0
+  #firstId = Number.POSITIVE_INFINITY
+  #unknown = 0
+  #untaken = 0
+  #wait: Updates['wait'] = null
+  #failure: unknown
+
+  constructor(load: UpdateLoad, seed: number) {
+    this.#load = load
+    this.#random = seededRandom(seed, RANDOM_STREAM)
+    this.#payloads = new Payloads(load.bytes, seededRandom(seed, RANDOM_STREAM + 1))
+  }
+
+  /** The number of updates since `begin`. */
+  get published(): number {
+    return this.#running?.tracker.published ?? 0
+  }
+
+  take(event: ReceivedEvent): void {
+    if (event.event === 'update') {
+      const id = this.#payloads.idOf(event.payload)
+      if (id === undefined || id >= this.#nextId) this.#unknown += 1
+      else if (id >= this.#firstId && this.#wait === null) {
+        this.#running?.tracker.deliver(
+          event.agent,
+          id - this.#firstId,
+          this.#secondsAt(event.timeNs),
+        )
+      }
+    } else if (event.event === 'counters') {
+      const length = event.gauges?.['broadcastQueue']
+      if (length !== undefined) this.#queues.set(event.agent, length)
+    } else if (event.event === 'ready') {
+      this.#delivery ??= event.updates
+      if (event.updates === undefined) this.#memberWithoutUpdates ??= event.agent
+    }
+  }
+
+  /** Publishes in the background until `end`. `trace` gets a sample of the measured updates, with the time of `begin`. */
+  start(cluster: LoadedCluster, trace?: (trace: UpdateTrace, beganAtNs: number) => void): void {
+    const [delivery, member] = [this.#delivery, this.#memberWithoutUpdates]
+    if (delivery === undefined || member !== undefined || cluster.publish === undefined) {
+      refuse(
+        `member ${member ?? cluster.running[0]} cannot publish updates: its ready event has no "updates"`,
+        HOW_TO_PUBLISH,
+      )
+    }
+    const tracker = new DeliveryTracker({
+      delivery,
+      rate: this.#load.rate,
+      trace: trace && ((one) => trace(one, this.#beganAtNs ?? 0)),
+    })
+    this.#running = { cluster, tracker, audience: new Audience(cluster) }
+    this.#dueNs = cluster.nowNs() + this.#gapNs()
+    for (const loop of [
+      this.#keepPublishing(this.#running),
+      this.#keepReadingQueues(this.#running),
+    ]) {
+      loop.catch((error) => {
+        this.#failure ??= error
+      })
+    }
+  }
+
+  /** The updates from now on are measured. */
+  begin(): void {
+    if (this.#running === undefined) return
+    this.#beganAtNs = this.#publishDue(this.#running)
+    this.#firstId = this.#nextId
+  }
+
+  end(): void {
+    if (this.#failure !== undefined) throw this.#failure
+    if (this.#running === undefined || this.#stopped.signal.aborted) return
+    this.#running.tracker.endedAtS = this.#secondsAt(this.#publishDue(this.#running))
+    this.#stopped.abort()
+  }
+
+  [Symbol.dispose](): void {
+    this.#stopped.abort()
+  }
+
+  /** Waits for late deliveries, until at most `FOLLOW_S` after `end`. `note` is called if that takes a while. */
+  async drain(signal: AbortSignal, note?: (text: string) => void): Promise<void> {
+    if (this.#running === undefined) return
+    const { cluster, tracker } = this.#running
+    const { endedAtS, latency } = tracker
+    const nowS = (): number => this.#secondsAt(cluster.nowNs())
+    const isQuiet = (): boolean => {
+      const quietS = latency.count === 0 ? QUIET_S.latest : QUIET_S[this.#delivery ?? 'each']
+      const silenceS = nowS() - Math.max(endedAtS, tracker.lastArrivalS)
+      return (
+        !this.#meanQueue() && silenceS >= Math.max(quietS, Math.min(2 * latency.maxS, FOLLOW_S / 2))
+      )
+    }
+    for (let round = 1; tracker.isWaiting(nowS()) && !isQuiet(); round++) {
+      await cluster.wait(REFRESH_MS * Math.min(round, 10), signal)
+      if (signal.aborted) return
+      if (round === 7) note?.(`Waiting up to ${FOLLOW_S} s for late deliveries.`)
+      this.#refresh(this.#running)
+      if (this.#queues.size > 0) await cluster.report(QUEUE_READING_MS, signal)
+    }
+    const durationS = Math.min(FOLLOW_S, nowS() - endedAtS)
+    tracker.closeAll()
+    const { missed, overdue } = tracker.result(nowS())
+    // A short wait ends while the last retransmissions are still queued, which says nothing about older misses.
+    const isQueued = overdue > 0 || (durationS >= FOLLOW_S / 2 && !isQuiet())
+    const missingAre = missed ? (isQueued ? 'queued' : 'lost') : null
+    this.#wait = { durationS, limitS: FOLLOW_S, queue: this.#meanQueue(), missingAre }
+  }
+
+  /** The results so far, without the costs. Undefined before `begin`. */
+  result(): Updates | undefined {
+    if (this.#running === undefined || this.#beganAtNs === undefined) return undefined
+    const { cluster, tracker } = this.#running
+    return {
+      ...this.#load,
+      delivery: this.#delivery ?? 'each',
+      cpuPerUpdate: null,
+      bytesPerUpdate: null,
+      wait: this.#wait,
+      untaken: this.#untaken,
+      unknown: this.#unknown,
+      late: { ...this.#late },
+      ...tracker.result(Math.min(tracker.endedAtS, this.#secondsAt(cluster.nowNs()))),
+    }
+  }
+
+  async #keepPublishing(running: Running): Promise<void> {
+    const { cluster } = running
+    const { signal } = this.#stopped
+    while (!signal.aborted) {
+      this.#publishDue(running)
+      // A virtual clock rounds its time, so a wait of almost zero might not advance it.
+      const untilDueMs = Math.max(0.001, (this.#dueNs - cluster.nowNs()) / 1e6)
+      await cluster.wait(Math.min(REFRESH_MS, untilDueMs), signal)
+    }
+  }
+
+  async #keepReadingQueues({ cluster, tracker }: Running): Promise<void> {
+    const { signal } = this.#stopped
+    while (!signal.aborted) {
+      await cluster.wait(QUEUE_READING_MS, signal)
+      if (signal.aborted || this.#queues.size === 0 || this.#beganAtNs === undefined) continue
+      await cluster.report(QUEUE_READING_MS, signal)
+      const length = this.#meanQueue()
+      if (length !== null) tracker.slices.add('queue', this.#secondsAt(cluster.nowNs()), length)
+    }
+  }
+
+  /** Sends every publication that is due, and returns the time up to which that is done. */
+  #publishDue(running: Running): number {
+    const { cluster, audience, tracker } = running
+    const nowNs = cluster.nowNs()
+    this.#refresh(running)
+    for (; this.#dueNs <= nowNs; this.#dueNs += this.#gapNs()) {
+      const member = audience.members[Math.floor(this.#random() * audience.members.length)]
+      if (member === undefined) continue
+      const payload = this.#payloads.make(this.#nextId++)
+      if (this.#beganAtNs !== undefined) tracker.publish(member, this.#secondsAt(this.#dueNs))
+      const lateS = (cluster.nowNs() - this.#dueNs) / 1e9
+      const isTaken = cluster.publish?.(member, payload)
+      if (this.#beganAtNs === undefined) continue
+      if (!isTaken) this.#untaken += 1
+      if (lateS > LATE_S) this.#late.count += 1
+      this.#late.maxS = Math.max(this.#late.maxS, lateS)
+    }
+    return nowNs
+  }
+
+  #refresh({ cluster, audience, tracker }: Running): void {
+    audience.refresh((member, isUp) => {
+      if (isUp) tracker.up(member)
+      else tracker.down(member, this.#secondsAt(cluster.nowNs()))
+    })
+  }
+
+  /** Null if no member that is up reports its queue. */
+  #meanQueue(): number | null {
+    const lengths =
+      this.#running?.audience.members.flatMap((member) => this.#queues.get(member) ?? []) ?? []
+    return lengths.length === 0
+      ? null
+      : lengths.reduce((sum, length) => sum + length) / lengths.length
+  }
+
+  #gapNs(): number {
+    return (-Math.log(1 - this.#random()) / this.#load.rate) * 1e9
+  }
+
+  #secondsAt(atNs: number): number {
+    return (atNs - (this.#beganAtNs ?? atNs)) / 1e9
+  }
+}
