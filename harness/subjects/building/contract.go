@@ -1,4 +1,4 @@
-// Flags, events and commands of swimbench's agent contract, shared by the memberlist and Serf members.
+// Flags, events and commands of swimbench's agent contract, shared by the Go member programs.
 package main
 
 import (
@@ -9,6 +9,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -17,6 +18,15 @@ import (
 )
 
 type event map[string]interface{}
+
+// How a member publishes an update, and how many messages wait in its broadcast queue.
+type publisher struct {
+	publish func(payload []byte) error
+	queued  func() int
+}
+
+// This much of a payload identifies an update.
+const updateIDBytes = 16
 
 var (
 	bind         = flag.String("bind", "", "host:port to listen on")
@@ -30,7 +40,7 @@ var (
 )
 
 // Buffered, because memberlist holds its member lock during callbacks.
-var events = make(chan event, 1<<14)
+var events = make(chan interface{}, 1<<14)
 
 var presets = map[string]func() *memberlist.Config{
 	"lan":   memberlist.DefaultLANConfig,
@@ -97,13 +107,41 @@ func reportPeer(peerName string, ip net.IP, port uint16, state string) {
 	events <- event{"event": "member", "peer": address, "id": peerName, "state": state}
 }
 
-func writeEvents(implementation string, config *memberlist.Config) {
+// Encodes a struct, because a map would add a dozen allocations to those counted for each delivery.
+func reportUpdate(payload []byte) {
+	events <- struct {
+		Event   string `json:"event"`
+		Payload string `json:"payload"`
+	}{"update", updateID(payload)}
+}
+
+func updateID(payload []byte) string {
+	if len(payload) > updateIDBytes {
+		payload = payload[:updateIDBytes]
+	}
+	return string(payload)
+}
+
+// ReadMemStats stops all goroutines, so counters are reported only at the start and on request.
+func reportCounters(updates publisher) {
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+	events <- event{
+		"event":  "counters",
+		"values": event{"allocations": memory.Mallocs, "allocatedBytes": memory.TotalAlloc},
+		"gauges": event{"broadcastQueue": updates.queued()},
+	}
+}
+
+// `delivery` is "each" or "latest".
+func writeEvents(implementation, delivery string, config *memberlist.Config) {
 	out := json.NewEncoder(os.Stdout)
 	check(out.Encode(event{
 		"event":          "ready",
 		"id":             *name,
 		"implementation": event{"name": implementation, "version": *version},
 		"settings":       settingsOf(config),
+		"updates":        delivery,
 	}))
 	for next := range events {
 		check(out.Encode(next))
@@ -122,13 +160,22 @@ func joinOnce(join func(seeds []string) (int, error)) {
 }
 
 // Returns after a leave or shutdown command, or at the end of stdin.
-func readCommands(leave func() error) {
-	for in := bufio.NewScanner(os.Stdin); in.Scan(); {
-		var line struct{ Command string }
+func readCommands(leave func() error, updates publisher) {
+	reportCounters(updates)
+	in := bufio.NewScanner(os.Stdin)
+	in.Buffer(nil, 16<<20)
+	for in.Scan() {
+		var line struct{ Command, Payload string }
 		if json.Unmarshal(in.Bytes(), &line) != nil {
 			continue
 		}
 		switch line.Command {
+		case "publish":
+			if err := updates.publish([]byte(line.Payload)); err != nil {
+				log.Print("cannot publish: ", err)
+			}
+		case "report":
+			reportCounters(updates)
 		case "leave":
 			if err := leave(); err != nil {
 				log.Print(err)

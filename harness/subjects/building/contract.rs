@@ -2,12 +2,17 @@
 
 use serde::{de::DeserializeOwned, Deserialize};
 use serde_json::{json, Value};
+use std::alloc::{GlobalAlloc, Layout, System};
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{mpsc, OnceLock};
 use std::time::{Duration, UNIX_EPOCH};
-use std::{env, io, thread};
+use std::{env, io, iter, thread};
 
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+/// This much of a payload identifies an update.
+pub const UPDATE_ID_BYTES: usize = 16;
 
 /// The program's only argument, as JSON.
 #[derive(Deserialize)]
@@ -34,22 +39,63 @@ pub fn emit(event: Value) {
     queue.send(event).expect("stdout is closed");
 }
 
-pub enum Stop {
+#[derive(Deserialize)]
+#[serde(tag = "command", rename_all = "lowercase")]
+pub enum Command {
+    Publish { payload: String },
+    Report,
     Leave,
     Shutdown,
 }
 
-/// Blocks until a command, or the end of stdin, stops the member.
-pub fn wait_for_stop() -> Stop {
-    for line in io::stdin().lines().map_while(io::Result::ok) {
-        let request: Value = serde_json::from_str(&line).unwrap_or_default();
-        match request["command"].as_str() {
-            Some("leave") => return Stop::Leave,
-            Some("shutdown") => break,
-            _ => {}
-        }
+/// Blocks for each command. The first is a report, which shows that the member has counters, and the last a shutdown.
+pub fn commands() -> impl Iterator<Item = Command> {
+    let lines = io::stdin().lines().map_while(io::Result::ok);
+    let commands = lines.filter_map(|line| serde_json::from_str(&line).ok());
+    iter::once(Command::Report)
+        .chain(commands)
+        .chain([Command::Shutdown])
+}
+
+pub fn update_event(payload: &[u8]) -> Value {
+    let id = String::from_utf8_lossy(&payload[..payload.len().min(UPDATE_ID_BYTES)]);
+    json!({ "event": "update", "payload": id })
+}
+
+/// The system's allocator, with counters. A reallocation counts as an allocation of the new size.
+pub struct CountingAllocator;
+
+static ALLOCATIONS: AtomicU64 = AtomicU64::new(0);
+static ALLOCATED_BYTES: AtomicU64 = AtomicU64::new(0);
+
+fn count(bytes: usize, pointer: *mut u8) -> *mut u8 {
+    ALLOCATIONS.fetch_add(1, Relaxed);
+    ALLOCATED_BYTES.fetch_add(bytes as u64, Relaxed);
+    pointer
+}
+
+unsafe impl GlobalAlloc for CountingAllocator {
+    unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
+        count(layout.size(), System.alloc(layout))
     }
-    Stop::Shutdown
+
+    unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
+        count(layout.size(), System.alloc_zeroed(layout))
+    }
+
+    unsafe fn realloc(&self, pointer: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+        count(size, System.realloc(pointer, layout, size))
+    }
+
+    unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
+        System.dealloc(pointer, layout)
+    }
+}
+
+pub fn report_counters(gauges: Value) {
+    let (allocations, bytes) = (ALLOCATIONS.load(Relaxed), ALLOCATED_BYTES.load(Relaxed));
+    let values = json!({ "allocations": allocations, "allocatedBytes": bytes });
+    emit(json!({ "event": "counters", "values": values, "gauges": gauges }));
 }
 
 pub fn member_event(peer: SocketAddr, id: &str, state: &str) -> Value {

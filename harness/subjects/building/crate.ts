@@ -4,7 +4,7 @@ import { userCache } from '../../machine/files/user-cache.ts'
 import type { Member } from '../adapter.ts'
 import { BuildError } from './build-failure.ts'
 import { cargo } from './cargo.ts'
-import { readManifest } from './checkout.ts'
+import { checkoutFiles, readManifest } from './checkout.ts'
 import type { Build, Library } from './library.ts'
 import { isAtLeast } from './toolchain.ts'
 
@@ -14,10 +14,18 @@ type Crate = Pick<Library, 'name' | 'pinned' | 'toolchainMin'> & {
   readonly sources: readonly string[]
   /** The binary target, if the manifest has several. */
   readonly binary?: string
-  /** The member's Cargo features for older APIs, each with the first release that no longer needs it. */
-  readonly legacyFeatures: Readonly<Record<string, string>>
+  /** The member's Cargo features for older APIs. */
+  readonly legacyFeatures: Readonly<Record<string, LegacyApi>>
   /** Crates whose types appear in the library's API, so the member must use the same versions. */
   readonly publicDependencies?: readonly string[]
+}
+
+/** A checkout is recognized by its source, because its version changes only with the next release. */
+type LegacyApi = {
+  /** The first release that no longer has this API. Omitted if no release had it. */
+  readonly until?: string
+  readonly has?: RegExp
+  readonly lacks?: RegExp
 }
 
 type RunCargo = (...args: string[]) => Promise<string>
@@ -50,15 +58,17 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
       CARGO_TERM_COLOR: 'never',
     })
   const isPinned = source.from === 'release' && source.isPinned
+  let checkout: string | undefined
   if (source.from === 'checkout') {
-    await runCargo('add', name, '--path', findPackage(name, source.folder) ?? source.folder)
+    checkout = findPackage(name, source.folder) ?? source.folder
+    await runCargo('add', name, '--path', checkout)
     // Cargo detects changes by modification time, which misses a file restored from an archive.
     await runCargo('clean', '--release', '--package', name)
   } else if (!isPinned) {
     requireSupported(crate, source.version)
     await runCargo('add', `${name}@=${source.version}`)
   }
-  const flags = isPinned ? ['--locked'] : await adaptMember(crate, runCargo)
+  const flags = isPinned ? ['--locked'] : await adaptMember(crate, runCargo, checkout)
   if (crate.binary !== undefined) flags.push(`--bin=${crate.binary}`)
   // Linking straight to `output` keeps concurrent builds from taking each other's executable out of the shared target.
   const link = `--emit=link=${join(output, name)}`
@@ -66,7 +76,7 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
 }
 
 /** Matches the member's dependencies to the selected library version, and returns the build flags for its API. */
-async function adaptMember(crate: Crate, runCargo: RunCargo): Promise<string[]> {
+async function adaptMember(crate: Crate, runCargo: RunCargo, checkout?: string): Promise<string[]> {
   const { name, pinned, legacyFeatures, publicDependencies = [] } = crate
   const tree = await runCargo(
     'tree',
@@ -82,9 +92,21 @@ async function adaptMember(crate: Crate, runCargo: RunCargo): Promise<string[]> 
   for (const dependency of publicDependencies.filter((one) => versions.has(one))) {
     await runCargo('add', `${dependency}@=${versions.get(dependency)}`)
   }
+  const code = checkout === undefined ? undefined : await readCode(join(checkout, 'src'))
+  const isNeeded = ({ until, has, lacks }: LegacyApi) =>
+    code === undefined
+      ? until !== undefined && !isAtLeast(version, until)
+      : (has?.test(code) ?? true) && !lacks?.test(code)
   return Object.entries(legacyFeatures)
-    .filter(([, until]) => !isAtLeast(version, until))
+    .filter(([, api]) => isNeeded(api))
     .map(([feature]) => `--features=${feature}`)
+}
+
+/** All Rust source in a folder, without line comments. */
+async function readCode(folder: string): Promise<string> {
+  const files = (await checkoutFiles(folder)).filter((file) => file.endsWith('.rs'))
+  const texts = files.map((file) => readManifest(folder, file))
+  return texts.join('\n').replace(/\/\/.*/g, '')
 }
 
 function requireSupported(crate: Crate, version: string): void {

@@ -18,7 +18,7 @@ export const chitchatCrate = crateLibrary({
   oldest: '0.10.0',
   toolchainMin: '1.86',
   sources: ['main.rs'],
-  legacyFeatures: { 'before-0-12': '0.12.0' },
+  legacyFeatures: { 'before-0-12': { until: '0.12.0', lacks: /pub protocol_version:/ } },
 })
 
 export const chitchat = builtIn({
@@ -33,7 +33,7 @@ export const chitchat = builtIn({
     'chitchat has no default gossip interval; the adapter uses 1 s.',
     'There is no suspect state: --suspicion divided by --gossip-interval sets the phi threshold, 8 by default.',
     'Detection gets faster as the window of 1,000 heartbeats fills, so a member that has just restarted is slow to detect a crash.',
-    'Members publish no keys, run on one Tokio thread, and compress digests (protocol V1, since 0.12).',
+    'Members have no keys unless they publish updates. They run on one Tokio thread, and compress digests (protocol V1, since 0.12).',
   ],
   predictDetection: (protocol, nodes, uptimeMs = WARMUP_MS) =>
     detectionRange(protocol, nodes, uptimeMs),

@@ -2,13 +2,20 @@
 
 mod contract;
 
-use chitchat::transport::UdpTransport;
 use chitchat::{spawn_chitchat, ChitchatConfig, ChitchatHandle, ChitchatId, FailureDetectorConfig};
-use contract::{emit, from_ms, member_event, to_ms, Options, Result};
+use chitchat::{transport::UdpTransport, KeyChangeEvent};
+use contract::{emit, from_ms, member_event, to_ms, update_event};
+use contract::{Command, CountingAllocator, Options, Result};
 use serde::Deserialize;
 use serde_json::json;
 use std::{collections::BTreeSet, thread, time::Duration};
-use tokio::sync::oneshot;
+use tokio::sync::mpsc;
+
+/// Each update overwrites this key in its publisher's state.
+const UPDATE_KEY: &str = "update";
+
+#[global_allocator]
+static ALLOCATOR: CountingAllocator = CountingAllocator;
 
 /// An omitted setting keeps the default of the release or checkout.
 #[derive(Deserialize)]
@@ -28,6 +35,7 @@ async fn main() -> Result<()> {
     let ready = json!({
         "event": "ready",
         "id": label(&config.chitchat_id),
+        "updates": "latest",
         "settings": {
             "gossipIntervalMs": to_ms(config.gossip_interval),
             "suspicionMs": (to_ms(config.gossip_interval) * detector.phi_threshold).round(),
@@ -37,16 +45,33 @@ async fn main() -> Result<()> {
     let server = spawn_chitchat(config, Vec::new(), &UdpTransport).await?;
     emit(ready);
 
-    let (stop, stopped) = oneshot::channel();
-    thread::spawn(move || stop.send(contract::wait_for_stop()));
+    let report_update = |change: KeyChangeEvent| emit(update_event(change.value.as_bytes()));
+    let _listener = server
+        .with_chitchat(|node| node.subscribe_event(UPDATE_KEY, report_update))
+        .await;
     tokio::select! {
         result = report_live_nodes(&server, has_seeds) => result?,
         // A socket error or a panic ends the gossip task, which would otherwise go unnoticed.
         result = server.termination_watcher() => result?,
-        // chitchat has no leave message, so both commands shut it down.
-        _ = stopped => {}
+        _ = obey_commands(&server) => {}
     }
     Ok(server.shutdown().await?)
+}
+
+/// Returns when the member is to stop. chitchat has no leave message, so a leave is a shutdown.
+async fn obey_commands(server: &ChitchatHandle) {
+    let (sender, mut commands) = mpsc::channel(128);
+    thread::spawn(move || contract::commands().try_for_each(|one| sender.blocking_send(one)));
+    while let Some(command) = commands.recv().await {
+        match command {
+            Command::Publish { payload } => {
+                let node = server.chitchat();
+                node.lock().await.self_node_state().set(UPDATE_KEY, payload);
+            }
+            Command::Report => contract::report_counters(json!({})),
+            Command::Leave | Command::Shutdown => return,
+        }
+    }
 }
 
 fn configure(options: Options<Settings>) -> Result<ChitchatConfig> {
@@ -65,7 +90,7 @@ fn configure(options: Options<Settings>) -> Result<ChitchatConfig> {
         listen_addr: options.bind,
         seed_nodes: options.seeds.iter().map(ToString::to_string).collect(),
         failure_detector_config: detector,
-        // Applies to deleted keys, and this member has no keys.
+        // Applies to deleted keys, and this member deletes none.
         marked_for_deletion_grace_period: Duration::from_secs(900),
         catchup_callback: None,
         extra_liveness_predicate: None,

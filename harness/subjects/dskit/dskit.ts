@@ -18,7 +18,7 @@ export const library: Library = {
   pinned: PINNED,
   supported: `${PINNED} and commits with the same API`,
   toolchainMin: '1.26',
-  files: ['member.go', 'go.mod', 'go.sum'],
+  files: ['member.go', 'updates.go', 'go.mod', 'go.sum'],
 }
 
 export const dskit: KnownImplementation = builtIn({

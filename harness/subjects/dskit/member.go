@@ -84,7 +84,7 @@ func settings(config gossip.KVConfig) *memberlist.Config {
 }
 
 func main() {
-	config := gossip.KVConfig{Codecs: []codec.Codec{ring.GetCodec()}}
+	config := gossip.KVConfig{Codecs: []codec.Codec{ring.GetCodec(), registerCodec{}}}
 	config.RegisterFlags(flag.CommandLine)
 	flag.Parse()
 	logger := level.NewFilter(log.NewLogfmtLogger(log.NewSyncWriter(os.Stderr)), level.Allow(level.ParseDefault(*logLevel, level.InfoValue())))
@@ -97,8 +97,9 @@ func main() {
 	check(kv.AwaitRunning(ctx))
 	list := memberListOf(service)
 	*name = list.LocalNode().Name
-	go writeEvents("dskit", settings(config))
+	go writeEvents("dskit", "latest", settings(config))
 	go reportChanges(list)
+	updates := startUpdates(ctx, kv, metrics)
 
 	store, err := gossip.NewClient(kv, ring.GetCodec())
 	check(err)
@@ -130,5 +131,5 @@ func main() {
 	}
 	terminated, _ := signal.NotifyContext(ctx, syscall.SIGTERM)
 	context.AfterFunc(terminated, func() { check(leave()); os.Exit(0) })
-	readCommands(leave)
+	readCommands(leave, updates)
 }

@@ -188,6 +188,23 @@ impl Cluster {
         })
     }
 
+    pub fn publish(&mut self, address: SocketAddr, payload: String) -> Result<()> {
+        let started_ms = self.node(address)?.started_ms;
+        self.fire(address, started_ms, Task::Publish(payload))
+    }
+
+    /// Members share a heap, so none has allocations of its own.
+    pub fn report(&mut self) -> Result<()> {
+        let running = self.nodes.iter().filter(|(_, node)| node.paused.is_none());
+        for address in Vec::from_iter(running.map(|(&address, _)| address)) {
+            self.step(address, true, |member, process| {
+                process.emit(json!({ "event": "counters", "gauges": member.gauges() }));
+                Ok(())
+            })?;
+        }
+        Ok(())
+    }
+
     pub fn kill(&mut self, address: SocketAddr) -> Result<()> {
         let node = self.node(address)?;
         (node.member, node.paused) = (None, None);
@@ -353,9 +370,9 @@ fn introduce(
     let member = slot.as_mut().ok_or("it is not running")?;
     let (foca, mut glue) = (&mut member.foca, Glue(&mut member.view, process));
     let alive = peers.map(foca::Member::alive);
-    #[cfg(not(feature = "before-0-18"))]
+    #[cfg(not(feature = "no-silent-apply"))]
     foca.apply_many(alive, false, &mut glue)?;
-    #[cfg(feature = "before-0-18")]
+    #[cfg(feature = "no-silent-apply")]
     foca.apply_many(alive, &mut glue)?;
     while foca.updates_backlog() > 0 {
         foca.gossip(&mut glue)?;

@@ -49,9 +49,9 @@ macro_rules! named {
 
 macro_rules! named_tasks {
     ($config:ident) => {{
-        #[cfg(feature = "before-0-17")]
+        #[cfg(feature = "no-announce-to-down")]
         let tasks = named!($config: periodic_gossip, periodic_announce);
-        #[cfg(not(feature = "before-0-17"))]
+        #[cfg(not(feature = "no-announce-to-down"))]
         let tasks = named!($config: periodic_gossip, periodic_announce, periodic_announce_to_down_members);
         tasks
     }};

@@ -41,10 +41,21 @@ const CRATE = {
   pinned: '2.0.0',
   oldest: '0.11.0',
   toolchainMin: '1.88',
-  legacyFeatures: { 'before-0-17': '0.17.0', 'before-0-18': '0.18.0' },
+  legacyFeatures: {
+    'no-broadcast-sender': { until: '0.14.0', lacks: /sender: Option<&T>/ },
+    'unframed-broadcasts': { until: '0.17.0', lacks: /type Key: Invalidates/ },
+    'same-prefix': { until: '0.17.0', has: /fn has_same_prefix\(/ },
+    'no-addr': { until: '0.17.0', lacks: /type Addr\b/ },
+    'generic-addr': { has: /pub trait Identity</ },
+    'no-addr-conflict': { until: '0.17.0', lacks: /fn win_addr_conflict\(/ },
+    'no-rename': { until: '0.17.0', lacks: /\bRename\(/ },
+    renamed: { has: /\bRenamed\(T, T\)/ },
+    'no-announce-to-down': { until: '0.17.0', lacks: /pub periodic_announce_to_down_members:/ },
+    'no-silent-apply': { until: '0.18.0', lacks: /pub fn apply_many\([^)]*: bool/ },
+  },
   publicDependencies: ['rand'],
 }
-const SHARED_SOURCES = ['fields.rs', 'identity.rs', 'member.rs', 'settings.rs', 'view.rs']
+const SHARED_SOURCES = ['broadcasts.rs', 'fields.rs', 'identity.rs', 'member.rs', 'settings.rs', 'view.rs']
 
 export const focaCrate = crateLibrary({
   ...CRATE,

@@ -30,29 +30,38 @@ impl fmt::Display for Id {
     }
 }
 
-impl foca::Identity for Id {
-    fn renew(&self) -> Option<Self> {
-        Some(Self {
-            renewals: self.renewals + 1,
-            ..*self
-        })
-    }
+macro_rules! implement_identity {
+    ($trait:path) => {
+        impl $trait for Id {
+            fn renew(&self) -> Option<Self> {
+                Some(Self {
+                    renewals: self.renewals + 1,
+                    ..*self
+                })
+            }
 
-    #[cfg(feature = "before-0-17")]
-    fn has_same_prefix(&self, other: &Self) -> bool {
-        self.address == other.address
-    }
+            #[cfg(feature = "same-prefix")]
+            fn has_same_prefix(&self, other: &Self) -> bool {
+                self.address == other.address
+            }
 
-    #[cfg(not(feature = "before-0-17"))]
-    type Addr = SocketAddr;
+            #[cfg(not(feature = "no-addr"))]
+            type Addr = SocketAddr;
 
-    #[cfg(not(feature = "before-0-17"))]
-    fn addr(&self) -> SocketAddr {
-        self.address
-    }
+            #[cfg(any(feature = "generic-addr", not(feature = "no-addr")))]
+            fn addr(&self) -> SocketAddr {
+                self.address
+            }
 
-    #[cfg(not(feature = "before-0-17"))]
-    fn win_addr_conflict(&self, other: &Self) -> bool {
-        (self.started_ms, self.renewals) > (other.started_ms, other.renewals)
-    }
+            #[cfg(not(feature = "no-addr-conflict"))]
+            fn win_addr_conflict(&self, other: &Self) -> bool {
+                (self.started_ms, self.renewals) > (other.started_ms, other.renewals)
+            }
+        }
+    };
 }
+
+#[cfg(not(feature = "generic-addr"))]
+implement_identity!(foca::Identity);
+#[cfg(feature = "generic-addr")]
+implement_identity!(foca::Identity<SocketAddr>);

@@ -1,5 +1,6 @@
 //! A foca cluster member that follows swimbench's contract.
 
+mod broadcasts;
 mod contract;
 mod fields;
 mod identity;
@@ -8,7 +9,7 @@ mod runtime;
 mod settings;
 mod view;
 
-use contract::{Result, Stop};
+use contract::{Command, CountingAllocator, Result};
 use identity::Id;
 use member::{Member, Task};
 use runtime::Runtime;
@@ -21,10 +22,13 @@ use std::{io, thread};
 
 const QUEUED_INPUTS_MAX: usize = 128;
 
+#[global_allocator]
+static ALLOCATOR: CountingAllocator = CountingAllocator;
+
 enum Input {
     Due(Task),
     Datagram(io::Result<Vec<u8>>),
-    Stop(Stop),
+    Command(Command),
 }
 
 fn main() -> Result<()> {
@@ -40,8 +44,15 @@ fn main() -> Result<()> {
         let outcome = match next_input(&mut runtime, &inputs) {
             Input::Due(task) => member.run(task, &mut runtime),
             Input::Datagram(data) => member.receive(&data?, &mut runtime),
-            Input::Stop(Stop::Leave) => return member.leave(&mut runtime),
-            Input::Stop(Stop::Shutdown) => return Ok(()),
+            Input::Command(Command::Publish { payload }) => {
+                member.run(Task::Publish(payload), &mut runtime)
+            }
+            Input::Command(Command::Report) => {
+                contract::report_counters(member.gauges());
+                continue;
+            }
+            Input::Command(Command::Leave) => return member.leave(&mut runtime),
+            Input::Command(Command::Shutdown) => return Ok(()),
         };
         if let Err(error) = outcome {
             eprintln!("foca: {error}");
@@ -61,11 +72,13 @@ fn next_input(runtime: &mut Runtime, inputs: &Receiver<Input>) -> Input {
     }
 }
 
-/// Merges datagrams and the stop command into one queue.
+/// Merges datagrams and commands into one queue.
 fn read_inputs(socket: UdpSocket) -> Receiver<Input> {
     let (datagrams, inputs) = mpsc::sync_channel(QUEUED_INPUTS_MAX);
     let commands = datagrams.clone();
-    thread::spawn(move || commands.send(Input::Stop(contract::wait_for_stop())));
+    thread::spawn(move || {
+        contract::commands().try_for_each(|one| commands.send(Input::Command(one)))
+    });
     thread::spawn(move || {
         let mut buffer = vec![0; u16::MAX.into()];
         let mut receive = || socket.recv(&mut buffer).map(|size| buffer[..size].to_vec());

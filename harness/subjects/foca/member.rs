@@ -1,16 +1,19 @@
 //! One foca member, the same in a real process and in the simulator.
 
+use crate::broadcasts::{Handler, UpdateId};
+use crate::contract::{update_event, Result};
 use crate::settings::{self, Settings, CLUSTER_SIZE_MIN};
-use crate::{contract::Result, identity::Id, view::View};
-use foca::{Foca, NoCustomBroadcast, Notification, PostcardCodec, Timer};
+use crate::{identity::Id, view::View};
+use foca::{Foca, Notification, PostcardCodec, Timer};
 use rand::{rngs::StdRng, SeedableRng};
 use serde_json::{json, Value};
-use std::{net::SocketAddr, time::Duration};
+use std::{cell::RefCell, net::SocketAddr, rc::Rc, time::Duration};
 
 const JOIN_RETRY: Duration = Duration::from_secs(1);
 
 pub enum Task {
     Join,
+    Publish(String),
     Foca(Timer<Id>),
 }
 
@@ -22,8 +25,12 @@ pub trait Host {
 }
 
 pub struct Member {
-    pub foca: Foca<Id, PostcardCodec, StdRng, NoCustomBroadcast>,
+    #[cfg(not(feature = "generic-addr"))]
+    pub foca: Foca<Id, PostcardCodec, StdRng, Handler>,
+    #[cfg(feature = "generic-addr")]
+    pub foca: Foca<Id, SocketAddr, PostcardCodec, StdRng, Handler>,
     pub view: View,
+    received: Rc<RefCell<Vec<UpdateId>>>,
     settings: Settings,
     seeds: Vec<SocketAddr>,
     cluster_size: u32,
@@ -43,15 +50,20 @@ impl Member {
         if settings.own.contains_key("suspect_to_down_after") {
             described["suspicionGrows"] = json!(false);
         }
-        host.emit(json!({ "event": "ready", "id": id.to_string(), "settings": described }));
+        let name = id.to_string();
+        host.emit(
+            json!({ "event": "ready", "id": name, "settings": described, "updates": "each" }),
+        );
         let mut view = View::default();
         if seeds.is_empty() {
             view.joined(host);
         }
         host.schedule(Task::Join, Duration::ZERO);
         let random = StdRng::seed_from_u64(random_seed);
+        let handler = Handler::default();
         Ok(Self {
-            foca: Foca::new(id, config, random, PostcardCodec),
+            received: handler.received.clone(),
+            foca: Foca::with_custom_broadcast(id, config, random, PostcardCodec, handler),
             view,
             settings,
             seeds,
@@ -71,13 +83,27 @@ impl Member {
                     self.foca.announce(anyone, Glue(&mut self.view, host))?;
                 }
             }
+            Task::Publish(payload) => {
+                #[cfg(feature = "unframed-broadcasts")]
+                let payload = payload + "\n";
+                self.foca.add_broadcast(payload.as_bytes())?;
+                self.received.borrow_mut().clear();
+            }
             Task::Foca(timer) => self.foca.handle_timer(timer, Glue(&mut self.view, host))?,
         }
         Ok(())
     }
 
     pub fn receive(&mut self, data: &[u8], host: &mut impl Host) -> Result<()> {
-        Ok(self.foca.handle_data(data, Glue(&mut self.view, host))?)
+        let outcome = self.foca.handle_data(data, Glue(&mut self.view, host));
+        for id in self.received.borrow_mut().drain(..) {
+            host.emit(update_event(&id));
+        }
+        Ok(outcome?)
+    }
+
+    pub fn gauges(&self) -> Value {
+        json!({ "broadcastQueue": self.foca.custom_broadcast_backlog() })
     }
 
     pub fn leave(mut self, host: &mut impl Host) -> Result<()> {
@@ -99,16 +125,25 @@ impl Member {
 /// Passes foca's effects to the view and the host.
 pub struct Glue<'a, H>(pub &'a mut View, pub &'a mut H);
 
-impl<H: Host> foca::Runtime<Id> for Glue<'_, H> {
-    fn notify(&mut self, notification: Notification<Id>) {
-        self.0.notify(notification, self.1);
-    }
+macro_rules! implement_runtime {
+    ($trait:path) => {
+        impl<H: Host> $trait for Glue<'_, H> {
+            fn notify(&mut self, notification: Notification<Id>) {
+                self.0.notify(notification, self.1);
+            }
 
-    fn send_to(&mut self, to: Id, data: &[u8]) {
-        self.1.send(to.address, data);
-    }
+            fn send_to(&mut self, to: Id, data: &[u8]) {
+                self.1.send(to.address, data);
+            }
 
-    fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {
-        self.1.schedule(Task::Foca(timer), delay);
-    }
+            fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {
+                self.1.schedule(Task::Foca(timer), delay);
+            }
+        }
+    };
 }
+
+#[cfg(not(feature = "generic-addr"))]
+implement_runtime!(foca::Runtime<Id>);
+#[cfg(feature = "generic-addr")]
+implement_runtime!(foca::Runtime<Id, SocketAddr>);

@@ -1,5 +1,6 @@
-//! Runs foca members on virtual time. The commands are described in harness/cluster/simulator/README.md.
+//! Runs foca members on virtual time. The commands are described in harness/cluster/simulation/library/README.md.
 
+mod broadcasts;
 mod cluster;
 #[allow(dead_code)]
 mod contract;
@@ -77,6 +78,8 @@ fn obey(request: &Request, slot: &mut Option<Cluster>) -> Result<Value> {
             let advertise = request.get::<Option<_>>("advertise")?.unwrap_or(member()?);
             cluster.start(member()?, advertise, request.get("seeds")?)?;
         }
+        ("publish", Some(cluster)) => cluster.publish(member()?, request.get("payload")?)?,
+        ("report", Some(cluster)) => cluster.report()?,
         ("kill", Some(cluster)) => cluster.kill(member()?)?,
         ("leave", Some(cluster)) => cluster.leave(member()?)?,
         ("pause", Some(cluster)) => cluster.pause(member()?)?,

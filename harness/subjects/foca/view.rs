@@ -32,7 +32,9 @@ impl View {
                 self.up.remove(&id.to_owned());
                 host.emit(event(id.to_owned(), "dead"));
             }
-            #[cfg(not(feature = "before-0-17"))]
+            #[cfg(feature = "renamed")]
+            Notification::Renamed(old, new) => self.rename(old, new, host),
+            #[cfg(not(feature = "no-rename"))]
             Notification::Rename(old, new) => self.rename(old.to_owned(), new.to_owned(), host),
             Notification::Rejoin(id) => {
                 host.emit(json!({ "event": "identity", "id": id.to_string() }))
@@ -43,7 +45,7 @@ impl View {
     }
 
     /// The new identity inherits the old one's liveness. If that changes, another notification follows.
-    #[cfg(not(feature = "before-0-17"))]
+    #[cfg(any(feature = "renamed", not(feature = "no-rename")))]
     fn rename(&mut self, old: Id, new: Id, host: &mut impl Host) {
         if self.up.remove(&old) {
             self.up.insert(new);

@@ -14,6 +14,7 @@ export const DEBIAN_PACKAGE = 'golang-github-hashicorp-memberlist-dev'
 export const GO_PATH = '/usr/share/gocode'
 
 const DEBIAN_SOURCE = join(GO_PATH, 'src', MODULE)
+const SOURCES = ['member.go', 'broadcasts.go']
 const fromModules = goModule(MODULE)
 
 export const library: Library = {
@@ -22,7 +23,7 @@ export const library: Library = {
   pinned: 'v0.7.0',
   supported: 'v0.2.2 to v0.7.0',
   toolchainMin: '1.25',
-  files: ['member.go', 'go.mod', 'go.sum'],
+  files: [...SOURCES, 'go.mod', 'go.sum'],
   async compile(build) {
     try {
       await fromModules.compile(build)
@@ -49,7 +50,7 @@ export async function installedLibrary(machine: Machine): Promise<Library | unde
     ...library,
     pinned,
     toolchainMin: '1.16',
-    files: ['member.go'],
+    files: SOURCES,
     compile: compileInGoPath,
   }
 }
@@ -63,7 +64,7 @@ async function placeInGoPath(checkout: string, { scratch }: Build): Promise<void
 }
 
 async function compileInGoPath({ scratch, output, run }: Build): Promise<void> {
-  await run('go', ['build', '-o', join(output, library.name), 'member.go', 'contract.go'], {
+  await run('go', ['build', '-o', join(output, library.name), ...SOURCES, 'contract.go'], {
     ...GO_ENVIRONMENT,
     GO111MODULE: 'off',
     GOTMPDIR: scratch,

@@ -4,14 +4,16 @@ package main
 
 import "github.com/hashicorp/memberlist"
 
-type delegate struct{}
+type delegate struct{ updates *broadcaster }
 
-func (delegate) NotifyJoin(node *memberlist.Node) {
+func (d delegate) NotifyJoin(node *memberlist.Node) {
+	d.updates.countMember(1)
 	reportPeer(node.Name, node.Addr, node.Port, "alive")
 }
 
 // Called for failures and graceful leaves alike. node.State is always StateAlive here, so it cannot tell them apart.
-func (delegate) NotifyLeave(node *memberlist.Node) {
+func (d delegate) NotifyLeave(node *memberlist.Node) {
+	d.updates.countMember(-1)
 	reportPeer(node.Name, node.Addr, node.Port, "dead")
 }
 
@@ -19,11 +21,12 @@ func (delegate) NotifyUpdate(*memberlist.Node) {}
 
 func main() {
 	config := configFromFlags()
-	config.Events = delegate{}
+	updates := newBroadcaster(config, reportUpdate)
+	config.Events = delegate{updates}
 	list, err := memberlist.Create(config)
 	check(err)
 
-	go writeEvents("memberlist", config)
+	go writeEvents("memberlist", "each", config)
 	go joinOnce(list.Join)
-	readCommands(func() error { return list.Leave(*leaveTimeout) })
+	readCommands(func() error { return list.Leave(*leaveTimeout) }, publisher{updates.publish, updates.NumQueued})
 }

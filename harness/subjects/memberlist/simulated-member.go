@@ -22,6 +22,7 @@ type process struct {
 	advertise netip.AddrPort
 	config    *memberlist.Config
 	list      *memberlist.Memberlist
+	updates   *broadcaster
 	packets   chan *memberlist.Packet
 	streams   chan net.Conn
 	isDead    bool
@@ -57,6 +58,9 @@ func start(c command) (*process, error) {
 	p.config, _ = configOf(setup)
 	p.config.Name, p.config.SecretKey = c.Name, c.Key
 	p.config.Transport, p.config.Events, p.config.Logger = p, p, log.New(io.Discard, "", 0)
+	p.updates = newBroadcaster(p.config, func(payload []byte) {
+		p.report(event{"event": "update", "payload": updateID(payload)})
+	})
 	p.list, err = memberlist.Create(p.config)
 	return p, err
 }
@@ -143,7 +147,8 @@ func (p *process) print(line event) {
 	})
 }
 
-func (p *process) notify(node *memberlist.Node, state string) {
+func (p *process) notify(node *memberlist.Node, state string, countChange int32) {
+	p.updates.countMember(countChange)
 	if !zero.IsZero() && node.Name != p.config.Name {
 		defer lock()()
 		// A peer that was forgotten may come back with a lower incarnation.
@@ -162,8 +167,8 @@ func (p *process) notify(node *memberlist.Node, state string) {
 	}
 }
 
-func (p *process) NotifyJoin(node *memberlist.Node)    { p.notify(node, "alive") }
-func (p *process) NotifyLeave(node *memberlist.Node)   { p.notify(node, "dead") }
+func (p *process) NotifyJoin(node *memberlist.Node)    { p.notify(node, "alive", 1) }
+func (p *process) NotifyLeave(node *memberlist.Node)   { p.notify(node, "dead", -1) }
 func (p *process) NotifyUpdate(*memberlist.Node)       {}
 func (p *process) PacketCh() <-chan *memberlist.Packet { return p.packets }
 func (p *process) StreamCh() <-chan net.Conn           { return p.streams }

@@ -1,5 +1,5 @@
 // Runs unmodified memberlist members on virtual time, through public interfaces only.
-// The protocol is in harness/cluster/simulator/README.md. Built with ../building/contract.go.
+// The protocol is in harness/cluster/simulation/library/README.md. Built with ../building/contract.go.
 package main
 
 import (
@@ -23,6 +23,7 @@ import (
 
 type command struct {
 	Command, Member, Name, Advertise string
+	Payload                          string
 	Members, Seeds                   []string
 	Key                              []byte
 	Settings                         struct {
@@ -102,6 +103,16 @@ func perform(c command) (event, error) {
 	}
 	defer lock()()
 	switch c.Command {
+	case "publish":
+		p := hosts[c.Member].process
+		p.whenRunning(func() { check(p.updates.publish([]byte(c.Payload))) })
+	case "report":
+		// Members share a heap, so none has allocations of its own.
+		for _, h := range hosts {
+			if p := h.process; p.resumed == nil {
+				p.print(event{"event": "counters", "gauges": event{"broadcastQueue": p.updates.NumQueued()}})
+			}
+		}
 	case "pause":
 		hosts[c.Member].process.pause()
 	case "resume":

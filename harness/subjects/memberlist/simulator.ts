@@ -36,7 +36,7 @@ export const simulator: LibrarySimulator = {
   library: {
     ...library,
     ...goModule(MODULE),
-    files: ['simulator.go', ...PARTS, 'go.mod', 'go.sum'],
+    files: ['simulator.go', 'broadcasts.go', ...PARTS, 'go.mod', 'go.sum'],
   },
   settings: ({ preset, protocol, changed }) => ({
     preset,

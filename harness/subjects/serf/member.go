@@ -3,6 +3,7 @@ package main
 
 import (
 	"log"
+	"strconv"
 
 	"github.com/hashicorp/serf/serf"
 )
@@ -16,7 +17,9 @@ var states = map[serf.EventType]string{
 
 func report(changes <-chan serf.Event) {
 	for change := range changes {
-		if state, isReported := states[change.EventType()]; isReported {
+		if update, isUpdate := change.(serf.UserEvent); isUpdate {
+			reportUpdate(update.Payload)
+		} else if state, isReported := states[change.EventType()]; isReported {
 			for _, member := range change.(serf.MemberEvent).Members {
 				reportPeer(member.Name, member.Addr, member.Port, state)
 			}
@@ -34,12 +37,18 @@ func main() {
 	check(err)
 
 	go report(changes)
-	go writeEvents("serf", config.MemberlistConfig)
+	go writeEvents("serf", "each", config.MemberlistConfig)
 	go joinOnce(func(seeds []string) (int, error) { return cluster.Join(seeds, true) })
 	go func() {
 		// Serf stops itself when it loses the vote on a name conflict. Its own agent then exits too.
 		<-cluster.ShutdownCh()
 		log.Fatal("Serf shut itself down")
 	}()
-	readCommands(cluster.Leave)
+	readCommands(cluster.Leave, publisher{
+		publish: func(payload []byte) error { return cluster.UserEvent("update", payload, false) },
+		queued: func() int {
+			count, _ := strconv.Atoi(cluster.Stats()["event_queue"])
+			return count
+		},
+	})
 }
