@@ -18,7 +18,7 @@ export function parseCommand(line: string): ParsedCommand {
     )
   }
   if (typeof value !== 'object' || value === null) return problem('a command must be a JSON object')
-  const { command, agent, metadata } = value as Record<string, unknown>
+  const { command, agent, metadata, payload } = value as Record<string, unknown>
   if (agent !== undefined && typeof agent !== 'string') return problem('agent must be an address')
   const agentField = agent === undefined ? {} : { agent }
   switch (command) {
@@ -33,8 +33,13 @@ export function parseCommand(line: string): ParsedCommand {
         return problem(`metadata must be at most ${METADATA_BYTES_MAX} bytes`)
       }
       return { ok: true, command: { command, metadata, ...agentField } }
+    case 'publish':
+      if (typeof payload !== 'string' || metadataBytes(payload) > METADATA_BYTES_MAX) {
+        return problem(`publish needs payload, a string of at most ${METADATA_BYTES_MAX} bytes`)
+      }
+      return { ok: true, command: { command, payload, ...agentField } }
     default: {
-      const commandNames = 'leave, shutdown, set-metadata, report'
+      const commandNames = 'leave, shutdown, set-metadata, publish, report'
       return problem(`unknown command ${JSON.stringify(command)}; use one of ${commandNames}`)
     }
   }

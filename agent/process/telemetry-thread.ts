@@ -136,8 +136,9 @@ export class TelemetryThread {
         if (command.agent === undefined) this.leave()
         else this.#withAgent(command.agent, (agent) => this.#send({ kind: 'leave', agent }))
         return
+      case 'publish':
       case 'set-metadata': {
-        const { metadata } = command
+        const metadata = command.command === 'publish' ? command.payload : command.metadata
         this.#withAgent(command.agent, (agent) =>
           this.#send({ kind: 'set-metadata', agent, metadata }),
         )
@@ -188,6 +189,7 @@ export class TelemetryThread {
         implementation: version,
         transport: message.transport,
         rttMethod: RTT_METHOD,
+        updates: 'latest',
       })
     }
     if (message.fallback !== undefined) {
@@ -217,9 +219,10 @@ export class TelemetryThread {
     for (const [index, event] of batch.reports) {
       const agent = this.#agents[index]
       if (agent === undefined) continue
-      const line = agent.lines.take(event)
+      // The state change of a `member` event was written above.
+      const line = event.kind === 'member' ? agent.lines.update(event) : agent.lines.take(event)
       if (line !== undefined) this.#write(line)
-      this.#telemetry.record(agent.lines.agent, event)
+      if (event.kind !== 'member') this.#telemetry.record(agent.lines.agent, event)
     }
     for (const [index, answers] of batch.answers) {
       const lines = this.#agents[index]?.lines

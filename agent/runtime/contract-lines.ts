@@ -8,8 +8,10 @@ import type {
   ProbeRow,
   ProbesEvent,
   StatsEvent,
+  UpdateEvent,
 } from '../contract.ts'
-import type { ProbeCycleEvent, ProtocolEvent } from '../protocol/event.ts'
+import { UPDATE_ID_CHARS } from '../contract.ts'
+import type { MemberEvent, ProbeCycleEvent, ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import { AddressList } from './address-list.ts'
 import type { HostTotals } from './agent-host.ts'
@@ -24,6 +26,8 @@ export class ContractLines {
   /** One entry per row. The list is written only if at least one arrival time is known. */
   #arrivals: (ArrivalRow | null)[] = []
   #targets = new AddressList()
+  /** The start of each peer's latest metadata. */
+  readonly #updateIds = new Map<Address, string>()
 
   constructor(agent: Address) {
     this.agent = agent
@@ -75,6 +79,15 @@ export class ContractLines {
       default:
         return undefined
     }
+  }
+
+  /** An `update` event if the peer's metadata is new. Every state change repeats the metadata. */
+  update({ member, status, metadata, atMs }: MemberEvent): UpdateEvent | undefined {
+    if (status === 'reaped') this.#updateIds.delete(member)
+    const payload = metadata?.slice(0, UPDATE_ID_CHARS)
+    if (payload === undefined || payload === this.#updateIds.get(member)) return undefined
+    this.#updateIds.set(member, payload)
+    return { event: 'update', agent: this.agent, timeNs: nanoseconds(atMs), payload }
   }
 
   /** Membership state changes: a `member` event for one change, a `members` event for several. */

@@ -6,7 +6,7 @@
  * While the telemetry thread is too far behind, events needed only for traces are dropped and counted. Events that are
  * written to stdout are never dropped.
  */
-import type { ProtocolEvent } from '../protocol/event.ts'
+import type { MemberEvent, ProtocolEvent } from '../protocol/event.ts'
 import type { Driver } from './driver.ts'
 import { MemberLog } from './member-log.ts'
 import type { AgentReport, EventBatch } from './thread-messages.ts'
@@ -86,6 +86,7 @@ export class EventOutbox {
     }
     if (event.kind === 'member') {
       this.#memberLog.add(agent, event)
+      if (affectsMetadata(event)) this.#urgentEvents.push([agent, event])
       this.#scheduleUrgent()
       return
     }
@@ -207,6 +208,10 @@ export class EventOutbox {
       this.#wakeAt(dueMs)
     }
   }
+}
+
+function affectsMetadata({ metadata, status }: MemberEvent): boolean {
+  return metadata !== undefined || status === 'reaped'
 }
 
 function isUrgent({ kind }: ProtocolEvent): boolean {

@@ -33,11 +33,17 @@ export interface Adapter extends Traits {
    * Match the lines that report a peer's state. Named groups identify the peer: `address`, `host` (with or without
    * `port`), `name` or `id`. `rtt` matches a line for each direct ack. Its group `rtt` is the time with its unit, such
    * as `234.5µs`; the unit may also be a group `unit`. The peer is optional there, and `rtt` may be used with `poll`.
+   * So may `update`, which matches the first receipt of an update. Its group `payload` needs the first 16 characters.
    */
-  readonly patterns?: { readonly [State in MemberState | 'rtt']?: RegExp }
+  readonly patterns?: { readonly [State in MemberState | 'rtt' | 'update']?: RegExp }
   readonly poll?: Poll
   /** Runs when the member is ready, also if it has no seeds. It is retried if it throws. */
   join?(member: RunningMember): Promise<unknown>
+  /**
+   * Makes the member publish an application update (--updates). Calls for one member do not overlap. Receipts are read
+   * with `patterns.update` or `poll.updates`. The default delivery is `each`.
+   */
+  publish?(member: RunningMember, payload: string): Promise<unknown>
   /** How long `ready`, `join`, a poll or the first sight of a peer may take. Default: 30 s for `ready`, otherwise 20 s. */
   readonly timeoutMs?: number
   /** The signal for a graceful leave. With `none`, the default without contract lines, the member gets SIGTERM. */
@@ -66,7 +72,10 @@ export interface Traits {
   /** What the adapter adds to the program, or changes in it. One sentence each. */
   readonly notes?: readonly string[]
   /** How it delivers application updates (--updates), and the largest payload that it can carry, if that is known. */
-  readonly updates?: { readonly delivery: UpdateDelivery; readonly bytesMax?: number }
+  readonly updates?: {
+    readonly delivery: UpdateDelivery
+    readonly bytesMax?: number | ((settings: Pick<Member, 'protocol' | 'own'>) => number)
+  }
   /** The expected time from a crash until all members have declared it. */
   predictDetection?(protocol: ProtocolConfig, nodes: number, uptimeMs?: number): DetectionRange
   /** The actual suspicion timeout, if it does not follow from the settings as in memberlist. */
@@ -149,6 +158,8 @@ export type Poll = {
   readonly trigger?: RegExp
   /** The whole member list. A live peer that disappears from it counts as dead. */
   members(member: RunningMember): Promise<readonly Peer[]>
+  /** The payloads of all updates that the member holds. It is called only while the cluster is under load. */
+  updates?(member: RunningMember): Promise<readonly string[]>
 }
 
 /** Needs an `address`, a `name`, or an `id` that was seen with an address before. */

@@ -2,6 +2,7 @@
 import { agentEntry } from '../../agent/entry.ts'
 import { agentNodeFlags } from '../../agent/process/node-flags.ts'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import { METADATA_BYTES_MAX } from '../../agent/protocol/message.ts'
 import { EVERY_SETTING, PRESETS, type PresetName } from '../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../analysis/conformance/guarantees.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
@@ -18,6 +19,7 @@ const TRAITS: Traits = {
   notes: [
     'The agent records and prints every probe cycle, which counts in its CPU time and memory.',
   ],
+  updates: { delivery: 'latest', bytesMax: METADATA_BYTES_MAX },
   predictDetection: swimDetection,
   guarantees: ownGuarantees,
 }

@@ -2,7 +2,7 @@
  * Drives one member process through its adapter: parses its output, polls it, runs its join step, and emits the events
  * defined in agent/contract.ts.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
+import { type AgentEvent, UPDATE_ID_CHARS } from '../../../agent/contract.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
@@ -24,6 +24,7 @@ export interface AdaptedListener {
 }
 
 const JOIN_RETRY_MS = 500
+const WAITING_PUBLICATIONS_MAX = 1000
 
 export class AdaptedMember implements AsyncDisposable {
   readonly watchdog: Watchdog
@@ -40,6 +41,10 @@ export class AdaptedMember implements AsyncDisposable {
   #hasJoined = false
   #acks = 0
   #unknownPeer: string | undefined
+  #lastPublication: Promise<void> = Promise.resolve()
+  #waitingPublications = 0
+  /** The ids of the updates in the last poll. */
+  #heldUpdates = new Set<string>()
 
   constructor(
     adapter: Adapter,
@@ -69,6 +74,33 @@ export class AdaptedMember implements AsyncDisposable {
     for (const report of this.#resolve(peer ? [peer] : [])) this.#report(report, timeNs)
     const rtt = rttIn(line, patterns?.rtt)
     if (rtt !== undefined && this.#pendingReports === undefined) this.#reportRtt(rtt, timeNs)
+    const payload = patterns?.update?.exec(line)?.groups?.['payload']
+    if (payload !== undefined) this.#reportUpdate(payload, timeNs)
+  }
+
+  /** Calls are made in order, so that an older update never overwrites a newer one. False if too many are waiting. */
+  publish(payload: string): boolean {
+    if (this.#waitingPublications >= WAITING_PUBLICATIONS_MAX) return false
+    const { publishing } = this.#directory
+    publishing.hasBegun = true
+    this.#waitingPublications++
+    this.#lastPublication = this.#lastPublication.then(async () => {
+      const { signal } = this.#ended
+      try {
+        signal.throwIfAborted()
+        await this.#adapter.publish?.(this.#access.member, payload)
+        publishing.hasSucceeded = true
+      } catch (error) {
+        if (signal.aborted) return
+        const problem = `the adapter's publish failed: ${messageOf(error)}`
+        // A single member may be overloaded or stopping. If none has ever published, the adapter is at fault.
+        if (publishing.hasSucceeded) this.#listener.problem(problem)
+        else this.#listener.failure(problem)
+      } finally {
+        this.#waitingPublications--
+      }
+    })
+    return true
   }
 
   /** Runs the adapter's join step until it succeeds. */
@@ -99,8 +131,25 @@ export class AdaptedMember implements AsyncDisposable {
           this.#report(report, timeNs)
         this.#becomeReady(timeNs)
       })
+      if (poll.updates !== undefined && this.#directory.publishing.hasBegun) {
+        await this.#attempt('poll.updates', () => this.#pollUpdates(poll))
+      }
       await waitFor(poll.intervalMs ?? POLL_INTERVAL_MS, this.#pollNow.signal)
     }
+  }
+
+  async #pollUpdates(poll: Poll): Promise<void> {
+    const payloads = (await poll.updates?.(this.#access.member)) ?? []
+    if (this.#ended.signal.aborted) return
+    const ids = new Set(payloads.map((payload) => payload.slice(0, UPDATE_ID_CHARS)))
+    const timeNs = nowNs()
+    for (const id of ids) if (!this.#heldUpdates.has(id)) this.#reportUpdate(id, timeNs)
+    this.#heldUpdates = ids
+  }
+
+  #reportUpdate(payload: string, timeNs: number): void {
+    if (this.#pendingReports !== undefined) return
+    this.#listener.event({ event: 'update', agent: this.#access.member.address, timeNs, payload })
   }
 
   async #attempt(step: string, action: () => Promise<unknown>): Promise<boolean> {
@@ -130,7 +179,7 @@ export class AdaptedMember implements AsyncDisposable {
     if (pendingReports === undefined) return
     this.#pendingReports = undefined
     const { address: agent, name, version, seeds } = this.#access.member
-    const { patterns } = this.#adapter
+    const { patterns, publish, updates } = this.#adapter
     const groups = patterns?.alive ? groupNames(patterns.alive) : []
     if (groups.includes('name') && !groups.includes('id')) this.#id ??= name
     const implementation = { name: this.#adapter.name, ...(version && { version }) }
@@ -140,6 +189,7 @@ export class AdaptedMember implements AsyncDisposable {
       timeNs,
       implementation,
       ...(this.#id && { id: this.#id }),
+      ...(publish && { updates: updates?.delivery ?? 'each' }),
     })
     for (const report of pendingReports) this.#report(report, timeNs)
     if (seeds.length === 0) return

@@ -10,6 +10,8 @@ import { ClusterIds } from './event-ids.ts'
 export class MemberDirectory implements AsyncDisposable {
   /** The states that patterns or polling have yielded for any peer. */
   readonly reportedStates = new Set<MemberState>()
+  /** Whether the adapter's `publish` has been called, and has succeeded, for any member. */
+  readonly publishing = { hasBegun: false, hasSucceeded: false }
   readonly ids = new ClusterIds()
   readonly #idByAddress = new Map<string, string | undefined>()
   readonly #addressById = new Map<string, string>()

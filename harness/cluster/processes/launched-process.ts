@@ -237,6 +237,7 @@ export class LaunchedProcess {
 
   /** Returns false if the process has stopped reading its commands. */
   publish(agent: string, payload: string): boolean {
+    if (this.program.adapted?.adapter.publish) return this.#adapted?.publish(payload) === true
     const command = { command: 'publish', payload, ...(this.addresses.length > 1 && { agent }) }
     return this.#command.write(`${JSON.stringify(command)}\n`)
   }

@@ -1,5 +1,6 @@
 /** The options `--updates` and `--update-bytes`, their limits, and the refusal of subjects that cannot carry them. */
 import { UPDATE_ID_CHARS } from '../../../agent/contract.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { decimal, integer, refuse, type Values } from '../../machine/option.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -48,6 +49,7 @@ export function updatesFrom({
 type PlannedLoad = {
   readonly updates?: UpdateLoad | undefined
   readonly program: MemberProgram
+  readonly protocol: ProtocolConfig
   readonly nodes: number
   readonly durationMs: number
   readonly isSimulated?: boolean
@@ -57,6 +59,7 @@ type PlannedLoad = {
 export function refuseUpdates({
   updates,
   program,
+  protocol,
   nodes,
   durationMs,
   isSimulated,
@@ -68,7 +71,8 @@ export function refuseUpdates({
   if (program.updates === undefined && !mayAnnounce) {
     refuse(`${program.name} cannot publish updates`, HOW_TO_PUBLISH)
   }
-  const { bytesMax = bytes } = program.updates ?? {}
+  const { bytesMax: limit = bytes } = program.updates ?? {}
+  const bytesMax = typeof limit === 'number' ? limit : limit({ protocol, own: program.own })
   if (bytes > bytesMax) {
     refuse(
       `${program.name} cannot carry updates of ${bytes} bytes`,

@@ -28,6 +28,8 @@ export const chitchat = builtIn({
   settings: ['gossipIntervalMs', 'suspicionMs', 'reapMs'],
   defaults: DEFAULTS,
   configure,
+  // A value must fit into one datagram, beside the digest.
+  updates: { delivery: 'latest', bytesMax: 65_000 },
   warmupMs: WARMUP_MS,
   notes: [
     'chitchat has no default gossip interval; the adapter uses 1 s.',

@@ -44,6 +44,7 @@ export const dskit: KnownImplementation = builtIn({
   // A leaving member waits up to 10 s for its ring update to be sent, and up to 20 s for its leave.
   defaults: { probeIntervalMs: 5000, probeTimeoutMs: 2000, leaveMs: 30_000 },
   configure,
+  updates: { delivery: 'latest' },
   predictDetection: swimDetection,
   guarantees: (protocol) => ({
     ...memberlistDeadlines(protocol),

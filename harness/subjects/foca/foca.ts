@@ -15,6 +15,9 @@ import { swimGuarantees } from '../swim-guarantees.ts'
 /** The period of `periodic_announce_to_down_members`, which heals partitions. No flag changes it. */
 const ANNOUNCE_TO_DOWN_MS = { lan: 65_000, wan: 125_000 }
 
+/** Two IPv4 identities, an incarnation, the message type, the number of membership updates and a broadcast's length. */
+const GOSSIP_HEADER_BYTES = 36
+
 const DEFAULTS = {
   suspicionStretch: 1,
   confirmationCount: 0,
@@ -55,7 +58,14 @@ const CRATE = {
   },
   publicDependencies: ['rand'],
 }
-const SHARED_SOURCES = ['broadcasts.rs', 'fields.rs', 'identity.rs', 'member.rs', 'settings.rs', 'view.rs']
+const SHARED_SOURCES = [
+  'broadcasts.rs',
+  'fields.rs',
+  'identity.rs',
+  'member.rs',
+  'settings.rs',
+  'view.rs',
+]
 
 export const focaCrate = crateLibrary({
   ...CRATE,
@@ -106,6 +116,11 @@ export const foca = builtIn({
     'The preset is sized for the most members seen so far, and for at least 10.',
     'Suspicions are read from the member list after each packet and timer.',
   ],
+  updates: {
+    delivery: 'each',
+    bytesMax: ({ protocol, own }) =>
+      Number(own?.['max_packet_size']?.value ?? protocol.datagramBytesMax) - GOSSIP_HEADER_BYTES,
+  },
   predictDetection: swimDetection,
   guarantees,
   simulator,

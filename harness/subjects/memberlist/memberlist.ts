@@ -9,6 +9,9 @@ import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
 import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
 import { simulator } from './simulator.ts'
 
+/** The header of a compound message, the length of one part, and its type. A larger broadcast is never sent. */
+const BROADCAST_HEADER_BYTES = 5
+
 const fromRegistry = libraryAdapter(library)
 
 export const memberlist: KnownImplementation = builtIn({
@@ -28,6 +31,11 @@ export const memberlist: KnownImplementation = builtIn({
     return libraryAdapter(installed).prepare(request)
   },
   notes: [JOIN_NOTE],
+  updates: {
+    delivery: 'each',
+    bytesMax: ({ protocol, own }) =>
+      Number(own?.['UDPBufferSize']?.value ?? protocol.datagramBytesMax) - BROADCAST_HEADER_BYTES,
+  },
   simulator,
   guarantees: (protocol) => ({
     ...memberlistDeadlines(protocol),

@@ -65,6 +65,10 @@ func start(c command) (*process, error) {
 	return p, err
 }
 
+func (p *process) reportReady() {
+	p.report(event{"event": "ready", "id": p.config.Name, "updates": "each"})
+}
+
 // Like joinOnce in contract.go.
 func (p *process) join(seeds []string) {
 	for len(seeds) > 0 && !p.isDead {

@@ -91,7 +91,7 @@ func perform(c command) (event, error) {
 	case "start":
 		p, err := start(c)
 		if err == nil {
-			p.report(event{"event": "ready", "id": c.Name})
+			p.reportReady()
 			go p.join(c.Seeds)
 		}
 		return event{}, err
@@ -190,7 +190,7 @@ func form(addresses []string) error {
 	zero = time.Now()
 	for _, p := range all {
 		p.config.UDPBufferSize, p.config.EnableCompression = config.UDPBufferSize, config.EnableCompression
-		p.report(event{"event": "ready", "id": p.config.Name})
+		p.reportReady()
 	}
 	for i, p := range all {
 		p.report(event{"event": "member", "peer": addresses[(i+1)%len(all)], "state": "alive", "incarnation": 1})

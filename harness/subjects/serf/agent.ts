@@ -1,4 +1,5 @@
 /** An installed `serf agent`, read through its log. Suspicions come from the packet observer. */
+import { UPDATE_ID_CHARS } from '../../../agent/contract.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { BuiltInAdapter } from '../from-adapter.ts'
@@ -7,7 +8,7 @@ import { JOIN_NOTE } from '../memberlist/go-member.ts'
 import { MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { swimDetection } from '../swim-detection.ts'
 import { debianVersion, versionIn } from '../versions.ts'
-import { serfGuarantees } from './guarantees.ts'
+import { serfGuarantees, USER_EVENTS } from './guarantees.ts'
 import { library } from './library.ts'
 
 export const serfAgent: BuiltInAdapter = {
@@ -21,15 +22,14 @@ export const serfAgent: BuiltInAdapter = {
     note(installedCopyNote(library, version ?? 'agent'))
     return { program: ['serf', 'agent'], version }
   },
-  command: ({ program, name, address, advertise, key, preset, seeds }) => [
+  command: ({ program, name, address, port, advertise, key, preset, seeds }) => [
     ...program,
     `-node=${name}`,
     `-bind=${address}`,
     ...(advertise === address ? [] : [`-advertise=${advertise}`]),
     ...(key === undefined ? [] : [`-encrypt=${key}`]),
     `-profile=${preset}`,
-    // Any free port, because members may share a host.
-    '-rpc-addr=127.0.0.1:0',
+    rpcFlag(port),
     ...seeds.map((seed) => `-retry-join=${seed}`),
     '-retry-interval=1s',
   ],
@@ -39,7 +39,14 @@ export const serfAgent: BuiltInAdapter = {
     dead: /serf: EventMemberFailed: (?<name>\S+) (?<host>\S+)/,
     left: /serf: EventMemberLeave(?: \(forced\))?: (?<name>\S+) (?<host>\S+)/,
     reaped: /serf: EventMemberReap: (?<name>\S+)/,
+    update: /agent: Received event: user-event: (?<payload>\S+)/,
   },
+  // The log has only the name of an event, so the name is the start of the payload.
+  publish: ({ exec, port }, payload) =>
+    exec([
+      ...['serf', 'event', '-coalesce=false', rpcFlag(port)],
+      ...[payload.slice(0, UPDATE_ID_CHARS), payload.slice(UPDATE_ID_CHARS)],
+    ]),
   leave: 'SIGINT',
   decoder: 'memberlist',
   overridable: ['key', 'name', 'advertise'],
@@ -51,7 +58,13 @@ export const serfAgent: BuiltInAdapter = {
     "Changes are read from the agent's log, before it coalesces them for event handlers.",
   ],
   predictDetection: swimDetection,
+  updates: USER_EVENTS,
   guarantees: serfGuarantees,
+}
+
+/** Members may share a host, so each uses its gossip port, on a loopback address where no member gossips. */
+function rpcFlag(port: number): string {
+  return `-rpc-addr=127.77.0.1:${port}`
 }
 
 async function findVersion(machine: Machine): Promise<string | undefined> {

@@ -6,6 +6,9 @@ import { memberlistDeadlines } from '../memberlist/deadlines.ts'
 /** ReconnectInterval, plus the TCP timeout of an attempt that fails. */
 const RECONNECT_MS = 30_000 + 10_000
 
+/** Serf limits an encoded user event to 512 bytes. */
+export const USER_EVENTS = { delivery: 'each', bytesMax: 472 } as const
+
 export function serfGuarantees(protocol: ProtocolConfig): Guarantees {
   const base = memberlistDeadlines(protocol)
   return {

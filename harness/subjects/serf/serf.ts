@@ -5,7 +5,7 @@ import { type BuiltInAdapter, builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { GO_MEMBER, JOIN_NOTE } from '../memberlist/go-member.ts'
 import { serfAgent } from './agent.ts'
-import { serfGuarantees } from './guarantees.ts'
+import { serfGuarantees, USER_EVENTS } from './guarantees.ts'
 import { library } from './library.ts'
 
 const serfLibrary: BuiltInAdapter = {
@@ -17,6 +17,7 @@ const serfLibrary: BuiltInAdapter = {
     'Runs the Serf library with its default configuration: no event coalescing, snapshot or RPC server.',
     JOIN_NOTE,
   ],
+  updates: USER_EVENTS,
   guarantees: serfGuarantees,
 }
 

@@ -57,6 +57,7 @@ const RESULTS = {
     'minMs exceeds maxMs',
   ),
   suspicionTimeoutMs: duration,
+  'updates.bytesMax': z.number().int().positive(),
   guarantees: fields({
     detectionMs: duration,
     repairMs: duration,
@@ -118,6 +119,7 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
     configure,
     decoder,
     poll,
+    updates,
     predictDetection,
     suspicionTimeoutMs,
     guarantees,
@@ -134,7 +136,10 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
       suspicionTimeoutMs: guard('suspicionTimeoutMs', suspicionTimeoutMs),
     }),
     ...(guarantees && { guarantees: guard('guarantees', guarantees) }),
-    ...(poll && { poll: withCheckedPeers(poll) }),
+    ...(typeof updates?.bytesMax === 'function' && {
+      updates: { ...updates, bytesMax: guard('updates.bytesMax', updates.bytesMax) },
+    }),
+    ...(poll && { poll: withCheckedLists(poll) }),
     ...(prepare && {
       prepare: (request) =>
         prepareWithin(limits.prepareMs, prepare.bind(adapter), request).then(
@@ -182,14 +187,18 @@ function timeoutError(timeoutMs: number): Error {
 }
 
 /** The member's watchdog reports polls that keep failing. */
-function withCheckedPeers(poll: Poll): Poll {
+function withCheckedLists(poll: Poll): Poll {
+  const checked = <List>(list: List, schema: z.ZodType): List => {
+    const problem = problemWith(list, schema)
+    if (problem !== undefined) throw new Error(`it returned an invalid list: ${problem}`)
+    return list
+  }
+  const { updates } = poll
   return {
     ...poll,
-    async members(member) {
-      const list = await poll.members(member)
-      const problem = problemWith(list, peers)
-      if (problem !== undefined) throw new Error(`it returned an invalid list: ${problem}`)
-      return list
-    },
+    members: async (member) => checked(await poll.members(member), peers),
+    ...(updates && {
+      updates: async (member) => checked(await updates.call(poll, member), z.array(z.string())),
+    }),
   }
 }

@@ -78,6 +78,11 @@ const rttPattern = pattern.superRefine((value, context) => {
   }
 })
 
+const updatePattern = pattern.refine(
+  (value) => groupNames(value).includes('payload'),
+  'needs a named group for the payload, such as (?<payload>\\S+)',
+)
+
 const settings = z.array(oneOf('setting', Object.keys(PRESETS.default))).optional()
 
 const adapter = fields({
@@ -99,13 +104,16 @@ const adapter = fields({
   patterns: fields({
     ...Object.fromEntries(MEMBER_STATES.map((state) => [state, peerPattern.optional()])),
     rtt: rttPattern.optional(),
+    update: updatePattern.optional(),
   }).optional(),
   poll: fields({
     intervalMs: z.number().min(10).max(10_000).optional(),
     trigger: pattern.optional(),
     members: callback,
+    updates: callback.optional(),
   }).optional(),
   join: callback.optional(),
+  publish: callback.optional(),
   timeoutMs: z.number().positive().max(HOUR_MS).optional(),
   leave: oneOf('signal', ['none', ...Object.keys(constants.signals)]).optional(),
   decoder: z
@@ -125,15 +133,16 @@ const adapter = fields({
   notes: z.array(z.string()).optional(),
   updates: fields({
     delivery: oneOf('delivery', ['each', 'latest']),
-    bytesMax: z.number().int().positive().optional(),
+    bytesMax: z.union([z.number().int().positive(), callback]).optional(),
   }).optional(),
   predictDetection: callback.optional(),
   suspicionTimeoutMs: callback.optional(),
   guarantees: callback.optional(),
 } satisfies Record<keyof Adapter, z.ZodType>)
   .refine(
-    ({ patterns = {}, poll }) => !poll || Object.keys(patterns).every((key) => key === 'rtt'),
-    'use patterns or poll, not both; only patterns.rtt goes with poll',
+    ({ patterns = {}, poll }) =>
+      !poll || Object.keys(patterns).every((key) => key === 'rtt' || key === 'update'),
+    'use patterns or poll, not both; only patterns.rtt and patterns.update go with poll',
   )
   .superRefine(({ patterns, poll }, context) => {
     if (patterns === undefined || poll !== undefined) return
@@ -151,6 +160,10 @@ const adapter = fields({
     ({ ready, patterns, poll }) => !ready || patterns || poll,
     'with ready, either patterns or poll is required',
   )
+  .refine(({ patterns, poll, publish, updates }) => {
+    const parts = [publish, patterns?.update ?? poll?.updates]
+    return (!patterns && !poll) || parts.every(Boolean) || ![...parts, updates].some(Boolean)
+  }, 'updates need both publish and either patterns.update or poll.updates')
 
 /** Undefined if the value fits. A misspelt field is reported before the missing field that it causes. */
 export function problemWith(value: unknown, schema: z.ZodType): string | undefined {

@@ -133,6 +133,11 @@ export class SimulatedCluster implements Cluster {
     return silent.map(({ address }) => address)
   }
 
+  publish(member: string, metadata: string): boolean {
+    this.tell(member, { kind: 'set-metadata', metadata })
+    return true
+  }
+
   async kill(member: string): Promise<number> {
     this.#end(this.#member(member), 'killed')
     return this.nowNs()

@@ -164,6 +164,7 @@ export class SimulatedMember {
       contract: CONTRACT_VERSION,
       implementation: implementation(),
       transport: 'simulated',
+      updates: 'latest',
     })
   }
 
@@ -197,5 +198,7 @@ export class SimulatedMember {
     if (event.kind === 'member') this.#lastRedundant = undefined
     const line = this.#lines.take(event)
     if (line !== undefined && line.event !== 'members') this.#emit(line)
+    const update = event.kind === 'member' ? this.#lines.update(event) : undefined
+    if (update !== undefined) this.#emit(update)
   }
 }

@@ -53,6 +53,7 @@ export class SimulatorCluster implements Cluster {
   readonly #identities = new IdentityViews()
   readonly #incarnations = new Incarnations()
   #isFormed = false
+  #hasPublished = false
   #faultCount = 0
 
   private constructor(
@@ -129,9 +130,17 @@ export class SimulatorCluster implements Cluster {
     return this.#clock.every(periodMs, tick)
   }
 
-  /** Members of a library have no counters. */
+  /** Members report only the length of their broadcast queue, which is zero in an idle cluster. */
   async report(): Promise<readonly string[]> {
+    if (this.#hasPublished) await this.#simulator.send({ command: 'report' })
     return []
+  }
+
+  publish(member: string, payload: string): boolean {
+    this.#hasPublished = true
+    // An error can be ignored here, because the next command fails with the same error.
+    this.#simulator.send({ command: 'publish', member, payload }).catch(() => {})
+    return true
   }
 
   async kill(member: string): Promise<number> {
@@ -289,6 +298,10 @@ export class SimulatorCluster implements Cluster {
         return
       case 'identity':
         this.#identities.renewed(event.agent, event.id)
+        this.#observer.event(process, event)
+        return
+      case 'update':
+      case 'counters':
         this.#observer.event(process, event)
         return
       case 'left':

@@ -46,8 +46,31 @@ test('another release gets its own version of rand and the features for its API'
         ['add', 'rand@=0.8.5'],
       ],
     )
-    assert.equal(calls.at(-1)?.includes('--features=before-0-17'), isLegacy)
+    assert.equal(calls.at(-1)?.includes('--features=no-addr'), isLegacy)
   }
+})
+
+test('a checkout gets the features for the API in its source, whatever its version', async () => {
+  await using folder = await temporaryFolder()
+  await mkdir(join(folder.path, 'src'))
+  const featuresFor = async (...code: string[]) => {
+    await writeFile(join(folder.path, 'src/lib.rs'), code.join('\n'))
+    const source: Source = { from: 'checkout', version: '1a2b3c4', folder: folder.path }
+    const calls = await cargoCalls(source, 'foca v0.16.0 (/src/foca)\n')
+    return calls.at(-1)?.flatMap((flag) => /^--features=(.+)/.exec(flag)?.[1] ?? [])
+  }
+  const current = [
+    'type Key: Invalidates; fn receive_item(data: &[u8], sender: Option<&T>);',
+    'type Addr: PartialEq; fn win_addr_conflict(&self);',
+    'pub periodic_announce_to_down_members: Option<PeriodicParams>,',
+    'pub fn apply_many(\n&mut self,\ndo_broadcast: bool,\n)',
+  ]
+  assert.deepEqual(await featuresFor(...current, 'Rename(T, T), // fn has_same_prefix()'), [])
+  assert.deepEqual(await featuresFor(...current, 'Renamed(T, T), fn has_same_prefix(&self);'), [
+    'same-prefix',
+    'no-rename',
+    'renamed',
+  ])
 })
 
 test('a release or checkout older than the supported range is refused', async () => {
