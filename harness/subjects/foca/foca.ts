@@ -54,6 +54,8 @@ const CRATE = {
     'no-rename': { until: '0.17.0', lacks: /\bRename\(/ },
     renamed: { has: /\bRenamed\(T, T\)/ },
     'no-announce-to-down': { until: '0.17.0', lacks: /pub periodic_announce_to_down_members:/ },
+    // The four commits with this log message do not compile without foca's own feature.
+    'foca/tracing': { has: /"existing won conflict resolution/ },
     'no-silent-apply': { until: '0.18.0', lacks: /pub fn apply_many\([^)]*: bool/ },
   },
   publicDependencies: ['rand'],
