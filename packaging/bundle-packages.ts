@@ -14,6 +14,8 @@ const BUNDLED = /^(?:@opentelemetry\/|@oclif\/core$|zod$)/
 /** A bundle of its own, so that only the gRPC exporter pays for loading it. */
 const GRPC = '@grpc/grpc-js'
 const ECHARTS = ['echarts/dist/echarts.min.js', 'echarts/dist/echarts.esm.min.mjs']
+/** The packages whose code is in those files. */
+const IN_ECHARTS = ['echarts', 'zrender', 'tslib']
 const REQUIRE = 'const require=process.getBuiltinModule("module").createRequire(import.meta.url);'
 /** oclif and zod store state on globalThis, which belongs to the library's host program. */
 const PRIVATE_GLOBALS = 'const globalThis=Object.create(global);'
@@ -67,7 +69,9 @@ export async function bundlePackages(modules: readonly string[]): Promise<void> 
   writeManifest(GRPC, { '.': './index.js' })
   for (const file of ECHARTS) cpSync(join('node_modules', file), join(OUT, file))
   writeManifest('echarts', { './dist/*': './dist/*' })
-  writeLicenses(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+  const folders = bundledFolders(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+  writeLicenses(folders)
+  writeSbom(folders)
 }
 
 function bundledImports(modules: readonly string[]): Imports {
@@ -135,14 +139,36 @@ function writeManifest(name: string, exports: Readonly<Record<string, string>>):
   )
 }
 
-function writeLicenses(inputs: readonly string[]): void {
+function bundledFolders(inputs: readonly string[]): string[] {
   const bundled = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [])
-  const folders = new Set([...bundled, 'node_modules/echarts', 'node_modules/zrender'].sort())
-  const sections = [...folders].map((folder) => {
+  return [...new Set([...bundled, ...IN_ECHARTS.map((name) => `node_modules/${name}`)])].sort()
+}
+
+function writeLicenses(folders: readonly string[]): void {
+  const sections = folders.map((folder) => {
     const { name, version, license } = readManifest(folder)
     const files = globSync(`${folder}/{LICENSE,LICENSE.*,license,license.*,licenses/*,NOTICE*}`)
     const texts = files.map((file) => readFileSync(file, 'utf8'))
     return [`==== ${name} ${version} (${license})`, ...texts].join('\n\n')
   })
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', sections.join('\n\n'))
+}
+
+/** A CycloneDX bill of materials. A user's lock file and `npm sbom` do not list the bundled packages. */
+function writeSbom(folders: readonly string[]): void {
+  const componentOf = (folder: string) => {
+    const { name, version, license } = readManifest(folder)
+    const purl = `pkg:npm/${name.replace('@', '%40')}@${version}`
+    const licenses = [{ expression: license }]
+    return { type: 'library', 'bom-ref': purl, name, version, purl, licenses }
+  }
+  const components = new Map(folders.map(componentOf).map((one) => [one.purl, one]))
+  const sbom = {
+    bomFormat: 'CycloneDX',
+    specVersion: '1.5',
+    version: 1,
+    metadata: { component: { ...componentOf('.'), type: 'application' } },
+    components: [...components.values()],
+  }
+  writeFileSync('dist/sbom.cdx.json', JSON.stringify(sbom, null, 1))
 }

@@ -6,15 +6,19 @@ import { readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Plugin } from 'esbuild'
 
+/** A checkout on Windows may have CRLF line ends. */
+const readLines = (path: string): string => readFileSync(path, 'utf8').replaceAll('\r\n', '\n')
+
 export function readPatches(folder: string, modules: string) {
   const patched = new Map<string, string>()
   for (const name of readdirSync(folder).sort()) {
-    const [, ...diffs] = readFileSync(join(folder, name), 'utf8').split(/^--- a\//m)
+    const [, ...diffs] = readLines(join(folder, name)).split(/^--- a\//m)
     if (diffs.length === 0) throw new Error(`${name} is not a unified diff`)
     for (const diff of diffs) {
       const [header = '', ...hunks] = diff.split(/^@@.*\n/m)
+      if (hunks.length === 0) throw new Error(`${name} has a file without hunks`)
       const path = realpathSync(join(modules, header.split(/\s/, 1).join('')))
-      let text = patched.get(path) ?? readFileSync(path, 'utf8')
+      let text = patched.get(path) ?? readLines(path)
       for (const hunk of hunks) {
         const side = (other: RegExp) => hunk.replace(other, '').replace(/^[ +-]/gm, '')
         const pieces = text.split(side(/^\+.*\n/gm))

@@ -55,6 +55,21 @@ describe('the installed package', { timeout: 1_200_000 }, () => {
     for (const map of maps) assert.ok(JSON.parse(readFileSync(map, 'utf8')).sourcesContent[0], map)
   })
 
+  test('lists what it bundles in an SBOM', () => {
+    const dist = at('project/node_modules/swimbench/dist')
+    const { components } = JSON.parse(readFileSync(join(dist, 'sbom.cdx.json'), 'utf8'))
+    const listed = components.map(({ purl }) => decodeURIComponent(purl))
+    const manifests = [
+      ...globSync(join(dist, 'node_modules/{*,@*/*}/package.json')),
+      ...['protobufjs', 'zrender'].map((name) => join(ROOT, 'node_modules', name, 'package.json')),
+    ]
+    assert.ok(manifests.length > 10)
+    for (const manifest of manifests) {
+      const { name, version } = JSON.parse(readFileSync(manifest, 'utf8'))
+      assert.ok(listed.includes(`pkg:npm/${name}@${version}`), name)
+    }
+  })
+
   for (const major of [20, 22, 24]) {
     test(`runs a TypeScript scenario in a CommonJS project on Node ${major}`, async () => {
       const name = `node-${major}`
