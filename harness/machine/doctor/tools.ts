@@ -1,4 +1,6 @@
 /** Checks of the external programs that captures and reports use. */
+
+import { namespaceProblem } from '../tools/bpftrace-version.ts'
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
 import { packageManager, packageNames } from './package-manager.ts'
 
@@ -74,7 +76,10 @@ async function perf(machine: Machine): Promise<Finding> {
 
 async function bpftrace(machine: Machine): Promise<Finding> {
   const installation = await checkTool(machine, 'bpftrace', ['bpftrace'], ['--version'], 'bpftrace')
-  if (installation.status === 'missing' || machine.isRoot) return installation
+  if (installation.status === 'missing') return installation
+  const problem = await namespaceProblem(machine, installation.detail)
+  if (problem !== undefined) return finding('bpftrace', 'warn', problem.reason, problem.advice)
+  if (machine.isRoot) return installation
   return finding(
     'bpftrace',
     'warn',

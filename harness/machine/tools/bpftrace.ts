@@ -8,6 +8,7 @@ import { openDescriptors } from '../open-descriptors.ts'
 import { readText } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
+import { isAtLeast, namespaceProblem, versionIn } from './bpftrace-version.ts'
 import { namesOfCalls } from './syscall-names.ts'
 import type { Tool } from './tool.ts'
 import { tracepointsMissing } from './tracepoints.ts'
@@ -38,7 +39,12 @@ export const bpftrace: Tool = {
     }
     const missing = tracepointsMissing(machine)
     if (missing !== undefined) return missing
-    return { ok: true, version: versionIn(output.text).join('.') }
+    return (
+      (await namespaceProblem(machine, output.text)) ?? {
+        ok: true,
+        version: versionIn(output.text).join('.'),
+      }
+    )
   },
 
   async attach(options) {
@@ -49,7 +55,7 @@ export const bpftrace: Tool = {
       names: namesOfCalls(),
       wanted: calls,
       descriptors: await openDescriptors(pids),
-      clock: clockOf(stdout),
+      clock: isAtLeast(stdout, MONOTONIC_SINCE) ? 'monotonic' : 'boot',
     })
     return attachCommand(
       {
@@ -65,15 +71,4 @@ export const bpftrace: Tool = {
       options,
     )
   },
-}
-
-function clockOf(version: string): 'monotonic' | 'boot' {
-  const [major = 0, minor = 0] = versionIn(version)
-  const [sinceMajor, sinceMinor] = MONOTONIC_SINCE
-  const hasMonotonicClock = major > sinceMajor || (major === sinceMajor && minor >= sinceMinor)
-  return hasMonotonicClock ? 'monotonic' : 'boot'
-}
-
-function versionIn(text: string): number[] {
-  return (/\d+(?:\.\d+)+/.exec(text)?.[0] ?? '0').split('.').map(Number)
 }

@@ -40,6 +40,21 @@ describe('bpftrace', () => {
     )
   })
 
+  test('is available in a PID namespace only from 0.24.2', async () => {
+    const isAvailable = async (version: string, namespace: string) => {
+      const programs = {
+        'bpftrace --version': { text: `bpftrace v${version}` },
+        'readlink /proc/self/ns/pid': { text: `pid:[${namespace}]\n` },
+      }
+      const files = { ...BTF, ...TRACEPOINT }
+      return (await bpftrace.availability(fakeMachine({ programs, isRoot: true, files }))).ok
+    }
+    const versions = ['0.17.0', '0.23.5', '0.24.1', '0.24.2', '0.25.0', '1.0']
+    const inNamespace = await Promise.all(versions.map((one) => isAvailable(one, '4026532200')))
+    assert.deepEqual(inNamespace, [false, false, false, true, true, true])
+    assert.equal(await isAvailable('0.17.0', '4026531836'), true)
+  })
+
   test('records calls with their times and bytes, and detaches', { skip }, async () => {
     await using folder = await temporaryFolder()
     const capturePath = join(folder.path, bpftrace.captureName)
