@@ -93,7 +93,7 @@ export class CycleInference {
       const closed = closedCycle(cycle, last.count + 1, periodNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
       this.#reported.set(cycle.prober, { count: last.count + 1, sentNs })
-      return closed
+      return { ...closed, transport: this.#log.transport }
     })
   }
 

@@ -31,10 +31,13 @@ export class TransferLog {
     return this.#transfers.udp.length + this.#transfers.tcp.length
   }
 
-  /** The messages of the busier transport. The other transport is used for joins and state syncs. */
+  /** The busier transport. The other one is used for joins and state syncs. */
+  get transport(): Packet['protocol'] {
+    return this.#transfers.udp.length >= this.#transfers.tcp.length ? 'udp' : 'tcp'
+  }
+
   get transfers(): readonly Transfer[] {
-    const { udp, tcp } = this.#transfers
-    return udp.length >= tcp.length ? udp : tcp
+    return this.#transfers[this.transport]
   }
 
   add({ bytes, sentNs, arrivesNs }: SeenPacket): void {

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import type { ProbeOutcome } from '../../../agent/protocol/event.ts'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import type { Ping, RelayAttempt } from '../../../analysis/diagnosis/packets/ping.ts'
-import type { Transit } from '../../../analysis/readers/packets/packet.ts'
+import type { Packet, Transit } from '../../../analysis/readers/packets/packet.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { OtlpAttribute, OtlpSpan } from './otlp.ts'
 
@@ -23,6 +23,8 @@ export type ObservedCycle = Exchange &
     readonly sequence?: number
     /** When the ping was due, if the member reports that. */
     readonly intendedNs?: number
+    /** Undefined if no packet has shown it. */
+    readonly transport?: Packet['protocol'] | undefined
   }
 
 type SpanFields = {
@@ -46,7 +48,7 @@ export function cycleSpans(
   endedNs: number,
   epochNs: bigint,
 ): MemberSpan[] {
-  const { prober } = ping
+  const { prober, transport } = ping
   const spans: MemberSpan[] = []
   const traceId = randomBytes(16).toString('hex')
   const add = (member: string, fields: SpanFields): OtlpSpan => {
@@ -62,6 +64,8 @@ export function cycleSpans(
       attributes: attributesOf({
         [ATTRIBUTES.agent]: member,
         [ATTRIBUTES.monotonicNs]: startNs,
+        ...(transport && { [ATTRIBUTES.transport]: transport }),
+        ...(hasFailed === true && { [ATTRIBUTES.errorType]: 'timeout' }),
         ...attributes,
       }),
       ...(hasFailed === true && { status: FAILED }),
@@ -70,10 +74,16 @@ export function cycleSpans(
     return span
   }
   /** Adds the target's span of a ping, unless the ping never arrived or was never answered. */
-  const addAnswer = ({ target, transit, ack }: Exchange, parent: OtlpSpan) => {
+  const addAnswer = ({ target, transit, ack }: Exchange, from: string, parent: OtlpSpan) => {
     if (transit.arrivesNs === null || ack === undefined) return
     const times = { startNs: transit.arrivesNs, endNs: ack.sentNs }
-    add(target, { name: SPAN_NAMES.ack, kind: 'server', parent, ...times })
+    add(target, {
+      name: SPAN_NAMES.ack,
+      kind: 'server',
+      parent,
+      attributes: peerOf(from),
+      ...times,
+    })
   }
   const addRelay = (attempt: Relayed, parent: OtlpSpan) => {
     const { relay, transit, answer } = attempt
@@ -88,7 +98,8 @@ export function cycleSpans(
       parent,
       attributes,
       ...requestTimes,
-      hasFailed: answer?.kind !== 'ack',
+      // A nack is an answer: only the relay's own span fails.
+      hasFailed: answer === undefined,
     })
     if (transit.arrivesNs === null) return
     const relayTimes = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
@@ -100,7 +111,7 @@ export function cycleSpans(
       attributes: { ...peerOf(attempt.target), [ATTRIBUTES.relayRequester]: prober },
       hasFailed: answer?.kind !== 'ack',
     })
-    if (attempt.ping !== undefined) addAnswer(attempt.ping, relayed)
+    if (attempt.ping !== undefined) addAnswer(attempt.ping, relay, relayed)
   }
 
   const { target, sequence, cycle, transit, ack, answer } = ping
@@ -130,7 +141,7 @@ export function cycleSpans(
     endNs: endOf(ack) ?? endedNs,
     hasFailed: ack === undefined,
   })
-  addAnswer(ping, direct)
+  addAnswer(ping, prober, direct)
   for (const attempt of ping.relays) addRelay(attempt, root)
   return spans
 }

@@ -22,7 +22,7 @@ type Sent = readonly [atMs: number, from: string, to: string, said: Message, isL
 function spansFrom(packets: readonly Sent[]): MemberSpan[] {
   const spans: MemberSpan[] = []
   const packetObserver = new RunObserver(decoder, (ping, endedNs) =>
-    spans.push(...cycleSpans('decoder', ping, endedNs, EPOCH_NS)),
+    spans.push(...cycleSpans('decoder', { ...ping, transport: 'udp' }, endedNs, EPOCH_NS)),
   )
   for (const [atMs, from, to, said, lost] of packets) {
     const payload = Buffer.from(JSON.stringify({ messages: [said] }))
@@ -77,6 +77,29 @@ describe('a probe cycle that was seen in packets becomes a trace', () => {
       `  swim.ping_req ${PROBER} 500–507`,
       `    swim.relay ${RELAY} 501–506`,
       `      swim.ack ${TARGET} 503–504`,
+    ])
+  })
+
+  test('with the peer, transport and error type that the built-in agent gives them', () => {
+    const spans = spansFrom([
+      [10, PROBER, TARGET, { kind: 'ping', sequence: 1 }, 'lost'],
+      [500, PROBER, RELAY, { kind: 'ping-req', sequence: 1, target: TARGET }],
+      [502, RELAY, TARGET, { kind: 'ping', sequence: 77 }],
+      [504, TARGET, RELAY, { kind: 'ack', sequence: 77 }, 'lost'],
+      [900, RELAY, PROBER, { kind: 'nack', sequence: 1 }],
+      [1010, PROBER, RELAY, { kind: 'ping', sequence: 2 }],
+    ])
+    const keys = ['network.peer.address', 'network.transport', 'error.type']
+    const rows = spans.map(({ span: { name, attributes = [] } }) => [
+      name,
+      ...keys.map((key) => attributes.find((one) => one.key === key)?.value.stringValue),
+    ])
+    assert.deepEqual(rows, [
+      ['swim.probe', '10.0.0.2', 'udp', 'timeout'],
+      ['swim.ping', '10.0.0.2', 'udp', 'timeout'],
+      ['swim.ping_req', '10.0.0.3', 'udp', undefined],
+      ['swim.relay', '10.0.0.2', 'udp', 'timeout'],
+      ['swim.ack', '10.0.0.3', 'udp', undefined],
     ])
   })
 })
