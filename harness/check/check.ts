@@ -25,6 +25,7 @@ import type { StepView } from '../experiment/progress.ts'
 import { pinConditions, readAttempt } from '../experiment/storage.ts'
 import type { Attempt, TrialResult } from '../experiment/trial.ts'
 import { removeFolder } from '../machine/files/write.ts'
+import { requireLinux } from '../machine/platform.ts'
 import { readJson, writeStored } from '../records/store/json-files.ts'
 import { CHECK_FILE } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
@@ -48,6 +49,7 @@ type TrialResults = readonly TrialResult<CaseTrial>[]
  */
 export async function performCheck(plan: CheckPlan, context: Context): Promise<WrittenCheck> {
   const { cases, limits, notGuaranteed, attempts, simulation, resumed } = plan
+  if (simulation === undefined) requireLinux('check without --simulate')
   const { program, simulator: _, ...settings } = plan.run
   const { observer } = context
   const resumedCheck =

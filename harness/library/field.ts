@@ -17,6 +17,7 @@ import {
   type Values,
   withDefaults,
 } from '../machine/option.ts'
+import { requireLinux } from '../machine/platform.ts'
 import type { FieldOptions } from '../measurements/field/measure-field.ts'
 import { DESIGN, SIZES, USUAL_KINDS } from '../measurements/field/scenarios.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
@@ -102,6 +103,7 @@ export async function performField(
   const conflict = ['name', 'from'].find((name) => callerInput[name] !== undefined)
   if (callerInput['resume'] !== undefined && conflict !== undefined)
     refuse(`--resume cannot be used with --${conflict}`, 'Remove one of the two flags.')
+  if (callerInput['from'] === undefined) requireLinux('field without --from')
   await using owner = await MeasurementHandle.open(FIELD, sides, callerInput)
   const folder = owner.resumed?.folder
   if (folder !== undefined) owner.pin({ name: basename(resolve(folder)) })

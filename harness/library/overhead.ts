@@ -11,6 +11,7 @@ import {
   text,
   withDefaults,
 } from '../machine/option.ts'
+import { requireLinux } from '../machine/platform.ts'
 import type { OverheadOptions } from '../measurements/overhead.ts'
 import { ARMS } from '../measurements/overhead-arms.ts'
 import { swimbench } from '../subjects/own-agent.ts'
@@ -47,6 +48,7 @@ export const overheadOptions = {
 }
 
 export async function performOverhead(callerInput: Input, session: Session): Promise<Overhead> {
+  requireLinux('overhead')
   const { findOverhead, measureOverhead } = await import('../measurements/overhead.ts')
   const kind = { command: 'overhead', options: overheadOptions, find: findOverhead }
   await using owner = await MeasurementHandle.open(kind, [], callerInput)

@@ -1,9 +1,11 @@
 /**
  * A process and everything it starts. A process belongs to a tree if its parent does, if it is in the root's
  * session, or if it inherited the tree's marker variable. Together these cover wrapper scripts, `setsid`, double
- * forks and `env -i` without privileges. Without /proc, a tree is the root's process group.
+ * forks and `env -i` without privileges. Without /proc, a tree is the root's process group, and on Windows
+ * only the root.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { refuseOnWindows } from './platform.ts'
 import {
   isRunning,
   killProcess,
@@ -42,6 +44,7 @@ export class ProcessTree {
   /** Parents come before their children. */
   readonly #processes = new Map<number, ProcessInfo>()
   #isTerminating = false
+  #hasRootExited = false
   #killedAtMs = Number.POSITIVE_INFINITY
 
   /** The root has just been started, in a new session and with `TREE_MARKER` set to `marker`. */
@@ -80,6 +83,7 @@ export class ProcessTree {
    * signalled to terminate: a wrapper dies of SIGTERM at once, while its child may still be leaving gracefully.
    */
   async close(): Promise<void> {
+    this.#hasRootExited = true
     if (!this.#isTerminating) this.signal('SIGKILL')
     while (this.#isAlive() && performance.now() < this.#killedAtMs + KILL_WAIT_MS_MAX) {
       await sleep(POLL_MS)
@@ -106,8 +110,12 @@ export class ProcessTree {
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
+    if (signal === 'SIGSTOP') refuseOnWindows('pausing a member')
+    const isWindows = process.platform === 'win32'
+    // Windows reuses the pid of an exited process quickly.
+    if (isWindows && this.#hasRootExited) return
     try {
-      process.kill(-this.#rootPid, signal)
+      process.kill(isWindows ? this.#rootPid : -this.#rootPid, signal)
     } catch {
       // The group is empty.
     }

@@ -7,6 +7,7 @@ import { readFile, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { requireLinux } from '../../machine/platform.ts'
 import { type NetworkOptions, VirtualNetwork } from '../../network/virtual-network.ts'
 import type { StartProgram } from '../members/member-process.ts'
 import { type Place, portsFrom, virtualHosts } from '../members/place.ts'
@@ -43,6 +44,7 @@ export class Hosts implements AsyncDisposable {
     basePort: number | undefined,
     signal: AbortSignal,
   ): Promise<Hosts> {
+    requireLinux('running members on other hosts')
     await using stack = new AsyncDisposableStack()
     const launcher = stack.use(await openLauncher(choice, signal))
     const connector = stack.use(new HostConnector(launcher, signal))

@@ -13,6 +13,7 @@ import type { Watch } from '../../cluster/attach-instrument.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
+import { requireLinux } from '../../machine/platform.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -37,6 +38,7 @@ export async function recordClinic(
   options: ClinicOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ClinicRecord>> {
+  requireLinux('profiling a process')
   const clinic = findClinic()
   const { tool, signal } = options
   const page = `${FILE_PREFIX}.clinic-${tool}.html`

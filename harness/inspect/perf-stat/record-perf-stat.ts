@@ -7,6 +7,7 @@ import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycl
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
+import { requireLinux } from '../../machine/platform.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { perfAvailability } from '../../machine/tools/perf.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
@@ -40,6 +41,7 @@ export async function recordPerfStat(
   options: PerfStatOptions,
   observer: CaptureObserver,
 ): Promise<Captured<PerfStatRecord>> {
+  requireLinux('counting the events of a process')
   const version = requireAvailable(await perfAvailability(thisMachine()))
   return recordCapture('perf-stat', options, observer, async (capture) => {
     const capturePath = join(capture.folders.traces, RAW_FILE)

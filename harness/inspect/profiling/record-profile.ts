@@ -10,6 +10,7 @@ import { shortCommand } from '../../../analysis/reports/captures/short-command.t
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
+import { requireLinux } from '../../machine/platform.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -77,6 +78,7 @@ export async function recordProfile(
   options: ProfileOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ProfileRecord>> {
+  requireLinux('profiling a process')
   const backend = BACKENDS[options.backend ?? (await backendFor(options.request))]
   requireSupported(backend, options)
   requireAvailable(await backend.availability(thisMachine()))

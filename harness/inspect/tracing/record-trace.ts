@@ -8,6 +8,7 @@ import { thisMachine } from '../../machine/doctor/examine.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { monotonicEpochNs } from '../../machine/now-ns.ts'
+import { requireLinux } from '../../machine/platform.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
 import type { Attachment } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
@@ -45,6 +46,7 @@ export async function recordTrace(
   options: TraceOptions,
   observer: CaptureObserver,
 ): Promise<Captured<SyscallCapture>> {
+  requireLinux('tracing system calls')
   const preferredTool = await chooseTool(options.tool, thisMachine())
   if (preferredTool.why !== undefined)
     observer.note(`Tracing with ${preferredTool.tool.name}: ${preferredTool.why}.`)

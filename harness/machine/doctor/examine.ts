@@ -4,6 +4,7 @@ import { availableParallelism, freemem, loadavg, totalmem } from 'node:os'
 import { runCommand } from '../command.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import { findPackage } from '../npm-package.ts'
+import { linuxAdvice } from '../platform.ts'
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
@@ -28,8 +29,8 @@ function notLinux({ platform }: Machine): Finding {
   return finding(
     'platform',
     'warn',
-    `${platform}: explain, report, simulate and a plain run are available`,
-    `Network faults, CPU and memory figures, strace, perf and bpftrace need Linux: use ${platform === 'win32' ? 'WSL 2' : 'a Linux virtual machine'}.`,
+    `${platform}: explain, report, simulate and a plain run of the built-in agent are available`,
+    `Other implementations, network faults, CPU and memory figures, tracing and profiling need Linux. ${linuxAdvice(platform)}`,
   )
 }
 

@@ -8,6 +8,7 @@ import { type Finding, finding, type Machine } from '../../machine/doctor/findin
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { cachedFolder, copyFiles } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
+import { refuseOnWindows } from '../../machine/platform.ts'
 import { toolchainProblem } from './build-failure.ts'
 import { stepRunner } from './build-step.ts'
 import { checkoutFiles } from './checkout.ts'
@@ -31,6 +32,7 @@ export async function buildMember(
   versionOrPath: string | undefined,
   note: (text: string) => void,
 ): Promise<BuiltMember> {
+  refuseOnWindows(`building ${library.name}`)
   const machine = thisMachine()
   const source = await resolveSource(library, versionOrPath, machine)
   const { version } = source
