@@ -1,11 +1,10 @@
 // The smallest member that swimbench can measure. It sends its peers five heartbeats a second, and declares a peer
-// dead after two seconds of silence.
+// dead after two seconds of silence. For --updates, it sends each update once to every peer.
 //
 //	go build member.go && swimbench run './member --bind {address} --join {seeds}' --scenario crash
 package main
 
 import (
-	"bufio"
 	"encoding/json"
 	"flag"
 	"net"
@@ -17,6 +16,8 @@ import (
 const greeting, silence = 200 * time.Millisecond, 2 * time.Second
 
 type event map[string]string
+type command struct{ Command, Payload string }
+type packet struct{ peer, text string }
 
 func tell(line event) { json.NewEncoder(os.Stdout).Encode(line) }
 
@@ -30,70 +31,71 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	send := func(text, peer string) {
-		address, _ := net.ResolveUDPAddr("udp", peer)
-		network.WriteTo([]byte(text), address)
+	sendToAll := func(text string) {
+		for peer := range known {
+			address, _ := net.ResolveUDPAddr("udp", peer)
+			network.WriteTo([]byte(text), address)
+		}
 	}
-	tell(event{"event": "ready"})
+	tell(event{"event": "ready", "updates": "each"})
 
-	// Exit when told to on stdin, or when stdin closes.
-	over := make(chan bool)
+	commands, packets, ticks := make(chan command), make(chan packet), time.Tick(greeting)
 	go func() {
-		for in := bufio.NewScanner(os.Stdin); in.Scan(); {
-			if strings.Contains(in.Text(), `"leave"`) || strings.Contains(in.Text(), `"shutdown"`) {
-				break
+		var next command
+		for in := json.NewDecoder(os.Stdin); in.Decode(&next) == nil; {
+			commands <- next
+		}
+		commands <- command{Command: "shutdown"}
+	}()
+	go func() {
+		for buffer := make([]byte, 65536); ; {
+			if size, from, err := network.ReadFrom(buffer); err == nil {
+				packets <- packet{from.String(), string(buffer[:size])}
 			}
 		}
-		close(over)
 	}()
 
-	var greeted time.Time
-	buffer := make([]byte, 65536)
 	for {
 		select {
-		case <-over:
-			for peer := range known {
-				send("bye", peer)
+		case next := <-commands:
+			switch next.Command {
+			case "publish":
+				sendToAll("update " + next.Payload)
+			case "leave", "shutdown":
+				sendToAll("bye")
+				return
 			}
-			return
-		default:
-		}
-		if time.Since(greeted) > greeting {
-			greeted = time.Now()
+		case <-ticks:
 			living := []string{}
-			for peer := range heard {
-				living = append(living, peer)
+			for peer, at := range heard {
+				if time.Since(at) > silence {
+					delete(heard, peer)
+					tell(event{"event": "member", "peer": peer, "state": "dead"})
+				} else {
+					living = append(living, peer)
+				}
 			}
-			for peer := range known {
-				send(strings.Join(living, " "), peer)
+			sendToAll(strings.Join(living, " "))
+		case next := <-packets:
+			peer, text := next.peer, next.text
+			if strings.HasPrefix(text, "update ") {
+				tell(event{"event": "update", "payload": strings.TrimPrefix(text, "update ")})
+				continue
 			}
-		}
-		for peer, at := range heard {
-			if time.Since(at) > silence {
+			if text == "bye" {
+				delete(known, peer)
 				delete(heard, peer)
-				tell(event{"event": "member", "peer": peer, "state": "dead"})
+				tell(event{"event": "member", "peer": peer, "state": "left"})
+				continue
 			}
-		}
-		network.SetReadDeadline(time.Now().Add(greeting / 4))
-		size, from, err := network.ReadFrom(buffer)
-		if err != nil {
-			continue
-		}
-		peer, text := from.String(), string(buffer[:size])
-		_, isAlive := heard[peer]
-		if text == "bye" {
-			delete(known, peer)
-			delete(heard, peer)
-			tell(event{"event": "member", "peer": peer, "state": "left"})
-			continue
-		}
-		if !isAlive {
-			tell(event{"event": "member", "peer": peer, "state": "alive"})
-		}
-		heard[peer] = time.Now()
-		for _, one := range append(strings.Fields(text), peer) {
-			if one != *bind {
-				known[one] = true
+			if _, isAlive := heard[peer]; !isAlive {
+				tell(event{"event": "member", "peer": peer, "state": "alive"})
+			}
+			heard[peer] = time.Now()
+			for _, one := range append(strings.Fields(text), peer) {
+				if one != *bind {
+					known[one] = true
+				}
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The smallest member that swimbench can measure. It sends its peers five heartbeats a second, and declares a peer
-dead after two seconds of silence.
+dead after two seconds of silence. For --updates, it sends each update once to every peer.
 
     swimbench run './member.py --bind {address} --join {seeds}' --scenario crash
 """
@@ -13,7 +13,7 @@ import threading
 import time
 
 GREETING_S, SILENCE_S = 0.2, 2
-GOODBYE = b"null"
+GOODBYE, UPDATE = b"null", b"update "
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--bind", required=True)
@@ -34,10 +34,14 @@ def send(text, address):
 
 
 def obey():
-    """Returns when told to stop on stdin, or when stdin closes."""
+    """Executes commands until it is told to stop, or until stdin closes."""
     for line in sys.stdin:
-        if json.loads(line)["command"] in ("leave", "shutdown"):
+        request = json.loads(line)
+        if request["command"] in ("leave", "shutdown"):
             break
+        if request["command"] == "publish":
+            for peer in list(known):
+                send(UPDATE + request["payload"].encode(), peer)
     for peer in list(known):
         send(GOODBYE, peer)
     os._exit(0)
@@ -48,7 +52,7 @@ heard = {}  # time of the last heartbeat from each live peer
 network = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 network.bind((options.bind.rsplit(":", 1)[0], int(options.bind.rsplit(":", 1)[1])))
 network.settimeout(GREETING_S / 4)
-tell(event="ready")
+tell(event="ready", updates="each")
 threading.Thread(target=obey, daemon=True).start()
 
 greeted = 0
@@ -66,6 +70,9 @@ while True:
     except socket.timeout:
         continue
     peer = f"{host}:{port}"
+    if text.startswith(UPDATE):
+        tell(event="update", payload=text[len(UPDATE):].decode())
+        continue
     if text == GOODBYE:
         known.discard(peer)
         if heard.pop(peer, None):

@@ -10,6 +10,7 @@ test('every command of the contract is read', () => {
     { command: 'leave', agent: '127.0.0.1:9000' },
     { command: 'shutdown' },
     { command: 'report' },
+    { command: 'publish', payload: 'x'.repeat(512), agent: '127.0.0.1:9000' },
     { command: 'set-metadata', metadata: 'role=cache', agent: '127.0.0.1:9000' },
   ]
   for (const command of commands) {
@@ -24,6 +25,8 @@ test('an invalid command is rejected with the reason', () => {
     ['null', /JSON object/],
     ['{"command":"explode"}', /"explode".*leave, shutdown/],
     ['{"command":"leave","agent":7}', /agent must be/],
+    ['{"command":"publish"}', /needs payload/],
+    [JSON.stringify({ command: 'publish', payload: 'x'.repeat(513) }), /at most 512/],
     ['{"command":"set-metadata"}', /needs metadata/],
     [JSON.stringify({ command: 'set-metadata', metadata: 'ä'.repeat(257) }), /at most 512/],
   ]

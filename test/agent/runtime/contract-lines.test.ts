@@ -20,6 +20,26 @@ const cycle = (number: number, target: string, ackMs?: number): ProbeCycleEvent 
 })
 
 describe('contract lines', () => {
+  test("report a peer's metadata as an update once, whatever its state does afterwards", () => {
+    const lines = new ContractLines('a')
+    const changes = [
+      ['b', 'alive', undefined],
+      ['b', 'alive', 'one'],
+      ['b', 'suspect', 'one'],
+      ['b', 'alive', undefined],
+      ['c', 'alive', 'two'],
+      ['b', 'alive', 'one'],
+      ['b', 'alive', 'three'],
+    ]
+    const updates = changes.flatMap(
+      ([member, status, metadata], atMs) => lines.update({ member, status, metadata, atMs }) ?? [],
+    )
+    assert.deepEqual(
+      updates.map(({ payload, timeNs }) => `${payload} ${timeNs / 1e6}`),
+      ['one 1', 'two 4', 'three 6'],
+    )
+  })
+
   test('gather probe cycles into rows in nanoseconds, with each target named once', () => {
     const lines = new ContractLines('a')
     assert.equal(lines.take(cycle(1, 'b', 1000.5)), undefined)

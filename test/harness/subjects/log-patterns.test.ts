@@ -19,10 +19,22 @@ test('a time without a known unit is a problem, not a guess', () => {
     assert.ok(read(time).problem, time)
 })
 
-test('patterns.rtt needs its group, and is the only pattern that goes with poll', () => {
+test('patterns.rtt needs its group, and may be used with poll', () => {
   const polled = { name: 'mine', command: () => [], poll: { members: async () => [] } }
   const check = (patterns) => () => validateAdapter({ ...polled, patterns }, 'mine.ts')
   assert.doesNotThrow(check({ rtt: PATTERN }))
   assert.throws(check({ rtt: /(?<address>\S+) (\d+ms)/ }), /patterns\.rtt/)
   assert.throws(check({ rtt: PATTERN, dead: /(?<address>\S+)/ }), /not both/)
+})
+
+test('updates need publish, and a pattern with a payload or a poll', () => {
+  const members = async () => []
+  const polled = { name: 'mine', command: () => [], poll: { members } }
+  const [publish, patterns] = [async () => {}, { update: /got (?<payload>\S+)/ }]
+  const check = (fields) => () => validateAdapter({ ...polled, ...fields }, 'mine.ts')
+  assert.doesNotThrow(check({ publish, patterns }))
+  assert.doesNotThrow(check({ publish, poll: { members, updates: members } }))
+  assert.throws(check({ publish, patterns: { update: /got (\S+)/ } }), /patterns\.update: /)
+  for (const part of [{ publish }, { patterns }, { updates: { delivery: 'each' } }])
+    assert.throws(check(part), /need both/)
 })

@@ -22,8 +22,8 @@ async function driven(t: TestContext, adapter: Partial<Adapter>) {
   const events: string[] = []
   const failure = Promise.withResolvers<string>()
   const member = new AdaptedMember(adapter, new MemberAccess(SELF, start), directory, {
-    event: (event) =>
-      events.push(event.event === 'member' ? `${event.peer} ${event.state}` : event.event),
+    event: ({ event, peer, state, payload, updates }) =>
+      events.push(event === 'member' ? `${peer} ${state}` : (payload ?? updates ?? event)),
     problem: () => events.push('problem'),
     failure: failure.resolve,
   })
@@ -51,6 +51,64 @@ test('a failed poll changes nothing, and a peer that disappears is dead', async 
   const { events } = await driven(t, { poll: { intervalMs: 1, members } })
   await last.promise
   assert.deepEqual(events, ['ready', 'b:1 alive', 'joined', 'b:1 dead'])
+})
+
+test('updates are published one at a time and in order, and read from the log', async (t) => {
+  const calls: (PromiseWithResolvers<void> & { payload: string })[] = []
+  const { member, events, read } = await driven(t, {
+    ...LOGGING,
+    patterns: { ...LOGGING.patterns, update: /got (?<payload>\S+)/ },
+    publish(_member, payload) {
+      calls.push({ ...Promise.withResolvers<void>(), payload })
+      return calls.at(-1).promise
+    },
+  })
+  read('ready', 'got zero')
+  const payloads = ['one', 'two', 'three']
+  for (const payload of payloads) assert.equal(member.publish(payload), true)
+  for (const [index, outcome] of ['resolve', 'reject', 'resolve'].entries()) {
+    await settle()
+    assert.deepEqual(
+      calls.map(({ payload }) => payload),
+      payloads.slice(0, index + 1),
+    )
+    calls[index][outcome]()
+  }
+  assert.deepEqual(events, ['each', 'zero', 'problem'])
+})
+
+test('a publish that has never worked is a failure, and one that hangs stops taking updates', async (t) => {
+  const throwing = await driven(t, { ...LOGGING, publish: () => assert.fail('no such command') })
+  throwing.member.publish('one')
+  assert.match(await throwing.failure, /publish.*no such command/)
+  const { member } = await driven(t, { ...LOGGING, publish: () => new Promise(() => {}) })
+  assert.equal(Array.from({ length: 1001 }, () => member.publish('one')).indexOf(false), 1000)
+})
+
+test('updates are polled only under load, and each is reported once', async (t) => {
+  const answers = [['one'], ['one', 'two'], ['three', 'two']]
+  const [thirdPoll, last] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  let polls = 0
+  const { member, events } = await driven(t, {
+    updates: { delivery: 'latest' },
+    publish: async () => {},
+    poll: {
+      intervalMs: 1,
+      async members() {
+        if (++polls === 3) thirdPoll.resolve()
+        return []
+      },
+      async updates() {
+        if (answers.length === 0) last.resolve()
+        return answers.shift() ?? []
+      },
+    },
+  })
+  await thirdPoll.promise
+  assert.equal(answers.length, 3)
+  member.publish('own')
+  await last.promise
+  assert.deepEqual(events, ['latest', 'one', 'two', 'three'])
 })
 
 test('a pattern that never matches, a hanging poll and a throwing join are named', async (t) => {
