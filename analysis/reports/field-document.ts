@@ -61,12 +61,24 @@ const OTHER_ESTIMATORS: ReportWarning = {
   advice: 'The measurements are unchanged. Do not compare values between the two reports.',
 }
 
-export function fieldDocument(field: Field): Document {
+/** A preset or version after a built-in name, as in `swimbench:resilient`. */
+const NAME_SUFFIX = /(?<=^[a-z]+)[:@].*/
+
+/** `isBrief` leaves out the appendices, and the tuned rows that only repeat those of the defaults. */
+export function fieldDocument(field: Field, isBrief = false): Document {
   const { machine, entries } = field
+  const count = new Set(entries.map(({ name }) => name.replace(NAME_SUFFIX, ''))).size
+  const configurations = count < entries.length ? ` in ${entries.length} configurations` : ''
+  const adapters = entries.flatMap((entry) => adapterBlocks(field, entry))
+  const appendices = [
+    predictionsPart(field),
+    unrankedPart(field),
+    part('detail', 'adapters', 'Versions, adapters and guarantees', adapters),
+  ]
   const sizes = groupsOf(field, ['defaults']).map(({ nodes }) => nodes)
   return {
     command: 'field',
-    title: `${plural(entries.length, 'implementation')}, ${sizes.join(' and ')} members`,
+    title: `${plural(count, 'implementation')}${configurations}, ${sizes.join(' and ')} members`,
     about: [
       field.startedAt.slice(0, 10),
       `${machine.cpuModel}, ${plural(machine.cores, 'core')}`,
@@ -80,18 +92,15 @@ export function fieldDocument(field: Field): Document {
         INTERVALS,
         `Versions: ${entries.map((entry) => `${entry.name} ${versionOf(field, entry)}`).join(', ')}`,
       ),
-      warningsOf(coverageWarnings(field)),
+      // The reader of a report is not the one who can quieten the machine.
+      warningsOf([
+        ...coverageWarnings(field),
+        ...invalidRunWarnings(field.invalidRuns).map(({ message }) => ({ message, advice: null })),
+      ]),
       part('answer', 'limits', 'Limits of these results', [listOf(limitsOf(field))]),
       lossesPart(field),
-      ...variantsOf(field).map((variant) => resultsPart(field, variant)),
-      predictionsPart(field),
-      unrankedPart(field),
-      part(
-        'detail',
-        'adapters',
-        'Versions, adapters and guarantees',
-        entries.flatMap((entry) => adapterBlocks(field, entry)),
-      ),
+      ...variantsOf(field).map((variant) => resultsPart(field, variant, isBrief)),
+      ...(isBrief ? [] : appendices),
       part('detail', 'problems', 'Failed and incomplete runs', [problemList(field)]),
     ]),
   }
@@ -120,9 +129,10 @@ export function fieldSummary(field: Field): Document {
     'False positives (FP) are removals per member-hour',
     'Check the intervals in the report before relying on a difference',
   )
+  const warnings = [...coverageWarnings(field), ...invalidRunWarnings(field.invalidRuns)]
   return {
     ...fieldDocument(field),
-    blocks: presentOf<Block>([...tables, legend, warningsOf(coverageWarnings(field))]),
+    blocks: presentOf<Block>([...tables, legend, warningsOf(warnings)]),
   }
 }
 
@@ -169,7 +179,7 @@ function coverageWarnings(field: Field): ReportWarning[] {
       advice: 'Allow for this when comparing its false positives.',
     })
   }
-  return [...warnings, ...invalidRunWarnings(field.invalidRuns)]
+  return warnings
 }
 
 /** A row per implementation and size. Undefined if none of the metrics was measured. */
@@ -177,11 +187,12 @@ function metricTable(
   field: Field,
   groups: readonly Group[],
   metrics: readonly Metric[],
+  isTunedOnly = false,
 ): Block | undefined {
   const rows = groups.flatMap((group) =>
     standings(field, group, metrics[0] ?? DETECTION).flatMap(({ entry }) => {
       const estimates = metrics.map((metric) => estimateOf(field, entry, group, metric))
-      if (!estimates.some(Boolean)) return []
+      if (!estimates.some(Boolean) || (isTunedOnly && typeof entry.tuned === 'string')) return []
       return [
         [
           entry.name,
@@ -199,7 +210,9 @@ function metricTable(
   return tableOf(titles.join('; '), { columns, rows }, ALL_ROWS)
 }
 
-function resultsPart(field: Field, variant: Variant): Block | undefined {
+function resultsPart(field: Field, variant: Variant, isBrief: boolean): Block | undefined {
+  const isTunedOnly = isBrief && variant === 'tuned'
+  const sameRuns = isBrief ? 'so their rows above apply' : 'and shown with the same runs'
   const measured = panelMetrics(field, variant)
   const inWords = TABLES.flatMap((keys) => {
     const metrics = measured.filter(({ key }) => keys.includes(key))
@@ -208,7 +221,8 @@ function resultsPart(field: Field, variant: Variant): Block | undefined {
       const conditions = `${metric.title}: ${conditionsOf(field.design, metric)}`
       return [conditions, ...causes.map((cause) => `${cause}.`)].join(' ')
     })
-    return [metricTable(field, groupsOf(field, [variant]), metrics), listOf(captions)]
+    const table = metricTable(field, groupsOf(field, [variant]), metrics, isTunedOnly)
+    return [table, isTunedOnly ? undefined : listOf(captions)]
   })
   const tuningNote = (label: string, tuning: Entry['tuned']): string | undefined => {
     const names = field.entries.flatMap(({ name, tuned }) => (tuned === tuning ? name : []))
@@ -216,11 +230,8 @@ function resultsPart(field: Field, variant: Variant): Block | undefined {
   }
   return part('answer', variant, variantTitle(field, variant), [
     textOf(
-      tuningNote(
-        'Predicted to meet the target at their defaults, and shown with the same runs',
-        'on-target',
-      ),
-      tuningNote('Presets that are not tuned (†), and shown with the same runs', 'preset'),
+      tuningNote(`Predicted to meet the target at their defaults, ${sameRuns}`, 'on-target'),
+      tuningNote(`Presets that are not tuned (†), ${sameRuns}`, 'preset'),
       tuningNote('No setting is known to reach the target', 'untunable'),
     ),
     chartsOf(
