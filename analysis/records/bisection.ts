@@ -15,6 +15,16 @@ const interval = z.tuple([z.number(), z.number()])
 
 const bisectionCommit = z.object({ sha: z.string(), subject: z.string() })
 
+/** The runs of a conformance case at one commit that passed or failed. */
+const caseRuns = z.object({
+  runs: z.number().int().nonnegative(),
+  failed: z.number().int().nonnegative(),
+  /** The failures in which a member exited. */
+  exited: z.number().int().nonnegative(),
+  /** What went wrong in the first failure. */
+  observed: z.string().nullable(),
+})
+
 const step = z.object({
   sha: z.string(),
   /** `undecided`: inconclusive after all blocks. `skipped`: the commit cannot be built or measured. */
@@ -33,6 +43,8 @@ const step = z.object({
    * searches for the commit that introduced them instead of a change in the metric.
    */
   failures: failures.optional(),
+  /** Only with `case`. The verdict then names the end that the commit is like, whichever of them fails. */
+  caseRuns: caseRuns.optional(),
 })
 
 const bisection = z.object({
@@ -45,6 +57,13 @@ const bisection = z.object({
   /** First-parent commits after GOOD, up to and including BAD. */
   commits: z.array(bisectionCommit),
   metric: z.string().transform(currentName),
+  /**
+   * Set if the search is for a conformance case. `metric` is then its name, `margin` is unused, and a block is one run.
+   * `good` has GOOD's runs, once there are any.
+   */
+  case: z
+    .object({ name: z.string(), isSimulated: z.boolean(), good: caseRuns.optional() })
+    .optional(),
   /** The smallest change that matters, as a share. */
   margin: z.number().positive(),
   /** Block counts at which a commit is tested; the last is the maximum. */
@@ -76,6 +95,7 @@ const bisection = z.object({
 
 export type Bisection = z.infer<typeof bisection>
 export type BisectionStep = z.infer<typeof step>
+export type CaseRuns = z.infer<typeof caseRuns>
 export type BisectionCommit = z.infer<typeof bisectionCommit>
 
 export type ParsedBisection =

@@ -8,8 +8,9 @@ import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
 import { describeFailures, failureName, quoteOf } from '../metrics/run-failures.ts'
-import type { Bisection, BisectionStep } from '../records/bisection.ts'
+import type { Bisection, BisectionStep, CaseRuns } from '../records/bisection.ts'
 import { TRIAL_EXITED } from '../records/explanation.ts'
+import { type CaseEnds, startsFailing } from '../searches/bisection/case-search.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'
 import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
 import {
@@ -45,27 +46,31 @@ const NO_CHANGES =
 
 /** `profiles` is the CPU profile diff between the culprit and its parent commit. */
 export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff): Document {
-  const { metric, good, bad, commits, margin, looks, seed, id, steps } = bisection
+  const { metric, good, bad, commits, margin, looks, seed, id, steps, case: search } = bisection
   const skipped = steps.filter(({ reason }) => reason !== null)
   return {
     command: 'bisect',
     title: `${soughtFailure(steps) ? 'failing runs' : metric} from ${endpointText(good)} to ${endpointText(bad)}`,
-    verdict: verdictOf(bisection),
+    verdict: caseVerdictOf(bisection) ?? verdictOf(bisection),
     about: [
       id,
       plural(commits.length, 'commit'),
-      `margin ${percent(margin)}`,
-      `${alternatives(looks)} blocks per commit`,
+      ...(search
+        ? [
+            search.isSimulated ? 'simulated' : 'real processes',
+            `up to ${looks.at(-1)} runs per commit`,
+          ]
+        : [`margin ${percent(margin)}`, `${alternatives(looks)} blocks per commit`]),
       `seed ${seed}`,
     ],
     blocks: presentOf([
       changeSummary(bisection.changes),
       textOf(isUnchanged(bisection) ? NO_CHANGES : ''),
-      commitTable(bisection),
+      search ? caseTable(bisection) : commitTable(bisection),
       textOf(...skipped.map(({ sha, reason }) => `${sha.slice(0, 8)} was skipped: ${reason}`)),
       warningsOf([...invalidRunWarnings(bisection.invalidRuns), ...(bisection.warnings ?? [])]),
       asideOf(
-        steps.length === 0 || soughtFailure(steps)
+        steps.length === 0 || search || soughtFailure(steps)
           ? ''
           : 'Changes are relative to GOOD. Each interval is wider than 95 %, so that all verdicts together have 95 % confidence.',
       ),
@@ -85,6 +90,11 @@ function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
 export function stepText(step: BisectionStep): Text {
   const { verdict, blocks, confidence, reason } = step
   const confidenceNote = confidence === null ? [] : [`confidence ${confidenceText(confidence)}`]
+  if (step.caseRuns && reason === null)
+    return [
+      `failed in ${failedRuns(step.caseRuns)} runs`,
+      ...(verdict === 'undecided' ? [verdict] : confidenceNote),
+    ].join(', ')
   const change = step.change === null ? [] : [`${changeOf(step)} (${rangeOf(step)})`]
   const failed = step.failures?.candidate.failed
     ? [describeFailures(step.failures.candidate, 'the commit')]
@@ -119,6 +129,73 @@ function verdictOf(bisection: Bisection): Verdict {
     text: [text, ...failures.map((failure) => `${failure}.`)].join(' '),
     ...(failingStep && { quote: quoteOf(counts) }),
   }
+}
+
+/** Undefined unless the search is for a conformance case, and has come to an end. */
+function caseVerdictOf(bisection: Bisection): Verdict | undefined {
+  const { outcome, culprit, suspects, confidence, metric: name, looks, reason } = bisection
+  const ends = caseEndsOf(bisection)
+  if (ends === undefined || outcome === 'interrupted' || reason !== undefined) return undefined
+  const { good, bad } = ends
+  const [before, after] = [shortName(bisection.good), shortName(bisection.bad)]
+  const starts = startsFailing(ends)
+  const isClearCut = (starts ? good : bad).failed === 0
+  const change = isClearCut
+    ? `${name} ${starts ? 'starts' : 'stops'} failing`
+    : `${name} begins to fail ${starts ? 'more' : 'less'} often`
+  const moreRuns = `--runs ${4 * (looks.at(-1) ?? 0)}`
+  const finding = {
+    found: `${change} at ${culprit?.sha.slice(0, 8)} “${culprit?.subject}”.`,
+    range: `${change} at one of ${plural(suspects.length, 'commit')}, which could not be told apart: ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}.`,
+    'no-difference':
+      good.failed > 0
+        ? `${name} always failed at both ends.`
+        : `${name} never failed. For a rarer failure, try ${moreRuns}.`,
+    undecided: `It is unclear whether ${name} fails more often at one end. Try ${moreRuns}.`,
+  }[outcome]
+  const evidence = `It failed in ${failedRuns(good)} runs at ${before}, and in ${failedRuns(bad)} at ${after}.`
+  const { observed } = starts ? bad : good
+  return {
+    tone: outcome === 'found' ? 'good' : 'attention',
+    word: WORDS[outcome],
+    text: `${finding} ${evidence}${confidence === null ? '' : ` Confidence ${confidenceText(confidence)}.`}`,
+    ...(observed !== null && { quote: [observed] }),
+  }
+}
+
+function caseEndsOf({ case: search, steps }: Bisection): CaseEnds | undefined {
+  const bad = steps[0]?.caseRuns
+  return search?.good && bad && { good: search.good, bad }
+}
+
+function failedRuns({ failed, runs }: CaseRuns): string {
+  return `${failed} of ${runs}`
+}
+
+/** GOOD, the commits that were tried, and the suspects. */
+function caseTable({ good, commits, steps, suspects, case: search }: Bisection): Table {
+  const rows = [good, ...commits].flatMap(({ sha, subject }): Cell[][] => {
+    const step = steps.find((one) => one.sha === sha)
+    const runs = sha === good.sha ? search?.good : step?.caseRuns
+    const isSuspect = suspects.some((one) => one.sha === sha)
+    if (!runs && !step && !isSuspect) return []
+    const note = step?.verdict === 'skipped' || step?.verdict === 'undecided' ? step.verdict : ''
+    return [
+      [
+        isSuspect ? { text: `${sha.slice(0, 8)} ←`, tone: 'bad' } : sha.slice(0, 8),
+        runs ? failedRuns(runs) : '',
+        step?.confidence ? confidenceText(step.confidence) : note,
+        subject,
+      ],
+    ]
+  })
+  const columns: Table['columns'] = [
+    { name: 'commit', holds: 'text', rank: 0 },
+    { name: 'failed runs', holds: 'number', rank: 0 },
+    { name: 'confidence', holds: 'number', rank: 1 },
+    { name: 'subject', holds: 'text', rank: 2, mayBeCut: true },
+  ]
+  return { kind: 'table', label: 'Commits', columns, rows, rowsShort: rows.length }
 }
 
 /** The headline of a search for the first commit whose runs fail. Undefined if the search has no result. */

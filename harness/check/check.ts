@@ -20,7 +20,7 @@ import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
 import { withFiles } from '../../analysis/reports/document.ts'
 import { type Context, type Plan, runPlan } from '../experiment/engine.ts'
-import { clusterExecutor, simulationExecutor } from '../experiment/executors.ts'
+import { clusterExecutor, type Executor, simulationExecutor } from '../experiment/executors.ts'
 import type { StepView } from '../experiment/progress.ts'
 import { pinConditions, readAttempt } from '../experiment/storage.ts'
 import type { Attempt, TrialResult } from '../experiment/trial.ts'
@@ -34,7 +34,7 @@ import { writePage } from '../records/write-report.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
 import { CASES } from './cases/registry.ts'
-import { type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
+import { type CasePlan, type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
 import { type CaseRun, representativeRun, summarize } from './summary.ts'
 import { caseScenario } from './trial.ts'
 
@@ -129,9 +129,7 @@ async function runCases(
 ): Promise<void> {
   const { observer } = context
   using scenarios = new DisposableStack()
-  await using executor =
-    context.executor ??
-    (check.simulation ? await simulationExecutor() : clusterExecutor(check.jobs))
+  await using executor = context.executor ?? (await executorFor(check))
   const slowFirst = check.cases.toSorted(
     (a, b) => Number(!CASES[a].isSlow) - Number(!CASES[b].isSlow),
   )
@@ -151,21 +149,7 @@ async function runCases(
       if (runs.length >= (check.simulation?.runs ?? 1)) await save()
     }
   }
-  let hasAnyStarted = false
-  const commonPlan: Omit<Plan<CaseTrial>, 'groups' | 'finished'> = {
-    resultsDir: check.resultsDir,
-    tracesDir: check.tracesDir,
-    reuses: true,
-    // A cluster that does not form or converge is a finding of the check, not an invalid run.
-    problemOf(attempt, { label }, hasAnyFormed) {
-      const hasStarted = attempt.record?.warnings.every(({ code }) => code !== NOT_FORMED)
-      hasAnyStarted ||= hasAnyFormed || hasStarted === true
-      if (!hasAnyStarted && attempt.error) throw attempt.error
-      const { reason, observed: message } = judge(attempt, label, check)
-      if (reason === 'cpu-shortage') return { kind: 'cpuShortage', message }
-      return reason === 'interrupted' || !attempt.record ? { kind: 'failed', message } : undefined
-    },
-  }
+  const commonPlan = commonPlanOf(check)
   const finishCase = async (results: TrialResults): Promise<StepView> => {
     const [first] = results as [TrialResult<CaseTrial>]
     const { label } = first.trial
@@ -193,6 +177,48 @@ async function runCases(
   await runPlan({ ...commonPlan, groups, finished: finishCase }, { ...context, executor })
 }
 
+/** Runs one case with `count` seeds, and reuses the runs that are already in the plan's folder. */
+export async function repeatCase(
+  name: CaseName,
+  count: number,
+  plan: CasePlan,
+  context: Context,
+): Promise<Judgement[]> {
+  await using executor = context.executor ?? (await executorFor(plan))
+  const script = caseScenario(CASES[name], plan.limits, plan.notGuaranteed?.[name])
+  using scenario = registerScenario(script, `check-${name}`)
+  const groups = trialsOf(name, scenario.key, plan, count).map((trial) => [trial])
+  const judgements: Judgement[] = []
+  const finished = ([result]: TrialResults): StepView => {
+    judgements.push(judge(result, name, plan))
+    return {}
+  }
+  await runPlan({ ...commonPlanOf(plan), groups, finished }, { ...context, executor })
+  return judgements
+}
+
+async function executorFor({ simulation, jobs }: CasePlan): Promise<Executor> {
+  return simulation ? await simulationExecutor() : clusterExecutor(jobs)
+}
+
+function commonPlanOf(check: CasePlan): Omit<Plan<CaseTrial>, 'groups' | 'finished'> {
+  let hasAnyStarted = false
+  return {
+    resultsDir: check.resultsDir,
+    tracesDir: check.tracesDir,
+    reuses: true,
+    // A cluster that does not form or converge is a finding of the check, not an invalid run.
+    problemOf(attempt, { label }, hasAnyFormed) {
+      const hasStarted = attempt.record?.warnings.every(({ code }) => code !== NOT_FORMED)
+      hasAnyStarted ||= hasAnyFormed || hasStarted === true
+      if (!hasAnyStarted && attempt.error) throw attempt.error
+      const { reason, observed: message } = judge(attempt, label, check)
+      if (reason === 'cpu-shortage') return { kind: 'cpuShortage', message }
+      return reason === 'interrupted' || !attempt.record ? { kind: 'failed', message } : undefined
+    },
+  }
+}
+
 function caseRunOf(result: TrialResult<CaseTrial>, plan: CheckPlan): CaseRun {
   const { trial, rejected, record } = result
   return {
@@ -208,7 +234,7 @@ function caseRunOf(result: TrialResult<CaseTrial>, plan: CheckPlan): CaseRun {
   }
 }
 
-function judge(attempt: Attempt | undefined, name: CaseName, plan: CheckPlan): Judgement {
+function judge(attempt: Attempt | undefined, name: CaseName, plan: CasePlan): Judgement {
   if (attempt?.record) return judgeCase(attempt.record, plan.limits, plan.notGuaranteed?.[name])
   return attempt?.error ? inconclusive('incomplete', attempt.error.message) : INTERRUPTED
 }

@@ -31,6 +31,9 @@ export type CheckPlan = {
   readonly resumed?: string | undefined
 }
 
+/** The part of a plan that is needed to run a case. */
+export type CasePlan = Omit<CheckPlan, 'cases' | 'attempts' | 'command'>
+
 type Simulation = {
   /** Seeds per case. */
   readonly runs: number
@@ -64,16 +67,20 @@ export function simulationOf(
   return { runs, isRepeatable, notes, unmodelled: Object.fromEntries(unmodelled) }
 }
 
-/** One trial on real processes, or one per simulated seed. `scenario` is the case's registered key. */
+/**
+ * One trial for each of `runs` seeds. The default is one per simulated seed, or a single trial on real processes.
+ * `scenario` is the case's registered key.
+ */
 export function trialsOf(
   name: CaseName,
   scenario: string,
-  { run, simulation }: CheckPlan,
+  { run, simulation }: CasePlan,
+  runs = simulation?.runs,
 ): CaseTrial[] {
   const options = { ...SCRIPTED, ...run, scenario, nodes: CASES[name].members ?? CASE_MEMBERS }
-  if (simulation === undefined) return [{ name, label: name, options }]
-  if (name in simulation.unmodelled) return []
-  return Array.from({ length: simulation.runs }, (_, index) => ({
+  if (runs === undefined) return [{ name, label: name, options }]
+  if (simulation?.unmodelled[name] !== undefined) return []
+  return Array.from({ length: runs }, (_, index) => ({
     name: `${name}.run${index + 1}`,
     label: name,
     options: { ...options, seed: seedOf(run.seed, index) },

@@ -6,6 +6,7 @@ import type { Bisection } from '../../analysis/records/bisection.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
 import {
   choice,
+  flagName,
   type Input,
   integer,
   readOptions,
@@ -16,6 +17,7 @@ import type { BisectRequest } from '../measurements/bisect/bisect.ts'
 import { ableToMeasure, refuseParallel } from '../measurements/blocks/block-run-options.ts'
 import { BISECTION_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
+import { caseOptions, performCaseBisect } from './bisect-case.ts'
 import { explainOption } from './compare.ts'
 import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { interleavedOptions, interleavedRuns, sizingFrom } from './options/interleaved.ts'
@@ -32,6 +34,7 @@ export const bisectOptions = {
     char: 'm',
     placeholder: '<metric>',
   }),
+  ...caseOptions,
   // With typical noise, the default resolves a change of 10 % at the confidence that a whole bisection needs.
   blocks: integer(`Maximum number of blocks per commit. Each commit starts with ${BLOCKS_MIN}.`, {
     default: 24,
@@ -67,6 +70,12 @@ export async function performBisect(
   const [good, bad] = stored ? [stored.good.sha, stored.bad.sha] : ends
   if (good === undefined || bad === undefined)
     refuse('bisect needs two commits, GOOD and BAD', 'Example: swimbench bisect v1.2 HEAD')
+  if (resumeFrom && callerInput['case'] !== undefined && owner.resumed?.input['case'] === undefined)
+    refuse('the bisection of a metric cannot be resumed with --case', 'Leave out --resume.')
+  if ('case' in owner.input) return await performCaseBisect({ good, bad }, owner, session)
+  const caseOption = Object.keys(caseOptions).find((name) => name in owner.input)
+  if (caseOption !== undefined)
+    refuse(`--${flagName(caseOption)} needs --case`, 'swimbench check --list shows the cases.')
   const request = { ...(await bisectRequestFrom(owner.input)), good, bad, resumeFrom, owner }
   const result = await bisect({ ...request, ...(await session.experimentContext()) })
   return { result, folder: resumeFrom ?? join(request.runOptions.resultsDir, result.id) }

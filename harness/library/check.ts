@@ -53,7 +53,7 @@ const NO_LEAVE_EXEMPTION = {
   'graceful-leave': "The adapter has no graceful leave (leave: 'none').",
 }
 
-const caseName = optionType((quoted): CaseName => {
+export const caseName = optionType((quoted): CaseName => {
   const text = quoted.replace(/^(["'])(.*)\1$/, '$2')
   const name = CASE_NAMES.find((one) => one === text)
   if (name !== undefined) return name
@@ -134,15 +134,11 @@ export async function performCheck(
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
   const { subject, simulation } = await openSubjectToCheck(spec, given, session)
-  const adapter = subject.program.adapted?.adapter
-  const guarantees = statedGuarantees(given, subject, adapter)
-  const warmupMs = given.warmup ?? guarantees.warmupMs ?? subject.warmupMs
-  const leavesBySignal = adapter !== undefined && leaveSignalOf(adapter) !== undefined
+  const { warmupMs, ...expectations } = expectationsOf(given, subject)
   const realProcessSpec = spec && simulation ? pinnedSpec(spec, subject.program) : spec
   const plan = {
     cases: CASE_NAMES.filter((name) => given.case?.includes(name) ?? true),
-    limits: limitsOf(guarantees, subject.protocol.probeIntervalMs, leavesBySignal),
-    notGuaranteed: guarantees.notGuaranteed,
+    ...expectations,
     attempts,
     jobs,
     simulation,
@@ -156,6 +152,21 @@ export async function performCheck(
   if (junit !== undefined)
     await writeWhole(dirname(junit), basename(junit), junitXml(written.result))
   return written
+}
+
+/** The deadlines, exemptions and warm-up with which the subject's cases run. */
+export function expectationsOf(
+  given: GivenOptions,
+  subject: Subject,
+): Pick<CheckPlan, 'limits' | 'notGuaranteed'> & { readonly warmupMs: number } {
+  const adapter = subject.program.adapted?.adapter
+  const guarantees = statedGuarantees(given, subject, adapter)
+  const leavesBySignal = adapter !== undefined && leaveSignalOf(adapter) !== undefined
+  return {
+    limits: limitsOf(guarantees, subject.protocol.probeIntervalMs, leavesBySignal),
+    notGuaranteed: guarantees.notGuaranteed,
+    warmupMs: given.warmup ?? guarantees.warmupMs ?? subject.warmupMs,
+  }
 }
 
 async function openSubjectToCheck(
@@ -218,6 +229,10 @@ function refuseContradictions(given: GivenOptions): void {
     if (given.simulate && given[name] !== undefined)
       refuse(`--${name} does not apply to --simulate`, '--runs sets the number of seeds per case.')
   }
+  refuseImpossibleGuarantees(given)
+}
+
+export function refuseImpossibleGuarantees(given: GivenOptions): void {
   for (const name of ['detectionTime', 'repairTime', 'toleratedPause'] as const) {
     if (given[name] === 0) refuse(`--${flagName(name)} must be above zero`)
   }

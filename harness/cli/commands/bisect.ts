@@ -1,4 +1,4 @@
-/** `swimbench bisect`: finds the commit that changed a metric. */
+/** `swimbench bisect`: finds the commit that changed a metric or the result of a conformance case. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
@@ -10,15 +10,19 @@ import { flagsOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 
 export default class Bisect extends LibraryCommand {
-  static override summary = 'Find the commit that changed a metric.'
+  static override summary = 'Find the commit that changed a metric or a conformance case.'
   static override description =
-    'Measures BAD against GOOD, then does a binary search over the commits between them. Each commit is built in its own worktree and run against GOOD in interleaved blocks, with more blocks added until the result is significant. A commit is bad if its metric is significantly closer to BAD than to GOOD. All verdicts together have 95 % confidence. Commits that do not build are skipped. Exits with 3 if the result is inconclusive.'
+    'Measures BAD against GOOD, then does a binary search over the commits between them. Each commit is built in its own worktree and run against GOOD in interleaved blocks, with more blocks added until the result is significant. A commit is bad if its metric is significantly closer to BAD than to GOOD. All verdicts together have 95 % confidence. With --case, each commit repeats that case until it clearly fails as often as one of the two ends. Commits that do not build are skipped. Exits with 3 if the result is inconclusive.'
   static override usage = 'bisect GOOD BAD [FLAGS]'
   static override examples = [
     '<%= config.bin %> bisect v1.2 HEAD',
     {
       description: 'Bisect tail latency, which needs longer runs',
       command: '<%= config.bin %> bisect HEAD~20 HEAD --metric rtt.p99 --duration 30s',
+    },
+    {
+      description: 'Find the commit that broke or fixed a conformance case',
+      command: '<%= config.bin %> bisect v0.2.4 v0.3.1 --case interface-down --simulate',
     },
     {
       description: 'Continue after Ctrl-C',

@@ -104,16 +104,8 @@ export async function interleavedRuns(
   values: Values<typeof interleavedOptions>,
   given: Given<typeof interleavedOptions>,
 ): Promise<{ readonly runOptions: BlockRunOptions; readonly settings: SettingsRequest }> {
-  const { build, spans, transport, bareRtt, jobs } = values
-  const start = values.start ?? (build === undefined ? undefined : subjectFolder('.'))
-  if (build !== undefined && start === undefined) {
-    refuse(
-      '--build requires --start',
-      "Add --start './target/release/mine --bind {address} --join {seeds}'.",
-    )
-  }
-  // Refuses a subject that cannot start a member, before anything is built.
-  if (start !== undefined) findImplementation(start)
+  const { spans, transport, bareRtt, jobs } = values
+  const project = projectFrom(values)
   const request = settingsRequest(values)
   const { preset, protocol } = chooseSettings(swimbench, { ...request, preferred: FAST_PROBES })
   return {
@@ -129,9 +121,26 @@ export async function interleavedRuns(
       bareRtt,
       jobs,
       hosts: hostsFrom(values),
-      project: start === undefined ? undefined : { build, start },
+      project,
       isDefaultWarmup: given.warmup === undefined,
     },
     settings: request,
   }
+}
+
+/** Undefined if neither option is set. The repository then determines the subject. */
+export function projectFrom(
+  values: Partial<Pick<Values<typeof methodOptions>, 'build' | 'start'>>,
+): BlockRunOptions['project'] {
+  const { build } = values
+  const start = values.start ?? (build === undefined ? undefined : subjectFolder('.'))
+  if (build !== undefined && start === undefined) {
+    refuse(
+      '--build requires --start',
+      "Add --start './target/release/mine --bind {address} --join {seeds}'.",
+    )
+  }
+  // Refuses a subject that cannot start a member, before anything is built.
+  if (start !== undefined) findImplementation(start)
+  return start === undefined ? undefined : { build, start }
 }

@@ -1,11 +1,10 @@
 /**
  * Finds the commit that changed a metric: BAD is measured against GOOD, then a binary search follows. Each commit gets
- * a few blocks, and more while the result is undecided. Every verdict is saved before the next commit is built.
+ * a few blocks, and more while the result is undecided.
  */
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
-import { plural } from '../../../analysis/formatting/format.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
 import {
@@ -24,9 +23,9 @@ import {
 } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { bisectionDocument, stepText } from '../../../analysis/reports/bisection-document.ts'
-import type { Document, Text } from '../../../analysis/reports/document.ts'
-import { conclude, standingOf } from '../../../analysis/searches/bisection/conclude.ts'
+import { bisectionDocument } from '../../../analysis/reports/bisection-document.ts'
+import type { Document } from '../../../analysis/reports/document.ts'
+import { conclude } from '../../../analysis/searches/bisection/conclude.ts'
 import {
   type Decision,
   decideCommit,
@@ -48,7 +47,6 @@ import {
   findMeasurement,
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
-import { newId } from '../../records/store/run-id.ts'
 import { writePage } from '../../records/write-report.ts'
 import {
   decisiveOptions,
@@ -68,13 +66,12 @@ import {
 import { type MeasureRequest, withStoredWarmup } from '../blocks/measure-blocks.ts'
 import { runBlocks } from '../blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
-import { UnmeasurableError } from '../building/build-checkout.ts'
 import { checkContract } from '../building/check-contract.ts'
-import { commitsBetween } from '../building/commits.ts'
-import { type Revision, repositoryAt, resolveRevision } from '../building/revision.ts'
+import type { Revision } from '../building/revision.ts'
 import { type Build, buildSide } from '../building/side.ts'
 import { shortageWarnings } from '../comparison/sides.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
+import { openRange, revisionOf, type StepResult, searchCommits } from './search-commits.ts'
 
 export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
   /** Git refs. */
@@ -100,50 +97,17 @@ const VERDICTS = { moved: 'bad', 'not-moved': 'good', undecided: 'undecided' } a
 
 /** An interruption keeps what was measured, and makes the outcome `interrupted`. */
 export async function bisect(request: BisectRequest): Promise<Bisection> {
-  const { signal, observer } = request
   const search = await openSearch(request)
   const { bisection, folder } = search
-  const { commits, steps, looks, seed, id } = bisection
-  for (const step of steps) observer.note(stepLine(step, bisection))
-  const expectedSteps = 1 + Math.ceil(Math.log2(commits.length))
-  observer.note(
-    `Bisecting ${plural(commits.length, 'commit')} in about ${plural(expectedSteps, 'step')} of ${looks[0]} to ${looks.at(-1)} blocks; seed ${seed}; ${id}`,
+  const measure = (revision: Revision): Promise<StepResult> => measureCommit(search, revision)
+  await searchCommits(
+    bisection,
+    folder,
+    { measure, conditions: () => conditionsIn(folder) },
+    request,
   )
-  while (
-    steps.length === 0 ||
-    (steps[0]?.verdict === 'bad' && bisection.outcome === 'interrupted')
-  ) {
-    const next = steps.length === 0 ? commits.length : standingOf(bisection).next
-    const commit = commits[(next ?? 0) - 1]
-    if (commit === undefined || signal.aborted) break
-    const { sha } = commit
-    const step = await measureCommit(search, revisionOf(commit)).catch((error: unknown) => {
-      if (signal.aborted) return undefined
-      if (!(error instanceof UnmeasurableError) || steps.length === 0) throw error
-      const unknown = { change: null, interval: null, confidence: null }
-      const [reason = ''] = error.message.split('\n')
-      return { sha, verdict: 'skipped' as const, blocks: 0, ...unknown, reason }
-    })
-    if (step === undefined) break
-    if ('verdict' in step) steps.push(step)
-    Object.assign(
-      bisection,
-      'verdict' in step ? conclude(bisection) : step,
-      await conditionsIn(folder),
-    )
-    await writeStored(folder, BISECTION_FILE, bisection)
-    if (!('verdict' in step)) break
-    observer.note(stepLine(step, bisection))
-  }
-  if (bisection.outcome === 'interrupted') {
-    observer.note(`Interrupted. To continue, run swimbench bisect --resume ${id}`)
-  }
   if (request.explains) await explainCulprit(search)
   return bisection
-}
-
-function revisionOf({ sha, subject }: BisectionCommit): Revision {
-  return { name: sha.slice(0, 8), commit: { sha, dirty: false, ref: null }, checkout: sha, subject }
 }
 
 /** Compares the culprit with its parent, because the commits since GOOD may have changed other things. */
@@ -195,10 +159,7 @@ async function openSearch(request: BisectRequest): Promise<Search> {
   const { repositoryFolder = process.cwd(), resumeFrom, signal, observer } = request
   const { resultsDir, project } = request.runOptions
   const note = (text: string): void => observer.note(text)
-  const repository = await repositoryAt(repositoryFolder)
-  const good = await resolveRevision(repository, request.good)
-  const bad = await resolveRevision(repository, request.bad)
-  const commits = await commitsBetween(repository, good, bad)
+  const { good, range } = await openRange(repositoryFolder, request)
   const resumedFolder =
     resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
   const stored = resumedFolder ? await readBisection(resumedFolder) : undefined
@@ -211,19 +172,12 @@ async function openSearch(request: BisectRequest): Promise<Search> {
     ? asSizedBefore(withStoredWarmup(unsizedOptions, stored.options), sizing ?? [], stored.options)
     : unsizedOptions
   const newBisection: Bisection = {
-    schemaVersion: 1,
-    id: newId('bisect'),
-    startedAt: new Date().toISOString(),
-    good: { name: good.name, sha: good.checkout, subject: good.subject },
-    bad: { name: bad.name, sha: bad.checkout, subject: bad.subject },
-    commits,
+    ...range,
     metric: request.metric.id,
     margin: request.margin,
     looks: lookSchedule(BLOCKS_MIN, request.blocks),
     seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
     options: storedOptions(options),
-    steps: [],
-    ...conclude({ commits, steps: [] }),
   }
   const { reason: _, ...bisection } = stored ? { ...stored, ...conclude(stored) } : newBisection
   refuseChanges(
@@ -265,7 +219,7 @@ function resumeConditions({ good, bad, metric, margin, looks, seed, options }: B
 async function measureCommit(
   { request, base, bisection, folder: parent }: Search,
   revision: Revision,
-): Promise<BisectionStep | Pick<Bisection, 'outcome' | 'reason'> | undefined> {
+): Promise<StepResult> {
   const { repositoryFolder = process.cwd(), signal, observer } = request
   const { commits, looks } = bisection
   const building = { signal, observer, project: request.runOptions.project }
@@ -365,14 +319,6 @@ function stepOf(sha: string, decision: Decision, blocks: number): BisectionStep 
     confidence: verdict === 'undecided' ? null : confidence,
     reason: null,
   }
-}
-
-function stepLine(step: BisectionStep, bisection: Bisection): Text {
-  const subject = bisection.commits.find(({ sha }) => sha === step.sha)?.subject ?? ''
-  const isOpen = bisection.outcome === 'interrupted' && step === bisection.steps.at(-1)
-  const remainingText = isOpen ? `; ${plural(standingOf(bisection).stepsLeft, 'commit')} to go` : ''
-  const name = { text: `${step.sha.slice(0, 8)} ${subject}`, look: 'strong' } as const
-  return [name, ': ', ...[stepText(step)].flat(), remainingText]
 }
 
 /** The logarithm of commit ÷ GOOD for each complete block that has the metric. Throws if half of them lack it. */

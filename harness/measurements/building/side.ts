@@ -22,7 +22,7 @@ import {
   versionOf,
 } from '../../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
-import { openSubject } from '../../subjects/subject.ts'
+import { openSubject, type Subject, type SubjectRequest } from '../../subjects/subject.ts'
 import { buildAgent, refuseUnknownProject } from './build-agent.ts'
 import {
   type BuildOptions,
@@ -49,6 +49,14 @@ export type Build = {
   /** Replaces the common settings, which are those for builds of our agent. */
   readonly settings?: Pick<RunOptions, 'protocol' | 'spans' | 'preset'>
   readonly changed?: readonly Setting[]
+  /** Undefined for a build of our agent. */
+  readonly subject?: Subject
+}
+
+type SideOptions = BuildOptions & {
+  readonly project?: ProjectCommands | undefined
+  /** Replaces `openSubject`, for example to open a library's simulator. */
+  readonly open?: ((spec: SubjectSpec, request: SubjectRequest) => Promise<Subject>) | undefined
 }
 
 /** An undefined name is the working tree of the repository around `folder`. */
@@ -70,17 +78,19 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
 export async function buildSide(
   folder: string,
   revision: Revision,
-  building: BuildOptions & { readonly project?: ProjectCommands | undefined },
+  building: SideOptions,
   settings: SettingsRequest = {},
 ): Promise<Build> {
   const open = async (spec: SubjectSpec, checkout?: string): Promise<Build> => {
     const note = (text: string): void => building.observer.note(text)
-    const subject = await openSubject(spec, { ...settings, folder: checkout, note }).catch(
-      (error) => {
-        if (revision.commit === null || !(error instanceof UserError)) throw error
-        throw new UnmeasurableError(error.message, { suggestion: error.suggestion, cause: error })
-      },
-    )
+    const subject = await (building.open ?? openSubject)(spec, {
+      ...settings,
+      folder: checkout,
+      note,
+    }).catch((error) => {
+      if (revision.commit === null || !(error instanceof UserError)) throw error
+      throw new UnmeasurableError(error.message, { suggestion: error.suggestion, cause: error })
+    })
     const { program, protocol, preset, changed } = subject
     // The commit hash already identifies a build, and rebuilding may give different bytes, so its files are not hashed.
     const isBuilt = revision.commit !== null && typeof spec !== 'string'
@@ -93,6 +103,7 @@ export async function buildSide(
       ),
       settings: { protocol, preset, spans: false },
       changed,
+      subject,
     }
   }
   if (revision.commit === null) return open(revision.name)
