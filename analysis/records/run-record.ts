@@ -17,8 +17,8 @@ import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
 import { bareRtt, blame, distribution, RTT_SOURCES, rtt, type segments } from './round-trip.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
-import { networkTraffic } from './traffic.ts'
 import { updates } from './updates.ts'
+import { FORWARDINGS, networkTraffic } from './traffic.ts'
 
 export const SCHEMA_VERSION = 2
 
@@ -191,9 +191,11 @@ const networkUse = z.object({
   delayed: count,
   /** Packets dropped because the virtual switch was overloaded. */
   overrun: count,
-  /** CPU time of the virtual switch. */
+  /** Packets that were forwarded, but that the packet observer missed. Absent if there were none. */
+  unobserved: count.exactOptional(),
+  /** CPU time of the virtual switch, or of the observer if the kernel forwarded. */
   cpuS: seconds,
-  /** Forwarding delay beyond the injected delay; null if there were no packets. */
+  /** Forwarding delay beyond the injected delay; null if the switch forwarded no packets. */
   held: z.object({ p50S: seconds, p99S: seconds, maxS: seconds }).nullable(),
   /** Whether the switch was slow enough to distort the results. */
   fellBehind: z.boolean(),
@@ -276,6 +278,8 @@ const runRecord = z.object({
     rttMethod: z.string().optional(),
     /** Absent without probe cycles, and in older records. */
     rttSource: z.enum(RTT_SOURCES).exactOptional(),
+    /** Absent without a virtual network, and in older records, whose virtual network was always the switch. */
+    forwarding: z.enum(FORWARDINGS).exactOptional(),
   }),
   config: z.object({
     scenario: z.string(),

@@ -1,5 +1,5 @@
 /**
- * Traffic that members sent, counted at the virtual switch: whole IPv4 packets with their IP and UDP or TCP headers,
+ * Traffic that members sent, counted in the virtual network: whole IPv4 packets with their IP and UDP or TCP headers,
  * whether or not a fault then dropped them. Telemetry, a host's loopback traffic and ICMP are excluded.
  */
 import { z } from 'zod'
@@ -19,3 +19,7 @@ export const networkTraffic = z.object({
 
 export type MemberTraffic = z.infer<typeof memberTraffic>
 export type NetworkTraffic = z.infer<typeof networkTraffic>
+
+/** What forwards packets in a virtual network. Only the virtual switch can apply network conditions. */
+export const FORWARDINGS = ['kernel', 'switch'] as const
+export type Forwarding = (typeof FORWARDINGS)[number]

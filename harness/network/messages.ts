@@ -1,10 +1,12 @@
 /** The control protocol between the harness and a virtual switch: JSON lines, with one reply per request, in order. */
-import type { MemberTraffic } from '../../analysis/records/traffic.ts'
+import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
 
 export type SwitchProcessOptions = {
   readonly seed: number
+  /** Default: the switch. The kernel cannot forward to other machines. */
+  readonly forwarding?: Forwarding | undefined
   /**
    * The size limit of the capture file, which the switch writes as pcapng to descriptor 3. Null disables the capture.
    */
@@ -71,8 +73,16 @@ export type Reply<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly problem: string }
 
+/** Why the switch took over from the kernel: the kernel refused a step of the set-up, or a fault was injected. */
+export type Fallback =
+  | { readonly cause: 'refused'; readonly message: string }
+  | { readonly cause: 'conditions' }
+
 /** The traffic that the network carried in a period, and the switch's overhead. */
 export type NetworkUsage = {
+  /** The path at the end of the period. */
+  readonly forwarding: Forwarding
+  readonly fallback?: Fallback
   readonly durationS: number
   readonly packets: number
   readonly bytes: number
@@ -84,23 +94,30 @@ export type NetworkUsage = {
   readonly unreachable: number
   /** Lost because packets arrived faster than the switch could forward them. */
   readonly overrun: number
+  /** Forwarded by the kernel faster than the observer read them. They are missing from every other count. */
+  readonly uncounted: number
+  /** Forwarded, but never passed to the harness. Includes `uncounted`. */
+  readonly unobserved: number
   /** Forwarded, but missing from the capture, or without a record of their arrival on another machine. */
   readonly unrecorded: number
   readonly cpuS: number
   /**
    * The time that packets spent in the switch, beyond the delay that the conditions specified. A round trip has two
-   * packets, so the switch adds twice the median to an RTT. Null if no packet was forwarded.
+   * packets, so the switch adds twice the median to an RTT. Null if it forwarded no packet.
    */
   readonly heldMs: { readonly p50: number; readonly p99: number; readonly max: number } | null
 }
 
 /** Combines several switches' usage over the same period. `heldMs` is that of the slowest switch. */
 export function combineUsage(usages: readonly NetworkUsage[]): NetworkUsage {
-  const sum = (name: Exclude<keyof NetworkUsage, 'heldMs'>) =>
+  const sum = (name: Exclude<keyof NetworkUsage, 'heldMs' | 'forwarding' | 'fallback'>) =>
     usages.reduce((total, usage) => total + usage[name], 0)
   const held = usages.flatMap(({ heldMs }) => heldMs ?? [])
   const [slowest = null] = held.toSorted((one, other) => other.p99 - one.p99)
+  const { forwarding = 'switch', fallback } = usages[0] ?? {}
   return {
+    forwarding,
+    ...(fallback && { fallback }),
     durationS: Math.max(...usages.map(({ durationS }) => durationS)),
     packets: sum('packets'),
     bytes: sum('bytes'),
@@ -108,6 +125,8 @@ export function combineUsage(usages: readonly NetworkUsage[]): NetworkUsage {
     delayed: sum('delayed'),
     unreachable: sum('unreachable'),
     overrun: sum('overrun'),
+    uncounted: sum('uncounted'),
+    unobserved: sum('unobserved'),
     unrecorded: sum('unrecorded'),
     cpuS: sum('cpuS'),
     heldMs: slowest,

@@ -1,12 +1,12 @@
 /**
  * A virtual network between members. Each member runs in a virtual host: a network namespace with its own address and
- * ports. All traffic between members passes through a virtual switch. The network needs neither root nor any change to
+ * ports. The kernel or a virtual switch forwards the traffic between them. The network needs neither root nor any change to
  * a member. When this process ends, for any reason, the network and everything in it end too. The network can span
  * several machines, with one switch on each.
  */
 import { isIPv4 } from 'node:net'
 import { platform } from 'node:os'
-import type { MemberTraffic } from '../../analysis/records/traffic.ts'
+import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
@@ -18,6 +18,11 @@ import { type VirtualHost, type VirtualSwitch, virtualHost } from './virtual-swi
 export type NetworkOptions = PacketOptions & {
   /** With the same seed, the n-th packet between two members is lost, delayed or duplicated in the same way. */
   readonly seed: number
+  /**
+   * Default: the switch. With `kernel`, the switch takes over if the kernel refuses, or at the first `disturb`, and
+   * `usage` reports that.
+   */
+  readonly forwarding?: Forwarding | undefined
   /** The size limit of the capture file. Later packets are omitted and counted. */
   readonly packetBytesMax?: number | undefined
 }
@@ -59,10 +64,11 @@ export class VirtualNetwork implements AsyncDisposable {
     startSwitches: StartSwitches = onThisMachine,
   ): Promise<VirtualNetwork> {
     if (platform() !== 'linux') throw new UserError('a virtual network needs Linux')
-    const { seed, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
+    const { seed, forwarding, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
     const isWatched = onPacket !== undefined
     const switches = await startSwitches({
       seed,
+      forwarding,
       packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? UNLIMITED : null,
       isWatched,
     })

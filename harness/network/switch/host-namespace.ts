@@ -88,7 +88,7 @@ export function setInterface(namespace: number, isUp: boolean, switchNamespace: 
 }
 
 /** Sends a netlink request in the current namespace, and throws if it fails. */
-function netlinkRequest(message: Uint8Array): void {
+export function netlinkRequest(message: Uint8Array): void {
   const fd = checked(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE), 'socket')
   try {
     checked(send(fd, message, message.length, 0), 'send')
@@ -103,7 +103,7 @@ function netlinkRequest(message: Uint8Array): void {
 
 /**
  * Checksums and the segmentation of large packets are normally offloaded to the network card, but a virtual link has
- * none. Disabling checksum offload makes the kernel do both itself.
+ * none. Disabling checksum offload makes the kernel do both itself, so the switch sees the packets that a wire would carry.
  */
 function disableOffload(): void {
   const fd = checked(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), 'socket')

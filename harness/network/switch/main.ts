@@ -1,15 +1,19 @@
 /**
- * The virtual switch process. The links of all hosts end in its network namespace. Its single thread forwards packets
- * first and then serves the harness's requests. When the harness exits, stdin closes and this process exits too. The
+ * The virtual network's process. The links of all hosts end in its network namespace. Either the kernel forwards the
+ * packets there, and this process reads copies of them on a timer, or this process forwards them as a virtual switch.
+ * Its single thread handles packets first and then serves the harness's requests. When the harness exits, stdin closes and this process exits too. The
  * namespaces disappear once it and the members are gone.
  */
 import { readSync, writeSync } from 'node:fs'
+import { getPriority } from 'node:os'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
-import type { HostNamespace, Replies, Reply, Request, SwitchProcessOptions } from '../messages.ts'
+import { comeForward, standBack } from '../../../agent/transport/linux/stand-back.ts'
+import type { Fallback, HostNamespace, Replies, Reply, Request, SwitchProcessOptions } from '../messages.ts'
 import { makeHost, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
 import { Poller } from './poller.ts'
+import { Router } from './router.ts'
 import { linkAddress } from './send-batch.ts'
 import { Switch } from './switch.ts'
 import { SwitchClock } from './switch-clock.ts'
@@ -46,7 +50,13 @@ const ring = new PacketRing()
 const log =
   packetBytesMax === null ? undefined : new PacketLog(PACKETS_FD, clock, packetBytesMax, options)
 const vswitch = new Switch({ ring, clock, seed, log, tunnel })
-const poller = new Poller(REQUESTS_FD, ring.fd, tunnel?.fd)
+const packetPoller = new Poller(REQUESTS_FD, ring.fd, tunnel?.fd)
+/** Does not wake for packets. */
+const requestPoller = new Poller(REQUESTS_FD)
+/** Undefined while the switch forwards. */
+let router: Router | undefined
+/** Why the switch forwards, although the kernel was asked to. */
+let fallback: Fallback | undefined
 let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 
@@ -60,6 +70,7 @@ const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = 
     const switchIndex = interfaceIndex++
     const mtu = tunnel && TUNNEL_MTU
     const descriptor = makeHost({ address: bytes, hardwareAddress, switchIndex, mtu }, namespace)
+    withRouter(() => router?.addHost(switchIndex, bytes, hardwareAddress))
     const link = linkAddress(switchIndex, hardwareAddress)
     vswitch.addHost({ address, interfaceIndex: switchIndex, link, isExempt })
     if (!isExempt) hosts.push({ address, descriptor, isUp: true })
@@ -76,6 +87,7 @@ const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = 
     return null
   },
   begin({ conditions }: RequestOf<'begin'>) {
+    if (router !== undefined) startSwitching({ cause: 'conditions' })
     const nowMs = clock.nowMs()
     const id = vswitch.conditions.begin(conditions, nowMs)
     updateInterfaces()
@@ -89,7 +101,53 @@ const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = 
   },
   counts: ({ id }: RequestOf<'counts'>) => vswitch.conditions.counts(id),
   traffic: () => vswitch.traffic,
-  usage: () => vswitch.usage(),
+  usage: () => ({
+    ...vswitch.usage(router !== undefined),
+    forwarding: router === undefined ? 'switch' : 'kernel',
+    ...(fallback && { fallback }),
+  }),
+}
+
+/** Performs a step of the router's set-up. If the kernel refuses it, the switch takes over. */
+function withRouter(step: () => void): void {
+  try {
+    step()
+  } catch (error) {
+    startSwitching({ cause: 'refused', message: (error as Error).message })
+  }
+}
+
+/** A packet that is sent during the change from the router to the switch may arrive twice, but is not lost. */
+function startSwitching(reason?: Fallback): void {
+  if (router !== undefined) {
+    vswitch.observe()
+    router.stop()
+    router = undefined
+    comeForward(0, getPriority())
+  }
+  fallback = reason
+  prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
+  // Request real-time priority, so that busy members do not delay packets, just as on a real network. This needs root.
+  // Otherwise the call fails, and the added delay appears in `heldMs`.
+  schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
+}
+
+function startRouting(): void {
+  router = new Router()
+  // The observer must not preempt a member when its timer fires.
+  standBack(0, getPriority())
+}
+
+/** Handles the pending packets, and sleeps until more are due. Returns whether a request has arrived. */
+function servePackets(): boolean {
+  if (router === undefined) {
+    vswitch.turn()
+    return packetPoller.until(vswitch.nextMs(), clock.nowMs())
+  }
+  const hasRequest = requestPoller.until(vswitch.observe(), clock.nowMs())
+  // A reply, and the end of the capture, must include every packet so far.
+  if (hasRequest) vswitch.observe()
+  return hasRequest
 }
 
 function updateInterfaces(): void {
@@ -109,14 +167,11 @@ function answer(line: string): Reply<unknown> {
   }
 }
 
-prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
-// Request real-time priority, so that busy members do not delay packets, just as on a real network. This needs root.
-// Otherwise the call fails, and the added delay appears in `heldMs`.
-schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
+if (options.forwarding === 'kernel') withRouter(startRouting)
+else startSwitching()
 const chunk = Buffer.alloc(64 * 1024)
 for (let partialLine = ''; ; ) {
-  vswitch.turn()
-  if (!poller.until(vswitch.nextMs(), clock.nowMs())) continue
+  if (!servePackets()) continue
   const sizeBytes = readSync(REQUESTS_FD, chunk)
   if (sizeBytes === 0) break
   const lines = (partialLine + chunk.toString('latin1', 0, sizeBytes)).split('\n')

@@ -1,5 +1,5 @@
 /**
- * Encodes the rtnetlink messages that set up a host (linux/rtnetlink.h, if_link.h). Sending them directly avoids
+ * Encodes the rtnetlink messages that set up a host and the router (linux/rtnetlink.h, if_link.h). Sending them directly avoids
  * starting a program such as `ip` for each host.
  */
 import { AF_INET } from './system-calls.ts'
@@ -18,17 +18,23 @@ const IFLA_ADDRESS = 1
 const IFLA_IFNAME = 3
 const IFLA_MTU = 4
 const IFLA_LINKINFO = 18
+const IFLA_AF_SPEC = 26
 const IFLA_NET_NS_FD = 28
 const IFLA_INFO_KIND = 1
 const IFLA_INFO_DATA = 2
 const VETH_INFO_PEER = 1
+const IFLA_INET_CONF = 1
+const IPV4_DEVCONF_FORWARDING = 1
 const IFA_ADDRESS = 1
 const IFA_LOCAL = 2
+const RTA_DST = 1
 const RTA_OIF = 4
 const RT_TABLE_MAIN = 254
 const RTPROT_BOOT = 3
+const RT_SCOPE_UNIVERSE = 0
 const RT_SCOPE_LINK = 253
 const RTN_UNICAST = 1
+const RTN_BLACKHOLE = 6
 
 export const LOOPBACK_INDEX = 1
 
@@ -71,6 +77,19 @@ export function linkDown(index: number): Uint8Array {
   return message(RTM_NEWLINK, REQUEST_ONLY, [linkHeader(index, 0, IFF_UP)])
 }
 
+/** Sets a link's hardware address, and makes it address its frames to that address instead of using ARP. */
+export function linkWithoutArp(index: number, hardwareAddress: Uint8Array): Uint8Array {
+  const parts = [linkHeader(index, IFF_NOARP), attribute(IFLA_ADDRESS, hardwareAddress)]
+  return message(RTM_NEWLINK, REQUEST_ONLY, parts)
+}
+
+/** Sets `net.ipv4.conf.LINK.forwarding`. Netlink also works in containers, where /proc/sys is read-only. */
+export function linkForwarding(index: number, isOn: boolean): Uint8Array {
+  const settings = attribute(IFLA_INET_CONF, attribute(IPV4_DEVCONF_FORWARDING, u32(Number(isOn))))
+  const parts = [linkHeader(index, 0), attribute(IFLA_AF_SPEC, attribute(AF_INET, settings))]
+  return message(RTM_NEWLINK, REQUEST_ONLY, parts)
+}
+
 /** Assigns an IPv4 address with a /32 prefix. */
 export function newAddress(index: number, address: Uint8Array): Uint8Array {
   return message(RTM_NEWADDR, FLAGS, [
@@ -83,17 +102,28 @@ export function newAddress(index: number, address: Uint8Array): Uint8Array {
 
 /** Routes every other address directly through this link. */
 export function defaultRoute(index: number): Uint8Array {
-  const header = [AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_LINK, RTN_UNICAST]
-  return message(RTM_NEWROUTE, FLAGS, [
-    Uint8Array.from(header),
-    u32(0),
-    attribute(RTA_OIF, u32(index)),
-  ])
+  return route(0, RT_SCOPE_LINK, RTN_UNICAST, [attribute(RTA_OIF, u32(index))])
+}
+
+/** Routes one address through this link. */
+export function hostRoute(index: number, address: Uint8Array): Uint8Array {
+  const attributes = [attribute(RTA_DST, address), attribute(RTA_OIF, u32(index))]
+  return route(32, RT_SCOPE_LINK, RTN_UNICAST, attributes)
+}
+
+/** Silently drops the packets that match no other route. */
+export function blackholeRoute(): Uint8Array {
+  return route(0, RT_SCOPE_UNIVERSE, RTN_BLACKHOLE, [])
 }
 
 /** The errno in the kernel's reply, or 0 for success. */
 export function errorOf(answer: Buffer): number {
   return -answer.readInt32LE(HEADER_BYTES)
+}
+
+function route(prefixBits: number, scope: number, type: number, attributes: readonly Buffer[]): Uint8Array {
+  const header = Uint8Array.of(AF_INET, prefixBits, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, scope, type)
+  return message(RTM_NEWROUTE, FLAGS, [header, u32(0), ...attributes])
 }
 
 function linkHeader(index: number, flags: number, changed = flags): Buffer {

@@ -28,7 +28,7 @@ const HELD_NS_MAX = 0xffff_ffff
 /** The retry delay when the pipe is full. */
 const RETRY_MS = 1
 /** Used instead of MSG_DONTWAIT for blocks that must not be omitted. */
-const WAIT_FOR_ROOM = 0
+export const WAIT_FOR_ROOM = 0
 
 export class PacketLog {
   /** The time at which `flush` should next be called; Infinity if there is nothing to write. */
@@ -45,6 +45,7 @@ export class PacketLog {
   /** The total number of omitted packets, by interface. */
   readonly #omittedByInterface: number[] = []
   #recentlyOmitted = 0
+  #recentlyUnobserved = 0
 
   constructor(
     fd: number,
@@ -86,6 +87,7 @@ export class PacketLog {
       this.#recentlyOmitted++
       this.#omittedByInterface[interfaceId] = (this.#omittedByInterface[interfaceId] ?? 0) + 1
     }
+    if (!hasRoom && this.#isWatched) this.#recentlyUnobserved++
     if (!hasRoom || !(isKept || this.#isWatched)) return
     const start = this.#bufferedBytes
     const heldNs = Math.min(HELD_NS_MAX, Math.round((nowMs - sentMs) * 1e6))
@@ -112,6 +114,13 @@ export class PacketLog {
     const omitted = this.#recentlyOmitted
     this.#recentlyOmitted = 0
     return omitted
+  }
+
+  /** The number of packets since the last call that the harness should have observed live, but read too slowly. */
+  takeUnobserved(): number {
+    const unobserved = this.#recentlyUnobserved
+    this.#recentlyUnobserved = 0
+    return unobserved
   }
 
   flush(nowMs: number, flags = MSG_DONTWAIT): void {

@@ -27,7 +27,7 @@ const FRAME_BYTES = 2048
 /** A block must be contiguous memory, and small blocks can always be allocated. */
 const BLOCK_BYTES = 32_768
 /** Enough for a sixth of a second at 50,000 packets per second. */
-const FRAMES = 8192
+export const FRAMES = 8192
 const OWNED_BY_KERNEL = 0
 /** Offsets in struct tpacket2_hdr, and in the sockaddr_ll behind it. */
 const STATUS = 0

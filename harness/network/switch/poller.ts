@@ -16,7 +16,7 @@ export class Poller {
   readonly #timeout = new Uint32Array(4)
   readonly #timeoutAt = addressOf(new Uint8Array(this.#timeout.buffer))
 
-  constructor(requests: number, packets: number, tunnel = NONE) {
+  constructor(requests: number, packets = NONE, tunnel = NONE) {
     const all = [requests, packets, tunnel]
     this.#descriptors = Int32Array.from(all.flatMap((descriptor) => [descriptor, POLLIN]))
     this.#descriptorsAt = addressOf(new Uint8Array(this.#descriptors.buffer))

@@ -3,6 +3,8 @@
  * when it is due. Each call to `turn` handles a batch of pending packets, and the thread sleeps between calls. For a
  * packet to a host on another switch, this switch decides whether and when it arrives, and the receiving switch applies
  * the remaining delay.
+ *
+ * While the kernel forwards (router.ts), `observe` replaces `turn`, and only counts and logs the packets.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
@@ -12,8 +14,8 @@ import { NetworkConditions, type Release } from '../conditions/network-condition
 import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
 import type { NetworkUsage } from '../messages.ts'
 import { ForwardingDelay } from './forwarding-delay.ts'
-import type { PacketLog } from './packet-log.ts'
-import type { PacketRing } from './packet-ring.ts'
+import { type PacketLog, WAIT_FOR_ROOM } from './packet-log.ts'
+import { FRAMES, type PacketRing } from './packet-ring.ts'
 import { PacketStore, type Slot } from './packet-store.ts'
 import { type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import type { SwitchClock } from './switch-clock.ts'
@@ -23,10 +25,14 @@ import type { Tunnel } from './tunnel.ts'
  * The most packets per turn, which is as many as one system call sends. A longer turn would delay its first packets.
  */
 const TURN_PACKETS = SENDS_MAX
+/** The observer reads packets at this interval, or sooner if they arrive fast enough to fill a part of the ring. */
+const OBSERVE_MS = 100
+const OBSERVE_PACKETS = FRAMES / 16
 /** Offsets in an IPv4 header. */
 const PROTOCOL = 9
 const SOURCE = 12
 const DESTINATION = 16
+const NO_HOST = 'no such host'
 const PROTOCOLS: Readonly<Record<number, Protocol>> = { 6: 'tcp', 17: 'udp' }
 
 export type Host = {
@@ -92,7 +98,7 @@ export type SwitchOptions = {
   readonly tunnel: Tunnel | undefined
 }
 
-const ZERO_COUNTS = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0 }
+const ZERO_COUNTS = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0, uncounted: 0 }
 
 export class Switch {
   readonly conditions: NetworkConditions<DelayedPacket>
@@ -110,6 +116,7 @@ export class Switch {
   readonly #forwardingDelay = new ForwardingDelay()
   #counts = { ...ZERO_COUNTS }
   #countedSinceMs: number
+  #observedMs: number
   #cpuBefore = process.cpuUsage()
 
   constructor({ ring, clock, seed, log, tunnel }: SwitchOptions) {
@@ -120,6 +127,7 @@ export class Switch {
     this.#batch = new SendBatch(ring.fd)
     this.conditions = new NetworkConditions(seed)
     this.#countedSinceMs = clock.nowMs()
+    this.#observedMs = this.#countedSinceMs
   }
 
   addHost(host: Host): void {
@@ -166,16 +174,42 @@ export class Switch {
     if (this.#log !== undefined && this.#log.nextMs <= nowMs) this.#log.flush(nowMs)
   }
 
+  /** Counts and logs the packets that the kernel has forwarded since the last call. Returns when to call it again. */
+  observe(): number {
+    const ring = this.#ring
+    const nowMs = this.#clock.nowMs()
+    let count = 0
+    while (count < FRAMES && ring.hasNext) {
+      ring.take()
+      const from = this.#byInterface[ring.interfaceIndex]
+      const to = this.#byAddress.get(ring.bytes.readInt32LE(ring.start + DESTINATION))
+      if (from !== undefined && !from.isExempt && to?.isExempt !== true) {
+        this.#count(from, to)
+        this.#log?.add(from.logInterface, ring, to === undefined ? NO_HOST : '', nowMs, nowMs)
+      }
+      ring.release()
+      // No packet waits for the observer, so it can wait for the harness instead of omitting packets.
+      if (++count % OBSERVE_PACKETS === 0) this.#log?.flush(nowMs, WAIT_FOR_ROOM)
+    }
+    if (this.#log?.nextMs !== Number.POSITIVE_INFINITY) this.#log?.flush(nowMs, WAIT_FOR_ROOM)
+    this.#counts.uncounted += ring.takeMissed()
+    const untilPartFullMs = ((nowMs - this.#observedMs) * OBSERVE_PACKETS) / count
+    this.#observedMs = nowMs
+    return nowMs + (count < OBSERVE_PACKETS / 4 ? OBSERVE_MS : Math.min(OBSERVE_MS, untilPartFullMs))
+  }
+
   /** The usage since the last call. */
-  usage(): NetworkUsage {
+  usage(isObserving = false): Omit<NetworkUsage, 'forwarding'> {
+    this.#counts[isObserving ? 'uncounted' : 'overrun'] += this.#ring.takeMissed()
     const nowMs = this.#clock.nowMs()
     const { user, system } = process.cpuUsage(this.#cpuBefore)
     const usage = {
       ...this.#counts,
-      overrun: this.#counts.overrun + this.#ring.takeMissed() + (this.#tunnel?.takeMissed() ?? 0),
+      overrun: this.#counts.overrun + (this.#tunnel?.takeMissed() ?? 0),
       durationS: (nowMs - this.#countedSinceMs) / 1000,
       cpuS: (user + system) / 1e6,
       heldMs: this.#forwardingDelay.summary(),
+      unobserved: this.#counts.uncounted + (this.#log?.takeUnobserved() ?? 0),
       unrecorded: this.#log?.takeLeftOut() ?? 0,
     }
     this.#counts = { ...ZERO_COUNTS }
@@ -195,16 +229,9 @@ export class Switch {
       if (to?.wire === null) this.#addToBatch(to, ring, Number.NaN)
       return
     }
-    this.#counts.packets++
-    this.#counts.bytes += ring.sizeBytes
-    const protocol = PROTOCOLS[ring.bytes.readUInt8(ring.start + PROTOCOL)]
-    if (protocol !== undefined) {
-      from.sent[protocol].packets++
-      from.sent[protocol].bytes += ring.sizeBytes
-    }
+    const protocol = this.#count(from, to)
     if (to === undefined) {
-      this.#counts.unreachable++
-      this.#log?.add(from.logInterface, ring, 'no such host', sentMs, nowMs)
+      this.#log?.add(from.logInterface, ring, NO_HOST, sentMs, nowMs)
       return
     }
     const fate = this.#decideFate(from, to, protocol, sentMs)
@@ -214,6 +241,20 @@ export class Switch {
     else if (to.wire === null) this.#deliver(to, ring, fate, nowMs)
     else crossing = this.#tunnel?.send(to.wire, ring, fate, nowMs)
     this.#log?.add(from.logInterface, ring, comment, sentMs, nowMs, crossing)
+  }
+
+  /** Counts the packet that was last taken from the ring, and returns its protocol. */
+  #count(from: Port, to: KnownHost | undefined): Protocol | undefined {
+    const { bytes, start, sizeBytes } = this.#ring
+    this.#counts.packets++
+    this.#counts.bytes += sizeBytes
+    if (to === undefined) this.#counts.unreachable++
+    const protocol = PROTOCOLS[bytes.readUInt8(start + PROTOCOL)]
+    if (protocol !== undefined) {
+      from.sent[protocol].packets++
+      from.sent[protocol].bytes += sizeBytes
+    }
+    return protocol
   }
 
   /** Applies the conditions to the current packet. */
