@@ -18,6 +18,7 @@ import { processOf } from './process-of.ts'
 
 /** The code of the warning that says why a cluster failed to form. */
 export const NOT_FORMED = 'cluster-not-formed'
+export const PACKETS_UNOBSERVED = 'packets-unobserved'
 /**
  * The code of the warning that signals and resource sampling may have targeted a process other than the one that runs
  * the gossip protocol.
@@ -256,7 +257,7 @@ function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] 
     network?.fellBehind === true && (parallel === undefined || network.overrun > 0),
     'network-behind',
     `the virtual network could not keep up: p99 added delay ${formatDuration(addedDelayS)}, ${formatCount(network?.overrun)} packets dropped`,
-    'Use fewer members or a longer --probe-interval. Without packet faults, --network loopback avoids this overhead.',
+    'Use fewer members or a longer --probe-interval. Without network faults, the kernel forwards the packets and avoids this overhead.',
   )
 }
 

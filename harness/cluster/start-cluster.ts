@@ -4,7 +4,9 @@
  */
 import type { MemberExit } from '../../analysis/records/member-exit.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
+import type { Forwarding } from '../../analysis/records/traffic.ts'
 import { CpuDemand } from '../machine/cpu-demand.ts'
+import { UserError } from '../machine/errors.ts'
 import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { reserveDefaultPorts } from '../machine/ports.ts'
@@ -36,6 +38,8 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
   Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
     /** Gives each member a host in a virtual network. By default only our agents do without one. */
     readonly isVirtual?: boolean
+    /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
+    readonly forwarding?: Forwarding | undefined
     /** Default: this machine. */
     readonly hosts?: Hosts | undefined
     /** The address of the last member. The others get free ports on the same host. Not for a virtual network. */
@@ -101,6 +105,7 @@ export async function startCluster(
   await hosts?.copyFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
   const output = spec.outputPath && resources.use(new Capture(spec.outputPath))
   const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
+  const networkWarnings = await checkForwarding(spec, network)
 
   using cpu = new CpuDemand()
   let isForming = true
@@ -135,7 +140,7 @@ export async function startCluster(
   const forming = { ...spec, deadlineMs, cpu, networkLost: networkLost.signal }
   const formation = await awaitFormation(cluster, forming)
   isForming = false
-  const warnings = formationWarnings(formation, forming)
+  const warnings = [...networkWarnings, ...formationWarnings(formation, forming)]
   if (formation.kind === 'broken') await stopMembers(cluster, launch)
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
@@ -163,7 +168,7 @@ type Network = {
   readonly packetObserver?: LiveObserver | undefined
 }
 
-/** Chooses the path that the members' packets take: loopback, the hosts' own network, or the virtual switch. */
+/** Chooses the path that the members' packets take: loopback, the hosts' own network, or a virtual network. */
 async function openNetwork(
   spec: ClusterSpec,
   probes: ProbeLog,
@@ -183,6 +188,8 @@ async function openNetwork(
   const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
   const options: NetworkOptions = {
     seed: spec.seed,
+    // Only the switch can tunnel packets to other machines.
+    forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
     packetsPath: packets?.path,
     onPacket: packetObserver?.readsPackets
       ? (packet) => {
@@ -193,6 +200,29 @@ async function openNetwork(
   const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
   const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
   return { place, network, packetObserver }
+}
+
+/** Warns if the kernel has refused to forward, or throws if the caller insists on it. */
+async function checkForwarding(
+  spec: ClusterSpec,
+  network: VirtualNetwork | undefined,
+): Promise<Warning[]> {
+  const fallback = network?.forwarding === 'kernel' ? (await network.usage()).fallback : undefined
+  if (fallback?.cause !== 'refused') return []
+  const problem = `the kernel refused to forward packets (${fallback.message})`
+  if (spec.forwarding === 'kernel') {
+    throw new UserError(problem, {
+      suggestion: 'Leave out --forwarding, or use --forwarding switch.',
+    })
+  }
+  return [
+    {
+      code: 'forwarding-refused',
+      message: `${problem}, so the virtual switch forwarded them, which adds to every RTT`,
+      advice:
+        'Check for a sandbox that restricts routes in network namespaces. --forwarding switch avoids this warning.',
+    },
+  ]
 }
 
 /** Only our agents read a key file. */

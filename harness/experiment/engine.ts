@@ -9,7 +9,7 @@ import { type Partner, rendezvous } from '../run/rendezvous.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import { type ExperimentObserver, type Position, roughly, type StepView } from './progress.ts'
-import { type MeasurementOwner, readAttempt, storedAttempts } from './storage.ts'
+import { isPinnedToSwitch, type MeasurementOwner, readAttempt, storedAttempts } from './storage.ts'
 import { type Attempt, SCRIPTED, type Trial, type TrialResult } from './trial.ts'
 
 /** What every experiment gets from its caller. Tests pass their own executor. */
@@ -104,6 +104,7 @@ class Scheduler<T extends Trial> {
   #measuredGroups = 0
   #peakConcurrency = 1
   #hasAnyFormed = false
+  #isPinnedToSwitch = false
 
   constructor(plan: Plan<T>, { executor, observer, signal }: Context & { executor: Executor }) {
     this.#plan = plan
@@ -115,6 +116,7 @@ class Scheduler<T extends Trial> {
   async run(): Promise<void> {
     const { groups, reuses, resultsDir } = this.#plan
     const attemptsOf = reuses ? await storedAttempts(resultsDir) : async () => []
+    this.#isPinnedToSwitch = await isPinnedToSwitch(resultsDir)
     const pending: TrialResult<T>[][] = []
     for (const group of groups) {
       const results: TrialResult<T>[] = []
@@ -233,6 +235,7 @@ class Scheduler<T extends Trial> {
       tracesDir,
       signal: this.#signal,
       ...(partner && { partner }),
+      ...(this.#isPinnedToSwitch && { forwarding: 'switch' as const }),
     }
     // A report of each run would block the others. `swimbench report` can write it later.
     const options = { report: false, ...trial.options, ...attemptOptions }

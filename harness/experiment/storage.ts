@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { maskCommand } from '../machine/credentials.ts'
@@ -29,6 +29,8 @@ const manifest = z.object({
   /** The fingerprint of each scenario file, by its path as given. */
   scenarios: fingerprints.default({}),
   settings: values,
+  /** `switch` if an earlier release started the experiment: it had no other path, and did not store this. */
+  forwarding: z.enum(['auto', 'switch']).default('switch'),
   /** The command's arguments. Earlier releases did not store them. */
   args: z.array(z.string()).optional(),
   /** The command's options. Without `args`, they are in the form of an earlier release. */
@@ -76,21 +78,26 @@ export async function pinConditions(
     ...differences(before?.machine ?? machine, machine).map((text) => `machine ${text}`),
     ...differences(storable(before?.settings ?? settings), settings),
   ])
-  if (
-    !isPinned &&
-    !conditions.isRestart &&
-    (await recordedFolders(folder, () => true)).length > 0
-  ) {
+  const hasUnpinnedRuns =
+    !isPinned && !conditions.isRestart && (await recordedFolders(folder, () => true)).length > 0
+  if (hasUnpinnedRuns) {
     observer.note(
       'Warning: an earlier release started this measurement without recording its program files and machine. Resume it only if they are unchanged.',
     )
   }
-  const pinned = { schemaVersion: 1, machine, scenarios, settings, ...before }
+  const forwarding = hasUnpinnedRuns ? 'switch' : 'auto'
+  const pinned = { schemaVersion: 1, machine, scenarios, settings, forwarding, ...before }
   await writeStored(folder, MANIFEST_FILE, {
     ...pinned,
     ...(owner && storable({ args: owner.invocation.args, request: owner.invocation.input })),
     programs: { ...before?.programs, ...programs },
   })
+}
+
+/** Whether the runs in `folder` must stay on the virtual switch. The steps of a bisection are in its subfolders. */
+export async function isPinnedToSwitch(folder: string): Promise<boolean> {
+  const path = [folder, dirname(folder)].map((one) => join(one, MANIFEST_FILE)).find(existsSync)
+  return path !== undefined && (await readPlan(path, manifest)).forwarding === 'switch'
 }
 
 /** False if a scenario file of the experiment in `folder` has been edited since the experiment started. */

@@ -118,18 +118,18 @@ export async function planRun(
   const { extendedForThresholds } = await import('../run/refuse-undecidable.ts')
   return {
     ...(given.duration === undefined ? await extendedForThresholds(options, session) : options),
-    network: options.network ?? (session.isLive ? await liveNetwork(options) : undefined),
+    network: options.network ?? (await impliedNetwork(options, session)),
   }
 }
 
-/** Network faults on the live page need the virtual network, so it is used where possible. */
-async function liveNetwork({
-  hosts,
-  agentsPerProcess,
-  nodes,
-}: RunOptions): Promise<'virtual' | undefined> {
+/** `--forwarding` implies the virtual network. Network faults on the live page need it, so it is used where possible. */
+async function impliedNetwork(
+  { forwarding, hosts, agentsPerProcess, nodes }: RunOptions,
+  { isLive }: Pick<Session, 'isLive'>,
+): Promise<'virtual' | undefined> {
+  if (forwarding !== undefined) return 'virtual'
   const isSmall = nodes <= HOSTS_PER_CORE * availableParallelism()
-  if (hosts !== undefined || agentsPerProcess > 1 || !isSmall) return undefined
+  if (!isLive || hosts !== undefined || agentsPerProcess > 1 || !isSmall) return undefined
   const { thisMachine } = await import('../machine/doctor/examine.ts')
   const { virtualNetwork } = await import('../machine/doctor/kernel.ts')
   return (await virtualNetwork(thisMachine())).status === 'ok' ? 'virtual' : undefined

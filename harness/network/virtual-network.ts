@@ -53,6 +53,8 @@ const onThisMachine: StartSwitches = async (options) => [
 export class VirtualNetwork implements AsyncDisposable {
   /** Rejects if the network fails or its packets can no longer be written. Never resolves. */
   readonly failed: Promise<never>
+  /** What forwards the packets, as of the last call to `usage` or `disturb`. */
+  forwarding: Forwarding
   readonly #switches: readonly VirtualSwitch[]
   /** Resolves when all packets have been written to the capture file. */
   readonly #recorded: Promise<void>
@@ -77,6 +79,7 @@ export class VirtualNetwork implements AsyncDisposable {
 
   private constructor(switches: readonly VirtualSwitch[], options: NetworkOptions) {
     this.#switches = switches
+    this.forwarding = options.forwarding ?? 'switch'
     this.#recorded = recordPackets(switches, options)
     this.failed = new Promise((_, reject) => {
       for (const vswitch of switches) vswitch.failed.catch(reject)
@@ -133,6 +136,7 @@ export class VirtualNetwork implements AsyncDisposable {
       ids.set(vswitch, id)
       return vswitch.toHarnessClock(atNs)
     })
+    this.forwarding = 'switch'
     const end = async (vswitch: VirtualSwitch) =>
       vswitch.toHarnessClock(await vswitch.ask({ ask: 'end', id: ids.get(vswitch) ?? 0 }))
     return {
@@ -156,7 +160,9 @@ export class VirtualNetwork implements AsyncDisposable {
 
   /** The usage since the last call, or since the network was opened. */
   async usage(): Promise<NetworkUsage> {
-    return combineUsage(await this.#askAll((vswitch) => vswitch.ask({ ask: 'usage' })))
+    const usage = combineUsage(await this.#askAll((vswitch) => vswitch.ask({ ask: 'usage' })))
+    this.forwarding = usage.forwarding
+    return usage
   }
 
   /**

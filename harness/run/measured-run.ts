@@ -6,6 +6,7 @@ import { seededRandom } from '../../agent/runtime/random.ts'
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Forwarding } from '../../analysis/records/traffic.ts'
 import { type Attached, attachInstrument } from '../cluster/attach-instrument.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
@@ -81,6 +82,7 @@ export class MeasuredRun {
   #networkUsage: NetworkUsage | undefined
   #witnessed: Witnessed | undefined
   #cluster: Cluster | undefined
+  #network: StartedCluster['network']
   #isFormed = false
   #isSampling = false
   readonly #faults = new FaultLog()
@@ -123,6 +125,11 @@ export class MeasuredRun {
   /** By the clock of the cluster; 0 before there is one. */
   get nowMs(): number {
     return (this.#cluster?.nowNs() ?? 0) / 1e6
+  }
+
+  /** Undefined without a virtual network. */
+  get forwarding(): Forwarding | undefined {
+    return this.#network?.forwarding
   }
 
   /** The processes to sample. */
@@ -168,6 +175,7 @@ export class MeasuredRun {
   /** Measures a cluster of processes, unless it broke while forming. */
   async measureIfFormed(started: StartedCluster, parts: MeasuredRunParts) {
     const { cluster, formation, network, packetObserver } = started
+    this.#network = network
     this.warnings.push(...started.warnings)
     if (formation.kind === 'broken') return this.#result('failed', cluster)
     if (formation.kind === 'converged') {

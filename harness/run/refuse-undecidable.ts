@@ -77,7 +77,7 @@ function refuseUnsimulated(metrics: readonly string[]): void {
   )
 }
 
-/** Only the virtual switch counts traffic. */
+/** Only a virtual network counts traffic. */
 function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedScenario): void {
   const metric = metrics.find((id) => id.startsWith('traffic.'))
   if (metric === undefined || world === 'virtual-network') return

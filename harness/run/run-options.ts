@@ -1,9 +1,11 @@
 /** The options of a run, and its progress events. */
+
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
 import type { Threshold } from '../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { FORWARDINGS } from '../../analysis/records/traffic.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { PhasePosition } from '../cluster/processes/probe-phases.ts'
 import type { SimulatorLaunch } from '../cluster/simulation/library/simulated-subject.ts'
@@ -85,7 +87,12 @@ export const directOptions = {
   }),
   network: choice(['loopback', 'virtual', 'real'])('Network that connects the members.', {
     description:
-      'loopback: best for measuring latency. virtual: one network namespace per member, connected by a virtual switch; needed for network faults, packet captures and other implementations. real: the existing network between --hosts.',
+      'loopback: best for measuring latency. virtual: one network namespace per member; needed for network faults, packet captures and other implementations. real: the existing network between --hosts.',
+    group: 'network',
+  }),
+  forwarding: choice(FORWARDINGS)('What forwards packets in the virtual network.', {
+    description:
+      'kernel: adds almost nothing to the RTT; the default. switch: a process of swimbench; the default with network faults or --hosts, which need it. Either implies the virtual network.',
     group: 'network',
   }),
   packets: toggle('Save a packet capture of the virtual network, for Wireshark.', {

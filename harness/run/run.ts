@@ -130,6 +130,7 @@ async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunReco
     bareRtt: runBareRtt.record,
     hosts: hosts?.recorded(outcome.addresses, (atNs) => measurement.secondsAt(atNs)) ?? null,
     faults: run.faults(),
+    forwarding: run.forwarding,
     pooled: monitor?.finish(),
   })
 }
@@ -228,6 +229,7 @@ function clusterSpec(
     signal: run.stop,
     hosts,
     isVirtual: scenario.world === 'virtual-network',
+    forwarding: scenario.forwarding,
     packets: {
       path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
       exporter: options.spansOfPackets

@@ -1,7 +1,7 @@
 /**
  * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
  *
- *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
+ *   npm run bench:compare -- --subject agent|native|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
  *
  * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
  * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
@@ -38,7 +38,7 @@ const { values } = parseArgs({
     only: { type: 'string', default: 'no-op,slowdown,named,together,serial,resample' },
   },
 })
-const subject = SUBJECTS[values.subject] ?? fail('--subject is agent or native')
+const subject = SUBJECTS[values.subject] ?? fail('--subject is agent, native or memberlist')
 const home = resolve(values.out, values.subject)
 const repository = join(home, 'repository')
 const wanted = values.only.split(',')
@@ -50,8 +50,9 @@ type Try = {
   readonly comparison: Comparison
 }
 
-const first = await compare('no-op', 1)
-const delayUs = Number(values['delay-us'] ?? SLOWDOWN * 1e6 * (p50Of(first).baseLevel ?? 0))
+const delayUs = Number(
+  values['delay-us'] ?? SLOWDOWN * 1e6 * (p50Of(await compare('no-op', 1)).baseLevel ?? 0),
+)
 if (wanted.includes('no-op')) {
   const tries = await repeat('no-op')
   report(

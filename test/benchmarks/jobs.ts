@@ -13,7 +13,7 @@ import { openMeasured } from '../../harness/library/subject.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const SPEEDUP_MIN = 4
+const SPEEDUP_MIN = 10
 const DEVIATION_MAX = 0.05
 /** Serial runs get most of the time, because their few samples limit the precision. */
 const PARALLEL_SHARE = 0.2

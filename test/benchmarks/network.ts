@@ -1,7 +1,10 @@
 /**
- * Checks the virtual network against its performance targets: `npm run bench:network`, about a minute. The hosts run a
- * small C program (test/fixtures/c/udp-hosts.c), so nearly all of the measured cost is the network's.
+ * Checks the virtual network against its targets: `npm run bench:network`. For the part `switch`, the hosts run a small
+ * C program (test/fixtures/c/udp-hosts.c), so nearly all of the measured cost is the network's.
  */
+import { execFileSync } from 'node:child_process'
+import { findPackageJSON } from 'node:module'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
@@ -13,19 +16,28 @@ import { fellBehind, type NetworkUsage } from '../../harness/network/messages.ts
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
 import type { VirtualHost } from '../../harness/network/virtual-switch.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { ownRtt } from './network/own-rtt.ts'
 import { compileCProgram } from './rtt/c-program.ts'
 import { atMost, printTable, printTargets } from './rtt/targets.ts'
 
-const HELP = `node dist/test/benchmarks/network.js [--rounds N] [--rate N] [--seconds N] [--hosts N]
+const HELP = `node dist/test/benchmarks/network.js [--only PARTS] [--rounds N] [--seconds N] [--interval MS] [--rate N] [--hosts N]
 
-  --rounds N   how often each kind of round trip is measured, in turns; 5 by default
-  --rate N     packets a second that 16 hosts send; 60,000 by default
-  --hosts N    how many more send 20 packets a second each; 250 by default
-  --seconds N  how long each crowd is measured, 10 by default`
+  --only PARTS   members,switch by default
+                 members: their own RTT on loopback and under run, probe counts and a planted delay (8 minutes)
+                 switch:  its added delay and throughput (1 minute)
+                 compare: whether compare finds a planted 15 µs in a C member and in memberlist (up to 30 minutes)
+                 jobs:    the speed-up of --jobs auto (9 minutes)
+  --rounds N     how often each path is measured, in turns; 5 by default
+  --seconds N    how long each cluster or crowd is measured; 10 by default
+  --interval MS  the members' probe interval; 200 by default
+  --rate N       packets a second that 16 hosts send; 60,000 by default
+  --hosts N      how many more send 20 packets a second each; 250 by default`
 
 const { values } = parseArgs({
   options: {
+    only: { type: 'string', default: 'members,switch' },
     rounds: { type: 'string', default: '5' },
+    interval: { type: 'string', default: '200' },
     rate: { type: 'string', default: '60000' },
     seconds: { type: 'string', default: '10' },
     hosts: { type: 'string', default: '250' },
@@ -36,7 +48,7 @@ const { values } = parseArgs({
 const ROUND_TRIP_COLUMNS: readonly Column[] = [
   { header: 'round trip, p50', align: 'left' },
   { header: 'loopback', align: 'right' },
-  { header: 'virtual network', align: 'right' },
+  { header: 'virtual switch', align: 'right' },
   { header: 'added', align: 'right' },
 ]
 const CROWD_COLUMNS: readonly Column[] = [
@@ -58,10 +70,37 @@ const SMALL_CROWD = 16
 const PACKETS_PER_HOST = 20
 const WEATHER: Conditions = { loss: 0.01, delayMs: 5, jitterMs: 2, duplicates: 0.001 }
 
-if (values.help) console.log(HELP)
-else await measure()
+const ROOT = dirname(findPackageJSON(import.meta.url) ?? '')
+const PARTS: Readonly<Record<string, () => Promise<void>>> = {
+  async members() {
+    await using folder = await temporaryFolder()
+    const [rounds, seconds, intervalMs] = [
+      Number(values.rounds),
+      Number(values.seconds),
+      Number(values.interval),
+    ]
+    printTargets(await ownRtt(folder.path, { rounds, seconds, intervalMs }))
+  },
+  switch: measureSwitch,
+  async compare() {
+    await using folder = await temporaryFolder()
+    for (const subject of ['native', 'memberlist']) {
+      const flags = ['--subject', subject, '--only', 'slowdown', '--delay-us', '15', '--tries', '5']
+      benchmark('test/benchmarks/compare.ts', [...flags, '--out', folder.path])
+    }
+  },
+  jobs: async () => benchmark('dist/test/benchmarks/jobs.js', []),
+}
 
-async function measure(): Promise<void> {
+const parts = values.only.split(',').map((name) => PARTS[name])
+if (values.help || parts.includes(undefined)) console.log(HELP)
+else for (const part of parts) await part?.()
+
+function benchmark(file: string, args: readonly string[]): void {
+  execFileSync(process.execPath, [join(ROOT, file), ...args], { stdio: 'inherit' })
+}
+
+async function measureSwitch(): Promise<void> {
   await using folder = await temporaryFolder()
   const program = await compileCProgram(folder.path, 'udp-hosts')
   const addedUs = await roundTrips(program)

@@ -6,7 +6,7 @@ import { startCommand } from '../../harness/machine/command.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
 import { ECHO, HELLO } from './host-programs.ts'
 
-await using network = await VirtualNetwork.open({ seed: 1 })
+await using network = await VirtualNetwork.open({ seed: 1, forwarding: process.argv[2] })
 const [one, other] = [await network.addHost(), await network.addHost()]
 const start = async (program: readonly string[], host = other) => {
   const { file, args } = host.enter(process.execPath, program)
@@ -16,5 +16,6 @@ const start = async (program: readonly string[], host = other) => {
 }
 await using echo = (await start(ECHO)).command
 const hello = await start([...HELLO, other.address], one)
-console.log(JSON.stringify({ heard: hello.line, pids: [echo.pid], uid: process.getuid?.() }))
+const { forwarding: path } = await network.usage()
+console.log(JSON.stringify({ heard: hello.line, path, pids: [echo.pid], uid: process.getuid?.() }))
 for await (const _ of process.stdin) break

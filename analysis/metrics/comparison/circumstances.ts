@@ -16,6 +16,7 @@ export function circumstancesOf(record: RunRecord): Circumstances {
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
   return {
     world: record.world + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
+    ...(record.world === 'virtual-network' && { forwarding: measuredUnder.forwarding ?? 'switch' }),
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
       Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),

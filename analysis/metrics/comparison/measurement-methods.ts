@@ -52,8 +52,13 @@ export function rttSourceOf({ implementation, measuredUnder, witnessed }: RunRec
   return measuredUnder.rttSource ?? (isDecoded && !measuredUnder.rttMethod ? 'decoder' : 'events')
 }
 
-/** Why the RTTs of these runs cannot be compared; undefined if they have one source. */
-export function rttSourceConflict(runs: readonly Pick<RunValues, 'methods'>[]): string | undefined {
+/** Why the RTTs of these runs cannot be compared; undefined if they have one source and one path. */
+export function rttSourceConflict(
+  runs: readonly Pick<RunValues, 'methods' | 'circumstances'>[],
+): string | undefined {
+  const paths = new Set(runs.flatMap(({ circumstances }) => circumstances?.['forwarding'] ?? []))
+  if (paths.size > 1)
+    return 'the kernel forwarded the packets of some runs, and the virtual switch those of others'
   const sources = new Set(
     runs
       .flatMap(({ methods }) => methods?.rtt ?? [])

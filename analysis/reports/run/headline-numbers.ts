@@ -9,6 +9,7 @@ import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-text.ts'
+import { networkNumbers } from './rtt-numbers.ts'
 import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
 import { trafficNumbers } from './traffic.ts'
 
@@ -20,7 +21,12 @@ type Headline = {
 
 export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
   const { specific, groups } = headlineOf(record)
-  return [...specific, ...groupNumbers(record, groups), ...trafficNumbers(record)]
+  return [
+    ...specific,
+    ...groupNumbers(record, groups),
+    ...networkNumbers(record),
+    ...trafficNumbers(record),
+  ]
 }
 
 /** The common metrics that the headline shows, so that the rest of the report can omit them. */

@@ -20,7 +20,7 @@ export function loadFacts(record: RunRecord): Fact[] {
     cpu.perAgent !== null && ['CPU per agent', `${formatPercent(cpu.perAgent)} of a core`],
     machineCpu !== null && ['CPU steal', stolenText(machineCpu)],
     memory.rssBytesPerAgent !== null && ['memory per agent', formatBytes(memory.rssBytesPerAgent)],
-    ...(network === null ? [] : networkFacts(network)),
+    ...(network === null ? [] : networkFacts(network, measuredUnder.forwarding === 'kernel')),
     measuredUnder.spans && telemetry !== null && ['telemetry', spansText(telemetry)],
     ...(runtime === null
       ? []
@@ -34,12 +34,19 @@ export function loadFacts(record: RunRecord): Fact[] {
 }
 
 /** The traffic through the virtual network, and the time that it added to each round trip. */
-function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
+function networkFacts(network: NonNullable<RunRecord['network']>, isKernel: boolean): Fact[] {
   const { packets, bytes, lost, delayed, cpuS, held } = network
+  const carried = `${plural(packets, 'packet')}, ${formatBytes(bytes)}`
+  if (isKernel) {
+    return [
+      ['virtual network', `${carried}, forwarded by the kernel`],
+      ['packet observer CPU', formatDuration(cpuS)],
+    ]
+  }
   const faultEffects = `${formatCount(lost)} dropped and ${formatCount(delayed)} delayed by fault injection`
   const addedRtt = held && `about ${formatDuration(2 * held.p50S)} at the median`
   return [
-    ['virtual network', `${plural(packets, 'packet')}, ${formatBytes(bytes)}; ${faultEffects}`],
+    ['virtual network', `${carried}; ${faultEffects}`],
     ['RTT added by the virtual network', addedRtt ?? 'no packets'],
     ['virtual network CPU', formatDuration(cpuS)],
   ]

@@ -20,6 +20,10 @@ const SOURCES: Readonly<Record<RttSource, string>> = {
   inferred: 'packets paired by direction, time and size',
 }
 
+/** The interval that a source times. docs/benchmarking.md draws both. */
+const BY_PROBER = ['prober', 'from send to receive, including its wake-up'] as const
+const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"] as const
+
 export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt } = record
   if (rtt === null)
@@ -37,19 +41,24 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     row('RTT max', formatDuration(rtt.max)),
     row('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT'),
     ...sourceNumbers(record),
-    ...networkNumbers(record),
   ]
 }
 
-/** States how RTT was measured. Omitted if the built-in agent reported the RTTs itself. */
+/** States how RTT was measured. The source is omitted if the built-in agent reported the RTTs itself. */
 function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
-  if (source === 'events' && record.implementation.name === 'swimbench') return []
-  return [row('RTT source', source, SOURCES[source])]
+  const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
+  const isOwnAgent = source === 'events' && record.implementation.name === 'swimbench'
+  return [
+    ...(isOwnAgent ? [] : [row('RTT source', source, SOURCES[source])]),
+    ...(record.world === 'simulated' ? [] : [row('Timed at', place, interval)]),
+  ]
 }
 
-/** The RTT that the virtual switch adds by holding the ping and the ack. Injected delay is not included. */
-function networkNumbers({ network, rtt }: RunRecord): HeadlineNumber[] {
+/** The packets' path, and the RTT that the virtual switch adds by holding the ping and the ack. Injected delay is not included. */
+export function networkNumbers({ network, rtt, measuredUnder }: RunRecord): HeadlineNumber[] {
+  if (measuredUnder.forwarding === 'kernel')
+    return [row('Forwarding', 'kernel', 'swimbench reads copies of the packets')]
   if (!network?.held) return []
   const addedS = 2 * network.held.p50S
   // The estimate is the median over all packets, so it can exceed the RTT: replies arrive while the switch is still
@@ -60,7 +69,7 @@ function networkNumbers({ network, rtt }: RunRecord): HeadlineNumber[] {
       row('Network adds', 'most', `of the RTT: ${perPacket} per packet in the virtual switch`),
     ]
   }
-  const medianNote = rtt?.p50 ? `, of ${formatDuration(rtt.p50)} at p50` : ''
+  const medianNote = rtt?.p50 ? `, of a median RTT of ${formatDuration(rtt.p50)}` : ''
   return [row('Network adds', formatDuration(addedS), `in the virtual switch${medianNote}`)]
 }
 

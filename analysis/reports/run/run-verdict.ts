@@ -17,6 +17,7 @@ import {
   MEMBERS_STALLED,
   MEMBERS_UNREACHED,
   NOT_FORMED,
+  PACKETS_UNOBSERVED,
 } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
@@ -87,6 +88,9 @@ export function verdictOf(record: RunRecord): Verdict {
   if (hasNotConverged(record)) concerns.push('not every member saw every other one alive')
   if (record.warnings.some(({ code }) => code === 'unreadable-events')) {
     concerns.push('some member output could not be parsed')
+  }
+  if (record.warnings.some(({ code }) => code === PACKETS_UNOBSERVED)) {
+    concerns.push('the packet observer missed packets')
   }
   if (suspicions !== null && suspicions > 0) {
     concerns.push(`healthy members suspected ${plural(suspicions, 'time')}`)

@@ -1,4 +1,4 @@
-/** The traffic that the virtual switch counted, as a headline number and by member. */
+/** The traffic that the virtual network counted, as a headline number and by member. */
 import { formatBytes, formatCount, formatNumber } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber, Table } from '../document.ts'

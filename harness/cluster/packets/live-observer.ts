@@ -31,7 +31,7 @@ export type LiveObserverOptions = {
   readonly exporter?: SpanExporter | undefined
 }
 
-/** The virtual switch reports a packet within this time. */
+/** The virtual network reports a packet within this time. */
 const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
 /**
  * The minimum share of a run with inferred cycles. Below it, the cycles are more likely chance patterns in the traffic

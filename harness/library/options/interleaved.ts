@@ -22,7 +22,7 @@ import { scenarioOptions, workloadFrom } from './scenario.ts'
 /** Enough probes for a p99 in a short run. */
 const FAST_PROBES = { probeIntervalMs: 100 }
 
-const { nodes, spans, bareRtt, transport, seed } = directOptions
+const { nodes, spans, bareRtt, transport, forwarding, seed } = directOptions
 
 /** The options that determine how runs are measured. Results that were measured differently are not reused. */
 export const methodOptions = {
@@ -38,6 +38,7 @@ export const methodOptions = {
   spans,
   bareRtt,
   transport,
+  forwarding,
   ...conditionOptions,
   build: command("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
@@ -104,7 +105,7 @@ export async function interleavedRuns(
   values: Values<typeof interleavedOptions>,
   given: Given<typeof interleavedOptions>,
 ): Promise<{ readonly runOptions: BlockRunOptions; readonly settings: SettingsRequest }> {
-  const { spans, transport, bareRtt, jobs } = values
+  const { spans, transport, forwarding, bareRtt, jobs } = values
   const project = projectFrom(values)
   const request = settingsRequest(values)
   const { preset, protocol } = chooseSettings(swimbench, { ...request, preferred: FAST_PROBES })
@@ -118,6 +119,7 @@ export async function interleavedRuns(
       protocol,
       spans,
       transport,
+      ...(forwarding && { forwarding, network: 'virtual' as const }),
       bareRtt,
       jobs,
       hosts: hostsFrom(values),

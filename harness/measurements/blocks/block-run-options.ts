@@ -36,13 +36,13 @@ export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean
   return jobs !== 1
 }
 
-/** Only the virtual switch counts traffic. */
+/** Only a virtual network counts traffic. */
 export function ableToMeasure(
   options: BlockRunOptions,
   metrics: readonly string[] = [],
 ): BlockRunOptions {
-  const needsSwitch = metrics.some((id) => id.startsWith('traffic.'))
-  return needsSwitch ? { ...options, network: 'virtual' } : options
+  const needsCounts = metrics.some((id) => id.startsWith('traffic.'))
+  return needsCounts ? { ...options, network: 'virtual' } : options
 }
 
 /** All sides get the longest warm-up that any of them needs, so that their runs stay comparable. */

@@ -23,13 +23,21 @@ const NOISE_FILE = 'noise-floor.json'
 
 const noiseFloor = z.object({
   /** The conditions of the runs, including the machine. */
-  circumstances: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
+  circumstances: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .transform(withForwarding),
   measuredAt: z.iso.datetime(),
   build: z.string(),
   blocks: z.number(),
   /** By metric id: the smallest margin at which the build would have been found equal to itself. */
   floors: z.record(z.string(), z.number()),
 })
+
+/** In earlier releases, a virtual network always had the switch. */
+function withForwarding(stored: Circumstances): Circumstances {
+  const isVirtual = String(stored['world']).startsWith('virtual-network')
+  return isVirtual ? { forwarding: 'switch', ...stored } : stored
+}
 
 const SCHEMA_VERSION = 2
 

@@ -54,6 +54,8 @@ import {
 } from '../../records/store/survey-store.ts'
 import { writeCharts } from '../../records/write-charts.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import { findScenario } from '../../run/scenarios/find-scenario.ts'
+import { hasConditions } from '../../run/scenarios/planned-scenario.ts'
 import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
@@ -118,6 +120,9 @@ export async function measureSweep(
     scenarios: options.map(({ scenario }) => scenario),
   })
   const programs = builds.flatMap(({ build }) => build?.program ?? [])
+  const conditions = await Promise.all(
+    options.map(async (one) => hasConditions(await findScenario(one.scenario), one)),
+  )
   const trialOptions = options.map((common, index) => {
     const { program, settings } = builds[index]?.build ?? {}
     // Other programs need a virtual host each. The built-in agent then uses the same network, to keep it comparable.
@@ -127,6 +132,9 @@ export async function measureSweep(
         ...settings,
         program: withCommonRttSource(program, programs),
         network: 'virtual' as const,
+        // If one point needs the virtual switch, all use it.
+        forwarding:
+          common.forwarding ?? (conditions.includes(true) ? ('switch' as const) : undefined),
       }
     )
   })

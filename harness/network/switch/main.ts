@@ -8,7 +8,14 @@ import { readSync, writeSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import { comeForward, standBack } from '../../../agent/transport/linux/stand-back.ts'
-import type { Fallback, HostNamespace, Replies, Reply, Request, SwitchProcessOptions } from '../messages.ts'
+import type {
+  Fallback,
+  HostNamespace,
+  Replies,
+  Reply,
+  Request,
+  SwitchProcessOptions,
+} from '../messages.ts'
 import { makeHost, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
@@ -134,6 +141,7 @@ function startSwitching(reason?: Fallback): void {
 
 function startRouting(): void {
   router = new Router()
+  ring.listenBeforeRouting()
   // The observer must not preempt a member when its timer fires.
   standBack(0, getPriority())
 }

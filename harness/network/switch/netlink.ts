@@ -121,7 +121,12 @@ export function errorOf(answer: Buffer): number {
   return -answer.readInt32LE(HEADER_BYTES)
 }
 
-function route(prefixBits: number, scope: number, type: number, attributes: readonly Buffer[]): Uint8Array {
+function route(
+  prefixBits: number,
+  scope: number,
+  type: number,
+  attributes: readonly Buffer[],
+): Uint8Array {
   const header = Uint8Array.of(AF_INET, prefixBits, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, scope, type)
   return message(RTM_NEWROUTE, FLAGS, [header, u32(0), ...attributes])
 }

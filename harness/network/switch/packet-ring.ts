@@ -5,6 +5,7 @@
  */
 import {
   AF_PACKET,
+  bind,
   checked,
   getsockopt,
   mapShared,
@@ -18,9 +19,11 @@ const SOL_PACKET = 263
 const PACKET_RX_RING = 5
 const PACKET_STATISTICS = 6
 const PACKET_VERSION = 10
+const PACKET_IGNORE_OUTGOING = 23
 const TPACKET_V2 = 1
-/** ETH_P_IP, in network order. */
+/** ETH_P_IP and ETH_P_ALL, in network order. */
 const IPV4 = 0x0008
+const ALL_PROTOCOLS = 0x0300
 
 /** Room for a packet of 1500 bytes and the header that the kernel writes before it. */
 const FRAME_BYTES = 2048
@@ -35,6 +38,7 @@ const CAPTURED = 8
 const PACKET_AT = 14
 const SECONDS = 16
 const NANOSECONDS = 20
+const PROTOCOL = 34
 const INTERFACE = 36
 
 export class PacketRing {
@@ -51,6 +55,7 @@ export class PacketRing {
   /** The packet that was taken last: its position in `bytes`, and the kernel's metadata. */
   start = 0
   sizeBytes = 0
+  /** 0, which no interface has, if it is not an IPv4 packet. */
   interfaceIndex = 0
   /** The packet's send time on CLOCK_REALTIME, in seconds and nanoseconds. */
   sentS = 0
@@ -67,6 +72,20 @@ export class PacketRing {
     this.bytes = Buffer.from(buffer)
     this.#words = new Int32Array(buffer)
     this.#view = new DataView(buffer)
+  }
+
+  /**
+   * Receives packets before the kernel routes them. An IPv4 socket gets them afterwards, so the router must copy each
+   * one to change its TTL. Does nothing before Linux 4.20, where a routed packet would then be received twice.
+   */
+  listenBeforeRouting(): void {
+    const isOn = Uint8Array.of(1, 0, 0, 0)
+    if (setsockopt(this.fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, isOn, isOn.length) < 0) return
+    // A struct sockaddr_ll for all interfaces.
+    const address = Buffer.alloc(20)
+    address.writeUInt16LE(AF_PACKET)
+    address.writeUInt16LE(ALL_PROTOCOLS, 2)
+    checked(bind(this.fd, address, address.length), 'bind')
   }
 
   /** The memory address of the packet that was taken last, for system calls. */
@@ -88,7 +107,8 @@ export class PacketRing {
     const view = this.#view
     this.start = frame + view.getUint16(frame + PACKET_AT, true)
     this.sizeBytes = view.getUint32(frame + CAPTURED, true)
-    this.interfaceIndex = view.getInt32(frame + INTERFACE, true)
+    const isIpv4 = view.getUint16(frame + PROTOCOL, true) === IPV4
+    this.interfaceIndex = isIpv4 ? view.getInt32(frame + INTERFACE, true) : 0
     this.sentS = view.getUint32(frame + SECONDS, true)
     this.sentNs = view.getUint32(frame + NANOSECONDS, true)
   }

@@ -98,7 +98,15 @@ export type SwitchOptions = {
   readonly tunnel: Tunnel | undefined
 }
 
-const ZERO_COUNTS = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0, uncounted: 0 }
+const ZERO_COUNTS = {
+  packets: 0,
+  bytes: 0,
+  lost: 0,
+  delayed: 0,
+  unreachable: 0,
+  overrun: 0,
+  uncounted: 0,
+}
 
 export class Switch {
   readonly conditions: NetworkConditions<DelayedPacket>
@@ -195,7 +203,9 @@ export class Switch {
     this.#counts.uncounted += ring.takeMissed()
     const untilPartFullMs = ((nowMs - this.#observedMs) * OBSERVE_PACKETS) / count
     this.#observedMs = nowMs
-    return nowMs + (count < OBSERVE_PACKETS / 4 ? OBSERVE_MS : Math.min(OBSERVE_MS, untilPartFullMs))
+    return (
+      nowMs + (count < OBSERVE_PACKETS / 4 ? OBSERVE_MS : Math.min(OBSERVE_MS, untilPartFullMs))
+    )
   }
 
   /** The usage since the last call. */

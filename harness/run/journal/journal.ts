@@ -30,6 +30,7 @@ type Run = {
   readonly measurement: Measurement
   readonly nowMs: number
   readonly convergenceS: number | null
+  readonly forwarding?: RunFacts['forwarding']
   listener: ((process: MeasuredProcess, event: ReceivedEvent) => void) | undefined
   faults(): RunRecord['faults']
 }
@@ -47,7 +48,7 @@ export type JournalEntry =
   | { readonly phase: Pick<Measurement, 'beganAtNs' | 'endedAtNs' | 'isFrozen'> }
   | { readonly faults: RunRecord['faults'] }
   /** Everything up to this time is on the lines above. */
-  | { readonly checkpointNs: number; readonly convergenceS: number | null }
+  | ({ readonly checkpointNs: number } & Pick<Run, 'convergenceS' | 'forwarding'>)
   /** The last line of a journal that has reached this size limit. */
   | { readonly limitBytes: number }
 
@@ -92,11 +93,11 @@ export class Journal implements AsyncDisposable {
   }
 
   #checkpoint(): void {
-    const { nowMs, convergenceS } = this.#run
+    const { nowMs, convergenceS, forwarding } = this.#run
     this.#writePhase()
     for (const [process, number] of this.#processNumbers) this.#writeProcess(process, number)
     this.#writeChange('faults', { faults: this.#run.faults() })
-    this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS })
+    this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS, forwarding })
   }
 
   #writePhase(): void {

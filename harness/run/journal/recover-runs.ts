@@ -192,13 +192,14 @@ function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExten
 async function replay(path: string, options: MeasuredFacts['options'], untilNs: number) {
   let faults: Fault[] = []
   let convergenceS: number | null = null
+  let forwarding: MeasuredFacts['forwarding']
   const processes = new Map<number, ProcessState & MeasuredProcess>()
   const agents = () => [...new Set([...processes.values()].flatMap(({ addresses }) => addresses))]
   const outages = () => [...outagesOf(faults), ...isolationsOf(faults, agents())]
   const measurement = new Measurement({ agents, outages, oldNewsS: oldNewsS(options) })
   measurement.end(untilNs)
   for await (const entry of entriesOf(path)) {
-    if ('checkpointNs' in entry) convergenceS = entry.convergenceS
+    if ('checkpointNs' in entry) ({ convergenceS, forwarding } = entry)
     else if ('faults' in entry) faults = faultsUntil(entry.faults, measurement.durationS)
     else if ('phase' in entry) {
       const { beganAtNs, isFrozen } = entry.phase
@@ -214,7 +215,7 @@ async function replay(path: string, options: MeasuredFacts['options'], untilNs: 
       if (process !== undefined) measurement.take(process, entry.event)
     }
   }
-  return { measurement, faults, convergenceS, addresses: agents() }
+  return { measurement, faults, convergenceS, forwarding, addresses: agents() }
 }
 
 /** The faults as they were known at `endS`. An unexpected exit is kept whenever it happened. */

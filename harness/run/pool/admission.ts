@@ -5,7 +5,7 @@
 
 /** The resources that the members of one cluster use together. */
 export type Cost = {
-  /** Includes the cluster's virtual switch. */
+  /** Includes the process of the cluster's virtual network, which is nearly idle unless it forwards as a switch. */
   readonly cores: number
   /** The median of `cores` so far, which leaves out start-up and short bursts. */
   readonly typicalCores: number
@@ -45,7 +45,7 @@ const CPU_SHARE_MAX = 0.6
 /** However many cores there are, the harness has one event loop. */
 const HARNESS_CORES_MAX = 0.6
 const MEMORY_RESERVE_BYTES = 512 * MIB
-const SWITCH_BYTES = 80 * MIB
+const NETWORK_PROCESS_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
 /** A safety factor for memory: it is measured at start-up, and heaps grow afterwards. */
 const MEMORY_GROWTH = 2
@@ -105,7 +105,9 @@ function startupCores({ cost }: Candidate): number {
 }
 
 function expectedBytes({ cost, nodes }: Candidate): number {
-  return SWITCH_BYTES + (cost ? cost.rssBytes * MEMORY_GROWTH : nodes * UNKNOWN_MEMBER_BYTES)
+  return (
+    NETWORK_PROCESS_BYTES + (cost ? cost.rssBytes * MEMORY_GROWTH : nodes * UNKNOWN_MEMBER_BYTES)
+  )
 }
 
 function total(runs: readonly Candidate[], amount: (run: Candidate) => number): number {

@@ -15,6 +15,7 @@ import {
   SCHEMA_VERSION,
   type Warning,
 } from '../../../analysis/records/run-record.ts'
+import type { Forwarding } from '../../../analysis/records/traffic.ts'
 import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
@@ -46,6 +47,7 @@ export type RunFacts = {
   readonly sampler: CostSampler
   readonly faults: RunRecord['faults']
   readonly spansReceived: number
+  readonly forwarding?: Forwarding | undefined
   readonly networkUsage: NetworkUsage | undefined
   readonly witnessed: Witnessed | undefined
   readonly rttWithheld?: string | undefined
@@ -67,6 +69,7 @@ export function buildRecord(
     agentRecords(measurement, addresses, facts.sampler, facts.witnessed),
   )
   const { cycles, lag } = measurement.reportedData
+  const { traffic, ...timeline } = measurement.timeline.recorded()
   const suspectReports = suspectReportsOf(facts)
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
   return {
@@ -87,7 +90,7 @@ export function buildRecord(
     },
     commit: facts.commit,
     environment: facts.environment,
-    measuredUnder: measuredUnder(options, ready, rttSource),
+    measuredUnder: measuredUnder(facts, ready, rttSource),
     config: configOf(facts),
     convergenceS: facts.convergenceS,
     rtt: cycles ? { ...figures.rtt, segments, ...measurement.cycles.roughPercentiles() } : null,
@@ -103,7 +106,9 @@ export function buildRecord(
     perAgent: perAgent.slice(0, AGENTS_MAX),
     slowest: parts.compute('the slowest cycles', [], () => figures.slowest),
     faults: [...faults],
-    ...measurement.timeline.recorded(),
+    ...timeline,
+    // Rates from incomplete counts would be too low, and could pass a threshold.
+    ...(traffic && !facts.networkUsage?.uncounted && { traffic }),
     thresholds: [],
     warnings: [],
   }
@@ -174,7 +179,7 @@ function suspectReportsOf(facts: RunFacts): RunRecord['implementation']['suspect
 }
 
 function measuredUnder(
-  options: RunOptions,
+  { options, forwarding }: RunFacts,
   ready: Ready,
   rttSource: RttSource | undefined,
 ): RunRecord['measuredUnder'] {
@@ -188,6 +193,7 @@ function measuredUnder(
     ...(ready?.rttMethod !== undefined &&
       (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),
     ...(rttSource !== undefined && { rttSource }),
+    ...(forwarding !== undefined && { forwarding }),
   }
 }
 
@@ -267,13 +273,23 @@ function inBaseUnits(
 }
 
 function networkUse(usage: NetworkUsage): RunRecord['network'] {
-  const { packets, bytes, lost, delayed, overrun, cpuS, heldMs } = usage
+  const { packets, bytes, lost, delayed, overrun, unobserved, cpuS, heldMs } = usage
   const held = heldMs && {
     p50S: heldMs.p50 / 1000,
     p99S: heldMs.p99 / 1000,
     maxS: heldMs.max / 1000,
   }
-  return { packets, bytes, lost, delayed, overrun, cpuS, held, fellBehind: fellBehind(usage) }
+  return {
+    packets,
+    bytes,
+    lost,
+    delayed,
+    overrun,
+    ...(unobserved > 0 && { unobserved }),
+    cpuS,
+    held,
+    fellBehind: fellBehind(usage),
+  }
 }
 
 /** The scenario's options in base units, without those that are unlimited. */

@@ -22,7 +22,7 @@ import { withSpans } from './cycle-spans.ts'
 import { Parts } from './parts.ts'
 import {
   leftOut,
-  packetsLeftOut,
+  networkWarnings,
   refusedTelemetryWarnings,
   runWarnings,
   unknownMemberWarnings,
@@ -107,7 +107,7 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
     ...facts.warnings,
     ...stallWarnings(record, measurement),
     ...(await runWarnings(record, measurement, facts.unaccounted)),
-    ...packetsLeftOut(facts.networkUsage),
+    ...networkWarnings(facts.networkUsage),
     ...unknownMemberWarnings(views.unknownMembers),
     ...refusedTelemetryWarnings(facts.unauthorizedRequests),
     ...leftOut(measurement, facts.capturesLeftOut),

@@ -1,10 +1,12 @@
 /** Warnings about a run that cannot be derived from its record alone. */
+
 import { formatCount, formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import {
   MEMBERS_NOT_PROBING,
   passiveMembers,
 } from '../../../analysis/metrics/detection/passive-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
+import { PACKETS_UNOBSERVED } from '../../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
@@ -70,17 +72,38 @@ function namesOf(members: readonly string[]): string {
   return `${members.slice(0, NAMED_MAX).join(', ')}${more > 0 ? ` and ${formatCount(more)} more` : ''}`
 }
 
-/** The packet capture has a size limit. */
-export function packetsLeftOut(usage: NetworkUsage | undefined): Warning[] {
-  const { unrecorded = 0 } = usage ?? {}
-  if (unrecorded === 0) return []
-  return [
-    {
+/** Warns about packets that are missing from the capture or from the metrics, and about a change of their path. */
+export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
+  if (usage === undefined) return []
+  const { unrecorded, unobserved, uncounted, fallback } = usage
+  const warnings: Warning[] = []
+  // A packet that the harness read too slowly is also counted as unrecorded.
+  const leftOut = unrecorded - (unobserved - uncounted)
+  if (leftOut > 0) {
+    warnings.push({
       code: 'packets-left-out',
-      message: `${plural(unrecorded, 'packet')} did not fit into packets.pcapng`,
+      message: `${plural(leftOut, 'packet')} did not fit into packets.pcapng`,
       advice: 'Run for a shorter time, or with fewer members.',
-    },
-  ]
+    })
+  }
+  if (unobserved > 0) {
+    warnings.push({
+      code: PACKETS_UNOBSERVED,
+      message: `the packet observer missed ${plural(unobserved, 'packet')}, so results from packets are incomplete and may show false timeouts${uncounted > 0 ? '; traffic is unknown' : ''}`,
+      advice:
+        'The members were not affected. Use fewer members or less traffic, or stop other work on this machine.',
+    })
+  }
+  if (fallback?.cause === 'conditions') {
+    warnings.push({
+      code: 'forwarding-changed',
+      message:
+        'the virtual switch took over from the kernel at the first network fault, and added to the RTTs from then on',
+      advice:
+        "For one path throughout, use --forwarding switch, or add needs: ['network'] to the scenario.",
+    })
+  }
+  return warnings
 }
 
 /** Agents that were asked for their counters and did not answer in time. */

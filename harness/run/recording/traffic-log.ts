@@ -1,4 +1,4 @@
-/** Reads the virtual switch's per-member counters at both ends of the measurement and, for a timeline, in between. */
+/** Reads the virtual network's per-member counters at both ends of the measurement and, for a timeline, in between. */
 import type { TrafficSample } from '../../../analysis/records/timeline.ts'
 import type { MemberTraffic, NetworkTraffic } from '../../../analysis/records/traffic.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'

@@ -18,11 +18,13 @@ export type PlannedScenario = {
   /** The run ends with the scenario, regardless of --duration. */
   readonly endsRun: boolean
   readonly world: RunRecord['world']
+  /** Undefined if the cluster may choose. */
+  readonly forwarding?: RunOptions['forwarding']
   /** The expected time between two crashes; undefined if the scenario has none. */
   readonly crashMs: number | undefined
 }
 
-const NETWORK_NEEDS: readonly Need[] = ['network', 'packet-sizes', 'advertise']
+const CONDITION_NEEDS: readonly Need[] = ['network', 'packet-sizes']
 const PROCESS_NEEDS: readonly Need[] = ['processes', 'key', 'name', 'advertise']
 
 export async function plannedScenario(run: RunOptions): Promise<PlannedScenario> {
@@ -44,6 +46,7 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
       ([option, { endsRun }]) => endsRun && option in run.scenarioOptions,
     ),
     world: backendOf(scenario, run),
+    forwarding: hasConditions(scenario, run) ? 'switch' : run.forwarding,
     crashMs: scenario.crashMs?.({
       nodes,
       probeIntervalMs: protocol.probeIntervalMs,
@@ -65,15 +68,14 @@ function usesVirtualNetwork(scenario: Scenario, run: RunOptions): boolean {
     : run.network === 'virtual'
 }
 
-function disturbsPackets(
-  { needs = [] }: Scenario,
-  { weather: conditions, packets }: RunOptions,
-): boolean {
-  return (
-    conditions !== undefined ||
-    packets === true ||
-    needs.some((need) => NETWORK_NEEDS.includes(need))
-  )
+function disturbsPackets(scenario: Scenario, run: RunOptions): boolean {
+  const advertises = scenario.needs?.includes('advertise') === true
+  return hasConditions(scenario, run) || run.packets === true || advertises
+}
+
+/** Whether the run declares network conditions, which only the virtual switch can apply. */
+export function hasConditions({ needs = [] }: Scenario, run: Pick<RunOptions, 'weather'>): boolean {
+  return run.weather !== undefined || needs.some((need) => CONDITION_NEEDS.includes(need))
 }
 
 /** Members of other implementations each need a host of their own, because they may use fixed ports. */
@@ -153,6 +155,15 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
     refuse(
       `--network ${network} cannot inject network faults or capture packets`,
       `Remove it: scenario ${name} with these options needs the virtual network.`,
+    )
+  }
+  if (run.forwarding !== undefined && network !== undefined && network !== 'virtual') {
+    refuse(`--forwarding does not apply to --network ${network}`, 'Remove one of the two flags.')
+  }
+  if (run.forwarding === 'kernel' && (hosts !== undefined || hasConditions(scenario, run))) {
+    refuse(
+      `--forwarding kernel cannot ${hosts ? 'connect several hosts' : 'inject network faults'}`,
+      'Leave it out, so that the virtual switch forwards.',
     )
   }
   if (agentsPerProcess > 1 && usesVirtualNetwork(scenario, run)) {

@@ -1,4 +1,4 @@
-/** Repositories with one commit for each planted change: our agent, and a C member whose RTT is inferred from packets. */
+/** Repositories with one commit for each planted change: our agent, a C member whose RTT is inferred from packets, and memberlist. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -10,7 +10,7 @@ type Edit = readonly [file: string, before: string, after: string]
 export type PlantedSubject = {
   /** What `compare` needs to build and start it. */
   readonly flags: readonly string[]
-  readonly edits: (delayUs: number) => Readonly<Record<Single, Edit>>
+  readonly edits: (delayUs: number) => Readonly<Partial<Record<Single, Edit>>>
   /** What the summary must name. */
   readonly names: Readonly<Partial<Record<Plant, RegExp>>>
   /** The changes of the plant `together`, which is one commit. */
@@ -22,6 +22,7 @@ const ROOT = resolve(import.meta.dirname, '../../..')
 const ACK = 'agent/wire/plain-ack.ts'
 const SEALS = '  seal(into, HEADER_BYTES, self, key)\n  return true\n}\n'
 const ANSWERS = "  send_message('a',"
+const PING_HANDLER = 'handlePing(buf []byte, from net.Addr) {\n'
 
 const beforeAck = (call: string, rest = ''): Edit => [ACK, SEALS, `  ${call}\n${SEALS}${rest}\n`]
 const defining = (name: string): Edit => ['member.c', '#include', `#define ${name}\n#include`]
@@ -55,6 +56,24 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
         'agent/protocol/probing.ts',
         '= config.contextOnWire',
         '= config.contextOnWire || nowMs > 0',
+      ],
+    }),
+  },
+  memberlist: {
+    flags: [],
+    together: [],
+    names: {},
+    copyTo(folder) {
+      const download = ['mod', 'download', '-json', 'github.com/hashicorp/memberlist@v0.7.0']
+      const { Dir } = JSON.parse(execFileSync('go', download, { encoding: 'utf8' }))
+      execFileSync('cp', ['-r', '--no-preserve=mode', `${Dir}/.`, folder])
+    },
+    edits: (delayUs) => ({
+      'no-op': ['README.md', '\n', '\n\n'],
+      slowdown: [
+        'net.go',
+        PING_HANDLER,
+        `${PING_HANDLER}\tfor began := time.Now(); time.Since(began) < ${Math.round(delayUs * 1000)}; {\n\t}\n`,
       ],
     }),
   },
@@ -116,7 +135,9 @@ export function plant(subject: PlantedSubject, folder: string, name: Plant, dela
   if (git('tag', '--list', name) !== '') return name
   git('checkout', '--quiet', '--detach', 'base')
   for (const single of name === 'together' ? subject.together : [name]) {
-    const [file, before, after] = subject.edits(delayUs)[single]
+    const edit = subject.edits(delayUs)[single]
+    if (edit === undefined) throw new Error(`this subject has no plant ${single}`)
+    const [file, before, after] = edit
     const text = readFileSync(join(folder, file), 'utf8')
     if (!text.includes(before)) throw new Error(`cannot plant ${single}: ${file} has changed`)
     writeFileSync(join(folder, file), text.replace(before, after))

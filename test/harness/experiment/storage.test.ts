@@ -96,11 +96,24 @@ describe('experiments', () => {
       const all = [...finished, ...context.measured().map((run) => run.name)]
       assert.equal(all.length, kind.trials, all.join())
       assert.equal(new Set(all).size, kind.trials)
+      assert.ok(context.measured().every(({ forwarding }) => forwarding === undefined))
       if (!kind.isOurAgent && name !== 'field')
         assert.deepEqual(
           new Set(context.measured().map(({ warmupMs }) => warmupMs)),
           new Set([7000]),
         )
+    })
+
+    test(`${name} stays on the virtual switch if an earlier release started it`, async () => {
+      await using folder = await temporaryFolder()
+      await interrupt(kind, folder.path)
+      editManifest(folder.path, (text) => text.replace(/"forwarding": "auto",/, ''))
+      const context = mockContext(usual)
+      await resume(kind, folder.path, { context })
+      assert.deepEqual(
+        new Set(context.measured().map(({ forwarding }) => forwarding)),
+        new Set(['switch']),
+      )
     })
 
     test(`${name} cannot be resumed while it is running, and leaves no lock behind`, async () => {
@@ -145,7 +158,10 @@ describe('experiments', () => {
     rmSync(globSync(join(folder.path, 'results/*/experiment.json'))[0] ?? '')
     const context = mockContext(usual)
     await resume(KINDS['compare'] as Kind, folder.path, { context })
-    assert.equal(context.measured().length, 1)
+    assert.deepEqual(
+      context.measured().map(({ forwarding }) => forwarding),
+      ['switch'],
+    )
     assert.match(context.notes.join(), /earlier release/)
   })
 

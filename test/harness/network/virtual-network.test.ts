@@ -8,42 +8,19 @@ import { Readable } from 'node:stream'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { type RunningCommand, runCommand, startCommand } from '../../../harness/machine/command.ts'
+import { runCommand, startCommand } from '../../../harness/machine/command.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { PacketReader, type SeenPacket } from '../../../harness/network/packet-reader.ts'
 import { VirtualNetwork } from '../../../harness/network/virtual-network.ts'
 import type { VirtualHost, VirtualSwitch } from '../../../harness/network/virtual-switch.ts'
-import { COUNT, ECHO, HELLO } from '../../support/host-programs.ts'
+import { HELLO } from '../../support/host-programs.ts'
+import { echoes, runIn, startEcho } from '../../support/in-host.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { twoWires } from '../../support/two-wires.ts'
 
 const skip = await networkMissing()
 const HARNESS = fileURLToPath(new URL('../../support/network-harness.ts', import.meta.url))
-
-/** Runs a Node program in a host until it exits, and returns its output. */
-async function runIn(host: VirtualHost, program: readonly (string | number)[]): Promise<string> {
-  const { file, args } = host.enter(process.execPath, program.map(String))
-  const { stdout, stderr } = await runCommand(file, args, { bound: true, timeoutMs: 20_000 })
-  assert.equal(stderr, '')
-  return stdout.trim()
-}
-
-async function startEcho(host: VirtualHost): Promise<RunningCommand> {
-  const { file, args } = host.enter(process.execPath, ECHO)
-  const echo = await startCommand(file, args, { bound: true })
-  assert.equal((await echo.lines().next()).value, 'ready')
-  return echo
-}
-
-/** The numbers and RTTs of the datagrams from `one` that `other` echoed. */
-async function echoes(
-  one: VirtualHost,
-  other: VirtualHost,
-  { count, gapMs = 1, patienceMs = 300 }: { count: number; gapMs?: number; patienceMs?: number },
-): Promise<readonly (readonly [number, number])[]> {
-  return JSON.parse(await runIn(one, [...COUNT, other.address, count, gapMs, patienceMs]))
-}
 
 /** The switch process that forwards a host's packets. */
 function wirePid(enter: VirtualHost['enter']): number {
@@ -351,12 +328,21 @@ describe('a virtual network', { skip }, () => {
     while (all.some(isAlive)) await sleep(10)
   })
 
-  test('needs no root', async () => {
-    // In a user namespace, root can become an unprivileged user.
-    const asUser = ['--map-user=1000', '--map-group=1000', '--', process.execPath, HARNESS]
-    const { stdout, stderr } = await runCommand('unshare', asUser)
-    assert.equal(stderr, '')
-    const { heard, uid } = JSON.parse(stdout)
-    assert.deepEqual([heard, uid], ['hello by UDP, hello by TCP', 1000])
-  })
+  for (const forwarding of ['kernel', 'switch']) {
+    test(`needs no root: ${forwarding}`, async () => {
+      // In a user namespace, root can become an unprivileged user.
+      const asUser = [
+        '--map-user=1000',
+        '--map-group=1000',
+        '--',
+        process.execPath,
+        HARNESS,
+        forwarding,
+      ]
+      const { stdout, stderr } = await runCommand('unshare', asUser)
+      assert.equal(stderr, '')
+      const { heard, uid, path } = JSON.parse(stdout)
+      assert.deepEqual([heard, uid, path], ['hello by UDP, hello by TCP', 1000, forwarding])
+    })
+  }
 })

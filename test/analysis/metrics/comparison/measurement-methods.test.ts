@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { RTT_METHOD } from '../../../../agent/contract.ts'
+import { groupComparable } from '../../../../analysis/metrics/comparison/circumstances.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import { METHOD_VERSION } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
 import { runValues } from '../../../../analysis/metrics/comparison/run-values.ts'
@@ -68,4 +69,34 @@ test('RTTs from different sources are not compared, and other metrics are', () =
   assert.deepEqual(changes('inferred', 'inferred'), [0, 0])
   assert.deepEqual(changes('log', 'inferred'), [null, 0])
   assert.deepEqual(changes('events', 'decoder'), [null, 0])
+})
+
+test('RTTs of the kernel and the switch are neither compared nor joined, and an older record has the switch', () => {
+  const on = (forwarding, id = 'a') => ({
+    ...measured(id, { ...CURRENT, forwarding }),
+    world: 'virtual-network',
+  })
+  const outcome = (...paths) => {
+    const [base, candidate] = paths.map((path) => ({
+      label: String(path),
+      runs: [1, 2, 3].map((block) => runValues(on(path), { block, order: 1 })),
+    }))
+    const options = {
+      margin: 0.05,
+      primary: ['rtt.p50'],
+      normalizeBy: 'none',
+      seed: 1,
+      design: 'interleaved',
+    }
+    const { metrics, warnings } = compareSides(base, candidate, options)
+    return [metrics[0].change, warnings.some(({ code }) => code === 'different-forwarding')]
+  }
+  assert.deepEqual(outcome('switch', undefined), [0, false])
+  assert.deepEqual(outcome('kernel', 'switch'), [null, true])
+  assert.deepEqual(outcome(undefined, 'kernel'), [null, true])
+  const runs = [on(undefined, 'a'), on('switch', 'b'), on('kernel', 'c')].map(historyRun)
+  assert.deepEqual(
+    groupComparable(runs).map(({ length }) => length),
+    [2, 1],
+  )
 })

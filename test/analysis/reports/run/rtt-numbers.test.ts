@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { formatDuration } from '../../../../analysis/formatting/format.ts'
-import { rttNumbers } from '../../../../analysis/reports/run/rtt-numbers.ts'
+import { networkNumbers, rttNumbers } from '../../../../analysis/reports/run/rtt-numbers.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
@@ -12,7 +12,7 @@ describe('the RTT summary', () => {
     assert.ok(p99 > 0)
     assert.deepEqual(
       rttNumbers(record).map(({ value }) => value),
-      [String(count), ...[min, mean, p50, p95, p99, max, jitter].map(formatDuration)],
+      [String(count), ...[min, mean, p50, p95, p99, max, jitter].map(formatDuration), 'prober'],
     )
   })
 
@@ -29,12 +29,19 @@ describe('the RTT summary', () => {
     assert.equal(rttNumbers(record)[5].value, `~${formatDuration(record.slowest[1].answerS)}`)
   })
 
-  test('names the source and the time in the virtual switch, or why there is no RTT', () => {
+  test('names the source, the interval and the time in the virtual switch, or why there is no RTT', () => {
     const measuredUnder = { ...shownRun().measuredUnder, rttSource: 'inferred' }
     const network = { held: { p50S: 157e-6 } }
     const rtt = { ...shownRun().rtt, p50: 774e-6 }
-    const values = rttNumbers(shownRun({ measuredUnder, network, rtt })).map(({ value }) => value)
-    assert.deepEqual(values.slice(-2), ['inferred', '314 µs'])
+    const values = (record) =>
+      [...rttNumbers(record), ...networkNumbers(record)].map(({ value }) => value).slice(-3)
+    assert.deepEqual(values(shownRun({ measuredUnder, network, rtt })), [
+      'inferred',
+      'network',
+      '314 µs',
+    ])
+    const logged = { ...measuredUnder, rttSource: 'log', forwarding: 'kernel' }
+    assert.deepEqual(values(shownRun({ measuredUnder: logged, rtt })), ['log', 'prober', 'kernel'])
     assert.equal(
       rttNumbers(shownRun({ rtt: null, rttWithheld: 'no replies' }))[0].note,
       'no replies',
@@ -44,7 +51,7 @@ describe('the RTT summary', () => {
   test('never says that the network adds more than the whole RTT', () => {
     const rtt = { ...shownRun().rtt, p50: 92e-6 }
     const network = { held: { p50S: 56e-6 } }
-    assert.equal(rttNumbers(shownRun({ rtt, network })).at(-1).value, 'most')
+    assert.equal(networkNumbers(shownRun({ rtt, network }))[0].value, 'most')
   })
 
   test('suggests flags that turn 120 samples in 30 s into the 368 that p99 needs', () => {

@@ -51,6 +51,20 @@ describe('the noise floor', () => {
     assert.match((await warnings(here, 'detection.all'))[0].message, /no value for detection.all$/)
   })
 
+  test('of an earlier release applies to the switch, and not to the kernel', async () => {
+    await using folder = await temporaryFolder()
+    const under = (some: object) => ({
+      label: 'base',
+      runs: here.runs.map((run) => ({
+        ...run,
+        circumstances: { world: 'virtual-network (duet)', ...some },
+      })),
+    })
+    await keepNoiseFloor(folder.path, comparison, under({}), AT)
+    assert.equal((await readNoiseFloor(folder.path, under({ forwarding: 'switch' })))?.blocks, 10)
+    assert.equal(await readNoiseFloor(folder.path, under({ forwarding: 'kernel' })), undefined)
+  })
+
   test('is that of the newest measurement', async () => {
     await using folder = await temporaryFolder()
     await keepNoiseFloor(folder.path, comparison, here, AT)

@@ -32,6 +32,18 @@ describe('a planned scenario', () => {
     })
   })
 
+  test('requires the switch only for network conditions, and refuses the kernel for them', async () => {
+    const pathOf = async (some: Partial<RunOptions>) =>
+      (await planned({ nodes: 5, ...some })).forwarding
+    for (const scenario of ['steady', 'crash', 'pause', 'churn'])
+      assert.equal(await pathOf({ scenario, packets: true }), undefined)
+    for (const some of [{ scenario: 'partition' }, { weather: { loss: 0 } }]) {
+      assert.equal(await pathOf(some), 'switch')
+      await assert.rejects(pathOf({ ...some, forwarding: 'kernel' }), { exitCode: 2 })
+    }
+    await assert.rejects(pathOf({ forwarding: 'switch', network: 'loopback' }), { exitCode: 2 })
+  })
+
   test('is refused for fewer members than it needs', async () => {
     await assert.rejects(planned({ scenario: 'crash', nodes: 2 }), /needs 3 agents, not 2/)
   })
