@@ -17,8 +17,8 @@ import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
 import { bareRtt, blame, distribution, RTT_SOURCES, rtt, type segments } from './round-trip.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
-import { updates } from './updates.ts'
 import { FORWARDINGS, networkTraffic } from './traffic.ts'
+import { updates } from './updates.ts'
 
 export const SCHEMA_VERSION = 2
 

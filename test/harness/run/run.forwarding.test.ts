@@ -1,10 +1,10 @@
 /** The path that a run's packets take, and how its record reports it. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
+import { runCommand } from '../../../harness/machine/command.ts'
 import { networkWarnings } from '../../../harness/run/recording/run-warnings.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { networkMissing } from '../../support/network-missing.ts'
@@ -18,7 +18,8 @@ const pathOf = async (folder: string, some: Partial<RunOptions>) => {
   assert.equal(record.outcome, 'complete')
   assert.ok(record.traffic.packetsPerMemberPerSecond > 0)
   assert.deepEqual(
-    JSON.parse(readFileSync(join(folder, 'results', record.id, 'record.json'), 'utf8')).measuredUnder,
+    JSON.parse(readFileSync(join(folder, 'results', record.id, 'record.json'), 'utf8'))
+      .measuredUnder,
     record.measuredUnder,
   )
   const codes = record.warnings
@@ -48,7 +49,7 @@ describe('a run in a virtual network', { skip: await networkMissing() }, () => {
   test('falls back to the switch if the kernel refuses, unless the kernel was asked for', async () => {
     await using folder = await temporaryFolder()
     const library = join(folder.path, 'refuse.so')
-    execFileSync('cc', ['-shared', '-fPIC', '-o', library, 'test/fixtures/c/refuse-routes.c'])
+    await runCommand('cc', ['-shared', '-fPIC', '-o', library, 'test/fixtures/c/refuse-routes.c'])
     process.env['LD_PRELOAD'] = library
     try {
       assert.deepEqual(await pathOf(folder.path, {}), ['switch', true, 'forwarding-refused'])
