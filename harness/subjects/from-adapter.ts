@@ -4,6 +4,7 @@ import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import type { Finding, Machine } from '../machine/doctor/finding.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
+import { requireLinux } from '../machine/platform.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
 import { buildMember } from './building/build-member.ts'
@@ -45,7 +46,7 @@ export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementati
     ...(simulator && {
       simulated: {
         simulator,
-        implementation: fromAdapter(simulatorAdapter(adapter, simulator), at),
+        implementation: fromAdapter(simulatorAdapter(adapter, simulator), at, true),
       },
     }),
     findVersion: (machine) => adapter.findVersion(machine, at),
@@ -66,7 +67,7 @@ function simulatorAdapter(adapter: Adapter, { library, notes }: LibrarySimulator
   }
 }
 
-export function fromAdapter(adapter: Adapter, at?: string): Implementation {
+export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false): Implementation {
   const { name, presets = [], settings = [], fixedSettings = [], overridable = [] } = adapter
   const { configure = configFrom, defaults, decoder } = adapter
   const traits = traitsOf(adapter)
@@ -77,6 +78,8 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
     knobs: settings,
     configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
     async open(preset, note, changed = [], own = undefined) {
+      // Real members need the virtual network.
+      if (!isSimulator) requireLinux(`running ${name}`)
       const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
       const { program, version, checkout, cwd, files = [] } = prepared
       const member = (options: MemberOptions) =>

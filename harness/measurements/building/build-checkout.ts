@@ -7,7 +7,6 @@ import { startCommand } from '../../machine/command.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
-import { refuseOnWindows } from '../../machine/platform.ts'
 import { onAbort } from '../../machine/wait.ts'
 import {
   type BuildFolders,
@@ -45,7 +44,6 @@ export async function buildCheckout(
   recipe: Recipe,
   { signal, observer, cache = cacheFolder() }: BuildOptions,
 ): Promise<string> {
-  refuseOnWindows('building a commit')
   try {
     await using _lock = await lockCache(cache, signal, () =>
       observer.note('Another swimbench is building; waiting for it.'),

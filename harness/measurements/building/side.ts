@@ -7,6 +7,7 @@ import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { refuse } from '../../machine/option.ts'
+import { refuseOnWindows, requireLinux } from '../../machine/platform.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
 import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
@@ -107,6 +108,7 @@ export async function buildSide(
     }
   }
   if (revision.commit === null) return open(revision.name)
+  refuseOnWindows('building a commit')
   const { project } = building
   const home = projectHome(folder, project?.start)
   const repository = await repositoryAt(home ?? folder)
@@ -115,6 +117,7 @@ export async function buildSide(
     const current = findImplementation(start)
     // Refuses unsupported settings before anything is built.
     chooseSettings(current, settings)
+    if (building.open === undefined) requireLinux(`running ${current.name}`)
     const subfolder = await placeInTree(home ?? folder)
     const recipe = projectRecipe({ start, build: project?.build }, subfolder, current.buildCommand)
     const tree = await buildCheckout(repository, revision, recipe, building)
@@ -126,6 +129,7 @@ export async function buildSide(
     return { revision, program: await buildAgent(repository, revision, building), fingerprint: {} }
   }
   chooseSettings(library, settings)
+  if (building.open === undefined) requireLinux(`running ${library.name}`)
   await using scratch = await temporaryFolder()
   const tree = join(scratch.path, 'tree')
   await checkOut(repository, revision.checkout, tree)

@@ -12,6 +12,7 @@ import {
 } from '../../cluster/members/member-process.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { linuxAdvice } from '../../machine/platform.ts'
 import { onAbort } from '../../machine/wait.ts'
 
 /** Where one of the two processes runs, and its address there. */
@@ -108,8 +109,8 @@ function parseAnswer<T>(line: string, schema: z.ZodType<T>): T {
   const output: unknown = JSON.parse(line)
   const refusal = refusalLine.safeParse(output)
   if (!refusal.success) return schema.parse(output)
+  const wayOut = process.platform === 'linux' ? '' : ` ${linuxAdvice(process.platform)}`
   throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
-    suggestion:
-      'It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.',
+    suggestion: `It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.${wayOut}`,
   })
 }
