@@ -12,6 +12,7 @@ import type { Finding } from './model/finding.ts'
 import type { Incident } from './model/incident.ts'
 import type { ObservationStore } from './observation-store.ts'
 import { type Suspicion, suspicionsOf } from './suspicions.ts'
+import { type Unread, unreadIn } from './unread.ts'
 
 /**
  * This many state syncs prove that members reach each other. One is not enough, because the log may end before the last
@@ -23,7 +24,16 @@ const JOIN_S = 10
 
 /** A reason why the absence of findings does not prove health. */
 export type Gap =
-  | { readonly kind: 'no-gossip' | 'no-contact' | 'own-seed' | 'blind-spot' | 'unrecognized' }
+  | {
+      readonly kind:
+        | 'no-gossip'
+        | 'no-contact'
+        | 'own-seed'
+        | 'blind-spot'
+        | 'unrecognized'
+        | 'fatal'
+    }
+  | { readonly kind: 'isolated'; readonly writers: readonly string[] }
   | { readonly kind: 'dropped'; readonly count: number }
   | {
       readonly kind: 'unexplained' | 'unclear-departures' | 'unsettled'
@@ -38,6 +48,8 @@ export type Diagnosis = {
   readonly findings: readonly Finding[]
   readonly gaps: readonly Gap[]
   readonly harmless: readonly Harmless[]
+  /** The warnings and errors that no rule understood. */
+  readonly unread: { readonly groups: readonly Unread[]; readonly count: number }
   /** The cluster has a single member, which started and logged no warning. */
   readonly isSingle: boolean
   /** In time order. */
@@ -65,11 +77,14 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     (member) => history.configuration.seedsOf(member).length > 0,
   )
   const isSingle = isQuiet && !(hasSeeds && history.products.has('alloy'))
+  const harmless = harmlessIn(investigation)
+  const unread = unreadIn(history, coverage, [...findings, ...harmless])
   const candidates: readonly (Gap | false)[] = [
+    unread.groups.some(({ isFatal }) => isFatal) && { kind: 'fatal' },
+    unread.groups.some(({ isGossip, isFatal }) => isGossip && !isFatal) && { kind: 'unrecognized' },
     coverage.some(({ warnings }) => warnings.some((warning) => warning.isBlindSpot)) && {
       kind: 'blind-spot',
     },
-    coverage.some(({ unrecognized }) => unrecognized.length > 0) && { kind: 'unrecognized' },
     snapshot.dropped > 0 && { kind: 'dropped', count: snapshot.dropped },
     unexplained.length > 0 && { kind: 'unexplained', events: unexplained },
     lifecycle.unclear.length > 0 && { kind: 'unclear-departures', events: lifecycle.unclear },
@@ -82,12 +97,15 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
       },
   ]
   const gaps = candidates.filter((gap) => gap !== false)
+  const isolated = findings.length + gaps.length > 0 || isQuiet ? [] : isolatedWriters(history)
+  if (isolated.length > 0) gaps.push({ kind: 'isolated', writers: isolated })
   return {
     status: findings.length > 0 ? 'problems' : gaps.length > 0 ? 'inconclusive' : 'healthy',
     incidents,
     findings,
     gaps,
-    harmless: harmlessIn(investigation),
+    harmless,
+    unread,
     isSingle,
     suspicions: suspicionsOf(episodes, findings),
     episodes,
@@ -114,6 +132,28 @@ function hasContact({ events }: History): boolean {
       showsContact(event) &&
       !(hasMissedSeeds && event.traits.kind === 'stream' && event.traits.mayBeSelf),
   )
+}
+
+/**
+ * Returns the writers that no other input mentions, and whose logs show the join of only one member, which no other
+ * input mentions either. Serf logs its own join, so that member may be the writer.
+ */
+function isolatedWriters(history: History): string[] {
+  const isKnownToOthers = (member: string, writer: string): boolean =>
+    history.of(member).some(({ observer }) => observer !== writer)
+  return [...history.writers].filter((writer) => {
+    const contacts = history
+      .of(writer)
+      .filter((event) => showsContact(event) || event.signal === 'membership:alive')
+    const joined = new Set(only(contacts, 'membership:alive').map(({ subject }) => subject))
+    const reachedPeer = contacts.some(
+      ({ traits }) =>
+        traits.kind !== 'membership' && !(traits.kind === 'stream' && traits.mayBeSelf),
+    )
+    const hasOwnName = only(history.of(writer), 'self').some(({ subject }) => subject !== '')
+    if (joined.size !== 1 || reachedPeer || (hasOwnName && !joined.has(writer))) return false
+    return ![writer, ...joined].some((member) => isKnownToOthers(member, writer))
+  })
 }
 
 /** Positive evidence of a working cluster. */

@@ -1,23 +1,35 @@
 /** Collects log warnings that look like failures but that the diagnosis found to be normal. */
-import { append, hasPurpose } from './history/events.ts'
+import { append, burstsOf, hasPurpose, only, spanOf } from './history/events.ts'
 import type { Investigation } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'
 
 export type Harmless = {
   /**
    * `startup`: a seed or the ring was not ready yet. `departure`: the peer had left or was restarting. `restart`: the
-   * member corrected what peers remembered of its previous process.
+   * member corrected what peers remembered of its previous process. `election`: Raft was briefly without a leader.
    */
-  readonly kind: 'startup' | 'departure' | 'restart'
+  readonly kind: 'startup' | 'departure' | 'restart' | 'election'
   readonly events: readonly Event[]
 }
 
+/** Servers that can reach each other elect a leader within this time. */
+const ELECTION_S = 60
+
 export function harmlessIn(investigation: Investigation): Harmless[] {
   const { history, lifecycle } = investigation
+  const inElections = new Set(
+    burstsOf(only(history.events, 'leaderless'), ELECTION_S)
+      .filter((burst) => {
+        const { fromS, toS } = spanOf(burst)
+        return toS - fromS <= ELECTION_S && history.span.toS - toS > ELECTION_S / 2
+      })
+      .flat(),
+  )
   const kindOf = (event: Event): Harmless['kind'] | undefined => {
     const { signal, traits, subject, observer, atS } = event
+    if (signal === 'leaderless') return inElections.has(event) ? 'election' : undefined
     const isFailure =
-      ['suspicion', 'misdirected', 'ring', 'refutation'].includes(traits.kind) ||
+      ['suspicion', 'misdirected', 'ring', 'refutation', 'raft-peer'].includes(traits.kind) ||
       (traits.kind === 'stream' && signal !== 'stream:ok')
     if (!traits.isLogged || !isFailure || investigation.isSymptom(event)) return undefined
     if (investigation.unsettled.has(event)) return undefined

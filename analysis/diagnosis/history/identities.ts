@@ -59,7 +59,12 @@ export class Identities {
   }
 
   observerOf({ observer, atS }: Event): string {
-    return this.memberOf(this.#writers.get(observer) ?? observer, atS)
+    return this.writerOf(observer, atS)
+  }
+
+  /** Returns the member that wrote the log with this label. */
+  writerOf(label: string, atS?: number): string {
+    return this.memberOf(this.#writers.get(label) ?? label, atS)
   }
 
   aliasesOf(member: string): readonly string[] {

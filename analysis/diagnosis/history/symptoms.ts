@@ -30,6 +30,8 @@ const OPENING_S = 2
  * state about the previous process.
  */
 const STARTUP_REFUTATIONS_MAX = 2
+/** Alertmanager repeats a failed join after this time. */
+const JOIN_RETRY_S = 10
 /** A longer wait for a seed is not part of a normal start. */
 const SEED_WAIT_S = 600
 /** How long state may lag behind: dskit's default heartbeat timeout, and Alertmanager's state sync interval. */
@@ -70,9 +72,10 @@ export function symptomsOf(
   const sentToDeparted = gossipToDeparted(history)
   const oldNamePings = lastingPingsForOldName(history)
   const oldIdPings = pingsForOldId(history)
+  const firstLookups = new Set(lookupsBeforeRetry(history))
   const symptoms = history.events.filter((event) => {
     const { signal, traits, observer, subject, atS } = event
-    if (sentToDeparted.has(event) || oldIdPings.has(event)) return false
+    if (sentToDeparted.has(event) || oldIdPings.has(event) || firstLookups.has(event)) return false
     if (traits.kind === 'refutation' && traits.of === 'alive')
       return !hasJustStarted(observer, atS, history)
     if (NEUTRAL_KINDS.has(traits.kind) || CONTACTS.includes(signal)) return false
@@ -143,7 +146,7 @@ function graceOf({ traits }: Event): number {
 }
 
 /**
- * Returns ring errors that have not lasted long enough to count as a fault, where the logs end too early to show
+ * Returns errors that have not lasted long enough to count as a fault, where the logs end too early to show
  * whether the errors stopped.
  */
 export function unsettledErrors(history: History): Event[] {
@@ -160,6 +163,21 @@ export function unsettledErrors(history: History): Event[] {
     .map((sameErrors) => burstsOf(sameErrors, 2 * CATCH_UP_S).at(-1) ?? [])
     .filter((burst) => !hasPassed(burst))
     .flat()
+    .concat(lookupsBeforeRetry(history))
+}
+
+/**
+ * Returns the failed DNS lookups of an Alertmanager whose log ends before its first retry. The name of a pod does not
+ * resolve until the pod runs, so a healthy start logs the same.
+ */
+function lookupsBeforeRetry(history: History): Event[] {
+  if (!history.products.has('alertmanager') || !history.isTimed) return []
+  const lookups = Map.groupBy(only(history.events, 'stream:unresolved'), ({ observer }) => observer)
+  return [...lookups].flatMap(([member, failures]) => {
+    const endS = history.endOfLog(failures[0] as Event)
+    const isFirstAttempt = endS - spanOf(failures).fromS < JOIN_RETRY_S
+    return isFirstAttempt && hasJustStarted(member, endS, history) ? failures : []
+  })
 }
 
 function briefErrors({ events, span }: History): Set<Event> {

@@ -16,6 +16,7 @@ import {
 } from '../history/labels.ts'
 import type { CoverageWarning } from '../model/coverage.ts'
 import type { Observation, ObservationSink } from '../model/observation.ts'
+import { copy } from './memoized.ts'
 import type { Fact } from './products/message-table.ts'
 
 /** `row` is already redacted. Rows of the same table share the `list` object. */
@@ -287,9 +288,4 @@ function namesOf(rows: readonly ListedRow[]): string {
     .map(({ row }) => row.name)
     .join(', ')
   return rows.length > NAMES_SHOWN ? `${names} and ${rows.length - NAMES_SHOWN} more` : names
-}
-
-/** Copies a string. In V8, a substring would keep the whole source line in memory. */
-function copy(text: string): string {
-  return ` ${text}`.slice(1)
 }

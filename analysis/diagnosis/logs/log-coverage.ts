@@ -4,8 +4,7 @@ import type { Row } from '../../readers/logs/listings/row.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { quotable } from '../../readers/logs/redact.ts'
 import { COMPLETENESS } from '../../readers/logs/timestamps.ts'
-import type { CoverageWarning, Product, SourceCoverage } from '../model/coverage.ts'
-import type { Reference } from '../model/observation-base.ts'
+import type { CoverageWarning, Product, SourceCoverage, UnreadLines } from '../model/coverage.ts'
 import type { Profile } from '../products/profile.ts'
 import { profileMarkedIn, profileOf, profileTracedIn } from '../products/registry.ts'
 import type { LogEvent } from './log-event.ts'
@@ -14,9 +13,8 @@ import type { Fact } from './products/message-table.ts'
 
 type SkipReason = 'unrelated' | 'unrecognized' | 'too-long' | 'malformed'
 
-/** Further kinds of unknown message are counted in one last group. */
-const GROUPS_MAX = 50
-const GROUP_WORDS = 8
+const UNRECOGNIZED_MAX = 50
+const WARNINGS_MAX = 1000
 const PODS_MAX = 5000
 const KUBERNETES_NAME = /^[a-z\d][a-z\d.-]{0,252}$/
 /** Only this many records are tested for product markers, which appear early. Testing all would slow down long logs. */
@@ -27,7 +25,7 @@ export class LogCoverage {
   readonly #skipped: Partial<Record<SkipReason, number>> = {}
   readonly #products = new Set<Product>()
   readonly #levels: Set<LogRecord['level']>
-  readonly #unrecognizedGroups = new Map<string, { count: number; example: Reference }>()
+  #unreadCount = 0
   /** Products recognized by a non-gossip message, because their gossip messages are those of an embedded library. */
   readonly #markedProfiles = new Set<Profile>()
   /** Products that the messages suggest, used if no logger names the product. */
@@ -62,26 +60,21 @@ export class LogCoverage {
     this.#skipped[reason] = (this.#skipped[reason] ?? 0) + 1
   }
 
-  addMessage({ facts, product, text }: MessageMatch, line: number): void {
+  addMessage({ facts, product, text, isKnown }: MessageMatch): void {
     if (product !== undefined) this.#products.add(product)
     const suggestedProfile = this.#understood < MARKED_RECORDS_MAX && profileTracedIn(text)
     if (suggestedProfile) this.#suggestedProfiles.add(suggestedProfile)
-    if (facts !== undefined) {
+    if (isKnown) {
       this.#understood += 1
       for (const fact of facts)
         if (fact.kind === 'cluster-size') this.#largestSize = Math.max(this.#largestSize, fact.size)
       return
     }
     this.skip('unrecognized')
-    const shape = shapeOf(text)
-    const key =
-      this.#unrecognizedGroups.has(shape) || this.#unrecognizedGroups.size < GROUPS_MAX ? shape : ''
-    const group = this.#unrecognizedGroups.get(key) ?? {
-      count: 0,
-      example: { source: this.#source, line, text: quotable(text) },
-    }
-    group.count += 1
-    this.#unrecognizedGroups.set(key, group)
+  }
+
+  addUnread(): void {
+    this.#unreadCount += 1
   }
 
   /** Notes the level and time of any record, related or not. */
@@ -110,7 +103,7 @@ export class LogCoverage {
   }
 
   warn(warning: CoverageWarning): void {
-    this.#addedWarnings.push(warning)
+    if (this.#addedWarnings.length < WARNINGS_MAX) this.#addedWarnings.push(warning)
   }
 
   addUntimed(): void {
@@ -151,7 +144,8 @@ export class LogCoverage {
     if (profile !== undefined && secondProfile === undefined) products.add(profile.product)
   }
 
-  result(): SourceCoverage {
+  result(unreadBySource: ReadonlyMap<string, readonly UnreadLines[]>): SourceCoverage {
+    const unread = unreadBySource.get(this.#source) ?? []
     this.#addSuggestedProduct()
     for (const { product, embeds } of this.#markedProfiles)
       if (embeds !== undefined && this.#products.has(embeds)) this.#products.add(product)
@@ -164,7 +158,11 @@ export class LogCoverage {
       understood,
       skipped: this.#skipped,
       products: [...this.#products].sort(),
-      unrecognized: [...this.#unrecognizedGroups.values()].sort((a, b) => b.count - a.count),
+      unrecognized: unread
+        .flatMap(({ isGossip, count, example }) => (isGossip ? { count, example } : []))
+        .slice(0, UNRECOGNIZED_MAX),
+      unread,
+      unreadCount: this.#unreadCount,
       warnings: [...this.#warnings(), ...this.#addedWarnings],
       ...(this.#pods.size > 0 && { kubernetes: { namespace, pods: [...this.#pods] } }),
       assumedWriter: this.#assumedWriter,
@@ -240,13 +238,4 @@ function isRoutine(fact: Fact): boolean {
   if (fact.kind === 'membership') return ['alive', 'left', 'reaped'].includes(fact.state)
   if (fact.kind === 'stream') return fact.outcome === 'ok'
   return ['self', 'started', 'stopping', 'identity', 'leaderless'].includes(fact.kind)
-}
-
-/** The first words of a message, without those that vary: quoted text and anything with a digit. */
-function shapeOf(text: string): string {
-  return text
-    .replace(/'[^']*'|"[^"]*"/g, '0')
-    .split(/\s+/, GROUP_WORDS)
-    .map((word) => (/[\d=]/.test(word) ? '*' : word))
-    .join(' ')
 }

@@ -2,6 +2,7 @@
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import type { Product } from '../model/coverage.ts'
 import type { Fact } from './products/message-table.ts'
+import type { Warning } from './warning.ts'
 
 export type LogEvent = {
   readonly record: LogRecord
@@ -14,6 +15,8 @@ export type LogEvent = {
    * The time in seconds. NaN until `LogClock` has resolved it, and still NaN afterwards if the line has no timestamp.
    */
   atS: number
+  /** Set for a warning or error that no message table understood. */
+  readonly unread?: (Warning & { readonly isGossip: boolean }) | undefined
   /** The cached result of `gistOf`. */
   gist?: string
 }

@@ -6,7 +6,9 @@ import { EntryReader } from '../../readers/logs/entry-reader.ts'
 import { ENTRY_CHARS_MAX, type Section } from '../../readers/logs/framing/framer.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { quotable } from '../../readers/logs/redact.ts'
+import type { Timestamp } from '../../readers/logs/timestamps.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
+import { append } from '../history/events.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
 import type { ObservationSink } from '../model/observation.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
@@ -17,16 +19,18 @@ import { Listings } from './listings.ts'
 import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
 import { LogCoverage } from './log-coverage.ts'
 import { isBanner, type LogEvent } from './log-event.ts'
-import { matchMessage, mayBeGossip } from './match-message.ts'
+import { isAboutMembership, matchMessage, mayBeGossip } from './match-message.ts'
 import { memoized } from './memoized.ts'
 import { Origins } from './origins.ts'
+import { UnreadTable } from './unread-table.ts'
+import { asWarning, mayBeWarning, type Warning, warningIn } from './warning.ts'
 import { WriterField } from './writer-field.ts'
 import { Writers } from './writers.ts'
 
 const BATCH_CHARS = 2 ** 20
 /**
- * Non-gossip lines only supply the time span and log level, so only the first lines, the last line and one line in this
- * many are parsed.
+ * Lines that are neither gossip nor warnings only supply the time span and log level, so only the first lines, the last
+ * line and one line in this many are parsed.
  */
 const SAMPLE_EVERY = 500
 
@@ -35,6 +39,10 @@ const SAMPLE_EVERY = 500
  * be recognized.
  */
 const ENTRY_HEADER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /g
+
+/** What kubectl, the kubelet and journald print in place of log lines. */
+const LOST_LINES =
+  /unable to retrieve container logs for |failed to try resolving symlinks in |Error from server[ :]|Suppressed \d+ messages from (?:consul|nomad|serf|docker|loki|mimir|tempo|\S*alertmanager)/
 
 /** Facts about the writer itself. They are dropped if the writer is unknown. */
 const ABOUT_WRITER = new Set(['self', 'started', 'stopping'])
@@ -46,6 +54,7 @@ type Context = {
   readonly listings: Listings
   readonly nearS: number
   readonly writers: Map<string, Writers>
+  readonly unread: UnreadTable
 }
 
 export class LogReader {
@@ -55,7 +64,12 @@ export class LogReader {
 
   /** A timestamp without a year is placed in the year closest to `nearS`. */
   constructor(observe: ObservationSink, nearS: number) {
-    this.#context = { listings: new Listings(observe), nearS, writers: new Map() }
+    this.#context = {
+      listings: new Listings(observe),
+      nearS,
+      writers: new Map(),
+      unread: new UnreadTable(),
+    }
   }
 
   /**
@@ -87,7 +101,8 @@ export class LogReader {
 
   /** One entry per file, in the order in which they were opened. */
   coverage(): SourceCoverage[] {
-    return this.#files.map((file) => file.result())
+    const unread = this.#context.unread.bySource()
+    return this.#files.map((file) => file.result(unread))
   }
 }
 
@@ -106,7 +121,12 @@ export class LogFile {
     skip: (reason) => this.#coverage.skip(reason),
   })
   #events: LogEvent[] = []
-  #unrelated: LogRecord[] = []
+  #unrelated: LogEvent[] = []
+  /** The syslog programs that wrote gossip lines. The name is empty in other envelopes. */
+  readonly #programs = new Set<string>()
+  /** By line. A fatal error often has no timestamp, and then gets that of the line before it. */
+  readonly #fatalTimes = new Map<number, Timestamp | undefined>()
+  #lastTime: Timestamp | undefined
   #batchChars = 0
   #entryCount = 0
   #lastUnparsed = ''
@@ -128,41 +148,55 @@ export class LogFile {
 
   end(): void {
     this.#entries.end()
-    this.#unrelated.push(unwrap(this.#lastUnparsed))
+    this.#unrelated.push(unrelatedEvent(unwrap(this.#lastUnparsed), 0))
     this.#flush()
   }
 
   #addEntry(entry: string, line: number, section: Section | undefined): void {
     this.#entryCount += 1
     const isCandidate = mayBeGossip(entry)
-    if (entry.length > ENTRY_CHARS_MAX) this.#coverage.skip(isCandidate ? 'too-long' : 'unrelated')
-    else if (
-      isCandidate ||
-      this.#entryCount < SAMPLE_EVERY ||
-      this.#entryCount % SAMPLE_EVERY === 0
-    ) {
-      this.#parse(entry, line, isCandidate, section)
-    } else {
+    const isNotable = isCandidate || mayBeWarning(entry)
+    if (LOST_LINES.test(entry)) this.#noteLostLines(entry, line)
+    if (entry.length > ENTRY_CHARS_MAX && isCandidate) this.#coverage.skip('too-long')
+    else if (isNotable || this.#entryCount < SAMPLE_EVERY || this.#entryCount % SAMPLE_EVERY === 0)
+      this.#parse(entry.slice(0, ENTRY_CHARS_MAX), line, isCandidate, section)
+    else {
       this.#coverage.skip('unrelated')
       this.#lastUnparsed = entry
     }
   }
 
+  #noteLostLines(entry: string, line: number): void {
+    const notice = LOST_LINES.exec(unwrap(entry).message)
+    if (notice?.index !== 0) return
+    this.#coverage.warn({
+      message: `${this.#source}:${line}: lines are missing from the log (${quotable(notice.input)})`,
+      advice: 'Collect it again, or export it from your log store.',
+      isBlindSpot: true,
+    })
+  }
+
   #parse(entry: string, line: number, isCandidate: boolean, section?: Section): void {
     // The concatenation copies the entry. In V8 a substring keeps the whole chunk that it came from alive.
     const record = unwrap(` ${entry}`, section)
-    const match = isCandidate ? matchMessage(record) : undefined
+    const warning = warningIn(record, entry)
+    const isGossip = warning !== undefined && isAboutMembership(record, warning)
+    const match = isCandidate || isGossip ? matchMessage(record, isGossip) : undefined
     this.#clock.learn(record)
     this.#batchChars += entry.length
+    this.#lastTime = record.time ?? this.#lastTime
+    if (warning?.isFatal) this.#fatalTimes.set(line, this.#lastTime)
     if (match === undefined) {
       this.#coverage.skip('unrelated')
-      this.#unrelated.push(record)
+      this.#unrelated.push(unrelatedEvent(record, line, warning))
     } else {
-      const { facts = [], text, isWan, product } = match
+      const { facts, text, isWan, product, isKnown } = match
       const headers = (record.level ? 1 : 0) + (text.match(ENTRY_HEADER)?.length ?? 0)
       if (headers > 1) this.#coverage.skip('malformed')
-      else this.#coverage.addMessage(match, line)
-      this.#events.push({ record, line, text, isWan, product, facts, atS: Number.NaN })
+      else this.#coverage.addMessage(match)
+      this.#programs.add(programOf(record))
+      const unread = isKnown ? undefined : { ...(warning ?? asWarning(record)), isGossip: true }
+      this.#events.push({ record, line, text, isWan, product, facts, unread, atS: Number.NaN })
     }
     if (this.#batchChars < BATCH_CHARS) return
     // Delay the flush after a start banner, so that it is in the same batch as the lines that follow it.
@@ -172,23 +206,12 @@ export class LogFile {
   #flush(): void {
     const clock = this.#clock
     const events = this.#events
-    for (const event of events) {
+    const unrelated = this.#unrelated
+    for (const event of events.concat(unrelated)) {
       event.atS = clock.secondsOf(event.record.time)
       this.#coverage.addRecord(event.record, event.atS)
     }
-    const unrelated = this.#unrelated.map((record): LogEvent => {
-      const atS = clock.secondsOf(record.time)
-      this.#coverage.addRecord(record, atS)
-      return {
-        record,
-        atS,
-        line: 0,
-        text: record.message,
-        isWan: false,
-        product: undefined,
-        facts: [],
-      }
-    })
+    const runs = new Map<string, { line: number; writer: string }[]>()
     if (isNewestFirst(events)) events.reverse()
     this.#origins.learn(events.filter(({ facts }) => facts.length > 0).map(({ record }) => record))
     const eventsByLabel = Map.groupBy(events, ({ record }) => this.#origins.labelOf(record))
@@ -209,9 +232,17 @@ export class LogFile {
       const writers = this.#context.writers.get(label) ?? new Writers(label)
       this.#context.writers.set(label, writers)
       for (const [writer, run] of writers.attribute(writerEvents)) {
+        append(runs, label, { line: run[0]?.line ?? 0, writer })
         for (const event of run) this.#emit(writer, event)
       }
     }
+    for (const event of unrelated) {
+      if (event.unread === undefined) continue
+      const label = this.#writerField.writerOf(this.#origins.peek(event.record), event)
+      const run = runs.get(label)?.findLast(({ line }) => line <= event.line)
+      this.#addUnread(run?.writer ?? label, event)
+    }
+    this.#fatalTimes.clear()
     this.#coverage.inferWriterFrom(this.#writerField.inferredField)
     this.#lastS = events.at(-1)?.atS ?? this.#lastS
     this.#events = []
@@ -219,8 +250,24 @@ export class LogFile {
     this.#batchChars = 0
   }
 
+  #addUnread(writer: string, { unread, record, line }: LogEvent): void {
+    if (unread === undefined) return
+    const { shape, text, isGossip } = unread
+    // A host's syslog also has the fatal errors of other programs. systemd and the kernel name the program that ended.
+    const isFatal =
+      unread.isFatal &&
+      (this.#programs.size === 0 ||
+        this.#programs.has(programOf(record)) ||
+        text.split(/[\s()]|\.service:/).some((word) => word !== '' && this.#programs.has(word)))
+    const fatalAtS = isFatal ? this.#clock.secondsOf(this.#fatalTimes.get(line)) : undefined
+    const example = { source: this.#source, line, text }
+    this.#coverage.addUnread()
+    this.#context.unread.add({ shape, writer, count: 1, example, isGossip, fatalAtS })
+  }
+
   #emit(observer: string, event: LogEvent): void {
     const { facts, atS, isWan, line, text } = event
+    this.#addUnread(observer, event)
     if (facts.length === 0) return
     if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
     const ref = { source: this.#source, line, text: quote(text) }
@@ -229,4 +276,24 @@ export class LogFile {
       this.#context.listings.observe({ atS, observer, isWan, ref, ...fact })
     }
   }
+}
+
+function unrelatedEvent(record: LogRecord, line: number, warning?: Warning): LogEvent {
+  const unread = warning && { ...warning, isGossip: false }
+  const text = record.message
+  return {
+    record,
+    line,
+    text,
+    unread,
+    atS: Number.NaN,
+    isWan: false,
+    product: undefined,
+    facts: [],
+  }
+}
+
+function programOf({ marks }: LogRecord): string {
+  const names = marks.map((fields) => fields.get('program') ?? fields.get('syslog_identifier'))
+  return names.find(Boolean) ?? ''
 }

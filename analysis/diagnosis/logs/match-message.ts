@@ -4,14 +4,16 @@ import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { redact } from '../../readers/logs/redact.ts'
 import type { Product } from '../model/coverage.ts'
 import { memoized } from './memoized.ts'
-import { exhaustion } from './products/go-errors.ts'
+import { exhaustion, innerFailure } from './products/go-errors.ts'
 import type { Fact, Message, Row } from './products/message-table.ts'
 import { MESSAGE_TABLES } from './products/registry.ts'
+import { errorOf, type Warning } from './warning.ts'
 
 /** A message of the gossip layer. */
 export type MessageMatch = {
-  /** Undefined for a warning or error that matches no message table. */
-  readonly facts: readonly Fact[] | undefined
+  /** False for a warning or error that matches no message table. Its inner error may still give facts. */
+  readonly isKnown: boolean
+  readonly facts: readonly Fact[]
   readonly product: Product | undefined
   readonly isWan: boolean
   /** The message with the fields that were used, without secrets. */
@@ -26,7 +28,13 @@ const ENCODED = /"MESSAGE" ?: ?\[/
 const HINT = anyOf([ENCODED, ...MESSAGE_TABLES.map(({ hint }) => hint)])
 const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipLogger ?? []))
 const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
-const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB|unhealthy instances)\b/i
+const MEMBERSHIP_TOPIC = new RegExp(
+  anyOf([/\b(?:memberlist|gossip)/, ...MESSAGE_TABLES.flatMap(({ topic }) => topic ?? [])]),
+  'i',
+)
+/** These inner errors occur only while the writer shuts down or hands over its leadership. */
+const INTERRUPTED =
+  /context canceled|use of closed network connection|raft is already shutdown|leadership lost while|node is not the leader/
 const TROUBLE = /\b(?:fail|err\b|error|warn|unable|cannot|invalid|unexpected|drop|reject|timeout)/i
 /** Matches the start of an info-level failure message that a pager or a line wrap has truncated. */
 const CUT_OFF = /^(?:Susp|Mark|EventMemberF)/
@@ -45,11 +53,23 @@ export function mayBeGossip(entry: string): boolean {
   return HINT.test(entry)
 }
 
+/** Whether a warning comes from a gossip, ring or membership component. */
+export function isAboutMembership({ logger, message }: LogRecord, { head }: Warning): boolean {
+  return (
+    GOSSIP_LOGGER.test(logger) ||
+    GOSSIP_MESSAGE.test(message) ||
+    MEMBERSHIP_TOPIC.test(`${logger}\t${head}`)
+  )
+}
+
 /** Undefined if the record is not from the gossip layer. */
-export function matchMessage(record: LogRecord): MessageMatch | undefined {
+export function matchMessage(
+  record: LogRecord,
+  isMembershipWarning = false,
+): MessageMatch | undefined {
   const { fields, logger, level } = record
-  const error = fields?.get('err') || fields?.get('error') || fields?.get('last_error')
-  const fullText = record.message + (record.message && error ? ': ' : '') + (error ?? '')
+  const error = errorOf(record)
+  const fullText = record.message + (record.message && error ? ': ' : '') + error
   // Redact before extracting facts, because a seed or a name can contain a secret.
   const text = redacted(fullText.slice(0, MESSAGE_CHARS_MAX))
   let quoted = text
@@ -65,7 +85,8 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
     },
   }
   const byField = MESSAGE_TABLES.find(({ field }) => field && fields?.get(field[0]) === field[1])
-  const result = (facts: readonly Fact[] | undefined, product?: Product): MessageMatch => ({
+  const result = (facts: readonly Fact[], product?: Product, isKnown = true): MessageMatch => ({
+    isKnown,
     facts,
     product:
       (MESSAGE_TABLES.find(({ logger: pattern }) => pattern?.test(logger)) ?? byField)?.product ??
@@ -79,14 +100,15 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
     const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
     if (facts) return result([exhaustion(text) ?? facts].flat(), product)
   }
-  const isWarning = level === 'warn' || level === 'error'
-  if (message.isGossipLogger) {
-    const exhausted = exhaustion(text)
-    if (exhausted) return result([exhausted])
-    const isTrouble = isWarning || CUT_OFF.test(text) || (level === undefined && TROUBLE.test(text))
-    return result(isTrouble ? undefined : [])
-  }
-  return isWarning && (byField || GOSSIP_TOPIC.test(record.message)) ? result(undefined) : undefined
+  const isTrouble = message.isGossipLogger
+    ? CUT_OFF.test(text) || (level === undefined && TROUBLE.test(text))
+    : byField !== undefined && (level === 'warn' || level === 'error')
+  if (!isTrouble && !isMembershipWarning) return message.isGossipLogger ? result([]) : undefined
+  const exhausted = exhaustion(text)
+  if (exhausted !== undefined) return result([exhausted])
+  if (INTERRUPTED.test(text)) return result([])
+  // Other components also connect to hosts that are not members.
+  return result(message.isGossipLogger ? innerFailure(text) : [], undefined, false)
 }
 
 function anyOf(patterns: readonly RegExp[]): RegExp {

@@ -15,10 +15,14 @@ export function memoized<Result extends string | number>(
       results.clear()
       keyChars = text.length
     }
-    // Copy the key: in V8, a substring keeps the whole source line in memory.
-    const key = ` ${text}`.slice(1)
+    const key = copy(text)
     const result = compute(key)
     results.set(key, result)
     return result
   }
+}
+
+/** Copies a string. In V8, a substring would keep the whole source line in memory. */
+export function copy(text: string): string {
+  return ` ${text}`.slice(1)
 }

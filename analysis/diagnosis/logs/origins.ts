@@ -64,12 +64,18 @@ export class Origins {
   labelOf(record: LogRecord): string {
     const { time, pod, host, tag, file } = record
     if ((time ?? pod ?? host ?? tag ?? file) === undefined) return this.#previousLabel
-    const label = this.#originOf(record).normalize('NFKC').trim() || this.#fileLabel
-    const key = label.toLowerCase()
-    this.#previousLabel =
-      this.#spellings.get(key) ?? (label === this.#fileLabel ? label : redact(label))
-    this.#spellings.set(key, this.#previousLabel)
+    this.#previousLabel = this.peek(record)
+    this.#spellings.set(this.#previousLabel.toLowerCase(), this.#previousLabel)
     return this.#previousLabel
+  }
+
+  /** Like `labelOf`, but for a line from another component, which must not affect the labels of gossip lines. */
+  peek(record: LogRecord): string {
+    const label = this.#originOf(record).normalize('NFKC').trim() || this.#fileLabel
+    return (
+      this.#spellings.get(label.toLowerCase()) ??
+      (label === this.#fileLabel ? label : redact(label))
+    )
   }
 
   #originOf(record: LogRecord): string {
@@ -79,7 +85,7 @@ export class Origins {
     if (part === '') return host || this.#fileLabel
     const key = `${host}/${part}`
     const label = this.#labelsByOrigin.get(key) ?? this.#chooseLabel(host, part)
-    this.#labelsByOrigin.set(key, label)
+    if (this.#partsByHost.get(host)?.has(part)) this.#labelsByOrigin.set(key, label)
     return label
   }
 

@@ -4,6 +4,7 @@
  */
 import { isGenericName } from '../../readers/logs/file-labels.ts'
 import { redact } from '../../readers/logs/redact.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import type { LogEvent } from './log-event.ts'
 import { hasSeveralWriters } from './mixed-writers.ts'
 import { type Candidate, candidatesIn, namesIn, splitBy } from './writer-candidates.ts'
@@ -55,6 +56,13 @@ export class WriterField {
     }
     this.#noteMixed(split)
     return this.#toWriterGroups(split)
+  }
+
+  /** The writer of a line that `regroup` has not seen. `label` is that of its envelope. */
+  writerOf(label: string, event: LogEvent): string {
+    const [value] = this.#key === undefined ? [] : splitBy([event], this.#key).keys()
+    const writer = this.#labels.get(`${label}/${value}`) ?? label
+    return this.#mixedLabels.has(writer) && event.record.pod !== writer ? UNKNOWN_WRITER : writer
   }
 
   #noteMixed(groups: Groups): void {

@@ -22,6 +22,19 @@ export type Product =
 /** A group of similar gossip-layer warnings or errors that match no known log message. */
 export type UnrecognizedMessage = { readonly count: number; readonly example: Reference }
 
+/** One writer's repetitions, in one source, of a warning or error that no message table understood. */
+export type UnreadLines = {
+  /** Identifies the message. It is not redacted, and never shown. */
+  readonly shape: string
+  readonly writer: string
+  readonly count: number
+  readonly example: Reference & { readonly text: string }
+  /** It comes from a gossip, ring or membership component. */
+  readonly isGossip: boolean
+  /** Set for a fatal error: the time of the last one, or NaN if the log has no timestamps. */
+  readonly fatalAtS?: number | undefined
+}
+
 export type CoverageWarning = {
   readonly message: string
   /** What to collect or change. */
@@ -41,6 +54,9 @@ export type SourceCoverage = {
   readonly skipped: Readonly<Record<string, number>>
   readonly products: readonly Product[]
   readonly unrecognized: readonly UnrecognizedMessage[]
+  readonly unread?: readonly UnreadLines[]
+  /** The number of unread warnings and errors, including those that are too rare to be kept in `unread`. */
+  readonly unreadCount?: number
   readonly warnings: readonly CoverageWarning[]
   /** The member name assumed for log lines without a host or pod label. It is derived from the file's path. */
   readonly assumedWriter?: string | undefined

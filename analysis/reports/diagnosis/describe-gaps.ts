@@ -2,6 +2,7 @@
 import type { Diagnosis, Gap } from '../../diagnosis/diagnose.ts'
 import type { Harmless } from '../../diagnosis/harmless.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
+import type { Unread } from '../../diagnosis/unread.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { presentOf, type ReportWarning } from '../document.ts'
 import { countsText, locationText, namesText, referencesTo } from './evidence-text.ts'
@@ -74,12 +75,18 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
   switch (gap.kind) {
     case 'blind-spot':
       return coverage.flatMap(({ warnings }) => warnings.filter(({ isBlindSpot }) => isBlindSpot))
+    case 'fatal':
+      return diagnosis.unread.groups
+        .filter(({ isFatal }) => isFatal)
+        .map((group) => ({
+          message: fatalText(group),
+          advice: 'Fix this error first, and start the process again.',
+        }))
     case 'unrecognized':
-      return coverage
-        .flatMap(({ unrecognized }) => unrecognized)
-        .sort((one, other) => other.count - one.count)
+      return diagnosis.unread.groups
+        .filter(({ isGossip, isFatal }) => isGossip && !isFatal)
         .map(({ count, example }) => ({
-          message: `${plural(count, 'unrecognized gossip warning')} (${locationText(example)}): ${example.text ?? ''}`,
+          message: `${plural(count, 'unrecognized gossip warning')} (${locationText(example)}): ${example.text}`,
           advice: 'Read these lines; no rule covers them.',
         }))
     case 'dropped':
@@ -101,8 +108,8 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
       }
     case 'unsettled':
       return {
-        message: `the log ends too soon after ${countsText(gap.events)} to tell a start or rollout from a stuck instance (${firstLocation(gap.events)})`,
-        advice: 'Check the ring page, or collect the log again in ten minutes.',
+        message: `the log ends too soon after ${countsText(gap.events)} to tell a start or rollout from a lasting fault (${firstLocation(gap.events)})`,
+        advice: `${gap.events.some(({ traits }) => traits.kind === 'ring') ? 'Check the ring page, or collect' : 'Collect'} the log again in ten minutes.`,
       }
     case 'no-gossip':
       return { message: 'no gossip or membership events were found', advice: COLLECT }
@@ -111,9 +118,19 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
         message: 'clustering is on, and the only member found nobody but itself through its seeds',
         advice: `That is normal for a single replica. If there are more, ${diagnosis.history.profile.settings.seeds} must name a headless service that selects them all; pass their logs together.`,
       }
+    case 'isolated':
+      return {
+        message: `nothing shows that ${namesText(gap.writers)} reached another member; each log has only one join, which may be its writer's own`,
+        advice:
+          'List the members on each host. If a host lists only itself, give it the addresses of the others as seeds.',
+      }
     case 'no-contact':
       return { message: 'nothing shows that two members reached each other', advice: COLLECT }
   }
+}
+
+export function fatalText({ member, example }: Unread): string {
+  return `${member === undefined ? 'a log' : `the log of ${member}`} ends with a fatal error (${locationText(example)}): ${example.text}`
 }
 
 function distinct(warnings: readonly ReportWarning[]): ReportWarning[] {
@@ -126,6 +143,7 @@ const HARMLESS: Readonly<Record<Harmless['kind'], string>> = {
   startup: 'while members were starting; they passed by themselves',
   departure: 'about members that had left or were restarting',
   restart: 'from a restarted member, about its previous process',
+  election: 'while the servers elected a leader',
 }
 
 /** Log warnings that need no action. */

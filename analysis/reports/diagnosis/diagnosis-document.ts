@@ -15,8 +15,9 @@ import {
   type Verdict,
   warningsOf,
 } from '../document.ts'
-import { describeGaps, describeHarmless, describeWarnings } from './describe-gaps.ts'
+import { describeGaps, describeHarmless, describeWarnings, fatalText } from './describe-gaps.ts'
 import { describeIncident } from './describe-incident.ts'
+import { locationText } from './evidence-text.ts'
 import { findingBlocks, injectedFaultsPart } from './finding-blocks.ts'
 import { peerTable, suspicionTable, timelineTable } from './member-tables.ts'
 import { type ProbeDetails, stepsPart } from './suspicion-steps.ts'
@@ -38,6 +39,7 @@ export type DocumentOptions = {
 }
 
 const WARNINGS_SHORT = 5
+const UNREAD_SHORT = 3
 const NO_RECORDED_FAILURE: Verdict = {
   tone: 'attention',
   text: 'The injected faults caused no failure that the run recorded.',
@@ -54,7 +56,17 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
     member === undefined
       ? suspicions
       : suspicions.filter((one) => one.member === member || one.by === member)
-  const warnings = describeWarnings(diagnosis)
+  // A fatal error is the headline, unless a confirmed and ongoing incident may be its cause.
+  const [first] = incidents
+  const fatal = diagnosis.unread.groups.find(
+    (group) => group.isFatal && (member === undefined || group.member === member),
+  )
+  const isFatalFirst =
+    fatal !== undefined && first !== undefined && !(first.isCertain && first.endedAtS === undefined)
+  const incidentVerdict = verdictOf(first, diagnosis, member)
+  const warnings = describeWarnings(diagnosis).filter(
+    ({ message }) => !isFatalFirst || message !== fatalText(fatal),
+  )
   const reason = status === 'inconclusive' ? warnings.shift() : undefined
   const extraWarnings = warnings.splice(WARNINGS_SHORT)
   const suggestedMember =
@@ -67,10 +79,13 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
     verdict:
       status === 'healthy' && faults.length > 0
         ? NO_RECORDED_FAILURE
-        : verdictOf(incidents[0], diagnosis, member),
+        : isFatalFirst
+          ? { tone: 'bad', text: `First, ${fatalText(fatal)}` }
+          : incidentVerdict,
     about: [],
     blocks: presentOf<Block>([
       reason?.advice ? { kind: 'text', text: reason.advice } : undefined,
+      isFatalFirst ? textOf(incidentVerdict.text) : undefined,
       ...findingBlocks(incidents, diagnosis),
       injectedFaultsPart(faults),
       ...describeHarmless(diagnosis).map((text) => asideOf(`Harmless: ${text}.`)),
@@ -78,6 +93,7 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
       extraWarnings.length > 0
         ? asideOf(`${plural(extraWarnings.length, 'more warning')} under "Coverage".`)
         : undefined,
+      ...unreadParts(diagnosis, member),
       ...extras,
       member === undefined
         ? part('detail', 'members', 'Suspicions by member', [suspicionTable(diagnosis)])
@@ -117,18 +133,38 @@ function verdictOf(
     }
   }
   if (diagnosis.status === 'healthy') {
-    return {
-      tone: 'good',
-      text: diagnosis.isSingle
-        ? 'A single member, with no peers and no warnings. That is not a problem, unless it was meant to join others.'
-        : 'Healthy as far as this input shows: members reached each other, with no sign of a fault.',
-    }
+    const { count } = diagnosis.unread
+    const text = diagnosis.isSingle
+      ? 'A single member, with no peers and no gossip warnings. That is not a problem, unless it was meant to join others.'
+      : `${count === 0 ? 'Healthy' : 'Gossip is healthy'} as far as this input shows: members reached each other${count === 0 ? ', with no sign of a fault' : ''}.`
+    const caveat = ` The logs have ${plural(count, 'other warning or error', 'other warnings and errors')} that no rule covers.`
+    return { tone: 'good', text: count === 0 ? text : text + caveat }
   }
   const text =
     diagnosis.status === 'problems'
       ? `No incident involves ${member}; the cluster has ${plural(diagnosis.incidents.length, 'incident')}.`
       : `Inconclusive: ${describeGaps(diagnosis)[0]?.message}`
   return { tone: 'attention', text }
+}
+
+/** Quotes the unread warnings of other components. Fatal errors and those of the gossip layer are gaps. */
+function unreadParts({ unread }: Diagnosis, member: string | undefined): (Block | undefined)[] {
+  const items = unread.groups
+    .filter((group) => !group.isGossip && !group.isFatal)
+    .filter((group) => member === undefined || group.member === member)
+    .map(({ count, example }) => ({
+      text: [
+        `${formatCount(count)} × ${example.text} `,
+        { text: `(${locationText(example)})`, look: 'quiet' as const },
+      ],
+    }))
+  const rest = items.splice(UNREAD_SHORT)
+  const list = (some: typeof items): Block | undefined =>
+    some.length === 0 ? undefined : { kind: 'list', items: some }
+  return [
+    part('answer', 'unread', 'Other warnings and errors, not diagnosed', [list(items)]),
+    part('detail', 'more-unread', 'More warnings and errors', [list(rest)]),
+  ]
 }
 
 function coverageText(diagnosis: Diagnosis): string {

@@ -56,6 +56,20 @@ export type ExplainIncident = {
   readonly findings: readonly number[]
 }
 
+type ExplainUnread = {
+  /** One example, without secrets. */
+  readonly message: string
+  readonly count: number
+  /** The member that logged it most often; null if the lines do not say. */
+  readonly member: string | null
+  readonly source: string
+  readonly line: number | null
+  /** It comes from a gossip, ring or membership component, and so prevents `healthy`. */
+  readonly isGossip: boolean
+  /** A log ends with it, which also prevents `healthy`. */
+  readonly isFatal: boolean
+}
+
 export type ExplainResult = {
   readonly status: Diagnosis['status']
   /** With `inconclusive`: why, and what to collect. */
@@ -73,7 +87,11 @@ export type ExplainResult = {
     readonly members: readonly string[]
     readonly from: string | null
     readonly to: string | null
-    readonly sources: readonly Omit<SourceCoverage, 'assumedWriter'>[]
+    readonly sources: readonly Omit<SourceCoverage, 'assumedWriter' | 'unread'>[]
+    /** The warnings and errors that no rule understood: fatal errors, then the most frequent first. */
+    readonly unread?: readonly ExplainUnread[]
+    /** The number of such lines, including those whose message is too rare to be listed. */
+    readonly unreadCount?: number
   }
   /** Present for a run. The diagnosis does not use the injected faults as evidence. */
   readonly injectedFaults?: readonly Fault[]
@@ -193,6 +211,13 @@ function totalCoverage(diagnosis: Diagnosis): ExplainResult['coverage'] {
     from: isoTime(history.span.fromS, diagnosis),
     to: isoTime(history.span.toS, diagnosis),
     // Drops undefined fields, so that the library returns exactly what --json prints.
-    sources: JSON.parse(JSON.stringify(coverage.map(({ assumedWriter, ...source }) => source))),
+    sources: JSON.parse(
+      JSON.stringify(coverage.map(({ assumedWriter, unread, ...source }) => source)),
+    ),
+    unread: diagnosis.unread.groups.map(({ example, count, member = null, isGossip, isFatal }) => {
+      const { text: message, source, line = null } = example
+      return { message, count, member, source, line, isGossip, isFatal }
+    }),
+    unreadCount: diagnosis.unread.count,
   }
 }

@@ -95,16 +95,18 @@ async function diagnoseFiles(
   const diagnosis = diagnose(store, coverage)
   const label =
     coverage.length === 1 ? (coverage[0]?.source ?? '') : plural(coverage.length, 'input')
-  const hasReadNothing = coverage.every(
-    (one) => one.understood === 0 && one.unrecognized.length === 0,
-  )
+  const hasReadNothing =
+    coverage.every(({ understood }) => understood === 0) &&
+    !diagnosis.unread.groups.some(({ isGossip, isFatal }) => isGossip || isFatal)
   if (hasReadNothing && diagnosis.findings.length === 0) throw nothingToDiagnose(diagnosis, label)
   return { diagnosis, label, details: { unanswered: { pings, seesArrivals: false } } }
 }
 
 function nothingToDiagnose(diagnosis: Diagnosis, label: string): UserError {
   const [reason] = diagnosis.gaps[0]?.kind === 'blind-spot' ? describeGaps(diagnosis) : []
-  return new UserError(reason?.message ?? `no gossip or membership events in ${label}`, {
+  const example = diagnosis.unread.groups[0]?.example.text
+  const warning = example === undefined ? '' : `; the most frequent warning or error is: ${example}`
+  return new UserError(reason?.message ?? `no gossip or membership events in ${label}${warning}`, {
     suggestion:
       reason?.advice ??
       'Pass a capture of the gossip port, or info-level logs of Serf, Consul, Nomad, Docker, MetalLB, Loki, Mimir or swim-rs. Alertmanager needs debug level.',

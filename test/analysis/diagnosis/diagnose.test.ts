@@ -22,12 +22,13 @@ const FORMED = formed(NAMES)
 const OWN_LOG = FORMED.filter(({ observer }) => observer === 'node-1')
 
 test('healthy needs positive evidence and fully understood input', () => {
-  const unrecognized = [{ count: 1, example: { source: 'a.log' } }]
+  const example = { source: 'a.log', text: 'odd' }
+  const unread = [{ shape: 'odd', writer: 'a', count: 1, example, isGossip: true }]
   const warnings = [{ message: '', advice: null, isBlindSpot: true }]
   assert.equal(diagnosed(FORMED).status, 'healthy')
   for (const diagnosis of [
     diagnosed([]),
-    diagnosed(FORMED, { unrecognized }),
+    diagnosed(FORMED, { unread }),
     diagnosed(FORMED, { warnings }),
   ]) {
     assert.equal(diagnosis.status, 'inconclusive')

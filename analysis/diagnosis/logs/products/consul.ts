@@ -29,6 +29,9 @@ export const consul: MessageTable = {
   // Older versions print `bootstrap_expect` before their banner and without a timestamp. `hint` excludes that line.
   hint: /Starting Consul| {2}Version: |Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for ser?ver|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
+  // Nomad words these messages in the same way. Reconciling a member only updates the catalog.
+  topic:
+    /(?:agent|consul|nomad)[^\t]*\t.*(?:\b(?:(?<!reconcile )members?|serf|non-server|join(?:ing)?|conflicting)\b|bootstrap (?:mode|cluster)|(?:wrong|another|different) (?:datacenter|region)|(?:remove|add) (?:failed server|raft peer))/,
   rows: [
     [/Starting Consul agent(?! RPC)/, selfEvent('started')],
     [/^Datacenter: ['"]?([\w-]+)/, ([datacenter]) => ({ kind: 'self', subject: '', datacenter })],

@@ -10,8 +10,11 @@ import {
 
 export const docker: MessageTable = {
   product: 'docker',
-  hint: /NetworkDB|gossip|nodes list|change state|: Node |ulk sync|new incarnation|address to advertise|Manager shut down|Processing signal|remote network state|push pull message|event message/,
+  hint: /NetworkDB|gossip|nodes? list|change state|: Node |ulk sync|new incarnation|address to advertise|Manager shut down|Processing signal|remote network state|push pull message|event message/,
   logger: /\bdockerd\b/,
+  // Failures to write a service's entry in NetworkDB are routine, and say nothing about members.
+  topic:
+    /\bNetworkDB\b(?! \w+Entry)|bulk sync|send node (?:join|leave)|network state|node to move|not present in the list|reapTime|(?:node broadcast|node table) event|\): unknown message type|message type \S+ received from remote|decode compound request|error in agentInit/,
   rows: [
     [
       /memberlist node - Node:(\S+) will use memberlist nodeID:(\w+)(?:.{0,400} AdvertiseAddr:(\S+))?/,

@@ -20,7 +20,8 @@ import {
   versionIn,
 } from './message-table.ts'
 
-const LOGGER = /memberlist_(?:logger|client)\.go|tcp_transport\.go|TCPTransport/
+const LOGGER =
+  /memberlist_(?:logger|client)\.go|propagation_tracker\.go|tcp_transport\.go|TCPTransport/
 
 /** The type is one byte, which is logged as a number, as a character, or in JSON as base64. */
 function byteOf(type: string): string {

@@ -125,6 +125,15 @@ export function streamFailure(
   return outcome === 'stalled' && /write tcp/.test(error) ? { ...stream, isWrite: true } : stream
 }
 
+/** Classifies an unknown message of the gossip layer by its inner error, if that names the peer. */
+export function innerFailure(text: string): Fact[] {
+  const sender = hostOf(senderOf(text))
+  const target = /dial tcp|write tcp/.test(text) && !/lookup /.test(text) ? remoteOf(text) : ''
+  const fact =
+    (sender || target) && streamFailure(sender ? 'inbound' : 'unknown', sender || target, text)
+  return fact ? [fact] : []
+}
+
 export function proxyFailure(
   purpose: Stream['purpose'],
   subject: string,

@@ -37,6 +37,11 @@ export type MessageTable = {
   readonly field?: readonly [name: string, value: string]
   /** Loggers of its gossip layer, whose unknown warnings are reported. */
   readonly gossipLogger?: RegExp
+  /**
+   * Marks a warning of any other logger as being about gossip, the ring or membership. It is tested without regard to
+   * case on the loggers, a tab, and the message without its fields.
+   */
+  readonly topic?: RegExp
   /** The patterns and their parsers, tried in order. A match also identifies the product. */
   readonly rows: readonly Row[]
   /** Rows whose wording other programs share. */
@@ -46,7 +51,7 @@ export type MessageTable = {
 /** A known message that is not evidence of a fault. */
 export const harmless: MessageParser = () => []
 
-const JOIN_COUNTS = ['joined_nodes', 'reached_nodes', 'number_of_nodes', 'peers']
+const JOIN_COUNTS = ['joined_nodes', 'reached_nodes', 'number_of_nodes', 'num_agents', 'peers']
 
 /** Reads a completed join. Some programs report one even if it reached no member. */
 export const joined: MessageParser = (_, { field }) => {

@@ -31,6 +31,8 @@ const tooFewReplicas: MessageParser = (_, { text }) => {
 export const ring: MessageTable = {
   product: 'dskit',
   hint: /unhealthy instances|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|\d in state [JLP]|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
+  topic:
+    /lifecycler\w*\.go|\b(?:partition_)?ring(?:_?watcher|_?manager)?\.go|\t.*(?:\bring\b(?! buffer)|unhealthy instances)/,
   rows: [
     [/(?:instance|ingester) (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
     [
@@ -85,6 +87,11 @@ export const ring: MessageTable = {
     ],
     [
       /auto-?forget(?:ting| removed| have seen)|instance (?:not found|is missing|found) in (?:the )?ring/,
+      harmless,
+    ],
+    // A first start has no tokens file, and a planned stop has no instance to hand over to.
+    [
+      /loading tokens from file.{0,300}no such file|transfer chunks.{0,80}transfers disabled|^not tracking metrics for zone/,
       harmless,
     ],
   ],

@@ -84,7 +84,7 @@ export const serf: MessageTable = {
     [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
     // Failing to re-join known nodes is harmless, because a new member with an empty snapshot logs it too.
     [
-      /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
+      /Serf shutdown detected|re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
       harmless,
     ],
   ],

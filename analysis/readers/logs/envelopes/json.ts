@@ -10,7 +10,9 @@ export function json(text: string): Layer | undefined {
   if (start === null) return undefined
   const value = text.endsWith('}') ? parseJson(text.slice(start[0].length)) : undefined
   const fields = isObject(value) ? flatten(value) : salvage(text)
-  return layerOf(fields) ?? layerOf(fields, longestText(fields))
+  // MetalLB logs some errors without a message.
+  const isError = fields.has('caller') && fields.has('level') && fields.has('error')
+  return layerOf(fields) ?? layerOf(fields, isError ? '' : longestText(fields))
 }
 
 /** Fallback for an unknown message field name: returns the longest value that has several words. */
