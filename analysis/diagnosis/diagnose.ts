@@ -150,7 +150,10 @@ function isolatedWriters(history: History): string[] {
       ({ traits }) =>
         traits.kind !== 'membership' && !(traits.kind === 'stream' && traits.mayBeSelf),
     )
-    const hasOwnName = only(history.of(writer), 'self').some(({ subject }) => subject !== '')
+    // A lone excerpt that is labelled with another name than the one that joined is taken to show a peer's join.
+    const hasOwnName =
+      only(history.of(writer), 'self').some(({ subject }) => subject !== '') ||
+      (history.events.length === 1 && history.namesakeFile(writer) === undefined)
     if (joined.size !== 1 || reachedPeer || (hasOwnName && !joined.has(writer))) return false
     return ![writer, ...joined].some((member) => isKnownToOthers(member, writer))
   })

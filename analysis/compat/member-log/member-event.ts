@@ -26,7 +26,7 @@ const REPEATED_STATE = /attempting reconnect|marking health|deregistering/
 
 export function memberEventOf(record: LogRecord): MemberEvent | undefined {
   const { facts = [], product, isWan = false } = matchMessage(record) ?? {}
-  const fact = facts.find(({ kind }) => kind !== 'started') ?? facts[0]
+  const fact = facts.find((one) => one.kind !== 'started' && !('version' in one)) ?? facts[0]
   if (fact === undefined || REPEATED_STATE.test(record.message)) return undefined
   if (fact.kind === 'identity') {
     return /^Node /.test(record.message)

@@ -258,7 +258,9 @@ export class LogFile {
       unread.isFatal &&
       (this.#programs.size === 0 ||
         this.#programs.has(programOf(record)) ||
-        text.split(/[\s()]|\.service:/).some((word) => word !== '' && this.#programs.has(word)))
+        `${record.logger} ${text}`
+          .split(/[\s()]|\.service\b/)
+          .some((word) => word !== '' && this.#programs.has(word)))
     const fatalAtS = isFatal ? this.#clock.secondsOf(this.#fatalTimes.get(line)) : undefined
     const example = { source: this.#source, line, text }
     this.#coverage.addUnread()

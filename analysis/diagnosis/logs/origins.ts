@@ -69,7 +69,7 @@ export class Origins {
     return this.#previousLabel
   }
 
-  /** Like `labelOf`, but for a line from another component, which must not affect the labels of gossip lines. */
+  /** Like `labelOf`, but does not affect the labels of other lines. */
   peek(record: LogRecord): string {
     const label = this.#originOf(record).normalize('NFKC').trim() || this.#fileLabel
     return (

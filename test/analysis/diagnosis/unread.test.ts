@@ -59,8 +59,8 @@ describe('an unread warning', () => {
       ash: log(
         ...Array.from({ length: 600 }, (_, n) => at(n + 2, '[INFO]  agent: Synced')),
         at(700, '[WARN]  agent: Request failed: token=hunter2 error="connection reset by peer"'),
-        at(701, 'kernel: [WARN] ring buffer overrun'),
-        at(702, 'kernel: [WARN] ring buffer overrun'),
+        at(701, '[WARN]  agent: ring buffer overrun'),
+        at(702, '[WARN]  agent: ring buffer overrun'),
       ),
     })
     assert.equal(status, 'healthy')
