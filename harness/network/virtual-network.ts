@@ -5,9 +5,9 @@
  * several machines, with one switch on each.
  */
 import { isIPv4 } from 'node:net'
-import { platform } from 'node:os'
 import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
+import { requireLinux } from '../machine/platform.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
 import { combineUsage, type NetworkUsage, type SwitchProcessOptions } from './messages.ts'
@@ -65,7 +65,7 @@ export class VirtualNetwork implements AsyncDisposable {
     options: NetworkOptions,
     startSwitches: StartSwitches = onThisMachine,
   ): Promise<VirtualNetwork> {
-    if (platform() !== 'linux') throw new UserError('a virtual network needs Linux')
+    requireLinux('a virtual network')
     const { seed, forwarding, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
     const isWatched = onPacket !== undefined
     const switches = await startSwitches({

@@ -8,6 +8,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const NEED_LINUX = [
   ['run', 'foca'],
   ['run', 'node mine.js {address} {seeds}'],
+  ['run', '--loss', '5%'],
   ['check'],
   ['compare', 'HEAD', '--build', 'false', '--start', 'node mine.js {address} {seeds}'],
   ['field'],
@@ -18,6 +19,7 @@ const NEED_LINUX = [
   ['clinic', 'doctor'],
 ]
 const NOT_ON_WINDOWS = [
+  ['run', '--scenario', 'pause'],
   ['simulate', 'foca'],
   ['compare', 'HEAD'],
 ]

@@ -52,6 +52,8 @@ export class LiveObserver {
   #source: RttSource | undefined
   /** By source: the start time of the latest cycle exported as a trace. */
   readonly #exportedNs = new Map<RttSource, number>()
+  readonly #lastSentNs: { udp?: number; tcp?: number } = {}
+  #firstCycleNs: number | undefined
   #hasCaughtUp = false
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
@@ -146,6 +148,7 @@ export class LiveObserver {
   #countMessage({ bytes, sentNs }: SeenPacket): void {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     if (typeof packet === 'string' || packet.icmp !== undefined || packet.length === 0) return
+    this.#lastSentNs[packet.protocol] = sentNs
     const host = hostOf(packet.from)
     this.#rhythms.set(host, withBatch(this.#rhythms.get(host) ?? NO_RHYTHM, [sentNs]))
   }
@@ -181,7 +184,19 @@ export class LiveObserver {
     for (const [other, untilNs] of this.#exportedNs)
       if (other !== source && sentNs <= untilNs) return
     this.#exportedNs.set(source, Math.max(sentNs, this.#exportedNs.get(source) ?? 0))
-    this.#options.exporter?.add(cycleSpans(source, cycle, endedNs, this.#epochNs))
+    const transport = cycle.transport ?? this.#probeTransport(sentNs)
+    this.#options.exporter?.add(cycleSpans(source, { ...cycle, transport }, endedNs, this.#epochNs))
+  }
+
+  /**
+   * Members that send datagrams probe with them. TCP is certain only once the packets up to the first probe have been
+   * seen, because joins use it too, and events can arrive before their packets.
+   */
+  #probeTransport(sentNs: number): ObservedCycle['transport'] {
+    this.#firstCycleNs ??= sentNs
+    const { udp, tcp = Number.NEGATIVE_INFINITY } = this.#lastSentNs
+    if (udp !== undefined) return 'udp'
+    return tcp > this.#firstCycleNs ? 'tcp' : undefined
   }
 }
 

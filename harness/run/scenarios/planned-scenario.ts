@@ -5,6 +5,7 @@ import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-netw
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
+import { refuseOnWindows, requireLinux } from '../../machine/platform.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
@@ -85,6 +86,8 @@ function needsHostPerMember({ program }: RunOptions): boolean {
 
 function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): void {
   const { needs = [], membersMin = 2 } = scenario
+  if (name === 'pause' && !run.isSimulated) refuseOnWindows('pausing a member')
+  if (backendOf(scenario, run) === 'virtual-network') requireLinux('a virtual network')
   if (needs.some((need) => PROCESS_NEEDS.includes(need)) && run.agentsPerProcess > 1) {
     refuse(
       `scenario ${name} needs a process for each agent: a fault would hit all ${run.agentsPerProcess} agents of a process`,

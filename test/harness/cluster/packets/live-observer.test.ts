@@ -99,6 +99,22 @@ test("prefers a member's own events, unless a comparison needs packets", () => {
   assert.deepEqual([aligned.observer.admits(OWN), aligned.observer.source], [false, 'inferred'])
 })
 
+test('spans have the transport that the packets have shown', () => {
+  const transportOf = ([{ span }]) =>
+    span.attributes.find(({ key }) => key === 'network.transport')?.value.stringValue
+  const inferred = observed(syntheticTraffic(1, { durationMs: 12_000 }).transfers)
+  assert.deepEqual([...new Set(inferred.traces.map(transportOf))], ['udp'])
+
+  const { observer, traces } = observed([])
+  const ends = { from: '10.0.0.1:1', to: '10.0.0.2:1', payload: new Uint8Array(9) }
+  // The first packet is a join, which precedes the probe.
+  for (const [sentNs, protocol] of ['tcp', 'tcp', 'tcp', 'udp'].entries()) {
+    observer.see({ sentNs, arrivesNs: sentNs, bytes: ipPacket({ protocol, ...ends }) })
+    observer.admits(OWN)
+  }
+  assert.deepEqual(traces.map(transportOf), [undefined, undefined, 'tcp', 'udp'])
+})
+
 test('withdraws cycles that could be inferred for only a small part of the run', () => {
   const probes = syntheticTraffic(1, { durationMs: 11_000 }).transfers
   const heartbeats = syntheticTraffic(1, {
