@@ -26,6 +26,10 @@ export const SPAN_NAMES = {
   lateAck: 'swim.late_ack',
   /** A suspicion from its first report to its end. A separate trace, linked to the failed probe cycles. */
   suspicion: 'swim.suspicion',
+  /** An application update, from its scheduled publication to its last delivery. The root of its trace. */
+  update: 'swim.update',
+  /** From the publication of an update until one member had it. */
+  updateDelivery: 'swim.update.delivery',
 } as const
 
 /** Events within a span. */
@@ -57,6 +61,8 @@ export const METRIC_NAMES = {
 } as const
 
 export const ATTRIBUTES = {
+  /** The id with which an update's payload begins. */
+  updateId: 'swim.update.id',
   serviceName: 'service.name',
   serviceVersion: 'service.version',
   serviceInstanceId: 'service.instance.id',

@@ -8,7 +8,12 @@ import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { HUES } from './detection-vs-false-positives.ts'
 
-const AXES = { seconds: 'duration-short', count: 'number', bytes: 'bytes-short' } as const
+const AXES = {
+  seconds: 'duration-short',
+  count: 'number',
+  bytes: 'bytes-short',
+  share: 'percent-short',
+} as const
 
 /** Returns undefined if the metric was measured at fewer than two values. */
 export function sweptMetricChart(

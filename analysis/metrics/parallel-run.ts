@@ -6,7 +6,10 @@ const SERIAL_GROUPS = ['rtt', 'answer', 'lag', 'bareRtt', 'cpu']
 
 /** Whether parallel runs lack the metric with this id. */
 export function needsSerialRuns(metric: string): boolean {
-  return SERIAL_GROUPS.some((group) => metric.startsWith(`${group}.`))
+  return (
+    metric === 'updates.cpuPerUpdate' ||
+    SERIAL_GROUPS.some((group) => metric.startsWith(`${group}.`))
+  )
 }
 
 /** Removes these metrics from the record of a parallel run. */
@@ -21,6 +24,7 @@ export function withoutDistortedMetrics(record: RunRecord): RunRecord {
     runtime: null,
     slowest: [],
     cpu: { perAgent: null },
+    ...(record.updates && { updates: { ...record.updates, cpuPerUpdate: null } }),
     machineCpu: null,
     witnessed: record.witnessed && { ...record.witnessed, answerTime: summarizeLatency([]) },
     perAgent: record.perAgent.map((agent) => ({ ...agent, rtt: null, lag: null, cpuCores: null })),

@@ -13,7 +13,7 @@ export type RunsFigure = {
   readonly name: string
   /** A column heading. */
   readonly short: string
-  readonly unit: 'seconds' | 'count' | 'bytes'
+  readonly unit: 'seconds' | 'count' | 'bytes' | 'share'
   readonly mean: number
   /** The 95 % confidence interval; undefined with too few runs. */
   readonly interval: Range | undefined
@@ -30,6 +30,14 @@ export type RunsFigure = {
 export type RunsFigureName =
   | ('firstSuspicion' | 'firstVerdict' | 'lastVerdict' | 'healing' | 'newsAge')
   | ('falseSuspicions' | 'falseDeaths' | 'messages' | 'bytes' | 'ipPackets' | 'ipBytes')
+  | (
+      | 'updateLatency'
+      | 'updateLatencyP99'
+      | 'updateFull'
+      | 'updatesIncomplete'
+      | 'updatesMissed'
+      | 'updateBytes'
+    )
 
 export const RUNS_FIGURES: Readonly<Record<string, Definition>> = Object.fromEntries(
   CATALOGUE.flatMap((metric) => (metric.sweep ? [[metric.sweep.key, metric]] : [])),
@@ -52,7 +60,10 @@ function estimate(metric: Definition, records: readonly RunRecord[]): RunsFigure
     return typeof value === 'number' ? { record, events: value, hours } : []
   })
   const [first] = runs
-  if (first === undefined) return undefined
+  // An update percentile is null where deliveries are missing, so the mean of the other runs would look too good.
+  const isBiased =
+    metric.id.startsWith('updates.') && unit === 'seconds' && runs.length < records.length
+  if (first === undefined || isBiased) return undefined
   const expected = sweep?.expected?.(first.record)
   const short = sweep?.heading ?? title
   if (estimator !== 'rate') {
@@ -61,7 +72,7 @@ function estimate(metric: Definition, records: readonly RunRecord[]): RunsFigure
       meanEstimate && {
         name: unit === 'per-second' ? `${title} per second` : title,
         short,
-        unit: unit === 'seconds' || unit === 'bytes' ? unit : 'count',
+        unit: unit === 'seconds' || unit === 'bytes' || unit === 'share' ? unit : 'count',
         mean: meanEstimate.mean,
         interval: meanEstimate.interval,
         ...(expected && { expected }),

@@ -1,5 +1,5 @@
 /** Formats a metric that was estimated over several runs: its mean, interval and predicted range. */
-import { formatBytes, formatDuration, formatNumber } from '../formatting/format.ts'
+import { formatBytes, formatDuration, formatNumber, formatPercent } from '../formatting/format.ts'
 import { TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import type { RunsFigure } from './repeated-runs.ts'
 
@@ -7,6 +7,7 @@ const FORMATS: Readonly<Record<RunsFigure['unit'], (value: number) => string>> =
   seconds: formatDuration,
   count: formatNumber,
   bytes: formatBytes,
+  share: formatPercent,
 }
 
 export function figureText({ unit, mean, interval, isUnseen, expected }: RunsFigure): {

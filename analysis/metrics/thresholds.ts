@@ -5,7 +5,9 @@
 
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
+import type { Updates } from '../records/updates.ts'
 import { METRICS, type MeasuredFigures } from './comparison/metrics.ts'
+import { whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>
 type Operator = Threshold['operator']
@@ -89,6 +91,8 @@ export function checkThresholds(
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
     const value = METRICS.find(({ id }) => id === threshold.metric)?.of(record)
+    const obstacle = record.updates && updateObstacle(record.updates, threshold.metric)
+    if (obstacle !== undefined) return { ...threshold, value: null, reason: obstacle, isMet: false }
     if (typeof value === 'number') {
       const isMet = OPERATORS[threshold.operator](value, threshold.limit)
       return { ...threshold, value, reason: null, isMet }
@@ -97,6 +101,12 @@ export function checkThresholds(
       value === null ? NOT_MEASURED : `${record.implementation.name} does not report this metric`
     return { ...threshold, value: null, reason, isMet: false }
   })
+}
+
+/** A saturated cluster passes no threshold on its updates, because a longer run would have worse values. */
+function updateObstacle(updates: Updates, metric: string): string | undefined {
+  const isSaturated = updates.verdict === 'saturated' && metric.startsWith('updates.')
+  return isSaturated ? 'the cluster was saturated' : whyUnknown(updates, metric)
 }
 
 function parseFailure(problem: string): ParsedThreshold {

@@ -12,12 +12,14 @@ import { detectionOverRuns } from '../charts/detection-chart.ts'
 import { detectionVsFalsePositivesChart } from '../charts/detection-vs-false-positives.ts'
 import { sweepSizesChart } from '../charts/sweep-sizes.ts'
 import { sweptMetricChart } from '../charts/swept-metric.ts'
+import { reachChart } from '../charts/update-charts.ts'
 import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
+import { updateWarnings } from '../metrics/updates.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { libraryAdvice, type SearchState } from '../searches/advising/library-advice.ts'
@@ -28,9 +30,11 @@ import {
   type SurveyPoint,
   soonest,
 } from '../searches/survey.ts'
+import { capacities, capacityText, loadOf } from '../searches/update-capacity.ts'
 import { adviceOf } from './advice.ts'
 import { libraryAdviceReport } from './advice-library.ts'
 import {
+  asSentence,
   type Block,
   type Cell,
   chartsOf,
@@ -49,6 +53,15 @@ const NAME_MAX = 40
 const METRIC_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
 /** The metrics that a narrow terminal keeps, most important first. */
 const BY_PRIORITY: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
+/** The same for a sweep with updates. */
+const BY_PRIORITY_UNDER_LOAD: readonly RunsFigureName[] = [
+  'updateLatency',
+  'updatesMissed',
+  'updateLatencyP99',
+  'updatesIncomplete',
+  'updateFull',
+  'updateBytes',
+]
 /**
  * The column rank of IP traffic in simulated sweeps. Traffic is the main cost of a library's settings, so a narrow
  * terminal keeps it in preference to everything but the full detection time and the rate of false deaths.
@@ -235,14 +248,24 @@ function withFailures(
   return { tone: 'bad', text, quote: quoteOf(failing.map(({ count }) => count)) }
 }
 
-function pointName({ side, settings }: SurveyPoint): string {
+function pointName({ side, settings }: Pick<SurveyPoint, 'side' | 'settings'>): string {
   return [side, ...Object.entries(settings).flat()].join(' ')
 }
 
-/** The headline of a sweep without targets: which configuration detects crashes fastest. */
+/** The headline of a sweep without targets: the update rate that was carried, and which configuration detects crashes fastest. */
 function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
   const fastest = points.length > 1 ? soonest(points) : undefined
-  return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
+  const found = capacities(points)
+  if (found.length === 0)
+    return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
+  const texts = found.map((one) =>
+    found.length > 1 ? `“${pointName(one)}” ${capacityText(one)}` : asSentence(capacityText(one)),
+  )
+  const isGood =
+    points.every((point) => (loadOf(point)?.verdict ?? 'delivered') === 'delivered') &&
+    fastest?.isBetter !== false
+  const tone = isGood ? 'good' : found.some(({ highest }) => highest !== null) ? 'attention' : 'bad'
+  return { tone, text: presentOf([...texts, fastest?.text]).join('. ') }
 }
 
 function metricTable({ figures }: MeasuredPoint): Table | undefined {
@@ -267,9 +290,11 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
   const metricNames = METRIC_NAMES.filter(
     (name) => !redundantMetrics.includes(name) && points.some(({ figures }) => figures[name]),
   )
+  const isLoaded = points.some(loadOf)
+  const byPriority = isLoaded ? BY_PRIORITY_UNDER_LOAD : BY_PRIORITY
   const rankOf = (name: RunsFigureName) => {
-    const priority = BY_PRIORITY.indexOf(name)
-    return priority === -1 ? BY_PRIORITY.length + 1 : priority
+    const priority = byPriority.indexOf(name)
+    return priority === -1 ? byPriority.length + 1 : priority
   }
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
   const isSimulated = points.every(({ records }) => records[0]?.world === 'simulated')
@@ -284,21 +309,24 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
         mayBeCut: points.some(({ name }) => name.length > NAME_MAX),
       },
       ...(hasCrashes
-        ? [{ name: 'missed', holds: 'number' as const, rank: BY_PRIORITY.length }]
+        ? [{ name: 'missed', holds: 'number' as const, rank: byPriority.length }]
         : []),
+      ...(isLoaded ? [{ name: 'saturated', holds: 'number' as const, rank: 0 }] : []),
       ...metricNames.flatMap((name) => {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
-        const rank = isSimulated && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
+        const rank =
+          isSimulated && !isLoaded && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
         return [
           { name: short, holds: 'number' as const, rank },
           // A narrow terminal drops the interval of a rate before the rate itself.
-          { name: '95 % CI', holds: 'text' as const, rank: 2 * rankOf(name) },
+          { name: '95 % CI', holds: 'text' as const, rank: 2 * rankOf(name) + (isLoaded ? 6 : 0) },
         ]
       }),
     ],
     rows: points.map((point): Cell[] => [
       point.name,
       ...(hasCrashes ? [`${point.missed} of ${point.crashes}`] : []),
+      ...(isLoaded ? [`${loadOf(point)?.saturatedRuns ?? 0} of ${point.records.length}`] : []),
       ...metricNames.flatMap((name) => {
         const figure = point.figures[name]
         if (figure === undefined) return [ABSENT, ABSENT]
@@ -323,6 +351,11 @@ function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block 
           ? detectionVsFalsePositivesChart(points)
           : detectionOverRuns(points.flatMap(({ records }) => records)),
         sweepSizesChart(points),
+        reachChart(
+          points.flatMap(({ name, records: [first] }) =>
+            first?.updates ? { name, updates: first.updates } : [],
+          ),
+        ),
       ],
       [],
     ),
@@ -352,11 +385,13 @@ function thresholdTable(records: readonly RunRecord[]): Table | undefined {
 }
 
 /** Warnings that only restate the metrics in the tables. */
-const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set(['false-positives'])
+const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set(['false-positives', 'updates-saturated'])
 
 /** Lists each kind of warning once, with the number of runs that had it. */
 function distinctWarnings(records: readonly RunRecord[]) {
-  const runWarnings = records.flatMap(({ id, warnings }) => warnings.map((one) => ({ ...one, id })))
+  const runWarnings = records.flatMap((record) =>
+    [...record.warnings, ...updateWarnings(record)].map((one) => ({ ...one, id: record.id })),
+  )
   return [...Map.groupBy(runWarnings, ({ code }) => code)].flatMap(([code, occurrences]) => {
     const [first] = occurrences
     if (first === undefined || REDUNDANT_WARNINGS.has(code)) return []

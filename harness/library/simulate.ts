@@ -113,7 +113,7 @@ export async function performSimulate(
     refuseChangedOptions(table, stored.plan, owner.resumed, currentInvocation, ['runs'])
   }
   const subject = spec === swimbench.name ? undefined : owner.subject((text) => session.note(text))
-  const conflict = ['sweep', 'threshold', 'set', ...Object.keys(protocolOptions)].find(
+  const conflict = ['sweep', 'threshold', 'set', 'updates', ...Object.keys(protocolOptions)].find(
     (name) => name in given,
   )
   if (given.advise !== undefined && conflict !== undefined) {

@@ -211,18 +211,28 @@ export const CATALOGUE = catalogue([
   updateMetric('published', 'updates published', 'count', (one) => one.published, {
     isDescriptive: true,
   }),
-  updateMetric('latency.p50', 'update latency p50', 'seconds', ({ latency }) => latency.p50),
-  updateMetric('latency.p99', 'update latency p99', 'seconds', ({ latency }) => latency.p99),
-  updateMetric('full.p50', 'time to reach all members p50', 'seconds', ({ full }) => full.p50),
+  updateMetric('latency.p50', 'update latency p50', 'seconds', ({ latency }) => latency.p50, {
+    sweep: { key: 'updateLatency', heading: 'latency p50' },
+  }),
+  updateMetric('latency.p99', 'update latency p99', 'seconds', ({ latency }) => latency.p99, {
+    sweep: { key: 'updateLatencyP99', heading: 'latency p99' },
+  }),
+  updateMetric('full.p50', 'time to reach all members p50', 'seconds', ({ full }) => full.p50, {
+    sweep: { key: 'updateFull', heading: 'all members p50' },
+  }),
   updateMetric('full.p99', 'time to reach all members p99', 'seconds', ({ full }) => full.p99),
   updateMetric('incomplete', 'incomplete updates', 'share', (one) => one.incomplete, {
+    sweep: { key: 'updatesIncomplete', heading: 'incomplete' },
     marginAbsolute: 0.01,
   }),
   updateMetric('missed', 'missed deliveries', 'share', (one) => one.missed, {
+    sweep: { key: 'updatesMissed', heading: 'undelivered' },
     marginAbsolute: 0.001,
   }),
   updateMetric('cpuPerUpdate', 'CPU time per update', 'seconds', (one) => one.cpuPerUpdate),
-  updateMetric('bytesPerUpdate', 'bytes sent per update', 'bytes', (one) => one.bytesPerUpdate),
+  updateMetric('bytesPerUpdate', 'bytes sent per update', 'bytes', (one) => one.bytesPerUpdate, {
+    sweep: { key: 'updateBytes', heading: 'sent/update' },
+  }),
 ])
 
 /** The metrics that thresholds, comparisons, bisection and history accept. */

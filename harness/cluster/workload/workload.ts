@@ -97,7 +97,8 @@ export class Workload implements Disposable {
     const tracker = new DeliveryTracker({
       delivery,
       rate: this.#load.rate,
-      trace: trace && ((one) => trace(one, this.#beganAtNs ?? 0)),
+      trace:
+        trace && ((one) => trace({ ...one, id: one.id + this.#firstId }, this.#beganAtNs ?? 0)),
     })
     this.#running = { cluster, tracker, audience: new Audience(cluster) }
     this.#dueNs = cluster.nowNs() + this.#gapNs()

@@ -1,0 +1,135 @@
+/** What `record.updates` means: the cost of an update, why a percentile is null, and the warnings. */
+import {
+  formatCount,
+  formatDuration,
+  formatDurationShort,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../formatting/format.ts'
+import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { Updates } from '../records/updates.ts'
+import { samplesNeeded } from './latency/quantile-interval.ts'
+
+/** A cluster that misses more than this share of deliveries has no p99, and is not carrying its load. */
+export const MISSED_SHARE_MAX = 0.01
+/** Above this share, late publications affect the p99. */
+const LATE_SHARE_MAX = 0.01
+const IP_AND_UDP_HEADER_BYTES = 28
+/** Updates above this size fit in no datagram of a common gossip library. */
+const DATAGRAM_BYTES = 1300
+
+/** `cpuS` is the members' CPU time. Without a virtual network, bytes come from the members' own counters. */
+export function withCosts(
+  updates: Updates,
+  { traffic, messages }: Pick<RunRecord, 'traffic' | 'messages'>,
+  cpuS: number,
+): Updates {
+  const volumes =
+    traffic?.members.map(({ udp, tcp }) => udp.bytes + tcp.bytes) ??
+    Object.values(messages?.byType ?? {}).map(
+      ({ count, bytes }) => bytes + count * IP_AND_UDP_HEADER_BYTES,
+    )
+  const perUpdate = (total: number): number | null =>
+    total > 0 && updates.published > 0 ? total / updates.published : null
+  const bytes = volumes.reduce((sum, one) => sum + one, 0)
+  return { ...updates, cpuPerUpdate: perUpdate(cpuS), bytesPerUpdate: perUpdate(bytes) }
+}
+
+/** Why a percentile such as `updates.full.p99` is null. Undefined if it is not, and for other metrics. */
+export function whyUnknown(updates: Updates, metric: string): string | undefined {
+  const [, group, name] = /^updates\.(latency|full)\.(p50|p99)$/.exec(metric) ?? []
+  if (group === undefined) return undefined
+  const { count, missing, rough, ...reliable } = updates[group as 'latency' | 'full']
+  const key = name as keyof typeof rough
+  if (reliable[key] !== null) return undefined
+  const [samples, lack] =
+    group === 'full' ? ['updates', 'did not reach every member'] : ['deliveries', 'never happened']
+  if (missing > 0 && rough[key] === null)
+    return `${formatPercent(missing / count)} of ${samples} ${lack}`
+  return `needs ${samplesNeeded(key === 'p50' ? 0.5 : 0.99)} ${samples}, and had ${count}`
+}
+
+export function rateText(rate: number): string {
+  return `${rate} ${rate === 1 ? 'update' : 'updates'}/s`
+}
+
+export function updateWarnings({
+  updates,
+  faults = [],
+}: Partial<Pick<RunRecord, 'updates' | 'faults'>>): Warning[] {
+  if (updates === undefined) return []
+  const { published, latency, growth, unreceived, untaken, unknown, repeated, late, bytes } =
+    updates
+  const warnings: Warning[] = []
+  const warn = (code: string, message: string, advice: string): number =>
+    warnings.push({ code: `updates-${code}`, message, advice })
+  if (growth !== null) {
+    const [what, format] =
+      growth.of === 'queue'
+        ? ["a member's broadcast queue", formatCount]
+        : ['mean latency', formatDuration]
+    warn(
+      'saturated',
+      `${what} grew from ${format(growth.from)} to ${format(growth.to)} during the run`,
+      'Latencies depend on the length of such a run. Find the limit with swimbench simulate --sweep updates=…, or lower --updates.',
+    )
+  }
+  if (latency.missing > 0) {
+    warn(
+      'missed',
+      `${formatCount(latency.missing)} of ${plural(latency.count, 'delivery', 'deliveries')} never happened${fateText(updates)}`,
+      faults.length > 0
+        ? 'Members that were cut off still count as receivers. The report charts the misses beside the faults.'
+        : 'Gossip repeats an update a limited number of times. More retransmissions, or a state sync, make misses rarer.',
+    )
+  }
+  if (unreceived > 0) {
+    const cause = unreceived < updates.full.count ? '' : `: ${causeOfSilence(updates)}`
+    warn(
+      'unreceived',
+      `${formatCount(unreceived)} of ${plural(published, 'update')} reached no member${cause}`,
+      `Check the members' output for errors${bytes > DATAGRAM_BYTES ? ', and try a smaller --update-bytes' : ''}.`,
+    )
+  }
+  if (untaken > 0) {
+    warn(
+      'untaken',
+      `${plural(untaken, 'update')} could not be handed over, because the publisher had stopped taking commands`,
+      'They count as missed. A member must keep reading its stdin.',
+    )
+  }
+  if (unknown + repeated > 0) {
+    warn(
+      'unmatched',
+      `members reported ${plural(unknown, 'unknown id')} and ${plural(repeated, 'repeated id')}`,
+      'These are not timed. A member should print the first 16 characters of each payload, unchanged and once.',
+    )
+  }
+  if (late.count > LATE_SHARE_MAX * published) {
+    warn(
+      'late',
+      `swimbench sent ${formatCount(late.count)} of ${plural(published, 'update')} late, by up to ${formatDuration(late.maxS)}`,
+      'Latencies include that delay. Use an idle machine, or a lower rate.',
+    )
+  }
+  return warnings
+}
+
+function fateText({ wait }: Updates): string {
+  if (wait === null) return ', but the run ended without waiting for them'
+  const waited = formatDurationShort(Math.ceil(wait.durationS))
+  const queue = wait.queue
+    ? `${formatNumber(wait.queue)} per member in the queues`
+    : 'deliveries kept arriving'
+  if (wait.missingAre === 'queued')
+    return `; some were still queued ${formatDurationShort(wait.limitS)} after publication (${queue})`
+  return `; they are lost, not queued (${wait.queue === 0 ? 'the queues were empty' : 'no more were arriving'} ${waited} after the last publication)`
+}
+
+function causeOfSilence({ untaken, unknown, bytes }: Updates): string {
+  if (untaken > 0) return 'the members do not read their commands'
+  if (unknown > 0) return 'the members report other payloads than those published'
+  if (bytes > DATAGRAM_BYTES) return `${bytes} bytes probably do not fit in a packet`
+  return 'the members do not send them, or do not print `update` events'
+}

@@ -1,0 +1,108 @@
+/** The updates of a run in its report: clauses of the verdict, headline numbers, and a section with charts. */
+import { reachChart, updatesOverTime } from '../../charts/update-charts.ts'
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatDurationShort,
+  formatPercent,
+  plural,
+} from '../../formatting/format.ts'
+import { MISSED_SHARE_MAX, rateText, whyUnknown } from '../../metrics/updates.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import type { Updates } from '../../records/updates.ts'
+import { chartsOf, type HeadlineNumber, type Part, part, type Tone, textOf } from '../document.ts'
+
+/** The clauses that updates add to the verdict, by tone. */
+export function updateClauses({ updates }: RunRecord): Record<Tone, string[]> {
+  const clauses: Record<Tone, string[]> = { good: [], attention: [], bad: [] }
+  if (updates === undefined) return clauses
+  const { verdict, rate, full, missed, unreceived, unknown } = updates
+  if (verdict === 'saturated') clauses.bad.push(`saturated at ${rateText(rate)}`)
+  if (verdict === 'unmeasured') clauses.attention.push('no update was measured')
+  if (verdict === 'delivered') clauses.good.push('every update reached every running member')
+  if (unknown > 0) clauses.attention.push('members reported unknown updates')
+  if (missed) {
+    const text = `${formatCount(full.missing)} of ${plural(full.count, 'update')} did not reach every member`
+    clauses[missed > MISSED_SHARE_MAX ? 'bad' : 'attention'].push(
+      unreceived === full.count ? 'no update reached any member' : text,
+    )
+  }
+  return clauses
+}
+
+export function updateNumbers({ updates }: RunRecord): HeadlineNumber[] {
+  if (updates === undefined) return []
+  const { missed, incomplete, published, bytes, cpuPerUpdate, bytesPerUpdate } = updates
+  const cost = (label: string, value: string): HeadlineNumber => ({
+    label,
+    value,
+    note: 'whole cluster, with failure detection',
+    alarming: false,
+  })
+  return [
+    percentileNumber('Update latency p50', updates, 'latency'),
+    percentileNumber('All members p50', updates, 'full'),
+    {
+      label: 'Missed deliveries',
+      value: formatPercent(missed),
+      note: `${formatPercent(incomplete)} of ${plural(published, 'update')} incomplete; ${bytes} B each`,
+      alarming: missed !== 0,
+    },
+    ...(bytesPerUpdate === null ? [] : [cost('Sent per update', formatBytes(bytesPerUpdate))]),
+    ...(cpuPerUpdate === null ? [] : [cost('CPU per update', formatDuration(cpuPerUpdate))]),
+  ]
+}
+
+function percentileNumber(
+  label: string,
+  updates: Updates,
+  group: 'latency' | 'full',
+): HeadlineNumber {
+  const { rough, p50, p99, missing } = updates[group]
+  const why = (name: string): string | undefined => whyUnknown(updates, `updates.${group}.${name}`)
+  const tail =
+    rough.p99 === null
+      ? `no p99: ${why('p99')}`
+      : `p99 ${p99 === null ? 'roughly ' : ''}${formatDuration(rough.p99)}`
+  if (rough.p50 === null)
+    return {
+      label,
+      value: missing > 0 ? 'never' : 'unknown',
+      note: why('p50') ?? '',
+      alarming: true,
+    }
+  const note = p50 === null ? `rough: ${why('p50')}` : tail
+  return {
+    label,
+    value: formatDuration(rough.p50),
+    note,
+    alarming: updates.verdict === 'saturated',
+  }
+}
+
+export function updatesPart(record: RunRecord): Part | undefined {
+  const { updates } = record
+  if (updates === undefined) return undefined
+  const { rate, delivery, wait, excused, overdue, late } = updates
+  return part('detail', 'updates', 'Updates', [
+    chartsOf([reachChart([{ name: 'members reached', updates }])]),
+    ...updatesOverTime(record).map((chart) => chartsOf([chart])),
+    textOf(
+      `random members published ${rateText(rate)}, timed from their schedule`,
+      delivery === 'latest'
+        ? 'a newer update from the same publisher also delivers its older ones'
+        : undefined,
+      wait
+        ? `a delivery counts as missed after ${formatDurationShort(wait.limitS)}, or once no more are arriving; the run waited ${formatDuration(wait.durationS)} for the last ones`
+        : undefined,
+      overdue > 0 ? `${formatCount(overdue)} arrived after that limit` : undefined,
+      excused > 0
+        ? `${plural(excused, 'delivery was', 'deliveries were')} not expected, because a member went down while the update was spreading`
+        : undefined,
+      late.count > 0
+        ? `${plural(late.count, 'publication was', 'publications were')} late, by up to ${formatDuration(late.maxS)}`
+        : undefined,
+    ),
+  ])
+}

@@ -1,0 +1,76 @@
+/** Judges the configurations of a sweep by their updates, and finds the highest rate that kept up. */
+import { formatPercent } from '../formatting/format.ts'
+import { MISSED_SHARE_MAX, rateText } from '../metrics/updates.ts'
+import type { Updates } from '../records/updates.ts'
+import type { SurveyPoint } from './survey.ts'
+
+/** One run in many may look saturated by chance. */
+const SATURATED_RUNS_SHARE = 0.1
+
+export type PointLoad = Pick<Updates, 'rate' | 'verdict'> & {
+  /** Not saturated, and at most 1 % of deliveries missed. */
+  readonly keptUp: boolean
+  readonly saturatedRuns: number
+  readonly missed: number | null
+}
+
+/** The highest rate that kept up along with all lower ones, among the points that differ only in their rate. */
+export type Capacity = Pick<SurveyPoint, 'side' | 'settings'> & {
+  readonly highest: PointLoad | null
+  /** The next rate; null if all kept up. */
+  readonly exceeded: PointLoad | null
+}
+
+/** Undefined for a configuration without updates. */
+export function loadOf({ records }: SurveyPoint): PointLoad | undefined {
+  const runs = records.flatMap(({ updates }) => updates ?? [])
+  if (runs[0] === undefined) return undefined
+  const total = (key: 'count' | 'missing'): number =>
+    runs.reduce((sum, { latency }) => sum + latency[key], 0)
+  const missed = total('count') === 0 ? null : total('missing') / total('count')
+  const saturatedRuns = runs.filter(({ verdict }) => verdict === 'saturated').length
+  const worst = (['saturated', 'missed', 'delivered'] as const).find((one) =>
+    runs.some(({ verdict }) => verdict === one),
+  )
+  const keptUp =
+    saturatedRuns < SATURATED_RUNS_SHARE * runs.length &&
+    missed !== null &&
+    missed <= MISSED_SHARE_MAX
+  return { rate: runs[0].rate, verdict: worst ?? 'unmeasured', keptUp, saturatedRuns, missed }
+}
+
+export function capacities(points: readonly SurveyPoint[]): Capacity[] {
+  const loaded = points.flatMap((point) => {
+    const [load, { updates: _, ...settings }] = [loadOf(point), point.settings]
+    return load === undefined ? [] : { side: point.side, settings, load }
+  })
+  const groups = Map.groupBy(loaded, ({ side, settings }) => JSON.stringify([side, settings]))
+  return [...groups.values()].map((group) => {
+    const { side, settings } = group[0] as (typeof group)[number]
+    const loads = group.map(({ load }) => load).sort((one, other) => one.rate - other.rate)
+    const exceeded = loads.find(({ keptUp }) => !keptUp) ?? null
+    const highest = loads.findLast(({ rate }) => exceeded === null || rate < exceeded.rate) ?? null
+    return { side, settings, highest, exceeded }
+  })
+}
+
+export function capacityText({ highest, exceeded }: Capacity): string {
+  const missedText = ({ missed }: PointLoad): string =>
+    `missed ${formatPercent(missed)} of deliveries`
+  const clauses: string[] = []
+  if (highest !== null) {
+    const flaw = highest.missed
+      ? `, but ${missedText(highest)}`
+      : highest.saturatedRuns
+        ? ' in most runs'
+        : ', and missed none'
+    clauses.push(`kept up with ${rateText(highest.rate)}${flaw}`)
+  }
+  if (exceeded !== null) {
+    const { saturatedRuns, missed, rate } = exceeded
+    const failure =
+      saturatedRuns > 0 ? 'saturated' : missed === null ? 'published nothing' : missedText(exceeded)
+    clauses.push(`${failure} at ${rateText(rate)}`)
+  }
+  return clauses.join('; ')
+}

@@ -1,0 +1,39 @@
+/** The trace of one update: a root span on its publisher, and a span for each delivery on its receiver. */
+import { randomBytes } from 'node:crypto'
+import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
+import type { MemberSpan } from '../telemetry/cycle-spans.ts'
+import type { UpdateTrace } from './delivery-tracker.ts'
+
+/** OTLP's numbers for span kinds and for the error status. */
+const [PRODUCER, CONSUMER, FAILED] = [4, 5, 2]
+
+/** `beganAtUnixNs` is the start of the measurement. A missing delivery is a failed span without duration. */
+export function updateSpans(
+  { id, publisher, atS, deliveries }: UpdateTrace,
+  beganAtUnixNs: bigint,
+): MemberSpan[] {
+  const traceId = randomBytes(16).toString('hex')
+  const unixNs = (seconds: number): string =>
+    String(beganAtUnixNs + BigInt(Math.round(seconds * 1e9)))
+  const spanOf = (member: string, endS: number, hasFailed: boolean) => ({
+    traceId,
+    spanId: randomBytes(8).toString('hex'),
+    startTimeUnixNano: unixNs(atS),
+    endTimeUnixNano: unixNs(Math.max(atS, endS)),
+    attributes: [
+      { key: ATTRIBUTES.agent, value: { stringValue: member } },
+      { key: ATTRIBUTES.updateId, value: { intValue: String(id) } },
+    ],
+    ...(hasFailed && { status: { code: FAILED } }),
+  })
+  const endsS = deliveries.flatMap((one) => one.atS ?? [])
+  const root = spanOf(publisher, Math.max(...endsS), endsS.length < deliveries.length)
+  const child = { name: SPAN_NAMES.updateDelivery, kind: CONSUMER, parentSpanId: root.spanId }
+  return [
+    { member: publisher, span: { ...root, name: SPAN_NAMES.update, kind: PRODUCER } },
+    ...deliveries.map(({ member, atS: endS }) => ({
+      member,
+      span: { ...spanOf(member, endS ?? atS, endS === undefined), ...child },
+    })),
+  ]
+}
