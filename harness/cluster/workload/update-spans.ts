@@ -28,9 +28,10 @@ export function updateSpans(
   })
   const endsS = deliveries.flatMap((one) => one.atS ?? [])
   const root = spanOf(publisher, Math.max(...endsS), endsS.length < deliveries.length)
+  const parent = { name: SPAN_NAMES.update, kind: PRODUCER }
   const child = { name: SPAN_NAMES.updateDelivery, kind: CONSUMER, parentSpanId: root.spanId }
   return [
-    { member: publisher, span: { ...root, name: SPAN_NAMES.update, kind: PRODUCER } },
+    { member: publisher, span: { ...root, ...parent } },
     ...deliveries.map(({ member, atS: endS }) => ({
       member,
       span: { ...spanOf(member, endS ?? atS, endS === undefined), ...child },
