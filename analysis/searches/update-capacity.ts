@@ -22,7 +22,7 @@ export type Capacity = Pick<SurveyPoint, 'side' | 'settings'> & {
 }
 
 /** Undefined for a configuration without updates. */
-export function loadOf({ records }: SurveyPoint): PointLoad | undefined {
+export function loadOf({ records }: Pick<SurveyPoint, 'records'>): PointLoad | undefined {
   const runs = records.flatMap(({ updates }) => updates ?? [])
   if (runs[0] === undefined) return undefined
   const total = (key: 'count' | 'missing'): number =>

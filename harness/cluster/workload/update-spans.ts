@@ -1,14 +1,24 @@
 /** The trace of one update: a root span on its publisher, and a span for each delivery on its receiver. */
 import { randomBytes } from 'node:crypto'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
+import { monotonicEpochNs } from '../../machine/now-ns.ts'
 import type { MemberSpan } from '../telemetry/cycle-spans.ts'
+import type { SpanExporter } from '../telemetry/span-exporter.ts'
 import type { UpdateTrace } from './delivery-tracker.ts'
 
 /** OTLP's numbers for span kinds and for the error status. */
 const [PRODUCER, CONSUMER, FAILED] = [4, 5, 2]
 
+/** Returns the `trace` argument of `Workload.start`, for a cluster in real time. */
+export function updateTracer(
+  exporter: Pick<SpanExporter, 'add'>,
+): (trace: UpdateTrace, beganAtNs: number) => void {
+  const epochNs = monotonicEpochNs()
+  return (trace, beganAtNs) => exporter.add(updateSpans(trace, epochNs + BigInt(beganAtNs)))
+}
+
 /** `beganAtUnixNs` is the start of the measurement. A missing delivery is a failed span without duration. */
-export function updateSpans(
+function updateSpans(
   { id, publisher, atS, deliveries }: UpdateTrace,
   beganAtUnixNs: bigint,
 ): MemberSpan[] {
