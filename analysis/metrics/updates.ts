@@ -64,15 +64,18 @@ export function updateWarnings({
   const warnings: Warning[] = []
   const warn = (code: string, message: string, advice: string): number =>
     warnings.push({ code: `updates-${code}`, message, advice })
-  if (growth !== null) {
-    const [what, format] =
-      growth.of === 'queue'
-        ? ["a member's broadcast queue", formatCount]
-        : ['mean latency', formatDuration]
+  if (growth?.of === 'latency') {
     warn(
       'saturated',
-      `${what} grew from ${format(growth.from)} to ${format(growth.to)} during the run`,
-      'Latencies depend on the length of such a run. Find the limit with swimbench simulate --sweep updates=…, or lower --updates.',
+      `mean latency grew from ${formatDuration(growth.from)} to ${formatDuration(growth.to)} during the run`,
+      'A longer run would have longer latencies. Lower --updates, or find the limit with --sweep updates=….',
+    )
+  }
+  if (growth?.of === 'queue') {
+    warn(
+      'queueing',
+      `a member's broadcast queue grew from ${formatCount(growth.from)} to ${formatCount(growth.to)} entries at ${rateText(updates.rate)}`,
+      'Members do not get through their retransmissions, so their memory grows for as long as this load lasts.',
     )
   }
   if (latency.missing > 0) {

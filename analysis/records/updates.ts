@@ -25,8 +25,8 @@ export const updates = z.object({
   rate: z.number(),
   bytes: count,
   delivery: z.enum(['each', 'latest']),
-  /** Only `delivered` is a good result: every expected delivery happened, and no backlog grew. */
-  verdict: z.enum(['delivered', 'missed', 'saturated', 'unmeasured']),
+  /** Only `delivered` is a good result. `queueing`: deliveries were on time, but the broadcast queue kept growing. */
+  verdict: z.enum(['delivered', 'queueing', 'missed', 'saturated', 'unmeasured']),
   published: count,
   /** Until one member had an update. */
   latency: percentiles,

@@ -385,7 +385,11 @@ function thresholdTable(records: readonly RunRecord[]): Table | undefined {
 }
 
 /** Warnings that only restate the metrics in the tables. */
-const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set(['false-positives', 'updates-saturated'])
+const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set([
+  'false-positives',
+  'updates-saturated',
+  'updates-missed',
+])
 
 /** Lists each kind of warning once, with the number of runs that had it. */
 function distinctWarnings(records: readonly RunRecord[]) {

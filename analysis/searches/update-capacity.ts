@@ -11,6 +11,8 @@ export type PointLoad = Pick<Updates, 'rate' | 'verdict'> & {
   /** Not saturated, and at most 1 % of deliveries missed. */
   readonly keptUp: boolean
   readonly saturatedRuns: number
+  /** The broadcast queues kept growing in most runs. */
+  readonly isQueueing: boolean
   readonly missed: number | null
 }
 
@@ -29,14 +31,22 @@ export function loadOf({ records }: Pick<SurveyPoint, 'records'>): PointLoad | u
     runs.reduce((sum, { latency }) => sum + latency[key], 0)
   const missed = total('count') === 0 ? null : total('missing') / total('count')
   const saturatedRuns = runs.filter(({ verdict }) => verdict === 'saturated').length
-  const worst = (['saturated', 'missed', 'delivered'] as const).find((one) =>
+  const worst = (['saturated', 'missed', 'queueing', 'delivered'] as const).find((one) =>
     runs.some(({ verdict }) => verdict === one),
   )
   const keptUp =
     saturatedRuns < SATURATED_RUNS_SHARE * runs.length &&
     missed !== null &&
     missed <= MISSED_SHARE_MAX
-  return { rate: runs[0].rate, verdict: worst ?? 'unmeasured', keptUp, saturatedRuns, missed }
+  const isQueueing = 2 * runs.filter(({ growth }) => growth?.of === 'queue').length >= runs.length
+  return {
+    isQueueing,
+    rate: runs[0].rate,
+    verdict: worst ?? 'unmeasured',
+    keptUp,
+    saturatedRuns,
+    missed,
+  }
 }
 
 export function capacities(points: readonly SurveyPoint[]): Capacity[] {
@@ -64,7 +74,9 @@ export function capacityText({ highest, exceeded }: Capacity): string {
       : highest.saturatedRuns
         ? ' in most runs'
         : ', and missed none'
-    clauses.push(`kept up with ${rateText(highest.rate)}${flaw}`)
+    clauses.push(
+      `kept up with ${rateText(highest.rate)}${flaw}${highest.isQueueing ? ', while its queues kept growing' : ''}`,
+    )
   }
   if (exceeded !== null) {
     const { saturatedRuns, missed, rate } = exceeded

@@ -21,6 +21,7 @@ export function updateClauses({ updates }: RunRecord): Record<Tone, string[]> {
   if (verdict === 'saturated') clauses.bad.push(`saturated at ${rateText(rate)}`)
   if (verdict === 'unmeasured') clauses.attention.push('no update was measured')
   if (verdict === 'delivered') clauses.good.push('every update reached every running member')
+  if (updates.growth?.of === 'queue') clauses.attention.push('the broadcast queues kept growing')
   if (unknown > 0) clauses.attention.push('members reported unknown updates')
   if (missed) {
     const text = `${formatCount(full.missing)} of ${plural(full.count, 'update')} did not reach every member`

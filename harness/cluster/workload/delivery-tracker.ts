@@ -190,9 +190,9 @@ export class DeliveryTracker {
       Math.min(nowS, this.endedAtS),
       this.#backlog.size >= BACKLOG_UPDATES_MIN,
     )
-    const shortfall = missing > 0 ? 'missed' : latency.count > 0 ? 'delivered' : 'unmeasured'
+    const withoutMisses = latency.count === 0 ? 'unmeasured' : growth ? 'queueing' : 'delivered'
     return {
-      verdict: growth === null ? shortfall : 'saturated',
+      verdict: growth?.of === 'latency' ? 'saturated' : missing > 0 ? 'missed' : withoutMisses,
       published: this.published,
       latency,
       full,

@@ -2,15 +2,12 @@
 import type { Updates } from '../../../analysis/records/updates.ts'
 
 const SLICES_MAX = 120
-/** A mean has grown if it exceeds `factor` times its early value plus `margin`, which allows for chance. */
-const GROWTH_RULES = [
-  { series: 'published', since: 0, factor: 2, margin: 0.25 },
-  // A queue that sends the newest update first, as memberlist's does, delivers its oldest ones only after the load has
-  // ended. That shows by time of arrival. The wide margin keeps a few repairs by state sync from looking the same.
-  { series: 'arrived', since: 0, factor: 2, margin: 1 },
-  // A queue that grows from zero is 2.3 times as long in the last quarter as in the second.
-  { series: 'queue', since: 0.25, factor: 1.5, margin: 10 },
-] as const
+/** Latency has grown if it has doubled, plus this margin for chance. */
+const LATENCY_MARGIN_S = 0.25
+/** Without a growing queue as evidence, this margin keeps a few repairs by state sync from looking like a backlog. */
+const REPAIR_MARGIN_S = 1
+/** A queue that grows from zero is 2.3 times as long in the last quarter as in the second. */
+const QUEUE_GROWTH = { factor: 1.5, margin: 10 }
 
 /** `published` holds latencies by time of publication, and `arrived` the same latencies by time of arrival. */
 type Series = 'published' | 'arrived' | 'queue' | 'missing'
@@ -70,15 +67,25 @@ export class TimeSlices {
           ...shares.map((share) => Math.floor((share * durationS) / this.#widthS)),
         ),
       )
-    for (const { series, since, factor, margin } of GROWTH_RULES) {
+    const trend = (series: Series, since: number) => {
       const [early, late] = [sumOf(series, since, 0.5), sumOf(series, 0.75)]
-      const [from, to] = [early.total / early.count, late.total / late.count]
-      if (!(to > factor * from + margin)) continue
-      if (series === 'queue') return { of: 'queue', from, to }
-      // A fixed share of slow deliveries also raises the late mean, but not the maximum.
-      if (hasBacklog && late.max > 1.5 * early.max) return { of: 'latency', from, to }
+      return {
+        from: early.total / early.count,
+        to: late.total / late.count,
+        peakRatio: late.max / early.max,
+      }
     }
-    return null
+    const queue = trend('queue', 0.25)
+    const isQueueLonger = queue.to > QUEUE_GROWTH.factor * queue.from + QUEUE_GROWTH.margin
+    // A queue that sends the newest update first, as memberlist's does, delivers its oldest ones only after the load has
+    // ended. That shows only by time of arrival.
+    for (const series of hasBacklog ? (['published', 'arrived'] as const) : []) {
+      const { from, to, peakRatio } = trend(series, 0)
+      const marginS = series === 'arrived' && !isQueueLonger ? REPAIR_MARGIN_S : LATENCY_MARGIN_S
+      // A fixed share of slow deliveries also raises the late mean, but not the maximum.
+      if (to > 2 * from + marginS && peakRatio > 1.5) return { of: 'latency', from, to }
+    }
+    return isQueueLonger ? { of: 'queue', from: queue.from, to: queue.to } : null
   }
 
   #widen(): void {

@@ -236,9 +236,9 @@ describe('saturation', () => {
     assertNear(latency.p50, 0.2)
   })
 
-  it('shows in a growing gauge', async () => {
+  it('is not claimed for a growing gauge alone, which has its own verdict', async () => {
     const growing = await updatesOf({ delaysS: after(0.1), queue: (atS) => 3 * atS })
-    assert.deepEqual([growing.verdict, growing.growth?.of], ['saturated', 'queue'])
+    assert.deepEqual([growing.verdict, growing.growth?.of], ['queueing', 'queue'])
     assert.equal((await updatesOf({ delaysS: after(0.1), queue: () => 80 })).verdict, 'delivered')
   })
 
