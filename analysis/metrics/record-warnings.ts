@@ -15,6 +15,7 @@ import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { processOf } from './process-of.ts'
+import { updateWarnings } from './updates.ts'
 
 /** The code of the warning that says why a cluster failed to form. */
 export const NOT_FORMED = 'cluster-not-formed'
@@ -52,6 +53,7 @@ const RULES: readonly Rule[] = [
   agentsDied,
   falsePositives,
   missedCrashes,
+  updateWarnings,
   timedOut,
   unbalanced,
   skippedCycles,

@@ -13,6 +13,9 @@ import type { Cluster } from '../cluster/members/cluster.ts'
 import type { ReceivedEvent } from '../cluster/members/member-rows.ts'
 import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
 import type { ClusterObserver, StartedCluster } from '../cluster/start-cluster.ts'
+import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
+import { updateTracer } from '../cluster/workload/update-spans.ts'
+import { Workload } from '../cluster/workload/workload.ts'
 import { collectGarbage } from '../machine/collect-garbage.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
@@ -51,6 +54,8 @@ export type MeasuredRunParts = {
   /** Undefined if the members run on this machine. */
   readonly hosts?: Hosts | undefined
   readonly observer: RunObserver | undefined
+  /** Receives the traces of updates. */
+  readonly exporter?: SpanExporter | undefined
 }
 
 /** A simulated cluster has neither a virtual network nor a packet observer. */
@@ -70,6 +75,8 @@ export class MeasuredRun {
   readonly measurement: Measurement
   /** Undefined for a run outside a pool. */
   readonly monitor: RunMonitor | undefined
+  /** Undefined for an idle cluster. */
+  readonly workload: Workload | undefined
   readonly warnings: Warning[] = []
   /** Aborted when the run is interrupted or cannot go on. */
   readonly stop: AbortSignal
@@ -95,6 +102,7 @@ export class MeasuredRun {
 
   constructor(options: RunOptions, monitor?: RunMonitor) {
     this.monitor = monitor
+    this.workload = options.updates && new Workload(options.updates, options.seed)
     this.stop = AbortSignal.any([options.signal, this.#abortOnFailure.signal])
     const groundTruth = {
       outages: () => {
@@ -153,6 +161,8 @@ export class MeasuredRun {
       report: (_process, line) => timeline.take(line),
       line: (process, text, isEvent) => captures.event(process, text, isEvent),
       event: (process, event) => {
+        this.workload?.take(event)
+        if (event.event === 'update') return
         this.listener?.(process, event)
         this.measurement.take(process, event)
         if (observer?.spectator && event.event === 'member') this.#liveView.takeMemberEvent(event)
@@ -197,6 +207,8 @@ export class MeasuredRun {
     await options.partner?.meet('formed')
     phases.enter('warming-up', options.warmupMs)
     if (!this.monitor?.isParallel) collectGarbage()
+    using workload = this.workload
+    workload?.start(cluster, parts.exporter && updateTracer(parts.exporter))
     await cluster.wait(options.warmupMs, this.stop)
     await using tracer = await this.#attachTracer(cluster, parts)
     if (this.convergenceS !== null) this.monitor?.reset()
@@ -215,6 +227,7 @@ export class MeasuredRun {
     phases.enter('stopping')
     // Stop recording convergence: the last members to stop would see each other alive, which is not a recovery.
     cluster.views.whenAgreed = () => {}
+    if (isComplete) await workload?.drain(this.stop, (text) => parts.observer?.note(text))
     await cluster.stop()
     const incomplete = options.signal.aborted ? 'interrupted' : 'failed'
     return this.#result(isComplete ? 'complete' : incomplete, cluster)
@@ -222,7 +235,8 @@ export class MeasuredRun {
 
   #result(outcome: RunRecord['outcome'], { addresses }: Cluster) {
     const [networkUsage, witnessed] = [this.#networkUsage, this.#witnessed]
-    return { outcome, convergenceS: this.convergenceS, addresses, networkUsage, witnessed }
+    const updates = this.workload?.result()
+    return { outcome, updates, convergenceS: this.convergenceS, addresses, networkUsage, witnessed }
   }
 
   /** Applies the network conditions that hold for all packets until the end of the run. */
@@ -259,6 +273,7 @@ export class MeasuredRun {
   async #beginMeasurement(cluster: Cluster, parts: Parts): Promise<void> {
     const { network, packetObserver, hosts, sampler } = parts
     await this.#readCounters(cluster, 'began')
+    this.workload?.begin()
     this.measurement.begin(cluster.nowNs())
     // Reading the usage resets it.
     await network?.usage()
@@ -335,6 +350,7 @@ export class MeasuredRun {
   async #endMeasurement(cluster: Cluster, parts: Parts, tracer: Tracer | undefined): Promise<void> {
     const { options, network, packetObserver, hosts, sampler } = parts
     const { measurement } = this
+    this.workload?.end()
     measurement.end(cluster.nowNs())
     await measurement.timeline.end()
     this.#networkUsage = await network?.usage().catch(() => undefined)

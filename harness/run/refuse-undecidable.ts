@@ -46,6 +46,10 @@ export function refuseUndecidable(
 ): void {
   const { thresholds = [], nodes, protocol, durationMs, bareRtt, program, preset } = options
   const metrics = thresholds.map(({ metric }) => metric)
+  const updateMetric = metrics.find((id) => id.startsWith('updates.'))
+  if (updateMetric !== undefined && options.updates === undefined) {
+    refuse(`${updateMetric} is measured only under load`, 'Add a rate, such as --updates 10.')
+  }
   if (options.simulator === undefined) refuseUncountedTraffic(metrics, planned)
   else refuseUnsimulated(metrics)
   const crashS = planned.crashMs === undefined ? undefined : planned.crashMs / 1000
@@ -68,7 +72,7 @@ export function refuseUndecidable(
 
 function refuseUnsimulated(metrics: readonly string[]): void {
   const metric = metrics.find((id) =>
-    /^(?:rtt|bareRtt|relayed|lag|news|probes|messages|cpu|memory)\b/.test(id),
+    /^(?:rtt|bareRtt|relayed|lag|news|probes|messages|cpu|memory|updates\.cpuPerUpdate)\b/.test(id),
   )
   if (metric === undefined) return
   refuse(

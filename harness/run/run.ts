@@ -190,8 +190,12 @@ async function measure(run: MeasuredRun, plan: RunPlan, services: RunServices) {
     budget,
   )
   const { receiver, spansPath } = captures
-  const spec = clusterSpec(run, plan, services, receiver)
-  const parts = { ...services, id: folders.id, options, scenario, captures, observer }
+  const exporter =
+    options.spansOfPackets || (options.spans && options.updates)
+      ? new SpanExporter(options.program.name, { ...process.env, ...receiver?.environment() })
+      : undefined
+  const spec = clusterSpec(run, plan, services, { receiver, exporter })
+  const parts = { ...services, id: folders.id, options, scenario, captures, observer, exporter }
   const measured = await withCaptures(captures, run, async () => {
     if (scenario.world === 'simulated') {
       await using cluster = await startSimulation(options, run.observe(parts))
@@ -200,7 +204,7 @@ async function measure(run: MeasuredRun, plan: RunPlan, services: RunServices) {
     await using started = await startCluster(spec, run.observe(parts))
     const result = await run.measureIfFormed(started, parts)
     const source = concludeSource(run, started.packetObserver, spec.program)
-    const problem = await spec.packets?.exporter?.end()
+    const problem = await exporter?.end()
     if (problem !== undefined) {
       const message = `spans were lost: ${problem}`
       run.warnings.push({ code: 'spans-lost', message, advice: null })
@@ -216,9 +220,9 @@ function clusterSpec(
   run: MeasuredRun,
   { options, folders, scenario }: RunPlan,
   { hosts }: RunServices,
-  receiver: Receiver | undefined,
+  { receiver, exporter }: { receiver: Receiver | undefined; exporter: SpanExporter | undefined },
 ): ClusterSpec {
-  const { name, rttSource, commit, isSoleAgent } = options.program
+  const { rttSource, commit, isSoleAgent } = options.program
   return {
     ...options,
     // Older builds of our agent support neither a key nor a report interval, so no side of a comparison uses them.
@@ -232,9 +236,7 @@ function clusterSpec(
     forwarding: scenario.forwarding,
     packets: {
       path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
-      exporter: options.spansOfPackets
-        ? new SpanExporter(name, { ...process.env, ...receiver?.environment() })
-        : undefined,
+      exporter: options.spansOfPackets ? exporter : undefined,
       // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
       ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
     },

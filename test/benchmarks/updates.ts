@@ -28,15 +28,27 @@ const { updates } = await run({
     const atS = progress.elapsedMs / 1000
     if (atS < (0.1 + 0.2 * readings.length) * durationS) return
     collectGarbage()
-    const [{ user, system }, { heapUsed, arrayBuffers }] = [process.cpuUsage(), process.memoryUsage()]
-    readings.push({ atS, cpuS: (user + system) / 1e6, heapMiB: (heapUsed + arrayBuffers) / 2 ** 20 })
+    const [{ user, system }, { heapUsed, arrayBuffers }] = [
+      process.cpuUsage(),
+      process.memoryUsage(),
+    ]
+    readings.push({
+      atS,
+      cpuS: (user + system) / 1e6,
+      heapMiB: (heapUsed + arrayBuffers) / 2 ** 20,
+    })
   },
 })
 
 const [first, last] = [readings[0], readings.at(-1)]
-if (updates === undefined || first === undefined || last === undefined) throw new Error('nothing was measured')
+if (updates === undefined || first === undefined || last === undefined)
+  throw new Error('nothing was measured')
 const perSecond = (updates.latency.count - updates.latency.missing) / durationS
 const cores = (last.cpuS - first.cpuS) / (last.atS - first.atS)
-console.log(`${perSecond.toFixed(0)} deliveries/s on ${cores.toFixed(2)} cores; ${updates.latency.missing} missing`)
-console.log(`live heap: ${readings.map(({ atS, heapMiB }) => `${heapMiB.toFixed(1)} MiB at ${atS.toFixed(0)} s`).join(', ')}`)
+console.log(
+  `${perSecond.toFixed(0)} deliveries/s on ${cores.toFixed(2)} cores; ${updates.latency.missing} missing`,
+)
+console.log(
+  `live heap: ${readings.map(({ atS, heapMiB }) => `${heapMiB.toFixed(1)} MiB at ${atS.toFixed(0)} s`).join(', ')}`,
+)
 process.exitCode = cores / perSecond <= 0.5 / 20_000 && last.heapMiB < first.heapMiB + 10 ? 0 : 1

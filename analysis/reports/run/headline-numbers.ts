@@ -12,6 +12,7 @@ import { healingNumber, interruptionNumbers } from './interruption-text.ts'
 import { networkNumbers } from './rtt-numbers.ts'
 import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
 import { trafficNumbers } from './traffic.ts'
+import { updateNumbers } from './update-blocks.ts'
 
 type Headline = {
   /** Numbers that only this scenario has. */
@@ -22,6 +23,7 @@ type Headline = {
 export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
   const { specific, groups } = headlineOf(record)
   return [
+    ...updateNumbers(record),
     ...specific,
     ...groupNumbers(record, groups),
     ...networkNumbers(record),
@@ -56,7 +58,7 @@ function headlineWithoutCrashes(record: RunRecord): Headline {
     ...(healings === undefined ? [] : [healingNumber(healings)]),
   ]
   const groups: MetricGroup[] = faults.length === 0 ? [] : ['falsePositives']
-  if (specific.length > 0) return { specific, groups }
+  if (specific.length > 0 || record.updates) return { specific, groups }
   groups.push('rtt')
   if (record.cpu.perAgent !== null) groups.push('cpu')
   return { specific, groups }

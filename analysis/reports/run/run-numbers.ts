@@ -28,10 +28,10 @@ export function groupNumbers(record: RunRecord, groups: readonly MetricGroup[]):
   return measured.flatMap((group) => numbersOf[group](record))
 }
 
-/** Without faults, members only probe each other, so their CPU use is the protocol's idle cost. */
-function cpuNumber({ cpu, faults }: RunRecord): HeadlineNumber {
+/** Without faults and updates, members only probe each other, so their CPU use is the protocol's idle cost. */
+function cpuNumber({ cpu, faults, updates }: RunRecord): HeadlineNumber {
   return {
-    label: faults.length === 0 ? 'Idle CPU' : 'CPU',
+    label: faults.length === 0 && !updates ? 'Idle CPU' : 'CPU',
     value: formatPercent(cpu.perAgent),
     note: 'of one core, per member',
     alarming: false,

@@ -19,10 +19,12 @@ import {
   NOT_FORMED,
   PACKETS_UNOBSERVED,
 } from '../../metrics/record-warnings.ts'
+import { rateText } from '../../metrics/updates.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
 import { recoveryOf } from './recovery.ts'
+import { updateClauses } from './update-blocks.ts'
 
 export function verdictOf(record: RunRecord): Verdict {
   const exits = exitsOf(record)
@@ -60,14 +62,15 @@ export function verdictOf(record: RunRecord): Verdict {
   }
 
   const recovery = reported.membership ? recoveryOf(record) : { bad: [], care: [] }
-  problems.push(...recovery.bad)
+  const updates = updateClauses(record)
+  problems.push(...recovery.bad, ...updates.bad)
 
   const missedThresholds = record.thresholds.filter(({ isMet }) => !isMet).length
   if (missedThresholds > 0) {
     problems.push(`${missedThresholds} of ${plural(record.thresholds.length, 'threshold')} missed`)
   }
 
-  const concerns = [...recovery.care]
+  const concerns = [...updates.attention, ...recovery.care]
   if (record.traffic?.packetsPerMemberPerSecond === 0 && problems.length === 0)
     concerns.push('no member sent a packet during the measurement')
   if (hasMisconfiguration(record.faults)) concerns.push('a misconfiguration was injected')
@@ -106,7 +109,7 @@ export function verdictOf(record: RunRecord): Verdict {
   }
 
   // Claim a good result only for states that the implementation reports.
-  const goodNews: string[] = []
+  const goodNews = [...updates.good]
   if (detection.length > 0 && missed === 0) {
     goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
   }
@@ -137,7 +140,13 @@ export function verdictOf(record: RunRecord): Verdict {
 }
 
 /** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
-export function subjectOf({ config, durationS, implementation, world }: RunRecord): string {
+export function subjectOf({
+  config,
+  durationS,
+  implementation,
+  world,
+  updates,
+}: RunRecord): string {
   const { name, version } = implementation
   const agents =
     name === 'swimbench'
@@ -147,7 +156,8 @@ export function subjectOf({ config, durationS, implementation, world }: RunRecor
         )
       : `${plural(config.nodes, world === 'simulated' ? 'simulated member' : 'member')} of ${name}${version === null ? '' : ` ${version}`}`
   const preset = config.preset === null ? '' : `, preset ${config.preset}`
-  return `${agents}, ${config.scenario}, ${formatDurationShort(durationS)}${preset}`
+  const load = updates === undefined ? '' : `${rateText(updates.rate)}, `
+  return `${agents}, ${config.scenario}, ${load}${formatDurationShort(durationS)}${preset}`
 }
 
 function allCrashesText(crashes: number): string {

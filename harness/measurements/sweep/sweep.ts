@@ -23,6 +23,12 @@ import {
   measuredPoints,
   type SurveyPoint,
 } from '../../../analysis/searches/survey.ts'
+import {
+  type Capacity,
+  capacities,
+  loadOf,
+  type PointLoad,
+} from '../../../analysis/searches/update-capacity.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
 import { type Position, type StepView, timeLeft } from '../../experiment/progress.ts'
@@ -286,11 +292,15 @@ export type SurveySummary = {
     /** Folders beside `survey.json`. */
     readonly runs: readonly string[]
     readonly figures: MeasuredPoint['figures']
+    /** Only with `--updates`. */
+    readonly load?: PointLoad
     /** Only with `--advise` on a library. */
     readonly stage?: Stage
   })[]
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
+  /** Only with `--updates`. */
+  readonly capacity?: readonly Capacity[]
   readonly invalidRuns?: InvalidRuns
   /** The points in whose runs a member exited or hung. */
   readonly failures?: readonly (Pick<SurveyPoint, 'side' | 'settings'> & FailureCount)[]
@@ -343,15 +353,18 @@ export async function writeSurvey(
     id: plan.id,
     points: measuredPoints(points).map(
       ({ side, settings, figures, records: pointRecords, role }) => {
+        const load = loadOf({ records: pointRecords })
         return {
           side,
           settings,
           runs: pointRecords.map(({ id }) => id),
           figures,
+          ...(load && { load }),
           ...(role && { stage: role.stage }),
         }
       },
     ),
+    ...(records.some(({ updates }) => updates) && { capacity: capacities(points) }),
     invalidRuns,
     ...(failing.length > 0 && { failures: failing }),
     ...(skipped.length > 0 && { skipped }),

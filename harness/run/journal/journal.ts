@@ -6,7 +6,9 @@
 import { join } from 'node:path'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Updates } from '../../../analysis/records/updates.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
+import type { Workload } from '../../cluster/workload/workload.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { readProcess } from '../../machine/process-info.ts'
@@ -20,6 +22,8 @@ import { type RunObserver, TRACES_BYTES_MAX } from '../run-options.ts'
 
 export const JOURNAL_VERSION = 1
 const CHECKPOINT_MS = 1000
+/** The results of updates are large, so they are written again only after the run has grown by this factor. */
+const UPDATES_GROWTH = 1.05
 const RECORDED_OPTIONS = [
   ...(['nodes', 'agentsPerProcess', 'durationMs', 'warmupMs', 'preset', 'protocol'] as const),
   ...(['seed', 'spans', 'realtime', 'tool', 'thresholds'] as const),
@@ -28,6 +32,7 @@ const RECORDED_OPTIONS = [
 type Plan = Pick<RunFacts, 'startedAt' | 'options' | 'scenario' | 'environment' | 'commit'>
 type Run = {
   readonly measurement: Measurement
+  readonly workload?: Workload | undefined
   readonly nowMs: number
   readonly convergenceS: number | null
   readonly forwarding?: RunFacts['forwarding']
@@ -47,6 +52,8 @@ export type JournalEntry =
   | { readonly process: number; readonly state: ProcessState }
   | { readonly phase: Pick<Measurement, 'beganAtNs' | 'endedAtNs' | 'isFrozen'> }
   | { readonly faults: RunRecord['faults'] }
+  /** The results so far. Deliveries are too many to write one by one. */
+  | { readonly updates: Updates }
   /** Everything up to this time is on the lines above. */
   | ({ readonly checkpointNs: number } & Pick<Run, 'convergenceS' | 'forwarding'>)
   /** The last line of a journal that has reached this size limit. */
@@ -63,6 +70,7 @@ export class Journal implements AsyncDisposable {
   /** A journal that reaches its limit stops, and recovery covers the run up to there. */
   readonly #limitBytes: number
   #bytes = 0
+  #updatesDueS = 0
   readonly #observer: Pick<RunObserver, 'note'>
 
   constructor(
@@ -97,7 +105,17 @@ export class Journal implements AsyncDisposable {
     this.#writePhase()
     for (const [process, number] of this.#processNumbers) this.#writeProcess(process, number)
     this.#writeChange('faults', { faults: this.#run.faults() })
+    this.#writeUpdates()
     this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS, forwarding })
+  }
+
+  #writeUpdates(): void {
+    const { measurement, workload, nowMs } = this.#run
+    const atS = measurement.secondsAt(nowMs * 1e6)
+    const updates = atS < this.#updatesDueS ? undefined : workload?.result()
+    if (updates === undefined) return
+    this.#writeChange('updates', { updates })
+    this.#updatesDueS = atS * UPDATES_GROWTH
   }
 
   #writePhase(): void {

@@ -191,6 +191,7 @@ function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExten
 
 async function replay(path: string, options: MeasuredFacts['options'], untilNs: number) {
   let faults: Fault[] = []
+  let updates: MeasuredFacts['updates']
   let convergenceS: number | null = null
   let forwarding: MeasuredFacts['forwarding']
   const processes = new Map<number, ProcessState & MeasuredProcess>()
@@ -200,6 +201,7 @@ async function replay(path: string, options: MeasuredFacts['options'], untilNs: 
   measurement.end(untilNs)
   for await (const entry of entriesOf(path)) {
     if ('checkpointNs' in entry) ({ convergenceS, forwarding } = entry)
+    else if ('updates' in entry) updates = entry.updates
     else if ('faults' in entry) faults = faultsUntil(entry.faults, measurement.durationS)
     else if ('phase' in entry) {
       const { beganAtNs, isFrozen } = entry.phase
@@ -215,7 +217,7 @@ async function replay(path: string, options: MeasuredFacts['options'], untilNs: 
       if (process !== undefined) measurement.take(process, entry.event)
     }
   }
-  return { measurement, faults, convergenceS, forwarding, addresses: agents() }
+  return { measurement, updates, faults, convergenceS, forwarding, addresses: agents() }
 }
 
 /** The faults as they were known at `endS`. An unexpected exit is kept whenever it happened. */

@@ -5,6 +5,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { isInjected } from '../../../analysis/metrics/member-exits.ts'
+import { withCosts } from '../../../analysis/metrics/updates.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Environment } from '../../../analysis/records/environment.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
@@ -51,6 +52,7 @@ export type RunFacts = {
   readonly networkUsage: NetworkUsage | undefined
   readonly witnessed: Witnessed | undefined
   readonly rttWithheld?: string | undefined
+  readonly updates?: RunRecord['updates'] | undefined
 }
 
 /** The whole record except its warnings. */
@@ -72,7 +74,7 @@ export function buildRecord(
   const { traffic, ...timeline } = measurement.timeline.recorded()
   const suspectReports = suspectReportsOf(facts)
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
-  return {
+  const record: RunRecord = {
     schemaVersion: SCHEMA_VERSION,
     id: facts.id,
     outcome: facts.outcome,
@@ -112,6 +114,13 @@ export function buildRecord(
     thresholds: [],
     warnings: [],
   }
+  if (facts.updates === undefined) return record
+  return { ...record, updates: withCosts(facts.updates, record, cpuSecondsOf(facts)) }
+}
+
+function cpuSecondsOf({ measurement, sampler }: RunFacts): number {
+  const processes = new Set(measurement.lives.map(({ process }) => process))
+  return [...processes].reduce((sum, process) => sum + (sampler.usageOf(process)?.cpuS ?? 0), 0)
 }
 
 /** The metrics that are derived from membership state changes. */

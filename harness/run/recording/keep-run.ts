@@ -88,6 +88,8 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
   if (facts.isRecovered) {
     record.detection = record.detection.filter((one) => (one.allDeadS ?? one.backAtS) !== null)
     record.telemetry = null
+    // The costs and the updates were last written at different times.
+    if (facts.updates) record.updates = facts.updates
     // Counters arrive periodically, and without a second reading their rate is unknown.
     if (record.messages?.sentPerMemberPerSecond === 0) record.messages = null
   }

@@ -18,6 +18,7 @@ import {
   row,
   stats,
 } from '../../../support/measured-agents.ts'
+import { measurePlanted } from '../../../support/planted-cluster.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -25,7 +26,12 @@ const { environment } = sampleRun({ agents: 2, durationS: 1 }).record
 const BEGAN_S = 100
 
 /** Journals a run that is killed after `killedS`. `eventsAt` gives the events of each second since measuring began. */
-async function recovered(context, killedS, eventsAt, { tracesBytesMax, faults = [] } = {}) {
+async function recovered(
+  context,
+  killedS,
+  eventsAt,
+  { tracesBytesMax, faults = [], workload } = {},
+) {
   context.mock.timers.enable({ apis: ['setInterval'] })
   await using folder = await temporaryFolder()
   const out = foldersOf(folder.path)
@@ -33,7 +39,13 @@ async function recovered(context, killedS, eventsAt, { tracesBytesMax, faults = 
   mkdirSync(traces, { recursive: true })
   const processes = { [A]: measuredProcess(), [B]: measuredProcess({ name: B, addresses: [B] }) }
   const notes = []
-  const run = { measurement: newMeasurement(), nowMs: 0, convergenceS: 1, faults: () => [] }
+  const run = {
+    measurement: newMeasurement(),
+    nowMs: 0,
+    convergenceS: 1,
+    faults: () => [],
+    workload,
+  }
   const journal = new Journal(
     run,
     { usageOf() {} },
@@ -130,4 +142,16 @@ test('a full journal is announced once, and its record says so', async (context)
   assert.equal(record.probes.acked, 2 * record.durationS)
   assert.ok(record.codes.includes('journal-full'))
   assert.equal(record.notes.length, 1)
+})
+
+test('the results of updates are recovered, with their warnings', async (context) => {
+  const { updates } = await measurePlanted({
+    durationS: 5,
+    skipsDrain: true,
+    delaysS: ({ to }) => (to === 0 ? [] : [0.1]),
+  })
+  const events = (at) => [A, B].flatMap((one) => batch(one, at, 1))
+  const record = await recovered(context, 5, events, { workload: { result: () => updates } })
+  assert.deepEqual(record.updates, updates)
+  assert.ok(record.codes.includes('updates-missed'))
 })
