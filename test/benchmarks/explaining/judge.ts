@@ -9,6 +9,7 @@ type Finding = {
   readonly aliases?: readonly string[]
   readonly group?: readonly string[]
   readonly cause: string
+  readonly candidates?: readonly string[]
   readonly text?: string
   readonly isCertain: boolean
 }
@@ -90,6 +91,41 @@ export function judge(
     outcome: OUTCOMES.findLast((outcome) => outcomes.includes(outcome)) as Outcome,
     entries: results.map(({ fault, diagnosed }) => ({ planted: fault.name, diagnosed })),
   }
+}
+
+export const EXCERPT_OUTCOMES = [
+  'the finding',
+  'a candidate',
+  'not named',
+  'no finding',
+  'confirmed wrong cause',
+] as const
+const CANDIDATES_MAX = 3
+
+/**
+ * Only the first finding can earn a hit, so that several findings do not add up to more candidates. Any finding can be
+ * a confirmed wrong cause. An excerpt rarely names its writer, so the member is judged only if the finding has one.
+ */
+export function judgeExcerpt(
+  fault: Planted,
+  { findings }: Answer,
+  zones = 1,
+): { outcome: (typeof EXCERPT_OUTCOMES)[number]; blamesInnocent: boolean } {
+  const { causes, symptoms = [] } = FAULTS[fault.name]
+  const accepted = [...causes, ...symptoms, 'unreachable', 'flapping', 'unknown']
+  const confirmed = findings.filter(({ isCertain }) => isCertain)
+  const blamesInnocent = confirmed.some(
+    (one) => one.member && one.member !== 'excerpt' && !concerns(one, fault, zones),
+  )
+  const [first] = findings
+  if (confirmed.some((one) => !accepted.includes(causeOf(one))))
+    return { outcome: 'confirmed wrong cause', blamesInnocent }
+  if (first === undefined) return { outcome: 'no finding', blamesInnocent }
+  if (causes.includes(causeOf(first))) return { outcome: 'the finding', blamesInnocent }
+  const { candidates = [] } = first
+  const isCandidate =
+    candidates.length <= CANDIDATES_MAX && candidates.some((one) => causes.includes(one))
+  return { outcome: isCandidate ? 'a candidate' : 'not named', blamesInnocent }
 }
 
 /** Flapping is a symptom, unless the finding says that the process was down each time. */

@@ -5,6 +5,7 @@ import { explainInputs } from '../../../harness/inspect/explain/explain-inputs.t
 import { UserError } from '../../../harness/machine/errors.ts'
 import { printTable } from '../rtt/targets.ts'
 import { FILES, logPaths, type Truth } from './collect.ts'
+import { scoreExcerpts } from './excerpts.ts'
 import { FAULTS } from './faults.ts'
 import { type Answer, HEALTHY_OUTCOMES, type Judgement, judge, OUTCOMES } from './judge.ts'
 import { nameOf } from './plan.ts'
@@ -14,10 +15,18 @@ type View = (typeof VIEWS)[number]
 
 export async function score(folders: readonly string[]): Promise<void> {
   const results: (Judgement & { view: View })[] = []
-  for (const folder of folders) {
-    const truth = JSON.parse(await readFile(join(folder, FILES.truth), 'utf8')) as Truth
+  const runs = await Promise.all(
+    folders.map(async (folder) => {
+      const truth = JSON.parse(await readFile(join(folder, FILES.truth), 'utf8')) as Truth
+      return { folder, truth }
+    }),
+  )
+  for (const { folder, truth } of runs) {
+    const keys = truth.isEncrypted
+      ? [Buffer.from(await readFile(join(folder, FILES.key), 'utf8'), 'base64')]
+      : []
     for (const view of VIEWS) {
-      const answer = await explain(inputsOf(view, truth, folder), truth, folder)
+      const answer = await explain(inputsOf(view, truth, folder), keys)
       const judgement = judge(truth.faults, answer, view.startsWith('one'), truth.zones)
       results.push({ ...judgement, view })
       if (['right cause', 'healthy'].includes(judgement.outcome)) continue
@@ -40,14 +49,15 @@ export async function score(folders: readonly string[]): Promise<void> {
     diagnosesOf,
   )
   for (const hasFault of [true, false]) {
-    const runs = results.filter((one) => one.hasFault === hasFault).length / VIEWS.length
+    const count = results.filter((one) => one.hasFault === hasFault).length / VIEWS.length
     print(
-      `${runs} runs ${hasFault ? 'with' : 'without'} a fault`,
+      `${count} runs ${hasFault ? 'with' : 'without'} a fault`,
       hasFault ? OUTCOMES : HEALTHY_OUTCOMES,
       (row, judged) =>
         String(judged.filter((one) => one.hasFault === hasFault && one.outcome === row).length),
     )
   }
+  await scoreExcerpts(runs, (path) => explain([path], []))
 }
 
 function inputsOf(view: View, truth: Truth, folder: string): string[] {
@@ -63,10 +73,7 @@ function inputsOf(view: View, truth: Truth, folder: string): string[] {
   return [join(folder, FILES.capture)]
 }
 
-async function explain(inputs: readonly string[], truth: Truth, folder: string): Promise<Answer> {
-  const keys = truth.isEncrypted
-    ? [Buffer.from(await readFile(join(folder, FILES.key), 'utf8'), 'base64')]
-    : []
+function explain(inputs: readonly string[], keys: readonly Buffer[]): Promise<Answer> {
   return explainInputs(inputs, { keys }).catch((error: unknown) => {
     if (error instanceof UserError) return { status: 'refused', findings: [] }
     throw error
