@@ -1,4 +1,7 @@
-/** Attributes failed probes, connections and deaths to members, before any rule names their cause. */
+/**
+ * Attributes failed probes, connections and deaths to members, before any rule names their cause. Each pass takes some
+ * failures and marks them as explained, so later passes see only the rest. Stronger evidence therefore comes first.
+ */
 import { durationOf, type Episode, isRestart } from '../history/episodes.ts'
 import {
   append,
@@ -25,7 +28,12 @@ export type Located = {
   readonly scattered: readonly Event[]
 }
 
+/** By member: the failures attributed to it so far. */
+type Symptoms = Map<string, Event[]>
+
 const BURST_GAP_S = 10
+/** Among fewer members, one of them takes part in most failures by chance. */
+const BURST_MEMBERS_MIN = 4
 /** Outdated suspicions and deaths circulate for this long after a member that was cut off returns. */
 export const AFTERMATH_S = 45
 /**
@@ -36,41 +44,65 @@ const STRAY_FACTOR = 3
 
 /** Attributes the unexplained failures. `disruptions` are the time spans of faults that were already found. */
 export function locate(investigation: Investigation, disruptions: readonly Span[]): Located {
-  const { history, hubs } = investigation
+  // Members that went silent. Their failures and after-effects would otherwise look like a fault of the network.
   const outages = takeOutages(investigation)
   const { symptoms } = outages
-  const attributeToHub = ({ member, events }: Hub): void => {
-    // If all failures are on one link and the peer is already known to be faulty at that time, blame the peer.
-    const [peer = '', ...otherPeers] = peersIn(events, member)
-    const peerSymptoms =
-      otherPeers.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
-    const culprit = peerSymptoms && coincide(peerSymptoms.sort(byTime), events) ? peer : member
-    investigation.explain(events)
-    for (const event of events) append(symptoms, culprit, event)
-  }
   dropAftermath(investigation, outages, disruptions)
-  const widespread = widespreadIn(investigation.unexplained().filter(isFailure), history).map(
-    (fault) => withBriefOutages(fault, outages, investigation),
+
+  // Faults of a place or the whole network. The search for hubs would otherwise divide them among healthy members.
+  const widespread = widespreadIn(openFailures(investigation), investigation.history).map((fault) =>
+    withBriefOutages(fault, outages, investigation),
   )
-  for (const burst of burstsOf(investigation.unexplained().filter(isFailure), BURST_GAP_S)) {
-    const [hub] = peersIn(burst, undefined).size > 3 ? hubs.find(burst) : []
-    if (hub === undefined || hub.events.length < BULK * burst.length) continue
-    // With only one log, its writer is part of every failure, so one burst is not evidence against it.
-    if (history.writers.size !== 1) attributeToHub(hub)
-  }
+
+  // Members that run, but take part in most failures. A short fault shows only within its burst, so bursts come first.
+  takeBursts(investigation, symptoms)
   takeRepeats(investigation, symptoms)
-  const remainingFailures = investigation.unexplained().filter(isFailure)
-  for (const hub of distinctHubs(hubs.find(remainingFailures), remainingFailures))
-    attributeToHub(hub)
-  const scattered = investigation.unexplained().filter(isFailure)
+  takeHubs(investigation, symptoms)
+  const scattered = openFailures(investigation)
+
+  // Weak evidence, whose meaning depends on which members are now known to be faulty.
   reassignTcpOnlyAcks(symptoms)
-  const networkFailures = [scattered, ...widespread.map((fault) => fault.symptoms)].filter(
-    (one) => one.length > 0,
-  )
-  takeFalseDeaths(investigation, symptoms, [...disruptions, ...networkFailures.map(spanOf)])
+  const networkSpans = [scattered, ...widespread.map((fault) => fault.symptoms)]
+    .filter((failures) => failures.length > 0)
+    .map(spanOf)
+  takeFalseDeaths(investigation, symptoms, [...disruptions, ...networkSpans])
   takeHealthWarnings(investigation, symptoms)
-  const perMember = [...symptoms.keys()].map((member) => memberFailuresOf(member, outages, history))
+
+  const perMember = [...symptoms.keys()].map((member) =>
+    memberFailuresOf(member, outages, investigation.history),
+  )
   return { perMember, widespread, scattered }
+}
+
+function openFailures(investigation: Investigation): Event[] {
+  return investigation.unexplained().filter(isFailure)
+}
+
+/**
+ * Marks second-hand suspicions after an outage as explained. When a member that was cut off returns, it gossips the
+ * deaths that it declared meanwhile. Its peers repeat them as their own suspicions, without a failed probe.
+ */
+function dropAftermath(
+  investigation: Investigation,
+  outages: Outages,
+  disruptions: readonly Span[],
+): void {
+  const { history } = investigation
+  const candidates = investigation
+    .unexplained('suspicion')
+    .filter((event) => !history.isFirstHand(event))
+  if (candidates.length === 0) return
+  const spans = [...outages.episodes.values()]
+    .flatMap((episodes) => episodes.filter(({ end }) => end !== undefined).map(durationOf))
+    .concat(disruptions, [...outages.blackouts.values()].flat())
+    .sort((one, other) => one.fromS - other.fromS)
+  let [next, untilS] = [0, Number.NEGATIVE_INFINITY]
+  for (const event of candidates) {
+    for (let span = spans[next]; span && span.fromS <= event.atS; span = spans[++next]) {
+      untilS = Math.max(untilS, span.toS + AFTERMATH_S)
+    }
+    if (event.atS <= untilS) investigation.explain([event])
+  }
 }
 
 /**
@@ -113,27 +145,15 @@ function withBriefOutages(
   return { ...fault, symptoms: symptoms.sort(byTime) }
 }
 
-/**
- * Reassigns TCP-only acks to the peer that has them with all members. This is needed because an outage is first
- * assigned all failures around its time, including TCP-only acks that the peer caused.
- */
-function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
-  const counts = new Map(
-    [...symptoms].map(([member, memberSymptoms]) => [
-      member,
-      only(memberSymptoms, 'probe:tcp-only').length,
-    ]),
-  )
-  for (const [member, memberSymptoms] of symptoms) {
-    const limit = STRAY_FACTOR * (counts.get(member) ?? 0)
-    const kept = memberSymptoms.filter((event) => {
-      const peer = event.observer === member ? event.subject : event.observer
-      const isStray = event.signal === 'probe:tcp-only' && (counts.get(peer) ?? 0) > limit
-      if (isStray) append(symptoms, peer, event)
-      return !isStray
-    })
-    if (kept.length > 0) symptoms.set(member, kept)
-    else symptoms.delete(member)
+/** Attributes each burst of failures to the member that takes part in nearly all of it. */
+function takeBursts(investigation: Investigation, symptoms: Symptoms): void {
+  // With only one log, its writer is part of every failure, so a burst is not evidence against it.
+  if (investigation.history.writers.size === 1) return
+  for (const burst of burstsOf(openFailures(investigation), BURST_GAP_S)) {
+    if (peersIn(burst, undefined).size < BURST_MEMBERS_MIN) continue
+    const [hub] = investigation.hubs.find(burst)
+    if (hub !== undefined && hub.events.length >= BULK * burst.length)
+      attribute(hub, investigation, symptoms)
   }
 }
 
@@ -141,7 +161,7 @@ function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
  * Attributes further TCP-only acks to a member that already has them at that time, so that they do not count against
  * the peer.
  */
-function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]>): void {
+function takeRepeats(investigation: Investigation, symptoms: Symptoms): void {
   for (const [member, memberSymptoms] of symptoms) {
     const tcpOnlyAcks = only(memberSymptoms, 'probe:tcp-only').sort(byTime)
     if (tcpOnlyAcks.length === 0) continue
@@ -152,72 +172,11 @@ function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]
   }
 }
 
-/**
- * Attributes deaths without an outage to a faulty reporter or an earlier finding. A death that has neither is kept as a
- * symptom.
- */
-function takeFalseDeaths(
-  investigation: Investigation,
-  symptoms: Map<string, Event[]>,
-  disruptions: readonly Span[],
-): void {
-  for (const episode of investigation.episodes) {
-    const { member, death, suspicions } = episode
-    if (death === undefined || !investigation.isUnexplained(death)) continue
-    investigation.explain([death])
-    const culprit = [member, ...[death, ...suspicions].map(({ observer }) => observer)].find(
-      (one) => symptoms.has(one),
-    )
-    if (culprit === member || culprit === death.observer) append(symptoms, culprit, death)
-    if (
-      culprit !== undefined ||
-      disruptions.some((span) => overlaps(widened(span, AFTERMATH_S), episode))
-    )
-      continue
-    append(symptoms, hasLostAllPeers(death, investigation.history) ? death.observer : member, death)
-  }
-}
-
-/**
- * Attributes local health warnings to their writer, unless it is involved in a faulty peer's failures: a member's
- * health score also rises when a peer fails.
- */
-function takeHealthWarnings(investigation: Investigation, symptoms: Map<string, Event[]>): void {
-  const warnings = investigation.unexplained('degraded')
-  if (warnings.length === 0) return
-  const involved = peersIn([...symptoms.values()].flat(), undefined)
-  investigation.explain(warnings)
-  for (const event of warnings) {
-    if (symptoms.has(event.observer) || !involved.has(event.observer))
-      append(symptoms, event.observer, event)
-  }
-}
-
-/**
- * Marks second-hand suspicions after an outage as explained. When a member that was cut off returns, it gossips the
- * deaths that it declared meanwhile. Its peers repeat them as their own suspicions, without a failed probe.
- */
-function dropAftermath(
-  investigation: Investigation,
-  outages: Outages,
-  disruptions: readonly Span[],
-): void {
-  const { history } = investigation
-  const candidates = investigation
-    .unexplained('suspicion')
-    .filter((event) => !history.isFirstHand(event))
-  if (candidates.length === 0) return
-  const spans = [...outages.episodes.values()]
-    .flatMap((episodes) => episodes.filter(({ end }) => end !== undefined).map(durationOf))
-    .concat(disruptions, [...outages.blackouts.values()].flat())
-    .sort((one, other) => one.fromS - other.fromS)
-  let [next, untilS] = [0, Number.NEGATIVE_INFINITY]
-  for (const event of candidates) {
-    for (let span = spans[next]; span && span.fromS <= event.atS; span = spans[++next]) {
-      untilS = Math.max(untilS, span.toS + AFTERMATH_S)
-    }
-    if (event.atS <= untilS) investigation.explain([event])
-  }
+/** Attributes the remaining failures of the whole input to the members that stand out in them. */
+function takeHubs(investigation: Investigation, symptoms: Symptoms): void {
+  const failures = openFailures(investigation)
+  for (const hub of distinctHubs(investigation.hubs.find(failures), failures))
+    attribute(hub, investigation, symptoms)
 }
 
 /**
@@ -241,6 +200,85 @@ function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly 
     return index < members / 2 && share > 1.5 * expectedShare && surprise > Math.log(members) + 2
   })
   return hubs.slice(0, isSignificant.lastIndexOf(true) + 1)
+}
+
+/** Attributes a hub's failures to it, or to its peer if they are all on one link and that peer was faulty at the time. */
+function attribute(
+  { member, events }: Hub,
+  investigation: Investigation,
+  symptoms: Symptoms,
+): void {
+  const [peer = '', ...otherPeers] = peersIn(events, member)
+  const peerSymptoms =
+    otherPeers.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
+  const culprit = peerSymptoms && coincide(peerSymptoms.sort(byTime), events) ? peer : member
+  investigation.explain(events)
+  for (const event of events) append(symptoms, culprit, event)
+}
+
+/**
+ * Reassigns TCP-only acks to the peer that has them with all members. This is needed because an outage is first
+ * assigned all failures around its time, including TCP-only acks that the peer caused.
+ */
+function reassignTcpOnlyAcks(symptoms: Symptoms): void {
+  const counts = new Map(
+    [...symptoms].map(([member, memberSymptoms]) => [
+      member,
+      only(memberSymptoms, 'probe:tcp-only').length,
+    ]),
+  )
+  for (const [member, memberSymptoms] of symptoms) {
+    const limit = STRAY_FACTOR * (counts.get(member) ?? 0)
+    const kept = memberSymptoms.filter((event) => {
+      const peer = event.observer === member ? event.subject : event.observer
+      const isStray = event.signal === 'probe:tcp-only' && (counts.get(peer) ?? 0) > limit
+      if (isStray) append(symptoms, peer, event)
+      return !isStray
+    })
+    if (kept.length > 0) symptoms.set(member, kept)
+    else symptoms.delete(member)
+  }
+}
+
+/**
+ * Attributes deaths without an outage to a faulty reporter or an earlier finding. A death that has neither is kept as a
+ * symptom.
+ */
+function takeFalseDeaths(
+  investigation: Investigation,
+  symptoms: Symptoms,
+  disruptions: readonly Span[],
+): void {
+  for (const episode of investigation.episodes) {
+    const { member, death, suspicions } = episode
+    if (death === undefined || !investigation.isUnexplained(death)) continue
+    investigation.explain([death])
+    const culprit = [member, ...[death, ...suspicions].map(({ observer }) => observer)].find(
+      (one) => symptoms.has(one),
+    )
+    if (culprit === member || culprit === death.observer) append(symptoms, culprit, death)
+    if (
+      culprit !== undefined ||
+      disruptions.some((span) => overlaps(widened(span, AFTERMATH_S), episode))
+    )
+      continue
+    append(symptoms, hasLostAllPeers(death, investigation.history) ? death.observer : member, death)
+  }
+}
+
+/**
+ * Attributes local health warnings to their writer, unless it is involved in a faulty peer's failures: a member's
+ * health score also rises when a peer fails.
+ */
+function takeHealthWarnings(investigation: Investigation, symptoms: Symptoms): void {
+  const warnings = investigation.unexplained('degraded')
+  if (warnings.length === 0) return
+  const involved = peersIn([...symptoms.values()].flat(), undefined)
+  investigation.explain(warnings)
+  for (const event of warnings) {
+    if (symptoms.has(event.observer) || !involved.has(event.observer))
+      append(symptoms, event.observer, event)
+  }
 }
 
 /** Whether two lists of events happened at about the same time. */
