@@ -2,6 +2,7 @@
  * Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures.
  */
 
+import { candidatesOf } from './candidates.ts'
 import { burstsOf, byTime, only, overlaps, peersIn, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Investigation } from './locate/investigation.ts'
@@ -184,6 +185,7 @@ function toFinding(draft: Draft, memberDrafts: readonly Draft[], history: Histor
     ...draft,
     ...spanOf(symptoms),
     aliases,
+    candidates: candidatesOf(draft, history),
     otherEnd: otherEndOf(draft),
     endedAtS: draft.endedAtS ?? recoveryOf(draft, memberDrafts, history),
   }

@@ -54,8 +54,11 @@ function limitForAssumedWriter(draft: Draft): Draft | [] {
     ({ observer, subject }) => observer === member && subject !== '',
   )
   const [target, ...otherTargets] = peersIn(outboundFailures, member)
-  if (draft.variant === 'outbound' && target !== undefined && otherTargets.length === 0)
-    return { ...draft, member: target, variant: undefined, isCertain: false }
+  if (target !== undefined && otherTargets.length === 0) {
+    if (draft.variant === 'hang-up') return { ...draft, member: target }
+    if (draft.variant === 'outbound')
+      return { ...draft, member: target, variant: undefined, isCertain: false }
+  }
   const isSpread = SINGLE_TRANSPORT_CAUSES.includes(cause) && peersIn(evidence, member).size > 1
   const peer = isSpread ? mostMentioned(evidence) : undefined
   return { ...draft, member: peer ?? member, isCertain: false }

@@ -1,4 +1,4 @@
-/** The members' own configuration as far as the input shows it: their ports and seeds. */
+/** The members' own configuration as far as the input shows it: their ports, seeds and version. */
 import type { Event } from '../model/event.ts'
 import type { Profile } from '../products/profile.ts'
 import { parseAddress } from './labels.ts'
@@ -9,12 +9,14 @@ export class Configuration {
   readonly #ports = { lan: new Map<string, number>(), wan: new Map<string, number>() }
   readonly #portsByHost = new Map<string, Set<string>>()
   readonly #seeds = new Map<string, Set<string>>()
+  readonly #versions = new Set<string>()
 
   constructor(events: readonly Event[], profile: Profile) {
     this.#profile = profile
     for (const { traits, observer } of events) {
       if ('address' in traits) this.#count(traits.address, traits.isWan === true)
       if (traits.kind !== 'self') continue
+      if (traits.version !== undefined) this.#versions.add(traits.version)
       if (traits.wanPort !== undefined) this.#count(`0.0.0.0:${traits.wanPort}`, true)
       for (const seed of traits.seeds ?? []) add(this.#seeds, observer, seed)
       for (const address of [traits.address, traits.bindAddress]) {
@@ -23,6 +25,11 @@ export class Configuration {
           add(this.#portsByHost, host, ownPort)
       }
     }
+  }
+
+  /** Undefined if the logs state no version, or several. */
+  get version(): string | undefined {
+    return this.#versions.size === 1 ? [...this.#versions][0] : undefined
   }
 
   /** The port that members are most often listed with, or else the product's default. */

@@ -6,6 +6,8 @@ import type { SourceCoverage } from '../model/coverage.ts'
 export type KubernetesOrigin = {
   readonly namespace: string | undefined
   readonly pod: string | undefined
+  /** Undefined unless swimbench collected the pods. Empty for kubectl's current context. */
+  readonly context?: string
 }
 
 const NAMESPACE_FIELDS = ['namespace', 'namespace_name', 'namespace.name', 'kube_namespace']
@@ -44,14 +46,20 @@ function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
   const origins = coverage
     .flatMap(({ kubernetes }) => kubernetes ?? [])
     .sort((a, b) => Number(a.namespace === undefined) - Number(b.namespace === undefined))
+  const contexts = new Set(origins.flatMap(({ context }) => context ?? []))
+  const shared = contexts.size === 1 && { context: [...contexts][0] as string }
   const pods = new Map<string, { origin: KubernetesOrigin; rank: number }>()
   for (const { namespace, pods: names } of origins) {
     for (const pod of names)
-      if (!pods.has(pod)) pods.set(pod, { origin: { namespace, pod }, rank: pods.size })
+      if (!pods.has(pod)) pods.set(pod, { origin: { namespace, pod, ...shared }, rank: pods.size })
   }
   const index = {
     pods,
-    fallback: origins[0] && { namespace: origins[0].namespace, pod: undefined },
+    fallback: origins[0] && {
+      namespace: origins[0].namespace,
+      pod: undefined,
+      ...shared,
+    },
   }
   INDEXES.set(coverage, index)
   return index

@@ -34,6 +34,7 @@ export class LogCoverage {
   #largestSize = 0
   readonly #pods = new Set<string>()
   readonly #namespaces = new Set<string>()
+  #context: string | undefined
   readonly #addedWarnings: CoverageWarning[] = []
   #rows = 0
   #understood = 0
@@ -92,6 +93,7 @@ export class LogCoverage {
 
   addRow(row: Row): void {
     this.#rows += 1
+    if (row.kind === 'pod') this.#context ??= row.context
     if (row.kind === 'pod') this.addPod(row.name, row.namespace)
     else this.#products.add(row.kind === 'ring' || row.kind === 'memberlist' ? 'dskit' : row.kind)
   }
@@ -164,7 +166,13 @@ export class LogCoverage {
       unread,
       unreadCount: this.#unreadCount,
       warnings: [...this.#warnings(), ...this.#addedWarnings],
-      ...(this.#pods.size > 0 && { kubernetes: { namespace, pods: [...this.#pods] } }),
+      ...(this.#pods.size > 0 && {
+        kubernetes: {
+          namespace,
+          pods: [...this.#pods],
+          ...(this.#context !== undefined && { context: this.#context }),
+        },
+      }),
       assumedWriter: this.#assumedWriter,
       fromS: this.#fromS,
       toS: this.#toS,

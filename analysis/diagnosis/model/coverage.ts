@@ -62,7 +62,12 @@ export type SourceCoverage = {
   readonly assumedWriter?: string | undefined
   /** Set if the input came from Kubernetes. */
   readonly kubernetes?:
-    | { readonly namespace: string | undefined; readonly pods: readonly string[] }
+    | {
+        readonly namespace: string | undefined
+        readonly pods: readonly string[]
+        /** Set if swimbench collected the pods: the kubectl context, or empty for the current one. */
+        readonly context?: string
+      }
     | undefined
   /** The first and last timestamp, including unrelated lines, in seconds since 1970. */
   readonly fromS?: number | undefined

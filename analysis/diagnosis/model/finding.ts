@@ -30,6 +30,13 @@ export const CAUSES = [
 
 export type Cause = (typeof CAUSES)[number]
 
+/** A cause that a symptom can leave open. */
+export type Candidate = Exclude<
+  Cause,
+  | ('unreachable' | 'flapping' | 'unknown' | 'name-conflict' | 'overload' | 'stale-member')
+  | ('merged-clusters' | 'alone' | 'address-change' | 'bind-failure')
+>
+
 /** Whether the cause only describes a symptom. Any other cause for the same member and time replaces such a cause. */
 export function isShallow(cause: Cause): boolean {
   return cause === 'unreachable' || cause === 'flapping' || cause === 'unknown'
@@ -78,6 +85,12 @@ export type Variant =
   | 'raft'
   /** `unknown`: traffic on the gossip port is not gossip. */
   | 'garbage'
+  /** `unknown`: a peer accepts connections and closes them without an answer. */
+  | 'hang-up'
+  /** `overload`: the process has run out of open files, disk space or memory. */
+  | 'files'
+  | 'disk'
+  | 'memory'
   /** `wrong-address`: members advertise addresses that exist only within each host. */
   | 'local-network'
   /** `wrong-address`: the member could not choose an address to advertise, and did not start. */
@@ -126,6 +139,8 @@ export type Finding = Conclusion &
     readonly isUnattributed?: boolean | undefined
     /** Set if only connections between `member` and this peer failed. Either could be at fault. */
     readonly otherEnd?: string | undefined
+    /** The causes that still fit, most likely first. Empty if the evidence singles out `cause`. */
+    readonly candidates: readonly Candidate[]
     readonly aliases: readonly string[]
     /** All events that the finding explains, in time order. */
     readonly symptoms: readonly Event[]

@@ -1,5 +1,5 @@
 /** Prometheus Alertmanager. */
-import { GENERIC, labelSteps, type Profile, profileLike } from './profile.ts'
+import { BLOCK_FIRST, GENERIC, labelSteps, type Profile, profileLike } from './profile.ts'
 
 export const alertmanager: Profile = profileLike(GENERIC, {
   product: 'alertmanager',
@@ -11,6 +11,7 @@ export const alertmanager: Profile = profileLike(GENERIC, {
   hidesSuspicions: { name: 'Alertmanager', debugLevel: '--log.level=debug' },
   joinRetriesS: [10, 15],
   pitfalls: {
+    'wrong-address': 'The value needs the port too, as in IP:9094',
     alone: 'Name each instance or a headless service there, not a load balancer',
     'udp-blocked': 'A Kubernetes service or container must declare the port for both protocols',
   },
@@ -24,8 +25,16 @@ export const alertmanager: Profile = profileLike(GENERIC, {
     cluster: '--cluster.label',
     runAlone: 'turn clustering off with --cluster.listen-address=""',
     queue: 'make sure that it reaches its peers',
-    tolerance: 'raise --cluster.probe-timeout and --cluster.probe-interval',
-    separate: `${labelSteps('--cluster.label (since 0.26)')}. While it is split, notifications are sent twice`,
-    forget: 'wait for --cluster.reconnect-timeout, or lower it',
+    tolerance: 'raise --cluster.probe-interval',
+    forget: 'wait for --cluster.reconnect-timeout',
   },
+  byVersion: (since) => ({
+    settings: {
+      separate: since(
+        '0.26',
+        `${labelSteps('--cluster.label')}. While it is split, notifications are sent twice`,
+        BLOCK_FIRST,
+      ),
+    },
+  }),
 })

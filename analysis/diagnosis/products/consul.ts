@@ -1,9 +1,7 @@
 /**
  * HashiCorp Consul. All agents are in a LAN pool, and servers are also in a WAN pool with its own port and settings.
  */
-import { GENERIC, type Profile, profileLike } from './profile.ts'
-
-const RESTART_SERVERS = 'Restart servers one at a time, or Raft loses its quorum'
+import { BLOCK_FIRST, GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const consul: Profile = profileLike(GENERIC, {
   product: 'consul',
@@ -15,7 +13,7 @@ export const consul: Profile = profileLike(GENERIC, {
   pitfalls: {
     alone: 'With cloud auto-join, check the tag and the right to list instances',
     'udp-blocked':
-      'If it began when its container restarted, delete the stale UDP entries on the host (conntrack -D -p udp)',
+      'If it began when its container restarted, delete the stale conntrack entries of that UDP port on the host',
   },
   settings: {
     advertise: 'advertise_addr',
@@ -24,16 +22,16 @@ export const consul: Profile = profileLike(GENERIC, {
     key: 'encrypt and serf/local.keyring in the data directory, which overrides it',
     seeds: 'retry_join',
     cluster: 'datacenter, the Consul version and serf_lan_allowed_cidrs',
-    tolerance: 'raise gossip_lan.probe_timeout and gossip_lan.suspicion_mult',
+    tolerance: 'raise gossip_lan.suspicion_mult, restarting servers one at a time,',
     chooseAddress: `set bind_addr to one address of its host, or to a template such as {{ GetInterfaceIP "eth0" }}`,
     runAlone:
       'set server = true and bootstrap_expect = 1. Never do that on a server of an existing cluster, which it would split',
     rotateKey: 'run consul keyring -install, then -use, then -remove',
-    separate: `correct retry_join, give each cluster its own gossip key (consul keyring -install, -use, -remove), then run consul force-leave -prune for the foreign agents. Check consul operator raft list-peers first: foreign servers may be voters, and removing them can lose the quorum`,
+    separate: `check consul operator raft list-peers first: if foreign servers are voters, separating them can lose the quorum. Then correct retry_join, ${BLOCK_FIRST}. Run consul force-leave -prune for those, and only then give each cluster its own gossip key (consul keyring -install, -use, -remove)`,
     forget:
       'run consul force-leave NODE. For a server, first check with consul operator raft list-peers that the others keep a quorum',
     forgetPeer: 'run consul operator raft remove-peer -address=ADDRESS',
-    move: 'run consul leave before its address changes, or set leave_on_terminate on clients',
+    move: 'give servers fixed addresses, and set leave_on_terminate on clients',
   },
   wan: {
     port: '8302',
@@ -43,7 +41,7 @@ export const consul: Profile = profileLike(GENERIC, {
       key: 'encrypt and serf/remote.keyring in the data directory, which overrides it',
       seeds: 'retry_join_wan',
       cluster: 'the Consul version and serf_wan_allowed_cidrs',
-      tolerance: `raise gossip_wan.probe_timeout and gossip_wan.suspicion_mult. ${RESTART_SERVERS}`,
+      tolerance: 'raise gossip_wan.suspicion_mult, restarting servers one at a time,',
       forget:
         'run consul force-leave -wan NODE.DATACENTER (older versions lack -wan, and need only that name)',
     },

@@ -1,5 +1,5 @@
 /** Cortex. It has its own copy of the code that became dskit. */
-import { dskit, forgetOn, RING_READINESS } from './dskit.ts'
+import { addressSettings, dskit, forgetOn, labelSince, RING_READINESS } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const cortex: Profile = profileLike(dskit, {
@@ -9,8 +9,11 @@ export const cortex: Profile = profileLike(dskit, {
   names: /(?:^|[-_./])cortex(?:$|[-_./\d])/,
   pitfalls: { 'stale-member': RING_READINESS },
   settings: {
-    queue: 'reduce the number of ring updates, for example with a longer heartbeat_period',
+    queue: 'restart fewer instances at a time',
     forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),
-    replicas: 'ingester.lifecycler.ring.replication_factor',
+    oneReplica: 'set ingester.lifecycler.ring.replication_factor: 1',
+    cluster: 'the Cortex version',
+    ...addressSettings("each ring's instance_addr (address under ingester.lifecycler)"),
   },
+  byVersion: (since) => labelSince('1.22', since),
 })

@@ -1,10 +1,14 @@
 /** Any product on Grafana's dskit. All have the same `memberlist:` block in YAML; only some have flags for it. */
-import { GENERIC, type Profile, profileLike } from './profile.ts'
+import { BLOCK_FIRST, GENERIC, type Profile, profileLike, type Since } from './profile.ts'
 
 const SERVICE =
   'In Kubernetes, the headless service of the seeds must select every component and have publishNotReadyAddresses: true, and with Istio appProtocol: tcp'
-const SIDECAR =
-  'With a service mesh, exclude the gossip port from the sidecar. On a slow network, raise memberlist.packet_dial_timeout'
+const SIDECAR = 'With a service mesh, exclude the gossip port from the sidecar'
+const LABEL_ROLLOUT =
+  'give each cluster its own memberlist.cluster_label. Changing it in one step splits a running cluster, so roll out three times: set memberlist.cluster_label_verification_disabled: true, then set the label, then enable verification again. Afterwards forget foreign instances on the ring pages. Members log rejected labels for a few more minutes, until they have declared the foreign ones dead'
+const LABEL_HINT =
+  'give each its own memberlist.cluster_label, first with cluster_label_verification_disabled on all members, or the cluster splits'
+const MAY_MERGE = 'If the name belongs to another installation, the two can merge'
 
 export const dskit: Profile = profileLike(GENERIC, {
   product: 'dskit',
@@ -27,14 +31,14 @@ export const dskit: Profile = profileLike(GENERIC, {
     dns: 'With memberlist.rejoin_interval, a member joins even if its seeds resolve only later',
     'stale-member':
       'To prevent it, give ingesters a termination grace period that lets them leave the ring',
-    reused:
-      'If the name belongs to another installation, the two can merge: give each its own memberlist.cluster_label, first with cluster_label_verification_disabled on all members, or the cluster splits',
+    reused: `${MAY_MERGE}: ${LABEL_HINT}`,
+    'wrong-address': 'If the gossip port is not 7946, set memberlist.advertise_port too',
     running:
-      "If its ring address is a loopback address, set the ring's instance_addr to one that peers reach. Clocks that differ by over a minute look the same",
+      'If its ring address is a loopback address, set it to one that peers reach. Clocks that differ by over a minute look the same',
   },
   settings: {
     advertise: 'memberlist.advertise_addr',
-    bind: 'memberlist.bind_addr and memberlist.bind_port',
+    bind: 'memberlist.bind_addr (a list) and memberlist.bind_port (with advertise_addr, also advertise_port)',
     name: 'memberlist.node_name',
     key: 'memberlist.tls_enabled',
     tls: 'memberlist.tls_enabled and memberlist.tls_ca_path',
@@ -42,16 +46,14 @@ export const dskit: Profile = profileLike(GENERIC, {
     seedExample: 'dns+HEADLESS-SERVICE:PORT',
     cluster: 'memberlist.cluster_label',
     queue:
-      'raise the limit that the message is about: memberlist.max_concurrent_writes (writer), received_messages_queue_size (handler queue) or processed_messages_queue_size (notify queue). Older versions lack these',
-    chooseAddress:
-      "set memberlist.bind_addr, or else memberlist.advertise_addr, and each ring's instance_addr (address under ingester.lifecycler) to its IP address, or name its interface in instance_interface_names. In Kubernetes, take it from status.podIP through an environment variable, with -config.expand-env=true. For IPv6, also set instance_enable_ipv6: true (enable_inet6 under ingester.lifecycler)",
-    runAlone: 'set the ring store to inmemory',
+      'raise the limit that the message is about: memberlist.max_concurrent_writes (writer), received_messages_queue_size (handler queue) or processed_messages_queue_size (notify queue). First check that its configuration page lists the setting, because older versions refuse to start with it',
+    ...addressSettings("each ring's instance_addr"),
+    runAlone: 'run all components in one process, and set the ring store to inmemory',
     tolerance: undefined,
-    separate:
-      'give each cluster its own memberlist.cluster_label. Changing it in one step splits a running cluster, so roll out three times: set memberlist.cluster_label_verification_disabled: true, then set the label, then enable verification again. Afterwards forget foreign instances on the ring pages. Members log rejected labels for a few more minutes, until they have declared the foreign ones dead',
+    separate: LABEL_ROLLOUT,
     forget: forgetOn('its ring page'),
-    move: 'keep memberlist.randomize_node_name: true, or set memberlist.dead_node_reclaim_time',
-    replicas: "the ring's replication_factor",
+    move: 'keep memberlist.randomize_node_name: true',
+    oneReplica: "set the ring's replication_factor: 1",
   },
 })
 
@@ -59,10 +61,37 @@ export const dskit: Profile = profileLike(GENERIC, {
 export const RING_READINESS =
   'To prevent it, give ingesters a termination grace period that lets them leave the ring. With ingester.lifecycler.readiness_check_ring_health off, the others become ready regardless'
 
-/**
- * Returns the advice for removing an instance from the ring. `automatic` says how to have the product do this itself.
- */
-export function forgetOn(page: string, automatic?: string): string {
-  const later = automatic === undefined ? '' : `. From then on, ${automatic}`
-  return `press Forget on ${page}. That can lose the data that an ingester has not flushed: first start it again with its volume, and forget it only if it is gone for good${later}`
+/** Returns the advice for removing an instance from the ring. */
+export function forgetOn(page: string): string {
+  return `press Forget on ${page}. That can lose the data that an ingester has not flushed: first start it again with its volume, and forget it only if it is gone for good`
+}
+
+/** `ringAddress` and `ipv6` are the product's settings for a ring's address, and for allowing an IPv6 address there. */
+export function addressSettings(
+  ringAddress: string,
+  ipv6?: string,
+): { ringAddress: string; chooseAddress: string } {
+  return {
+    ringAddress,
+    chooseAddress: `set memberlist.advertise_addr and ${ringAddress} to its IP address, and memberlist.advertise_port if the gossip port is not 7946. In Kubernetes, take the address from status.podIP through an environment variable, with -config.expand-env=true${ipv6 === undefined ? '' : `. For IPv6, also set ${ipv6}`}`,
+  }
+}
+
+/** The advice for a product that has had a cluster label only since `version`. */
+export function labelSince(
+  version: string,
+  since: Since,
+): ReturnType<NonNullable<Profile['byVersion']>> {
+  return {
+    settings: {
+      separate: since(
+        version,
+        LABEL_ROLLOUT,
+        `${BLOCK_FIRST}, then forget foreign instances on the ring pages`,
+      ),
+    },
+    pitfalls: {
+      reused: `${MAY_MERGE}: ${since(version, LABEL_HINT, 'block the gossip port between them')}`,
+    },
+  }
 }

@@ -21,6 +21,7 @@ export const grafana: Profile = profileLike(alertmanager, {
     tls: 'any TLS proxy in front of the gossip port',
     tolerance: undefined,
     separate: `${labelSteps('[unified_alerting] ha_label')}. While it is split, notifications are sent twice`,
-    forget: 'wait for [unified_alerting] ha_reconnect_timeout, or lower it',
+    forget: 'wait for [unified_alerting] ha_reconnect_timeout',
   },
+  byVersion: () => ({ settings: {} }),
 })

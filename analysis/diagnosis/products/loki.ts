@@ -1,5 +1,5 @@
 /** Grafana Loki. */
-import { dskit, forgetOn, RING_READINESS } from './dskit.ts'
+import { addressSettings, dskit, forgetOn, labelSince, RING_READINESS } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const loki: Profile = profileLike(dskit, {
@@ -10,10 +10,12 @@ export const loki: Profile = profileLike(dskit, {
   pitfalls: { 'stale-member': RING_READINESS },
   settings: {
     seedExample: 'loki-memberlist:PORT',
-    forget: forgetOn(
-      "the distributor's /ring page",
-      'ingester.autoforget_unhealthy: true does this automatically',
+    forget: forgetOn("the distributor's /ring page"),
+    oneReplica: 'set common.replication_factor: 1',
+    ...addressSettings(
+      'common.instance_addr',
+      'common.ring.instance_enable_ipv6: true, which needs 2.9 or later',
     ),
-    replicas: 'common.replication_factor',
   },
+  byVersion: (since) => labelSince('2.7', since),
 })

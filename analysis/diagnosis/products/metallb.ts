@@ -19,13 +19,13 @@ export const metallb: Profile = profileLike(GENERIC, {
     name: 'METALLB_NODE_NAME',
     key: 'the memberlist secret',
     seeds: 'METALLB_ML_LABELS, which selects the speaker pods',
-    seedExample: 'app=metallb,component=speaker',
+    seedExample: 'labels that the speaker pods have; Helm and the manifests use different ones',
     cluster: 'METALLB_ML_LABELS and the memberlist secret',
     tolerance: 'start the speakers with --ml-wan-config',
     resolve:
-      'the seeds are the addresses of the speaker pods, so delete or repair those without one (kubectl get pods -o wide)',
+      'the seeds are the addresses of the speaker pods, so delete or repair those without one',
     matchKey:
-      'a speaker reads the memberlist secret only at its start, so restart all speakers together (kubectl rollout restart daemonset); until then, two of them may announce the same address. If the sender is not a speaker, move one of the two programs to another port',
+      'a speaker reads the memberlist secret only at its start, so restart all speakers together; until then, two of them may announce the same address. If the sender is not a speaker, move one of the two programs to another port',
     rotateKey:
       'restart all speakers together: until then, two of them may announce the same address',
     separate:

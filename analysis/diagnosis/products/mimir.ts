@@ -1,5 +1,5 @@
 /** Grafana Mimir. */
-import { dskit, forgetOn } from './dskit.ts'
+import { addressSettings, dskit, forgetOn } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const mimir: Profile = profileLike(dskit, {
@@ -10,6 +10,10 @@ export const mimir: Profile = profileLike(dskit, {
   settings: {
     seedExample: 'dns+mimir-gossip-ring:PORT',
     forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),
-    replicas: 'ingester.ring.replication_factor',
+    oneReplica: 'set ingester.ring.replication_factor: 1',
+    ...addressSettings(
+      "each ring's instance_addr, such as ingester.ring.instance_addr,",
+      'instance_enable_ipv6: true beside it',
+    ),
   },
 })

@@ -1,5 +1,5 @@
 /** HashiCorp Nomad. Only servers gossip, in one pool with WAN timing. */
-import { GENERIC, type Profile, profileLike } from './profile.ts'
+import { BLOCK_FIRST, GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const nomad: Profile = profileLike(GENERIC, {
   product: 'nomad',
@@ -22,9 +22,9 @@ export const nomad: Profile = profileLike(GENERIC, {
     runAlone:
       'set server.bootstrap_expect = 1. Never do that on a server of an existing cluster, which it would split',
     move: 'give each server a fixed address in advertise.serf and advertise.rpc',
-    rotateKey: 'run nomad operator gossip keyring install, then use, then remove',
-    separate:
-      'correct server.server_join.retry_join, give each cluster its own gossip key, then run nomad server force-leave for the foreign servers. Check nomad operator raft list-peers first: removing voters can lose the quorum',
+    rotateKey:
+      'run nomad operator gossip keyring install, then use, then remove (before 1.4: nomad operator keyring)',
+    separate: `check nomad operator raft list-peers first: if foreign servers are voters, separating them can lose the quorum. Then correct server.server_join.retry_join, ${BLOCK_FIRST}. Run nomad server force-leave for those, and only then give each cluster its own gossip key`,
     forgetPeer: 'run nomad operator raft remove-peer -peer-id=ID',
     forget:
       'run nomad server force-leave NAME.REGION. First check with nomad operator raft list-peers that the other servers keep a quorum',

@@ -30,9 +30,17 @@ export type Profile = {
   readonly settings: Settings
   /** A sentence appended to the fix, by variant or else by cause, that names a common reason for it in this product. */
   readonly pitfalls: Readonly<Partial<Record<Cause | Variant, string>>>
+  /** The settings and pitfalls that depend on the version. */
+  readonly byVersion?: (since: Since) => {
+    readonly settings: Partial<Settings>
+    readonly pitfalls?: Profile['pitfalls']
+  }
   /** The port and settings of a second gossip pool between datacenters. */
   readonly wan?: { readonly port: string; readonly settings: Partial<Settings> }
 }
+
+/** Chooses between the text for a version or later, and that for earlier ones. */
+export type Since = (version: string, newer: string, older: string) => string
 
 /** Settings are spelled as the product's own configuration has them: a YAML or HCL key, a flag or a variable. */
 export type Settings = {
@@ -44,6 +52,8 @@ export type Settings = {
   readonly seeds: string
   /** A valid seed, in the product's syntax. `PORT` stands for the gossip port. */
   readonly seedExample: string
+  /** The address that an instance registers in a hash ring. */
+  readonly ringAddress: string
   /** The settings that must match for members to accept each other. */
   readonly cluster: string
   /**
@@ -51,7 +61,10 @@ export type Settings = {
    * ones are instructions rather than setting names.
    */
   readonly queue: string
-  /** How to tolerate longer pauses, if the product allows it. */
+  /**
+   * How to tolerate longer pauses, if the product allows it. A longer probe timeout does not help, and leaves no time
+   * for the fallbacks. To check: swimbench simulate memberlist --loss 5% --sweep ProbeTimeout=500ms,1s
+   */
   readonly tolerance: string | undefined
   /** How to make a seed resolve, if it is not by correcting `seeds`. */
   readonly resolve?: string
@@ -73,8 +86,8 @@ export type Settings = {
   readonly forgetPeer?: string
   /** How to let a member return at another address. */
   readonly move: string
-  /** The number of copies that a hash ring keeps. */
-  readonly replicas: string
+  /** How to make a hash ring keep a single copy. */
+  readonly oneReplica: string
 }
 
 export const GENERIC: Profile = {
@@ -97,15 +110,20 @@ export const GENERIC: Profile = {
     seedExample: 'HOST:PORT',
     cluster: 'the cluster label, protocol version and allowed address ranges',
     queue: 'reduce membership churn, events and the size of the state',
-    tolerance: 'raise the probe and suspicion timeouts',
+    tolerance: 'raise the suspicion timeout',
     runAlone: 'turn clustering off',
     rotateKey: 'install the new key on all members, then use it, then remove the old one',
     separate: labelSteps('the cluster label'),
     forget: 'remove it from the member list',
     move: 'have it leave gracefully before its address changes',
-    replicas: 'the replication factor',
+    oneReplica: 'set the replication factor to 1',
+    ringAddress: 'its address in the ring',
   },
 }
+
+/** Separates clusters that have no label. A key that is installed before this would reach both clusters. */
+export const BLOCK_FIRST =
+  'block the gossip ports between the two clusters, and wait until each has declared the foreign members dead'
 
 /** Returns the instructions for changing the cluster label, for a product that cannot accept two labels at once. */
 export function labelSteps(label: string): string {
@@ -125,6 +143,16 @@ export function profileLike(
 ): Profile {
   const pitfalls = { ...base.pitfalls, ...fields.pitfalls }
   return { ...base, ...fields, pitfalls, settings: { ...base.settings, ...settings } }
+}
+
+/** The profile with the settings of one version. If that is unknown, each text gives both forms. */
+export function atVersion(profile: Profile, version: string | undefined): Profile {
+  const since: Since = (first, newer, older) => {
+    if (version === undefined)
+      return `${newer} (the input does not show the version; before ${first}: ${older})`
+    return version.localeCompare(first, 'en', { numeric: true }) < 0 ? older : newer
+  }
+  return profileLike(profile, { product: profile.product, ...profile.byVersion?.(since) })
 }
 
 export function usesUdp({ transport }: Profile): boolean {

@@ -1,5 +1,5 @@
 /** HashiCorp's Serf agent. */
-import { GENERIC, type Profile, profileLike } from './profile.ts'
+import { BLOCK_FIRST, GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const serf: Profile = profileLike(GENERIC, {
   product: 'serf',
@@ -14,8 +14,7 @@ export const serf: Profile = profileLike(GENERIC, {
     seeds: '-retry-join',
     tolerance: 'use -profile=wan',
     rotateKey: 'run serf keys -install, then -use, then -remove',
-    separate:
-      'give each cluster its own -encrypt key. Members with different keys reject each other, so change all members of a cluster together',
+    separate: `${BLOCK_FIRST}. Only then give each cluster its own key (serf keys -install, -use, -remove)`,
     forget: 'run serf force-leave NAME',
     move: 'run serf leave before its address changes',
   },

@@ -2,7 +2,7 @@
 import { GENERIC, type Profile, profileLike } from './profile.ts'
 
 const REJOIN =
-  'docker swarm leave and join again. Demote a manager first, and keep a majority of managers, or the swarm loses its quorum'
+  'have it leave the swarm and join again. Demote a manager first, and only if the others keep a quorum. Never do this on the only manager: leaving with --force erases the swarm'
 
 export const swarm: Profile = profileLike(GENERIC, {
   product: 'docker',
@@ -10,10 +10,10 @@ export const swarm: Profile = profileLike(GENERIC, {
   port: '7946',
   joinRetriesS: [],
   pitfalls: {
-    unknown: `On a host with several addresses, check --advertise-addr; to change it, run ${REJOIN}`,
+    'wrong-address': `To change it, ${REJOIN}`,
   },
   settings: {
-    advertise: `--advertise-addr (${REJOIN})`,
+    advertise: '--advertise-addr',
     bind: '--listen-addr (the port is always 7946)',
     key: 'the keys that the managers distribute',
     seeds: "the managers' addresses in docker info",
@@ -21,10 +21,10 @@ export const swarm: Profile = profileLike(GENERIC, {
     freePort:
       'stop that process or move it to another port, then restart dockerd: Swarm cannot change its gossip port',
     chooseAddress: 'pass --advertise-addr to docker swarm init or docker swarm join',
-    matchKey: `restart its dockerd, which then fetches the current keys from the managers; its containers restart too. If that does not help, run ${REJOIN}`,
+    matchKey: `restart its dockerd, which then fetches the current keys from the managers; its containers restart too. If that does not help, ${REJOIN}`,
     rotateKey: 'let the managers do it',
     forget:
       'run docker node rm NODE. Demote a manager first, and keep a majority of managers, or the swarm loses its quorum',
-    move: `run ${REJOIN}`,
+    move: 'give its host a fixed address',
   },
 })

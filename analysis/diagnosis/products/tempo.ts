@@ -1,5 +1,5 @@
 /** Grafana Tempo. */
-import { dskit, forgetOn, RING_READINESS } from './dskit.ts'
+import { addressSettings, dskit, forgetOn } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const tempo: Profile = profileLike(dskit, {
@@ -7,10 +7,19 @@ export const tempo: Profile = profileLike(dskit, {
   embeds: 'dskit',
   marks: /Starting Tempo|Tempo started|error running Tempo/,
   names: /(?:^|[-_./])tempo(?:$|[-_./\d])/,
-  pitfalls: { 'stale-member': RING_READINESS },
-  settings: {
-    seedExample: 'dns+tempo-gossip-ring:PORT',
-    forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),
-    replicas: 'ingester.lifecycler.ring.replication_factor',
-  },
+  settings: { seedExample: 'dns+tempo-gossip-ring:PORT' },
+  byVersion: (since) => ({
+    settings: {
+      forget: forgetOn(`the page ${since('3.0', '/live-store/ring', '/ingester/ring')}`),
+      oneReplica: since(
+        '3.0',
+        'nothing needs to be set',
+        'set ingester.lifecycler.ring.replication_factor: 1',
+      ),
+      ...addressSettings(
+        `each ring's address, such as ${since('3.0', 'live_store.ring.instance_addr', 'ingester.lifecycler.address')},`,
+        'enable_inet6: true beside it, if its configuration page lists that',
+      ),
+    },
+  }),
 })

@@ -29,7 +29,14 @@ export const down: Rule = {
       history.of(member, { fromS: fromS - SHUTDOWN_S, toS: fromS }),
       'stopping',
     )
-    const proof = only(inbound, ...REFUSALS).concat(restarts, shutdowns)
+    // Raft listens in the same process, and dials far more often than gossip does.
+    const raftRefusals = history
+      .of(member, { fromS: fromS - SHUTDOWN_S, toS: untilS + SHUTDOWN_S })
+      .filter(
+        ({ subject, traits }) =>
+          subject === member && traits.kind === 'raft-peer' && traits.isRefused,
+      )
+    const proof = only(inbound, ...REFUSALS).concat(restarts, shutdowns, raftRefusals)
     if (proof.length === 0) return undefined
     const evidence = [...new Set(proof.concat(inbound))].sort(byTime)
     return { isCertain: isCorroborated || outages.length > 0, evidence }

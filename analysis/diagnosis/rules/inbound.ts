@@ -1,5 +1,5 @@
 /** Evidence shared by several rules: a member is running, but no connection to it is answered. */
-import { byTime, during, only, spanOf } from '../history/events.ts'
+import { burstsOf, byTime, during, only, spanOf } from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
@@ -9,10 +9,14 @@ import type { Conclusion } from '../model/finding.ts'
  * little.
  */
 const TIMEOUTS_MIN = 3
+/** If every probe fails, some peer reports one at least this often. */
+const ROUND_S = 30
 
 export function unansweredConnections(memberFailures: MemberFailures): Conclusion | undefined {
   const { member, history, inbound, outbound, isCorroborated } = memberFailures
   const timeouts = only(inbound, 'stream:connect-timeout')
+  if (refutesUnreached(memberFailures))
+    return { variant: 'inbound', isCertain: false, evidence: inbound }
   if (timeouts.length < TIMEOUTS_MIN || only(inbound, 'suspicion', 'probe:failed').length === 0)
     return undefined
   // If the member's own connections time out too, it is cut off in both directions.
@@ -36,6 +40,35 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
   )
   if (signsOfLife.length + during(outbound, span).length === 0) return undefined
   return { variant: 'inbound', isCertain: isCorroborated, evidence: [...inbound].sort(byTime) }
+}
+
+/**
+ * Whether the member keeps refuting, while every probe of it fails over both UDP and TCP. memberlist does not log a
+ * fallback ping that cannot connect, so each logged suspicion without another result stands for one. Loss would let
+ * some of them through, and a stalled process would accept them.
+ */
+function refutesUnreached({
+  inbound,
+  outbound,
+  symptoms,
+  outages,
+  history,
+  member,
+}: MemberFailures): boolean {
+  const unanswered = only(inbound, 'stream:connect-timeout', 'stream:no-route')
+  const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
+  const refutations = history
+    .of(member, spanOf(suspicions))
+    .filter(({ observer, traits }) => observer === member && traits.kind === 'refutation')
+  return (
+    unanswered.length > 0 &&
+    unanswered.length < TIMEOUTS_MIN &&
+    outages.length === 0 &&
+    burstsOf(suspicions, ROUND_S).some(({ length }) => length >= 2 * TIMEOUTS_MIN) &&
+    refutations.length >= TIMEOUTS_MIN &&
+    only(symptoms, 'stream:stalled', 'stream:refused').length === 0 &&
+    only(inbound, 'probe:tcp-only').length + only(outbound, 'stream:connect-timeout').length === 0
+  )
 }
 
 /**

@@ -1,7 +1,17 @@
 /** The process is alive but paused or too slow. */
 import { durationOf, isRestart } from '../history/episodes.ts'
-import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events.ts'
+import {
+  burstsOf,
+  during,
+  MISSED_PINGS,
+  only,
+  peersIn,
+  REFUSALS,
+  spanOf,
+  widened,
+} from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
+import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
 
 /** An ack that takes longer than this is slow. It is memberlist's default probe timeout on a LAN. */
@@ -30,6 +40,8 @@ export const stalled: Rule = {
   classify(memberFailures) {
     const { inbound, symptoms, outages, isCorroborated } = memberFailures
     if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined
+    const expiredWrites = writesAfterPause(memberFailures)
+    if (expiredWrites !== undefined) return { isCertain: false, evidence: expiredWrites }
     const missedPings = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
     const lateAcks = only(inbound, 'late-ack', ...MISSED_PINGS).filter(
       ({ value }) => value !== undefined,
@@ -58,6 +70,24 @@ export const stalled: Rule = {
         }
       : undefined
   },
+}
+
+/**
+ * Returns writes to several peers that timed out at the same moment, around a suspicion of the writer. A packet fits in
+ * the socket's buffer, so it times out only if its deadline passed while the process was not running.
+ */
+function writesAfterPause({ member, symptoms }: MemberFailures): Event[] | undefined {
+  const writes = symptoms.filter(
+    ({ observer, traits }) => observer === member && traits.kind === 'stream' && traits.isWrite,
+  )
+  const isSuspected = symptoms.some(
+    ({ subject, signal }) => subject === member && signal === 'suspicion',
+  )
+  return burstsOf(writes, RESUME_S).find(
+    (burst) =>
+      spanOf(burst).toS - spanOf(burst).fromS <= RESUME_S &&
+      peersIn(burst, member).size >= REPEATS_MIN + (isSuspected ? 0 : 1),
+  )
 }
 
 /** Whether most acks are slow. They were accepted only because Lifeguard had extended the timeouts. */

@@ -40,6 +40,8 @@ const [ROUNDS_MAX, ROUND_MEMBERS_MIN] = [3, 10]
  * member's own logged failures means that a probe succeeded.
  */
 const OWN_GAP_MAX = 8
+/** In probe intervals: the longest round that is assumed if the cluster's size is unknown. Few have more members. */
+const UNKNOWN_ROUND_MAX = 600
 /** Without a TCP-only ack, other causes are ruled out only if next to no probe gets a direct ack. */
 const [INDIRECT_MISS_RATE_MIN, SILENT_MISS_RATE_MIN] = [0.95, 0.98]
 
@@ -83,7 +85,12 @@ function failsEveryRound(
 ): boolean {
   const missed = only(symptoms, 'probe:no-direct-ack').length
   if (missed > 0) return tcpOnlyAcks.length >= OVER_TCP_SHARE_MIN * missed
-  if (!history.hasRoster) return true
+  if (!history.hasRoster) {
+    const acks = only(history.of(member), 'probe:tcp-only')
+    const gapsS = gapsOf(acks).sort((one, other) => one - other)
+    const typicalGapS = gapsS[gapsS.length >> 1] ?? 0
+    return typicalGapS <= UNKNOWN_ROUND_MAX * history.probeIntervalS(tcpOnlyAcks[0] as Event)
+  }
   const links = Map.groupBy(
     tcpOnlyAcks,
     (one) => `${one.observer} ${one.subject} ${one.traits.isWan}`,

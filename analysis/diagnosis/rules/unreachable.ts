@@ -3,6 +3,7 @@ import { burstsOf, hasPurpose, only, SAME_SECOND_S, spanOf, widened } from '../h
 import type { MemberFailures } from '../locate/member-failures.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
+import { isHungUpOn } from './unknown.ts'
 
 /** Fewer failed attempts to connect are normal while a peer starts or restarts. */
 const ATTEMPTS_MIN = 3
@@ -29,6 +30,7 @@ export const unreachable: Rule = {
   },
   classify(memberFailures) {
     const { member, history, symptoms: evidence, inbound, outbound, outages } = memberFailures
+    if (isHungUpOn(memberFailures)) return undefined
     if (outages.length > 0) {
       return {
         variant: hasFallenSilent(memberFailures) ? 'silent' : undefined,

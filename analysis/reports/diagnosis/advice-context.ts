@@ -9,13 +9,14 @@ import { hostOf, isGeneratedId, parseAddress } from '../../diagnosis/history/lab
 import { kubernetesOf } from '../../diagnosis/logs/kubernetes-origin.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
 import type { Finding } from '../../diagnosis/model/finding.ts'
-import type { Profile, Settings } from '../../diagnosis/products/profile.ts'
-import { shellWord } from '../../formatting/shell-word.ts'
+import { atVersion, type Profile, type Settings } from '../../diagnosis/products/profile.ts'
 import { namesText } from './evidence-text.ts'
 
 export type AdviceContext = Settings &
   Steps & {
+    /** Safe to paste into a shell: the member's name, or `NAME`. */
     readonly member: string
+    readonly pitfalls: Profile['pitfalls']
     /** Safe to paste into a shell: an IP address and a number, or `HOST` and `PORT`. */
     readonly host: string
     readonly port: string
@@ -39,8 +40,6 @@ export type AdviceContext = Settings &
     readonly count: number
     readonly isGroup: boolean
     readonly isOver: boolean
-    /** The member's own log is in the input. */
-    readonly hasOwnLog: boolean
     /** The sender used no encryption at all. */
     readonly isPlaintext: boolean
     /** Some TCP connections got no answer. */
@@ -59,6 +58,8 @@ type Steps = {
   readonly loadCheck: string
   /** How to show the member's configuration. Empty if it is in a file whose name is unknown. */
   readonly configCheck: string
+  /** How to add the log of the other end of the failures. Undefined if the input shows both ends. */
+  readonly missingLog: string | undefined
 }
 
 const PROTOCOLS: Readonly<Record<Profile['transport'], string>> = {
@@ -69,11 +70,23 @@ const PROTOCOLS: Readonly<Record<Profile['transport'], string>> = {
 }
 /** The first events are enough to find the port, the seed and a peer's pod. */
 const SAMPLE_MAX = 50
+/** A debug container inherits its pod's user, and only root may open raw sockets. */
+const AS_ROOT = ` --profile=netadmin --custom=<(echo '{"securityContext":{"runAsUser":0,"runAsNonRoot":false}}')`
+const LIBRARIES: readonly Profile['product'][] = ['memberlist', 'dskit', 'swim-rs']
+
+/**
+ * Returns text from the input if no shell gives it a meaning, and otherwise the placeholder. Quoting is not enough,
+ * because people paste whole lines, where an apostrophe in the sentence would end the quotation.
+ */
+export function pasteable(text: string | undefined, placeholder: string): string {
+  return text !== undefined && /^[\w[][\w@%+=:,./[\]-]*$/.test(text) ? text : placeholder
+}
 
 export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceContext {
   const { history } = diagnosis
   const { member, aliases, evidence, group = [] } = finding
-  const { settings, wan, transport } = history.profile
+  const { version } = history.configuration
+  const { settings, pitfalls, wan, transport } = atVersion(history.profile, version)
   const isWan = wan !== undefined && evidence.every(({ traits }) => traits.isWan)
   const exampleMember = member ?? group[0] ?? ''
   const labels = [
@@ -84,7 +97,7 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
   const portName = port === undefined ? 'the gossip port' : `port ${port}`
   const hosts = hostsIn(labels)
   const peers = [...peersIn(evidence, member)].sort()
-  const steps = stepsFor(commandTargetOf(finding, diagnosis), labels, peers, diagnosis)
+  const steps = stepsFor(finding, labels, peers, diagnosis)
   const poolSettings = { ...settings, ...(isWan && wan.settings) }
   return {
     ...poolSettings,
@@ -93,8 +106,9 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
       'PORT',
       history.configuration.gossipPort(isWan) ?? 'PORT',
     ),
-    member: commandTargetOf(finding, diagnosis),
-    host: hosts[0] ?? 'HOST',
+    pitfalls,
+    member: pasteable(commandTargetOf(finding, diagnosis), 'NAME'),
+    host: pasteable(hosts[0], 'HOST'),
     hosts: namesText(hosts),
     port: port ?? 'PORT',
     portName,
@@ -116,7 +130,6 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
     count: evidence.length,
     isGroup: group.length > 0,
     isOver: finding.endedAtS !== undefined,
-    hasOwnLog: history.writers.has(exampleMember),
     isPlaintext: evidence.every(({ traits }) => traits.kind === 'rejection' && traits.isPlaintext),
     hasTimeouts: only(finding.symptoms, 'stream:connect-timeout').length > 0,
   }
@@ -137,10 +150,10 @@ export function hostsIn(labels: readonly string[]): string[] {
 }
 
 /** Names the member on which to run a command. The port is kept only if several members share the host. */
-function commandTargetOf(finding: Finding, diagnosis: Diagnosis): string {
+function commandTargetOf(finding: Finding, diagnosis: Diagnosis): string | undefined {
   const { member, aliases, isUnattributed } = finding
-  if (isUnattributed || diagnosis.history.namesakeFile(member)) return 'the host that logged this'
-  if (member === undefined) return finding.group?.[0] ?? 'any member'
+  if (isUnattributed || diagnosis.history.namesakeFile(member)) return undefined
+  if (member === undefined) return finding.group?.[0]
   const name = readableName([member, ...aliases])
   if (name !== undefined) return name
   const host = hostOf(member)
@@ -197,36 +210,61 @@ function seedOf(evidence: readonly Event[], history: History): string | undefine
 }
 
 function stepsFor(
-  target: string,
+  finding: Finding,
   labels: readonly string[],
   peers: readonly string[],
-  { coverage, history }: Diagnosis,
+  diagnosis: Diagnosis,
 ): Steps {
+  const { coverage, history } = diagnosis
+  const { writers, profile } = history
+  const name = commandTargetOf(finding, diagnosis)
+  const isCluster = finding.member === undefined && !finding.isUnattributed
+  const unnamed = isCluster ? 'any member' : 'the host that logged this'
+  const target = name === undefined ? unnamed : pasteable(name, 'that member')
+  // A capture or a run shows both ends.
+  const isFromLogs = finding.symptoms.every(({ traits }) => traits.isLogged)
+  const lacksOwnLog = isFromLogs && finding.member !== undefined && !writers.has(finding.member)
+  const lacksPeerLog = isFromLogs && writers.size === 1
   const origin = kubernetesOf(coverage, labels)
   if (origin === undefined) {
+    const writer = lacksOwnLog ? target : pasteable(readableName(peers), 'a peer')
+    const { debugLevel } = profile.hidesSuspicions ?? {}
+    const journal = LIBRARIES.includes(profile.product)
+      ? ''
+      : `. With systemd, run there: journalctl -u '*${profile.product}*' -o short-iso >> ${pasteable(writer, 'peer')}.log`
     return {
       isKubernetes: false,
       here: (command) => `on ${target}: ${command}`,
       fromPeer: (command) => `from a peer: ${command}`,
-      exitCheck: `on ${target}: read the end of its log, and look for OOM kills with journalctl -k`,
-      loadCheck: `on ${target}: check CPU throttling, steal time, swapping and garbage collection (vmstat 1)`,
+      exitCheck: `read the end of its log, and look for an OOM kill; on ${target}: journalctl -k`,
+      loadCheck: `look for CPU throttling, steal time and swapping; on ${target}: vmstat 1`,
       configCheck: '',
+      missingLog:
+        lacksOwnLog || lacksPeerLog
+          ? `run explain again with the log of ${writer} for that time added${debugLevel ? `, written with ${debugLevel}` : ''}${journal}`
+          : undefined,
     }
   }
-  const kubectl = `kubectl${origin.namespace === undefined ? '' : ` -n ${shellWord(origin.namespace)}`}`
-  const pod = shellWord(origin.pod ?? 'POD')
-  const peerPod = [...peers.slice(0, SAMPLE_MAX), ...[...history.writers].slice(0, SAMPLE_MAX)]
+  const { namespace = 'NAMESPACE', context } = origin
+  const kubectl = `kubectl ${context ? `--context ${pasteable(context, 'CONTEXT')} ` : ''}-n ${namespace}`
+  const pod = origin.pod ?? 'POD'
+  const peerPod = [...peers.slice(0, SAMPLE_MAX), ...[...writers].slice(0, SAMPLE_MAX)]
     .map((peer) => kubernetesOf(coverage, [peer, ...history.identities.aliasesOf(peer)])?.pod)
     .find((one) => one !== undefined && one !== origin.pod)
-  // These products' images have no shell or network tools.
-  const inPod = (name: string, command: string): string =>
-    `${kubectl} debug -it ${name} --image=nicolaka/netshoot --profile=netadmin -- ${command}`
+  // These products' images have no shell or network tools. A debug container changes the pod, so the command must not
+  // fall back on the current context unless the input came from there.
+  const inPod = (podName: string, command: string): string =>
+    `${kubectl}${context === undefined ? ' --context CONTEXT' : ''} debug -it ${podName} --image=nicolaka/netshoot${/^(?:tcpdump|ping|mtr) /.test(command) ? AS_ROOT : ''} -- ${command}`
   return {
     isKubernetes: true,
-    here: (command) => inPod(pod, command),
-    fromPeer: (command) => inPod(shellWord(peerPod ?? 'PEER-POD'), command),
-    exitCheck: `${kubectl} describe pod ${pod} (Last State); ${kubectl} logs --previous ${pod}`,
-    loadCheck: `${kubectl} top pod ${pod}, against the limits in ${kubectl} describe pod ${pod}`,
-    configCheck: `${kubectl} describe pod ${pod} shows its arguments and ConfigMaps`,
+    here: (command) => `in its pod: ${inPod(pod, command)}`,
+    fromPeer: (command) => `from a peer: ${inPod(peerPod ?? 'PEER-POD', command)}`,
+    exitCheck: `read its last state and previous log: ${kubectl} describe pod ${pod}; ${kubectl} logs --previous ${pod}`,
+    loadCheck: `compare its usage with its limits: ${kubectl} top pod ${pod}; ${kubectl} describe pod ${pod}`,
+    configCheck: `for its arguments and ConfigMaps: ${kubectl} describe pod ${pod}`,
+    missingLog:
+      context === undefined && (lacksOwnLog || lacksPeerLog)
+        ? `add the logs and restarts of all pods: swimbench explain --namespace ${namespace}`
+        : undefined,
   }
 }

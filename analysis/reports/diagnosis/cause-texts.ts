@@ -2,7 +2,15 @@
 import type { Cause } from '../../diagnosis/model/finding.ts'
 import type { AdviceContext } from './advice-context.ts'
 
-export type CauseText = { readonly summary: string; readonly confirm: string; readonly fix: string }
+/**
+ * `confirm` ends with its command, so that the rest of the line can be pasted. A symptom has neither `confirm` nor
+ * `fix`, because they depend on its candidates.
+ */
+export type CauseText = {
+  readonly summary: string
+  readonly confirm?: string
+  readonly fix?: string
+}
 export type Amendment = (context: AdviceContext) => Partial<CauseText>
 
 /** The largest ICMP payload in a 1,500-byte packet. */
@@ -21,51 +29,40 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   stalled: ({ loadCheck, tolerance }) => ({
     summary: 'the process was alive but paused or too slow to answer',
     confirm: loadCheck,
-    fix: `give it more CPU or memory${tolerance === undefined ? '' : `, or ${tolerance}`}`,
+    fix: `give it more CPU or memory if it is short of them${tolerance === undefined ? '' : `. To tolerate pauses, ${tolerance} on all members, which also delays the detection of real failures`}`,
   }),
-  unreachable: (context) => ({
-    summary: 'unreachable; it was down, stalled or cut off',
-    confirm: steps(
-      context.hasOwnLog || context.isKubernetes
-        ? context.exitCheck
-        : `add the log of ${context.member} for that time`,
-      connectionTest(context),
-    ),
-    fix: `restart it if it is down; otherwise ${context.allow()} in both directions, and ${addressCheck(context)}${context.transport === 'udp' ? `. If it is gone for good, ${context.forget}` : ''}${context.isJoinOnly ? `. Also ${seedCheck(context)}` : ''}`,
+  unreachable: () => ({ summary: 'unreachable' }),
+  flapping: ({ count }) => ({
+    summary: `flapping; declared dead ${count} times, and back in between`,
   }),
-  flapping: (context) => ({
-    summary: `flapping; declared dead ${context.count} times, and back in between`,
-    confirm: steps(context.exitCheck, context.loadCheck),
-    fix: `stop the crash loop or the overload. If it has neither, ${context.allow()} between it and every other member, and ${addressCheck(context)}. A longer suspicion timeout only hides it`,
-  }),
-  'packet-loss': ({ host, here, fromPeer }) => ({
+  'packet-loss': (context) => ({
     summary: 'packet loss; some probes fail and others succeed',
-    confirm: steps(fromPeer(`ping -c 100 ${host}`), here('netstat -s')),
+    confirm: lossTest(context),
     fix: 'repair the link, or enlarge the receive buffer or conntrack table that overflows',
   }),
   partition: (context) => ({
     summary: `network partition between ${context.group} and the other members`,
-    confirm: `${connectionTest(context)}, on the other side; then traceroute ${context.host}`,
-    fix: `restore the route between the groups, and ${context.allow()} in both directions${context.isWan ? `; ${addressCheck(context)}` : ''}`,
+    confirm: `connect from the other side; ${connectionTest(context)}`,
+    fix: `restore the route between the groups, and ${context.allow()} in both directions${context.isWan ? `; check that the other datacenters can reach its ${context.advertise}, or that the mesh gateways work if they carry the gossip` : ''}`,
   }),
   'udp-blocked': ({ port, portName, hasTimeouts, here, allow, isKubernetes }) => ({
     summary: `UDP is blocked on ${portName}; ${hasTimeouts ? 'some TCP connections time out too' : 'TCP works'}`,
-    confirm: here(`tcpdump -ni any udp port ${port}`),
+    confirm: `a block shows as no packets, or packets in one direction only; ${here(`tcpdump -c 100 -ni any udp port ${port}`)}`,
     fix: `${allow('UDP')} in both directions, including ${isKubernetes ? 'NetworkPolicies, which default to TCP, and node firewalls' : 'NAT and container port mappings'}`,
   }),
   'tcp-blocked': (context) => ({
     summary: `TCP is blocked on ${context.portName}${context.transport === 'udp' ? '; UDP works' : ''}`,
-    confirm: `${connectionTest(context)}, then the same in the other direction`,
+    confirm: `connect in both directions; ${connectionTest(context)}`,
     fix: `${context.allow('TCP')} in both directions${context.isKubernetes ? ', including NetworkPolicies and node firewalls' : ''}`,
   }),
   mtu: ({ host, isIpv6, transport, fromPeer }) => ({
     summary: 'large packets are dropped (MTU); connections open, but state syncs stall',
-    confirm: `${fromPeer(`ping -M do -s ${isIpv6 ? PING_BYTES.ipv6 : PING_BYTES.ipv4} ${host}`)}, then smaller sizes`,
+    confirm: `check whether full-size pings get lost while smaller ones pass; ${fromPeer(`ping -c 5 -M do -s ${isIpv6 ? PING_BYTES.ipv6 : PING_BYTES.ipv4} ${host}`)}`,
     fix: `lower the interface MTU to the path MTU, and let ${isIpv6 ? 'ICMPv6 "packet too big"' : 'ICMP "fragmentation needed"'} through${transport === 'tcp' ? '. Then restart it: connections that are stuck on a large packet otherwise last two more minutes' : ''}`,
   }),
   'send-failure': ({ here, isIpv6 }) => ({
     summary: 'its own host refuses to send its packets',
-    confirm: `${here(isIpv6 ? 'ip -6 route' : 'ip route')}; check its interfaces, outbound firewall rules and dmesg`,
+    confirm: `check its outbound firewall rules, dmesg and routes; ${here(isIpv6 ? 'ip -6 route' : 'ip route')}`,
     fix: `correct the interface, route, bind address or firewall rule; enlarge a full ${isIpv6 ? 'neighbour' : 'ARP'} table (net.${isIpv6 ? 'ipv6' : 'ipv4'}.neigh.default.gc_thresh3) or conntrack table`,
   }),
   'key-mismatch': (context) => ({
@@ -78,16 +75,16 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   'name-conflict': ({ hosts, name, configCheck }) => ({
     summary: `name conflict; more than one address claims this name${hosts && ` (${hosts})`}`,
     confirm: steps(`compare ${name} on these hosts`, configCheck),
-    fix: `give each member a unique ${name.replace(/^the /, '')}, and do not copy data directories between hosts`,
+    fix: `give each member a unique ${name.replace(/^the /, '')}, changing only the one that came later, and do not copy data directories between hosts`,
   }),
-  'address-change': ({ hosts, isOver, exitCheck, move }) => ({
+  'address-change': ({ hosts, isOver, move }) => ({
     summary: `it returned at a new address${hosts && ` (${hosts})`}, which peers refused ${isOver ? 'until' : 'while'} they ${isOver ? 'gave up' : 'still hold'} the old one`,
-    confirm: steps('check that nothing runs at the old address', exitCheck),
+    confirm: 'check that nothing runs at the old address',
     fix: `${isOver ? 'none is needed now' : 'wait until the old address has been declared dead and forgotten'}; to avoid the delay, ${move}`,
   }),
   'wrong-address': ({ advertise, here, isKubernetes }) => ({
     summary: 'it advertises an address at which peers cannot reach it',
-    confirm: `${here('ip addr')}, and compare with ${advertise}`,
+    confirm: `compare its addresses with ${advertise}; ${here('ip addr')}`,
     fix: `set ${advertise} to an IP address that all peers can reach${isKubernetes ? ', such as status.podIP' : ''}`,
   }),
   'foreign-cluster': (context) => ({
@@ -95,13 +92,10 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     confirm: comparison(context.cluster, context),
     fix: `if it belongs to this cluster, give it the same ${context.cluster.replace(/^the /, '')} as its peers. If not, the rejection protects both clusters: leave those settings, and correct its ${context.seeds.replace(/^the /, '')}`,
   }),
-  'merged-clusters': ({ cluster, separate, configCheck }) => ({
+  'merged-clusters': ({ separate, configCheck }) => ({
     summary:
       'two clusters that should be separate gossip with each other, as happens when one reuses an address of the other',
-    confirm: steps(
-      `look for foreign members in the member list, and for an empty or equal ${cluster}`,
-      configCheck,
-    ),
+    confirm: steps('look for foreign members in the member list', configCheck),
     fix: separate,
   }),
   'stale-member': ({ forget, exitCheck }) => ({
@@ -112,12 +106,12 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   }),
   proxy: ({ port, portName, here, isKubernetes }) => ({
     summary: 'a sidecar or load balancer breaks its gossip connections',
-    confirm: `${here(`tcpdump -Xni any tcp port ${port}`)}, and look for HTTP answers or resets`,
-    fix: `have members connect directly on ${portName}${isKubernetes ? ', through a headless service' : ''}. With Istio, set appProtocol: tcp on that service port, or list ${port} in the annotations traffic.sidecar.istio.io/excludeInboundPorts and excludeOutboundPorts`,
+    confirm: `look for HTTP answers or resets; ${here(`tcpdump -c 100 -Xni any tcp port ${port}`)}`,
+    fix: `have members connect directly on ${portName}${isKubernetes ? ', through a headless service' : ''}. With Istio, set appProtocol: tcp on that service port, or list ${port} in the annotations traffic.sidecar.istio.io/excludeInboundPorts and excludeOutboundPorts, which also exempts it from mutual TLS`,
   }),
   'stray-traffic': ({ port, portName, isKubernetes, isPlaintext, fromPeer }) => ({
     summary: `a scraper, health check or scanner connects to ${portName}; this does no harm to membership`,
-    confirm: `${fromPeer(`tcpdump -Xni any tcp dst port ${port}`).replace('from a peer', 'on a member that logged it')}, to identify the client`,
+    confirm: `identify the client at a member that logged it; ${fromPeer(`tcpdump -c 100 -Xni any tcp dst port ${port}`)}`,
     fix: `point it at the HTTP port instead of ${portName}${isKubernetes ? ': select that port by name in the probe, PodMonitor or scrape configuration' : ''}${isPlaintext ? '. If it is a member after all, it lacks the encryption of its peers' : ''}`,
   }),
   alone: ({ seeds, seedExample, runAlone, configCheck }) => ({
@@ -142,25 +136,20 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     confirm: steps(loadCheck, 'check the rate of joins, leaves and events'),
     fix: `give it more CPU, and ${queue}`,
   }),
-  unknown: ({ port, portName, cluster, here }) => ({
-    summary: 'repeated failures, and the input does not show their cause',
-    confirm: `collect debug logs from several members, or capture packets (${here(`tcpdump -i any -w gossip.pcap port ${port}`)})`,
-    fix: `rule out packet loss, CPU starvation, a proxy in front of ${portName}, and a difference in ${cluster} or encryption`,
-  }),
+  unknown: () => ({ summary: 'repeated failures, and the input does not show their cause' }),
 }
 
 /** Overrides for a cause's text when the finding concerns a group of members or the whole cluster. */
 export const NETWORK_TEXTS: Readonly<Partial<Record<Cause, Amendment>>> = {
-  'packet-loss': ({ isGroup, host, here, fromPeer }) =>
-    isGroup
+  'packet-loss': (context) =>
+    context.isGroup
       ? {
           summary: 'packet loss between them and the other members',
-          confirm: `${fromPeer(`mtr -rc 100 ${host}`)}, on the other side`,
+          confirm: `find the lossy hop from the other side; ${context.fromPeer(`mtr -rc 100 ${context.host}`)}`,
           fix: 'repair the link, gateway or tunnel between the two sides; the members are not at fault',
         }
       : {
           summary: 'packet loss on many links; no single member is at fault',
-          confirm: steps(fromPeer(`ping -c 100 ${host}`), here('netstat -s')),
           fix: 'repair what all members share: the overlay network, a switch, or a limit on buffers or conntrack',
         },
 }
@@ -169,18 +158,12 @@ export function steps(...all: readonly string[]): string {
   return all.filter((step) => step !== '').join('; ')
 }
 
-function addressCheck({ advertise, isWan }: AdviceContext): string {
-  return isWan
-    ? `check that the other datacenters can reach its ${advertise}, or that the mesh gateways work if they carry the gossip`
-    : `check that peers can reach its ${advertise.replace(/^the /, '')}`
-}
-
-export function seedCheck({ seeds }: AdviceContext): string {
-  return `check ${seeds} for an outdated address, or a port that differs from the seed's gossip port. A seed that is bound to a loopback or another interface refuses too`
+function lossTest({ host, fromPeer }: AdviceContext): string {
+  return `lost pings confirm it; without any, look for dropped UDP packets in netstat -s; ${fromPeer(`ping -c 100 ${host}`)}`
 }
 
 export function connectionTest({ host, port, fromPeer }: AdviceContext): string {
-  return fromPeer(`nc -vz ${host} ${port}`)
+  return fromPeer(`nc -vz -w 5 ${host} ${port}`)
 }
 
 export function comparison(setting: string, { member, configCheck }: AdviceContext): string {

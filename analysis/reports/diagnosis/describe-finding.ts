@@ -6,6 +6,7 @@ import type { Finding } from '../../diagnosis/model/finding.ts'
 import type { Place } from '../../diagnosis/model/incident.ts'
 import { plural } from '../../formatting/format.ts'
 import { adviceContext, hostsIn, readableName, writerText } from './advice-context.ts'
+import { candidatesText, conditionalFixes, nextStep } from './candidate-texts.ts'
 import { CAUSE_TEXTS, NETWORK_TEXTS } from './cause-texts.ts'
 import { evidenceSummary } from './evidence-summary.ts'
 import { namesText } from './evidence-text.ts'
@@ -17,29 +18,38 @@ export type FindingText = {
   readonly text: string
   /** The cause alone. */
   readonly summary: string
+  /** The causes that still fit. Empty if there is only one. */
+  readonly candidates: string
   readonly evidence: string
   readonly confirm: string
   readonly fix: string
 }
 
 export function describeFinding(finding: Finding, diagnosis: Diagnosis): FindingText {
-  const { cause, variant, isCertain, evidence } = finding
+  const { cause, variant, isCertain, evidence, candidates } = finding
   const context = adviceContext(finding, diagnosis)
-  const { summary, confirm, fix } = {
+  const texts = {
     ...CAUSE_TEXTS[cause](context),
     ...(isAboutNetwork(finding) && NETWORK_TEXTS[cause]?.(context)),
     ...(variant && VARIANT_TEXTS[variant](context)),
   }
+  const { summary, confirm = nextStep(candidates, context) } = texts
+  const fix =
+    candidates[0] === cause || texts.fix === undefined
+      ? conditionalFixes(candidates, context, texts.fix)
+      : texts.fix
   const { fromS, toS } = spanOf(evidence)
   const parts = [evidenceSummary(finding, diagnosis), spanText(fromS, toS, diagnosis)]
   const title = titleOf(finding, diagnosis)
   const isLink = isAboutLink(finding)
-  const pitfall = diagnosis.history.profile.pitfalls[variant ?? cause]
+  const pitfall = context.pitfalls[variant ?? cause]
   return {
     text: `${title}${isLink ? ` or ${finding.otherEnd}` : ''}: ${summary}${isCertain ? '' : ` (${caveatOf(finding, diagnosis)})`}`,
     summary,
+    candidates: candidatesText(candidates),
     evidence: parts.filter((part) => part !== '').join(', '),
-    confirm: isLink ? `${confirm}; test both ends from a third member` : confirm,
+    confirm:
+      isLink && texts.confirm ? `test both ends from a third member, and ${confirm}` : confirm,
     fix: pitfall === undefined ? fix : `${fix}. ${pitfall}`,
   }
 }

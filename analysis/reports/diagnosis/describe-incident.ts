@@ -2,7 +2,7 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { byTime } from '../../diagnosis/history/events.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
-import type { Finding } from '../../diagnosis/model/finding.ts'
+import { type Finding, isShallow } from '../../diagnosis/model/finding.ts'
 import type { Incident } from '../../diagnosis/model/incident.ts'
 import { formatDuration } from '../../formatting/format.ts'
 import { describeFinding, type FindingText, groupTitle } from './describe-finding.ts'
@@ -15,8 +15,13 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   if (scope.kind !== 'group' || first.member === undefined) return describeFinding(first, diagnosis)
   // The advice uses the first member as an example for the whole group.
   const crashLoopCount = findings.filter(({ variant }) => variant === 'crash-loop').length
-  const variant = crashLoopCount > 0 ? 'crash-loop' : undefined
-  const { summary, confirm, fix } = describeFinding({ ...first, variant }, diagnosis)
+  const variant = isShallow(first.cause) ? first.variant : undefined
+  const example = describeFinding(
+    crashLoopCount > 0
+      ? { ...first, variant: 'crash-loop', candidates: [] }
+      : { ...first, variant },
+    diagnosis,
+  )
   // A single member's summary includes its number of deaths. That varies within a group, so the group has its own
   // summary.
   const flappingSummary =
@@ -38,11 +43,11 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
         ? `their processes went down ${timing}`
         : `became unreachable ${timing}, without leaving`,
     confirm: `look for one event that hit ${sharedLocations || 'all their hosts'} at that time: a scale-in, a preemption, a rollout or a network change`,
-    fix: 'restore the hosts or their network; before hosts are terminated, have members leave gracefully',
+    fix: 'if their hosts were stopped, start or replace them, and have members leave gracefully next time; if they still run, restore their network',
   }
   const text = isOutage
-    ? outageText
-    : { summary: first.cause === 'flapping' ? flappingSummary : summary, confirm, fix }
+    ? { ...example, ...outageText }
+    : { ...example, summary: first.cause === 'flapping' ? flappingSummary : example.summary }
   return {
     ...text,
     text: `${groupTitle(members, scope.places)}: ${text.summary}${isCertain ? '' : ' (unconfirmed)'}`,

@@ -22,6 +22,8 @@ export type ExplainFinding = {
   readonly isCertain: boolean
   readonly text: string
   readonly cause: Cause
+  /** Present if the evidence does not single out one cause: up to three that fit, most likely first. */
+  readonly candidates?: readonly Cause[]
   readonly aliases: readonly string[]
   /** All members on the same side of a partition, or in the group that a finding without a member is about. */
   readonly group?: readonly string[]
@@ -138,6 +140,7 @@ function findingOf(finding: Finding, diagnosis: Diagnosis): ExplainFinding {
     isCertain,
     text,
     cause,
+    ...(finding.candidates.length > 0 && { candidates: finding.candidates }),
     aliases,
     ...(group && { group }),
     startedAtS: isTimed ? fromS : null,

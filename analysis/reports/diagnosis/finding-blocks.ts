@@ -68,7 +68,7 @@ export function injectedFaultsPart(faults: readonly Fault[]): Block | undefined 
 }
 
 function factsOf(incident: Incident, diagnosis: Diagnosis): Block {
-  const { evidence, confirm, fix } = describeIncident(incident, diagnosis)
+  const { evidence, candidates, confirm, fix } = describeIncident(incident, diagnosis)
   const [first] = referencesTo(evidenceOf(incident), 1, diagnosis)
   const { scope, members } = incident
   const status = statusText(incident, diagnosis)
@@ -76,6 +76,7 @@ function factsOf(incident: Incident, diagnosis: Diagnosis): Block {
     status === '' ? undefined : ['Status', status],
     scope.kind === 'group' ? ['Members', namesText(members, MEMBERS_MAX)] : undefined,
     ['Evidence', first?.line || first?.packet ? `${evidence} (${locationText(first)})` : evidence],
+    candidates === '' ? undefined : ['Causes', candidates],
     ['Confirm', confirm],
     ['Fix', fix],
   ])

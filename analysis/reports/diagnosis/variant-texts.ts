@@ -1,54 +1,56 @@
 /** For each variant, the texts that override the default texts of its cause. */
 import type { Variant } from '../../diagnosis/model/finding.ts'
-import { shellWord } from '../../formatting/shell-word.ts'
+import { pasteable } from './advice-context.ts'
 import {
   type Amendment,
   CAUSE_TEXTS,
   comparison,
   connectionTest,
   REJOIN,
-  seedCheck,
   seedText,
   steps,
 } from './cause-texts.ts'
 
 export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
-  intermittent: ({ host, allow, loadCheck, fromPeer }) => ({
-    summary: 'intermittently unreachable; it is running, but slow or losing packets',
-    confirm: steps(loadCheck, fromPeer(`ping -c 100 ${host}`)),
-    fix: `give it more CPU, or repair its network link. If only some peers miss it, ${allow()} between it and every other member`,
-  }),
-  outbound: (context) =>
-    context.isJoinOnly
+  intermittent: () => ({ summary: 'intermittently unreachable, although it is running' }),
+  outbound: ({ isJoinOnly, peers, here }) =>
+    isJoinOnly
       ? {
-          summary: `it cannot join through ${context.peers || 'its seeds'}`,
-          confirm: context.here('nc -vz SEED-HOST SEED-PORT'),
-          fix: `start the seeds if they are down, ${context.allow()} in both directions, and ${seedCheck(context)}`,
+          summary: `it cannot join through ${peers || 'its seeds'}`,
+          confirm: `connect to the seed: a refusal means that nothing listens at that address and port, no answer a blocked path or a missing host, and a connection that the log of the seed has the reason; ${here('nc -vz -w 5 SEED-HOST SEED-PORT')}`,
         }
-      : {
-          summary: 'it fails to reach its peers; it is slow or cut off',
-          confirm: steps(
-            context.loadCheck,
-            'check its firewall, and whether its peers reach each other',
-          ),
-          fix: `give it more CPU, or ${context.allow()} in both directions, and check that peers can reach its ${context.advertise.replace(/^the /, '')}`,
-        },
+      : { summary: 'it fails to reach its peers' },
   silent: ({ exitCheck }) => ({
-    summary: 'unreachable, and its own log ends there; the process or its host is down or frozen',
-    confirm: exitCheck,
+    summary: 'unreachable, and its own log ends there',
+    confirm: `a process that still exists is paused; otherwise ${exitCheck}`,
   }),
-  inbound: (context) => ({
-    summary: `running, but its peers' connections to ${context.portName} get no answer`,
-    confirm: steps(
-      connectionTest(context),
-      `${context.here('ip addr')}, and compare with ${context.advertise}`,
-    ),
-    fix: `${context.allow().replace('allow', 'allow inbound')}, or correct ${context.advertise}`,
+  inbound: ({ portName, advertise, here, allow }) => ({
+    summary: `running, but its peers' connections to ${portName} get no answer`,
+    confirm: `if ${advertise} is one of its own addresses, or forwarded to one, a filter blocks it; if not, the address is wrong; ${here('ip addr')}`,
+    fix: allow().replace('allow', 'allow inbound'),
   }),
-  'slow-probes': ({ loadCheck, portName, transport }) => ({
+  'slow-probes': ({ transport }) => ({
     summary: `its probes time out while its streams work; both use ${transport === 'http2' ? 'HTTP/2' : 'TCP'}, although the log mentions UDP`,
-    confirm: steps(loadCheck, `check for a proxy or service mesh in front of ${portName}`),
-    fix: `give it more CPU, and have members connect directly on ${portName}, without a proxy`,
+  }),
+  'hang-up': () => ({
+    summary: 'gossip connections are accepted and then closed without an answer',
+    confirm:
+      'read the log of the member that accepts them: "unexpected node" means a wrong or reused address, a decryption or label error different settings, and no line at all a proxy',
+  }),
+  files: ({ isKubernetes, here }) => ({
+    summary: 'it has run out of file descriptors',
+    confirm: `look for a client that holds many connections; ${here('ss -tn')}`,
+    fix: `raise its limit on open files (${isKubernetes ? 'in the container runtime' : 'systemd: LimitNOFILE'}) and restart it. If their number keeps growing, stop the client that leaks connections`,
+  }),
+  disk: () => ({
+    summary: 'it cannot write to its disk',
+    confirm: 'check the free space, free inodes and mount options of its data directory',
+    fix: 'enlarge the volume or make it writable. Do not delete files in its data directory',
+  }),
+  memory: ({ loadCheck }) => ({
+    summary: 'it cannot allocate memory',
+    confirm: loadCheck,
+    fix: 'raise its memory limit, or reduce the load on its host',
   }),
   isolated: ({ allow }) => ({
     summary: 'running, but cut off from its peers in one or both directions',
@@ -71,9 +73,10 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
     confirm: exitCheck,
     fix: `none is needed now; so that peers do not report a failure, ${move}`,
   }),
-  resets: ({ cluster, portName }) => ({
+  resets: () => ({
     summary: 'gossip connections are accepted and then closed, as by a sidecar or load balancer',
-    confirm: `check for a proxy or service mesh in front of ${portName}. Without one, compare ${cluster} and the TLS settings on the members, and read the peers' logs`,
+    confirm:
+      'read the log of a peer for that time: a label or TLS error means different settings, and no line at all a proxy or service mesh',
   }),
   'few-peers': ({ seeds, configCheck }) => ({
     summary:
@@ -89,14 +92,14 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   }),
   'local-network': ({ targets, advertise, here }) => ({
     summary: `members advertise addresses of a host-local or private network (${targets}), where their peers do not reach them`,
-    confirm: `${here('ip addr')}, and compare with the addresses in the member list`,
+    confirm: `compare its addresses with those in the member list; ${here('ip addr')}`,
     fix: `on every member, set ${advertise} to the host's address and publish the gossip port, or use host networking`,
   }),
   'crash-loop': (context) => ({
     ...CAUSE_TEXTS.down(context),
     summary: `flapping; the process was down ${context.count} times, and restarted in between`,
   }),
-  listed: () => ({ summary: 'listed as failed; it is down, stalled or cut off' }),
+  listed: () => ({ summary: 'listed as failed' }),
   oom: ({ loadCheck }) => ({
     summary: 'its container ran out of memory and was killed',
     confirm: loadCheck,
@@ -122,18 +125,18 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
       'name conflict; the catalog holds this name for another node ID, as after a rebuild with an empty data directory',
     confirm:
       'compare the ID in consul catalog nodes -detailed with the file node-id in its data directory',
-    fix: `if the old node is gone, run consul force-leave -prune ${shellWord(member)}, and from then on keep the data directory or set node_id. If both run, give each its own node_name`,
+    fix: `if the old node is gone, run consul force-leave -prune ${member}, and from then on keep the data directory or set node_id. If both run, give each its own node_name`,
   }),
-  'ring-address': ({ host, fromPeer, exitCheck }) => ({
+  'ring-address': ({ host, fromPeer, ringAddress }) => ({
     summary: 'it stays in the ring, and peers get no answer at the gRPC address that it has there',
-    confirm: steps(`${fromPeer(`nc -vz ${host} 9095`)}, or the port on the ring page`, exitCheck),
-    fix: "set the ring's instance_addr (address under ingester.lifecycler) to an address that peers reach, and allow TCP to its gRPC port, also through a service mesh. If it is overloaded, give it more CPU",
+    confirm: `connect to its port on the ring page: no answer means a wrong address or a filter, and a connection a slow process; ${fromPeer(`nc -vz -w 5 ${host} 9095`)}`,
+    fix: `if the address is wrong, correct ${ringAddress}. If a filter or service mesh blocks it, allow TCP to its gRPC port. If it is slow, reduce its load`,
   }),
   raft: ({ forgetPeer = "remove it from Raft's peers" }) => ({
     summary:
       'it is no longer a gossip member but still a Raft peer, where it counts against the quorum',
     confirm: 'compare operator raft list-peers with the member list',
-    fix: `start it again, or if it is gone for good, ${forgetPeer}. That needs a leader. Without one, stop all servers and recover with raft/peers.json, which can lose the latest writes: back up the data directories first`,
+    fix: `start it again, or if it is gone for good, ${forgetPeer}. That needs a leader. Without one, stop all servers and recover with peers.json, which can lose the latest writes: back up the data directories first`,
   }),
   'ring-store': ({ seeds, seedExample, runAlone, configCheck }) => ({
     summary:
@@ -145,7 +148,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
     summary:
       'two servers in one gossip pool have each started a Raft cluster of their own, because both are in bootstrap mode',
     confirm: 'compare the Raft peers and the leader that each of the two servers reports',
-    fix: `if they are meant to be one cluster, set bootstrap_expect to the number of servers instead of bootstrap mode, then restart one of the two with an empty data directory. That loses its data: save a snapshot first. Otherwise, ${separate}`,
+    fix: `if they are meant to be one cluster, set bootstrap_expect to the number of servers instead of bootstrap mode, then stop the server whose data you can do without, move its data directory aside, and start it again. Keep that directory, because a snapshot may lack its keys, and leave the other server alone. Otherwise, ${separate}`,
   }),
   format: (context) => ({
     summary:
@@ -164,19 +167,18 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   }),
   garbage: ({ port, fromPeer }) => ({
     summary: 'traffic on the gossip port cannot be decoded',
-    confirm: `${fromPeer(`tcpdump -Xni any port ${port}`)}, to identify the sender`,
-    fix: 'point health checks and scrapers at another port; if it is a member, compare keys and versions',
+    confirm: `identify the sender: HTTP or empty connections come from a scraper, and other data from a member with other settings; ${fromPeer(`tcpdump -c 100 -Xni any port ${port}`)}`,
   }),
   dns: ({ seed, seeds, resolve, portName, here, isKubernetes }) => ({
     summary: `it cannot join, because ${seedText(seed)} does not resolve`,
-    confirm: here(`nslookup ${shellWord(seed?.replace(/^\w+\+|:\d+$/g, '') ?? 'SEED')}`),
+    confirm: here(`nslookup ${pasteable(seed?.replace(/^\w+\+|:\d+$/g, ''), 'SEED')}`),
     fix:
       resolve ??
       `correct the name in ${seeds}, fully qualified and with ${portName}. ${isKubernetes ? 'It' : 'In Kubernetes it'} must be a headless service that selects these pods, with publishNotReadyAddresses: true; check its namespace and the cluster domain too. If lookups time out or fail for every name, repair DNS and allow port 53`,
   }),
   'no-port': ({ seed, seeds, port, seedExample }) => ({
     summary: `it cannot join, because ${seedText(seed)} has no port`,
-    fix: `add the port in ${seeds}: ${seed === undefined || seed.includes(',') ? seedExample : `${seed}:${port}`}`,
+    fix: `add the port in ${seeds}: ${seed === undefined || seed.includes(',') ? seedExample : `${pasteable(seed, 'HOST')}:${port}`}`,
   }),
   'wrong-port': ({ seed, seeds, portName }) => ({
     summary: `it cannot join, because ${seedText(seed)} is not a gossip port`,
@@ -184,30 +186,30 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   }),
   'no-address': ({ bind, advertise, here }) => ({
     summary: 'gossip did not start, because its host does not have the bind address',
-    confirm: `${here('ip addr')}, and compare with ${bind}`,
+    confirm: `compare its addresses with ${bind}; ${here('ip addr')}`,
     fix: `set ${bind} to an address of this host; a public or NAT address belongs in ${advertise}`,
   }),
   unopened: ({ bind, portName }) => ({
     summary: `gossip did not start, because it could not open ${portName}`,
     fix: `set ${bind} to an address of this host and a free port that it may open`,
   }),
-  unnamed: ({ forget, replicas }) => ({
+  unnamed: ({ forget, oneReplica }) => ({
     summary:
       'the ring has too few healthy instances: one stopped without leaving it, or there are fewer than the replication factor needs',
     confirm: 'on the ring page, count the instances and look for Unhealthy',
-    fix: `if one is unhealthy, ${forget}. If there are too few, start more of the component whose ring it is, or for a single instance set ${replicas}: 1; with one copy, a crash can lose data`,
+    fix: `if one is unhealthy, ${forget}. If there are too few, start more of the component whose ring it is, or for a single instance ${oneReplica}; with one copy, a crash can lose data`,
   }),
   gateway: ({ here }) => ({
     summary:
       'WAN gossip goes through mesh gateways, and it has no working gateway to the other datacenter',
-    confirm: `${here('curl localhost:8500/v1/internal/federation-states/mesh-gateways')}, and check the health of the gateways in both datacenters`,
+    confirm: `check the health of the gateways in both datacenters; ${here('curl localhost:8500/v1/internal/federation-states/mesh-gateways')}`,
     fix: 'restore the mesh gateways and the route between them; in a secondary datacenter, correct primary_gateways. Server certificates need NODE.server.DATACENTER.consul, and node names must have no dots',
   }),
   running: (context) => ({
     summary:
       'it is running, but its peers get no heartbeats from it and list it as unhealthy in the ring',
-    confirm: steps(context.loadCheck, connectionTest(context)),
-    fix: `restore its gossip: ${context.allow()}, check ${context.seeds}, and give it enough CPU. Do not forget a running instance: that can lose its unflushed data`,
+    confirm: `no answer means a blocked path, and a connection a slow process or wrong seeds; ${connectionTest(context)}`,
+    fix: `if the path is blocked, ${context.allow()}; otherwise check ${context.seeds} and its load. Do not forget a running instance: that can lose its unflushed data`,
   }),
   'empty-ring': (context) => ({
     summary:
@@ -218,6 +220,6 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   'few-replicas': (context) => ({
     summary: 'its ring has fewer instances than the replication factor needs',
     confirm: steps('count the instances on the ring page', context.configCheck),
-    fix: `start more ingesters, or correct ${context.seeds} if they run. For a single instance set ${context.replicas}: 1; with one copy, a crash can lose data. Older versions log this for an unhealthy instance too: if the ring page has one, ${context.forget}. ${REJOIN}`,
+    fix: `start more ingesters, or correct ${context.seeds} if they run. For a single instance ${context.oneReplica}; with one copy, a crash can lose data. Older versions log this for an unhealthy instance too: if the ring page has one, ${context.forget}. ${REJOIN}`,
   }),
 }

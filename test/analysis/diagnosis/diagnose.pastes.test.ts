@@ -279,7 +279,7 @@ test('advice for failed joins names the port of the seeds, and not CPU', () => {
       ),
     ).findings
     assert.equal(cause, 'unreachable')
-    assert.match(advice.fix, /join_members.*port that differs/)
+    assert.match(advice.fix, /address or port in memberlist.join_members/)
     assert.doesNotMatch(advice.fix, /CPU/)
   }
 })

@@ -344,7 +344,7 @@ describe('advice', () => {
     ]
     assert.match(
       adviceFor(log, { namespace: 'logs', pods: ['oak'] }).confirm,
-      /kubectl -n logs describe pod oak /,
+      /kubectl -n logs describe pod oak$/,
     )
     assert.doesNotMatch(adviceFor(log).confirm, /kubectl/)
   })

@@ -133,7 +133,7 @@ describe('more evidence', () => {
 
   test('the advice asks for a log only if it is missing', () => {
     const asks = (writers: string[]): boolean =>
-      /add the log/.test(
+      /again with the log of/.test(
         `${explain(roster(writers), outage(VICTIM, OBSERVERS), byAll(140, ALIVE)).findings[0]?.advice.confirm}`,
       )
     assert.deepEqual([asks(OBSERVERS), asks([...OBSERVERS, VICTIM])], [true, false])

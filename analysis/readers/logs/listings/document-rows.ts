@@ -1,7 +1,15 @@
 /** Rows in JSON or YAML. Only named fields are read, so the environment and arguments of a pod are never seen. */
 import { isMessageField, isObject } from '../fields.ts'
 import { leadingTimestamp } from '../timestamps.ts'
-import { type MemberRow, NOT_COLLECTED, type PodRow, type Row, stateOf, withPort } from './row.ts'
+import {
+  COLLECTED_FROM,
+  type MemberRow,
+  NOT_COLLECTED,
+  type PodRow,
+  type Row,
+  stateOf,
+  withPort,
+} from './row.ts'
 
 const SIDECAR = /proxy|envoy|sidecar|reloader|exporter|dataplane/
 const DEFAULT_CONTAINER = 'kubectl.kubernetes.io/default-container'
@@ -73,6 +81,7 @@ function podRows(pod: unknown): PodRow[] {
       startS: timeOf(at(pod, 'status', 'startTime')),
       restarts: Number(textAt(status, 'restartCount')) || 0,
       exit: hasFailed && !isDeleted ? exit : undefined,
+      context: /^context:(.*)/.exec(textAt(pod, 'metadata', 'annotations', COLLECTED_FROM))?.[1],
       notCollected: textAt(pod, 'metadata', 'annotations', NOT_COLLECTED) || undefined,
     },
   ]

@@ -25,6 +25,8 @@ export type PodRow = {
   readonly restarts: number
   /** The last failure of its main container. */
   readonly exit?: PodExit | undefined
+  /** In a collection: the kubectl context, or an empty string for the current one. */
+  readonly context?: string | undefined
   /** Why its log is missing from a collection. */
   readonly notCollected?: string | undefined
 }
@@ -40,6 +42,7 @@ export type Row = MemberRow | PodRow
 
 /** Set on the pods of a saved collection. */
 export const NOT_COLLECTED = 'swimbench/not-collected'
+export const COLLECTED_FROM = 'swimbench/collected-from'
 
 const STATES = new Map<string, MemberRow['state']>([
   ...['alive', 'active', 'joining', 'pending'].map((word) => [word, 'alive'] as const),

@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { plural } from '../../../../analysis/formatting/format.ts'
 import { parseJson } from '../../../../analysis/readers/logs/fields.ts'
-import { NOT_COLLECTED } from '../../../../analysis/readers/logs/listings/row.ts'
+import { COLLECTED_FROM, NOT_COLLECTED } from '../../../../analysis/readers/logs/listings/row.ts'
 import { inParallel } from '../../../cluster/processes/in-parallel.ts'
 import { systemCode, UserError } from '../../../machine/errors.ts'
 import { Capture } from '../../../machine/files/capture.ts'
@@ -58,6 +58,9 @@ export async function collectPods(
   const pods = await listPods(query, signal)
   await using stack = new AsyncDisposableStack()
   const folder = save ?? stack.use(await temporaryFolder()).path
+  // The advice repeats the context, also when the folder is read later.
+  for (const { metadata } of pods)
+    metadata.annotations[COLLECTED_FROM] = `context:${query.context ?? ''}`
   const logs = pods.flatMap(logsOf)
   const files = ['pods.json']
   const progress = { done: 0, total: logs.length, bytes: 0 }
