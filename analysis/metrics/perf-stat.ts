@@ -17,6 +17,8 @@ export type PerfRow = {
   readonly perSecond: string
   /** Empty if the number of probe cycles is unknown or zero. */
   readonly perCycle: string
+  /** Only for a capture with updates. */
+  readonly perUpdate?: string
   readonly note: string
 }
 
@@ -41,7 +43,7 @@ const REASONS: Readonly<Record<PerfCounter['status'], string>> = {
   'not-permitted': 'no permission to count kernel events',
 }
 
-export function perfRows(report: CounterReport): PerfRow[] {
+export function perfRows(report: CounterReport, updates?: number): PerfRow[] {
   const { counters, wallS, cycles } = report
   return counters.flatMap((counter) => {
     const { event, value, unit } = counter
@@ -61,6 +63,7 @@ export function perfRows(report: CounterReport): PerfRow[] {
         perSecond:
           unit === 'ms' && event.includes('-clock') && wallS ? cores(value, wallS) : per(wallS),
         perCycle: per(cycles),
+        ...(updates !== undefined && { perUpdate: per(updates) }),
         note: noteOf(counter),
       },
     ]

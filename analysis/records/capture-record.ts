@@ -66,6 +66,8 @@ const common = z.object({
   commit,
   environment,
   cost: cost.nullable(),
+  /** With --updates: the requested rate and size, and the number published in the cluster during `durationS`. */
+  updates: z.object({ rate: z.number(), bytes: count, published: count }).exactOptional(),
   /** The started members that exited unexpectedly, earliest first. Absent if there were none. */
   exits: z.array(memberExit).exactOptional(),
   /** Names of raw data in `traces/<capture id>/`. */

@@ -22,9 +22,17 @@ export function captureDocument(
     case 'syscalls':
       return { ...syscallDocument(findingsOf(record)), ...earlyEndVerdict(record) }
     case 'perf-stat':
-      return documentOf(record, `Counters for ${targetName}`, perfStatBlocks(record.perfStat))
+      return documentOf(
+        record,
+        `Counters for ${targetName}`,
+        perfStatBlocks(record.perfStat, record.updates),
+      )
     case 'flamegraph':
-      return documentOf(record, `Profile of ${targetName}`, profileBlocks(record.profile, profiles))
+      return documentOf(
+        record,
+        `Profile of ${targetName}`,
+        profileBlocks(record.profile, profiles, record.updates),
+      )
     // Only the conclusion is shown, because clinic's own HTML page has the details.
     case 'clinic':
       return documentOf(

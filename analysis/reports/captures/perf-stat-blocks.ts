@@ -3,6 +3,7 @@
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
 import type { PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
+import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
 import type { Warning } from '../../records/run-record.ts'
 import {
@@ -16,6 +17,7 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
+import { updateLoadText } from './update-load.ts'
 
 /** The maximum number of threads listed in a terminal. */
 const THREADS_SHORT = 12
@@ -55,21 +57,33 @@ function runTable(runs: readonly PerfStatRun[]): Block | undefined {
   return tableOf('Runs', { columns: ['run', 'elapsed', 'ratios'], rows }, { texts: [0, 2] })
 }
 
-export function perfStatBlocks(report: CounterReport): Block[] {
+export function perfStatBlocks(report: CounterReport, updates?: CaptureRecord['updates']): Block[] {
   const ratios = perfRatios(report).map(({ label, value }) => `${label}: ${value}`)
   return presentOf([
-    counterTable(report),
-    textOf(...ratios, ...missingText(report), cyclesText(report)),
+    counterTable(report, updates?.published),
+    textOf(
+      ...ratios,
+      ...missingText(report),
+      updates ? updateLoadText(updates) : cyclesText(report),
+    ),
     threadPart(report),
   ])
 }
 
-function counterTable(report: CounterReport): Block | undefined {
-  const columns = ['', 'total', 'per second', 'per probe cycle', '']
-  const rows = perfRows(report).map(({ label, total, perSecond, perCycle, note }): Cell[] => [
-    ...[label, total, perSecond, perCycle],
-    { text: note, look: 'quiet' },
-  ])
+function counterTable(report: CounterReport, updates: number | undefined): Block | undefined {
+  const columns = [
+    '',
+    'total',
+    'per second',
+    updates === undefined ? 'per probe cycle' : 'per update',
+    '',
+  ]
+  const rows = perfRows(report, updates).map(
+    ({ label, total, perSecond, perCycle, perUpdate, note }): Cell[] => [
+      ...[label, total, perSecond, perUpdate ?? perCycle],
+      { text: note, look: 'quiet' },
+    ],
+  )
   return tableOf('Counters', { columns, rows }, { texts: [0, 4], ranks: [0, 0, 1, 0, 3] })
 }
 

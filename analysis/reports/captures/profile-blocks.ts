@@ -2,6 +2,7 @@
 import { formatCount, formatPercent, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   asideOf,
@@ -23,6 +24,7 @@ import {
   threadLabel,
   WORDS,
 } from '../flamegraph/wording.ts'
+import { updateLoadText } from './update-load.ts'
 
 /** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
@@ -32,10 +34,17 @@ const OWN_FUNCTIONS_SHORT = 5
 export function profileBlocks(
   { views, ...sampling }: Pick<ProfileReport, 'views'> & Partial<ProfileReport>,
   profiles: readonly Profile[] = [],
+  updates?: CaptureRecord['updates'],
 ): Block[] {
+  // Each of the profiled members handles every update.
+  const handled = (updates?.published ?? 0) * (sampling.members ?? 1)
   const problems = views.flatMap((view) => view.problems)
   return presentOf<Block>([
-    textOf(...views.map(summary), ...samplingText(sampling)),
+    textOf(
+      ...views.map((view) => summary(view, handled)),
+      ...samplingText(sampling),
+      updateLoadText(updates),
+    ),
     warningsOf(
       problems.map(({ what, count }) => ({
         message: `${formatCount(count)} ${what}`,
@@ -45,7 +54,7 @@ export function profileBlocks(
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf(views.map(viewPart)),
+      inWords: presentOf(views.map((view) => viewPart(view, handled))),
     },
   ])
 }
@@ -57,12 +66,13 @@ function samplingText({ frequencyHz, members, probeCycles }: Partial<ProfileRepo
   return [`Sampled at ${formatCount(frequencyHz)} Hz${membersNote}${cycles}`]
 }
 
-function summary(view: ProfileView): string {
+function summary(view: ProfileView, updates: number): string {
   const { time, sample, busy } = WORDS[view.kind]
-  return `${time}: ${plural(view.samples, sample)}, ${amount(view, view.busy)} ${busy}`
+  const perUpdate = updates > 0 ? `, ${amount(view, view.busy / updates)} per update` : ''
+  return `${time}: ${plural(view.samples, sample)}, ${amount(view, view.busy)} ${busy}${perUpdate}`
 }
 
-function viewPart(view: ProfileView): Part | undefined {
+function viewPart(view: ProfileView, updates: number): Part | undefined {
   const { kind, threads, shown: shownThreadIndex } = view
   const thread = threads[shownThreadIndex ?? -1]
   const precisionNote = samplingErrorText(
@@ -81,7 +91,7 @@ function viewPart(view: ProfileView): Part | undefined {
           isNamed ? `Thread ${threadLabel(thread)}` : 'All threads',
           [
             asideOf(layersText(view)),
-            functionTable(view),
+            functionTable(view, updates),
             asideOf(precisionNote === '' ? '' : `${asSentence(precisionNote)}.`),
           ],
         ),
@@ -112,13 +122,16 @@ function threadTable(view: ProfileView): Block {
   }
 }
 
-function functionTable({ functions, kind }: ProfileView): Block {
+function functionTable(view: ProfileView, updates: number): Block {
+  const { functions, kind, threads, shown } = view
+  const { busy } = threads[shown ?? -1] ?? view
   return {
     kind: 'table',
     label: 'Hottest functions',
     columns: [
       { name: 'function', ...NAME_COLUMN },
       { name: 'self', holds: 'number', rank: 0 },
+      ...(updates > 0 ? [{ name: 'per update', holds: 'number', rank: 0 } as const] : []),
       { name: 'total', holds: 'number', rank: 2 },
       { name: 'layer', holds: 'text', rank: 3 },
       { name: 'source', holds: 'text', rank: 1 },
@@ -129,6 +142,7 @@ function functionTable({ functions, kind }: ProfileView): Block {
       .map((entry): Cell[] => [
         { text: entry.name, look: 'code' },
         formatPercent(entry.self),
+        ...(updates > 0 ? [amount(view, (entry.self * busy) / updates)] : []),
         formatPercent(entry.total),
         LAYERS[entry.layer].label,
         { text: placeOf(entry), look: 'code' },

@@ -65,7 +65,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   ]
   return presentOf<Block>([
     { kind: 'numbers', numbers: headline },
-    callPart(report),
+    callPart(findings),
     warningsOf(warnings),
     part('detail', 'calls-besides', 'Other metrics', [
       textOf(callsText(report)),
@@ -96,11 +96,11 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   ])
 }
 
-function callPart(report: SyscallReport): Part | undefined {
+function callPart({ report, updates }: SyscallFindings): Part | undefined {
   const { reason } = cyclesOf(report)
   return part('answer', 'calls', 'System calls', [
-    callTable(report),
-    report.calls === 0 || reason === null
+    callTable(report, updates),
+    report.calls === 0 || updates !== undefined || reason === null
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(

@@ -17,6 +17,8 @@ export type SyscallFindings = {
   readonly tool: string | null
   /** Tracing overhead; null if not measured. */
   readonly cost: CaptureCost | null
+  /** With --updates: how many were published in the time that `report` spans. */
+  readonly updates?: number
   readonly warnings: readonly Warning[]
   /** Details of the tool, its options, the target and the machine. */
   readonly facts: readonly Fact[]
@@ -25,7 +27,7 @@ export type SyscallFindings = {
 type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
 export function findingsOf(record: SyscallCapture): SyscallFindings {
-  const { id, tool, target, durationS, environment } = record
+  const { id, tool, target, durationS, environment, updates } = record
   const facts: Fact[] = [
     ['capture', id],
     ['started', record.startedAt],
@@ -44,6 +46,11 @@ export function findingsOf(record: SyscallCapture): SyscallFindings {
     report: record.syscalls,
     tool: tool.name,
     cost: record.cost,
+    // A tracer also records while it starts and stops.
+    ...(updates?.published && {
+      updates:
+        updates.published + updates.rate * Math.max(0, (record.syscalls.spanS ?? 0) - durationS),
+    }),
     warnings: record.warnings,
     facts,
   }

@@ -14,7 +14,7 @@ import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { HeadlineNumber } from '../document.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
-export function syscallNumbers({ report, cost, tool }: SyscallFindings): HeadlineNumber[] {
+export function syscallNumbers({ report, cost, tool, updates }: SyscallFindings): HeadlineNumber[] {
   const { protocol, inferred, wakeUpsPerDatagram, receives, callsPerSecond, calls } = report
   const numbers: (HeadlineNumber | undefined)[] = [
     {
@@ -23,7 +23,14 @@ export function syscallNumbers({ report, cost, tool }: SyscallFindings): Headlin
       note: callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`,
       alarming: false,
     },
-    perCycleNumber(report),
+    updates === undefined
+      ? perCycleNumber(report)
+      : {
+          label: 'Calls per update',
+          value: formatNumber(calls / updates),
+          note: `${plural(Math.round(updates), 'update')} in the cluster; includes failure detection`,
+          alarming: false,
+        },
     ...(protocol === null || protocol.cycles.pings === 0 ? [] : cycleNumbers(protocol)),
     inferred === null ? undefined : medianNumber('RTT p50, inferred', inferred.rtt),
     wakeUpsPerDatagram === null

@@ -22,11 +22,15 @@ import type { Cell, Table } from '../document.ts'
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 
 /** Sorted by active time. The second-last column is a histogram of durations, with one character per doubling. */
-export function callTable(report: SyscallReport): Table | undefined {
+export function callTable(report: SyscallReport, updates?: number): Table | undefined {
   const { bySyscall, spanS } = report
   if (bySyscall.length === 0) return undefined
   const { count } = cyclesOf(report)
-  const [rateName, units] = count ? ['per cycle', count] : ['per second', spanS]
+  const [rateName, units] = updates
+    ? ['per update', updates]
+    : count
+      ? ['per cycle', count]
+      : ['per second', spanS]
   const durationHistogram = histogramColumn(bySyscall)
   const times = ['meanS', 'p50S', 'p90S', 'p99S', 'maxS'] as const
   return {

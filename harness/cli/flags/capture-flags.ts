@@ -3,6 +3,7 @@
 import { createReadStream, existsSync, statSync } from 'node:fs'
 import { text as readAll } from 'node:stream/consumers'
 import { Args } from '@oclif/core'
+import { updateOptions, updatesFrom } from '../../cluster/workload/update-options.ts'
 import type { CaptureOptions } from '../../inspect/capture/record-capture.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
 import type { TargetOrClusterOptions } from '../../inspect/target/target-or-cluster.ts'
@@ -51,7 +52,7 @@ export const captureOptions = {
   }),
   open: terminalOptions.open,
   out,
-  // These two apply to the cluster that is started unless a running process is named.
+  // These apply to the cluster that is started unless a running process is named.
   nodes: integer('Number of members to start, including the inspected one.', {
     char: 'n',
     default: 4,
@@ -59,8 +60,9 @@ export const captureOptions = {
     max: 200,
   }),
   probeInterval: duration(
-    'Probe interval of the members that are started; a longer one gives fewer samples. Default: 10ms for flamegraph and clinic (built-in agent: 2ms), 100ms or 200ms for trace-syscalls and perf-stat (built-in agent: 10ms), 1s with --join.',
+    'Probe interval of the members that are started; a longer one gives fewer samples. Default: 10ms for flamegraph and clinic (built-in agent: 2ms), 100ms or 200ms for trace-syscalls and perf-stat (built-in agent: 10ms), 1s with --join. With --updates, members keep their own.',
   ),
+  ...updateOptions,
 }
 
 type CaptureValues = Values<typeof captureOptions>
@@ -90,7 +92,7 @@ export function refuseLiveOptions(given: readonly string[], allowed: readonly st
   if (liveOption === undefined) return
   refuse(
     `--${flagName(liveOption)} applies only to live captures`,
-    'Omit the flag, or pass an implementation or an address instead of a file.',
+    `Omit the flag, or pass an implementation${liveOption in updateOptions ? '' : ' or an address'} instead of a file.`,
   )
 }
 
@@ -164,12 +166,13 @@ export function captureOptionsFrom(
 
 /** `example` is the command with an address, for the error message. */
 export function targetOrClusterFrom(
-  values: Pick<CaptureValues, 'join' | 'keyFile' | 'probeInterval'> & {
-    readonly nodes: number | undefined
-  },
+  values: Pick<CaptureValues, 'join' | 'keyFile' | 'probeInterval'> &
+    Partial<Values<typeof updateOptions>> & {
+      readonly nodes: number | undefined
+    },
   request: TargetRequest,
   example: string,
-): Pick<TargetOrClusterOptions, 'request' | 'nodes' | 'probeIntervalMs'> {
+): Pick<TargetOrClusterOptions, 'request' | 'nodes' | 'probeIntervalMs' | 'updates'> {
   const { join, keyFile, nodes, probeInterval } = values
   const [flag] =
     Object.entries({ pid: request.pid, join, 'key-file': keyFile }).find(
@@ -187,5 +190,5 @@ export function targetOrClusterFrom(
       `For example: swimbench ${example} --join 127.0.0.1:9000`,
     )
   }
-  return { request, nodes, probeIntervalMs: probeInterval }
+  return { request, nodes, probeIntervalMs: probeInterval, updates: updatesFrom(values) }
 }

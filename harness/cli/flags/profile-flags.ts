@@ -1,5 +1,6 @@
 /** The options of `flamegraph`, and the capture that they describe. */
 
+import { updateOptions } from '../../cluster/workload/update-options.ts'
 import type { BackendName } from '../../inspect/profiling/backend.ts'
 import type { ProfileOptions } from '../../inspect/profiling/record-profile.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
@@ -40,12 +41,13 @@ export const profileOptions = {
     max: 200,
   }),
   probeInterval,
+  ...updateOptions,
   control,
   open,
   out,
 }
 
-/** Options that the user has not set may be raised to collect enough samples. */
+/** Options that the user has not set may be raised to collect enough samples. More members would change a workload. */
 export function profileOptionsFrom(
   values: Values<typeof profileOptions>,
   request: TargetRequest,
@@ -57,7 +59,7 @@ export function profileOptionsFrom(
     frequencyHz: values.frequency,
     isOffCpu: values.offCpu === true,
     hasControl: values.control,
-    ...(values.nodes === undefined && { nodesMax: GROWTH_LIMITS.nodesMax }),
+    ...(values.nodes === undefined && !values.updates && { nodesMax: GROWTH_LIMITS.nodesMax }),
     ...(values.duration === undefined && { durationMsMax: GROWTH_LIMITS.durationMsMax }),
     ...captureOptionsFrom({ ...values, duration }, signal, DURATION_MS_MAX),
     ...targetOrClusterFrom(values, request, 'flamegraph :9010'),

@@ -2,6 +2,7 @@
 
 import { Args } from '@oclif/core'
 import { KNOWN_CALLS } from '../../../analysis/readers/syscall-names.ts'
+import { updateOptions } from '../../cluster/workload/update-options.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
 import type { ToolChoice } from '../../inspect/tracing/choose-tool.ts'
 import type { TraceOptions } from '../../inspect/tracing/record-trace.ts'
@@ -52,6 +53,7 @@ export const traceOptions = {
   keyFile,
   nodes,
   probeInterval,
+  ...updateOptions,
   control,
   html: text('With FILE: also write an HTML report to this path.', { placeholder: '<file>' }),
   run: text('With FILE: the run that was traced, to compare with the RTTs its agents reported.', {

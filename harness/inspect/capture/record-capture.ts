@@ -102,7 +102,7 @@ export async function recordCapture<R extends CaptureRecord>(
 /** The record fields that all captures share, and the tool's own result in `seen`. */
 export type Watched<ToolResult> = Pick<
   CaptureRecord,
-  'durationS' | 'outcome' | 'target' | 'cost' | 'exits'
+  'durationS' | 'outcome' | 'target' | 'cost' | 'exits' | 'updates'
 > & {
   readonly seen: ToolResult
 }
@@ -228,6 +228,7 @@ export class Capturing {
     using usageWindow = childPid === undefined ? await UsageWindow.begin(target) : undefined
     const isChildGone = () => childPid !== undefined && readProcess(childPid) === undefined
     const isGone = () => watch.ended === 'target' || !target.isAlive() || isChildGone()
+    target.workload?.begin()
     const { durationS, end } = await this.#waitWithOvertime(
       phase,
       () => !!watch.ended || isGone(),
@@ -236,6 +237,8 @@ export class Capturing {
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
     usageWindow?.close()
+    // Publishing continues, because a tracer also records while it detaches.
+    const updates = target.workload?.result()
     await this.#recordExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
     // The tool detaches first, so that it does not record the member answering the request for its probe cycles.
     const { seen, window } = await withProgress('processing the capture', observer, attached.detach)
@@ -257,6 +260,9 @@ export class Capturing {
           ? null
           : captureCost(control, usageWithTool, rttSourceOf(target, window)),
       ...(this.#exits.length > 0 && { exits: [...this.#exits] }),
+      ...(updates && {
+        updates: { rate: updates.rate, bytes: updates.bytes, published: updates.published },
+      }),
       seen,
     }
   }

@@ -67,9 +67,9 @@ export async function recordPerfStat(
       warnings: [
         ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
         ...warnings,
-        ...(cycles === 0 ? [NO_CYCLES_WARNING] : []),
+        ...(cycles === 0 && !facts.updates ? [NO_CYCLES_WARNING] : []),
         ...(probeCycles.source === 'estimated' ? [ESTIMATED_CYCLES_WARNING] : []),
-        ...fewCyclesWarnings(probeCycles, facts.durationS),
+        ...(facts.updates ? [] : fewCyclesWarnings(probeCycles, facts.durationS)),
         ...counterWarnings(parsedCounters),
       ],
       perfStat: { wallS: facts.durationS, cycles, probeCycles, ...parsedCounters, counters },

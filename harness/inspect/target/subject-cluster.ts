@@ -1,14 +1,18 @@
 /** Starts a cluster of a subject as `run` does, and makes its last member the target of a capture. */
 import { randomInt } from 'node:crypto'
-import { plural } from '../../../analysis/formatting/format.ts'
+import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Updates } from '../../../analysis/records/updates.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { formationError } from '../../cluster/formation.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { type ClusterSpec, startCluster } from '../../cluster/start-cluster.ts'
+import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
+import { Workload } from '../../cluster/workload/workload.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readProcess, readThreads } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -21,6 +25,7 @@ import { isLoopback, type TargetAddress } from './target-address.ts'
 
 export type SubjectClusterOptions = {
   readonly nodes: number
+  readonly updates?: UpdateLoad | undefined
   /** For the built-in agent: the address of the inspected member, and the cluster's key. */
   readonly address: TargetAddress | undefined
   readonly keyFile: string | undefined
@@ -39,6 +44,7 @@ const SEED_MAX = 2 ** 32 - 1
  */
 const WARM_UP_MS_MAX = 5000
 const FAST_INTERVAL_MS = 250
+const MISSED_SHARE_MAX = 0.05
 
 /**
  * Throws if the cluster fails. A cluster that is only slow to converge is inspected anyway, with a warning if it never
@@ -50,7 +56,11 @@ export async function startSubjectCluster(
 ): Promise<Target> {
   const { program } = subject
   await using resources = new AsyncDisposableStack()
-  const started = resources.use(await startCluster(clusterSpec(subject, options)))
+  const spec = clusterSpec(subject, options)
+  const workload = options.updates && new Workload(options.updates, spec.seed)
+  const started = resources.use(
+    await startCluster(spec, { event: (_, event) => workload?.take(event) }),
+  )
   const { cluster, formation, probes, exits } = started
   options.signal.throwIfAborted()
   if (formation.kind === 'broken') {
@@ -60,6 +70,7 @@ export async function startSubjectCluster(
       outputPath ? `The members' output is in ${outputPath}` : '',
     )
   }
+  resources.use(workload)?.start(cluster)
   let startProblems = formation.kind === 'partial' ? started.warnings.map(withCaptureCode) : []
   cluster.views.whenAgreed = () => {
     startProblems = []
@@ -79,6 +90,7 @@ export async function startSubjectCluster(
     ...target,
     program,
     probes,
+    workload,
     pids,
     exits,
     warmupMs: Math.min(subject.warmupMs, WARM_UP_MS_MAX),
@@ -89,6 +101,7 @@ export async function startSubjectCluster(
       ...startProblems,
       ...exitedPeerWarnings(exits(), address),
       ...pollingWarnings(program),
+      ...updateWarnings(workload?.result()),
     ],
     memberPids: () => [
       pids(),
@@ -143,6 +156,16 @@ function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Wa
     .filter((member) => member !== inspected)
   const message = `${plural(exitedPeers.length, 'other member')} exited during the capture: ${exitedPeers.join(', ')}`
   return exitedPeers.length === 0 ? [] : [{ code: 'peers-exited', message, advice: null }]
+}
+
+/** A capture does not wait for late deliveries, so only a clear shortfall is reported. */
+function updateWarnings(updates: Updates | undefined): Warning[] {
+  return when(
+    updates?.verdict === 'saturated' || (updates?.missed ?? 0) > MISSED_SHARE_MAX,
+    'updates-not-carried',
+    `the cluster did not carry all its updates (${formatPercent(updates?.missed)} of deliveries were overdue), so the cost per update may be too low`,
+    'Use a lower --updates rate. swimbench run with the same flags shows whether the tool is the cause.',
+  )
 }
 
 function pollingWarnings({ adapted }: MemberProgram): Warning[] {

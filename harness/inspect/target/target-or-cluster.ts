@@ -4,6 +4,7 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { isNodeCommand, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { refuseUpdates, type UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -30,6 +31,8 @@ export type TargetOrClusterOptions = {
   /** The value that the user chose. It is an error if the subject does not have this setting. */
   readonly probeIntervalMs: number | undefined
   readonly load?: Load | undefined
+  /** Application updates to publish. Only for a new cluster. */
+  readonly updates?: UpdateLoad | undefined
   /** Shows the progress of a build, and what was started. */
   readonly note?: ((text: string) => void) | undefined
   /** A file for the output of the members that are started. */
@@ -75,7 +78,7 @@ export async function openTargetOrCluster(
   options: TargetOrClusterOptions,
   profiler?: ProfilerLaunch,
 ): Promise<Target> {
-  const { request, join, probeIntervalMs, load, note, signal } = options
+  const { request, join, probeIntervalMs, load, updates, note, signal } = options
   const address = request.address === undefined ? undefined : parseTargetAddress(request.address)
   const hasAddressOrPid = address !== undefined || request.pid !== undefined
   const running = hasAddressOrPid ? await findRunning(request.pid, address) : undefined
@@ -83,6 +86,12 @@ export async function openTargetOrCluster(
     refuse(
       `${profiler.tool.name} cannot attach to process ${running.pid}, which is already running`,
       'Use swimbench flamegraph with --backend inspector or perf.',
+    )
+  }
+  if (updates !== undefined && (running !== undefined || join.length > 0)) {
+    refuse(
+      `--updates needs a cluster that swimbench starts, and cannot publish in ${running ? `process ${running.pid}, which is already running` : 'one that it joins'}`,
+      'Omit --updates, or pass an implementation instead of an address or --pid.',
     )
   }
   // Absolute, because some profilers start the agent in another directory.
@@ -99,12 +108,15 @@ export async function openTargetOrCluster(
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)
+  const nodes = options.nodes ?? load?.nodes ?? NODES
+  refuseUpdates({ ...subject, updates, nodes, durationMs: 0 })
   const target = await startSubjectCluster(subject, {
     address,
     keyFile,
     isUnderTool,
     signal,
-    nodes: options.nodes ?? load?.nodes ?? NODES,
+    nodes,
+    updates,
     launch: profiler?.tool.launch(profiler.folder, subject.program) ?? {},
     outputPath: options.outputPath,
   })
@@ -136,7 +148,13 @@ async function localClusterKey(seeds: readonly string[]): Promise<string | undef
 }
 
 async function subjectOf(
-  { request: { subject = swimbench }, probeIntervalMs, load, note }: TargetOrClusterOptions,
+  {
+    request: { subject = swimbench },
+    probeIntervalMs,
+    load,
+    updates,
+    note,
+  }: TargetOrClusterOptions,
   purpose: keyof typeof INTERVAL_MS,
 ): Promise<Subject> {
   if (typeof subject === 'object' && 'program' in subject) return subject
@@ -150,7 +168,11 @@ async function subjectOf(
   )
   return openSubject(implementation, {
     changed: probeIntervalMs === undefined ? {} : { probeIntervalMs },
-    preferred: { ...busyDefaults, ...load?.settings },
+    // Fast probes would hide the cost of the updates.
+    preferred: {
+      ...(updates && probeIntervalMs === undefined ? {} : busyDefaults),
+      ...load?.settings,
+    },
     note,
   })
 }

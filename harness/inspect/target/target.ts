@@ -7,6 +7,7 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { ProbeLog } from '../../cluster/packets/probe-log.ts'
+import type { Workload } from '../../cluster/workload/workload.ts'
 import { refuse } from '../../machine/option.ts'
 import { commandOf } from '../../machine/port-owner.ts'
 import { isRunning, readProcess, readThreads } from '../../machine/process-info.ts'
@@ -42,6 +43,8 @@ export interface Target extends AsyncDisposable {
   readonly program?: MemberProgram
   /** The probe cycles of all started members. */
   readonly probes?: ProbeLog
+  /** Publishes updates in the started cluster, if that was requested. */
+  readonly workload?: Workload | undefined
   /** Its start time in clock ticks (/proc/<pid>/stat), which distinguishes it from a later process with the same pid. */
   readonly startTicks: number
   /** The cluster that was started for the capture, including the inspected member. */

@@ -72,7 +72,7 @@ export async function recordTrace(
         ...warnings,
         ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
         ...(facts.outcome === 'target-ended' ? [endedWarning(facts.target.pid)] : []),
-        ...fewCyclesWarnings(cyclesOf(report), facts.durationS),
+        ...(facts.updates ? [] : fewCyclesWarnings(cyclesOf(report), facts.durationS)),
         ...analyzed.warnings,
       ],
       syscalls: report,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { captureDocument } from '../../../../analysis/reports/captures/capture-document.ts'
-import { outlineOf, partIds, rowsIn, warningsIn } from '../../../support/in-document.ts'
+import { outlineOf, partIds, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
 import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 
@@ -25,6 +25,16 @@ describe('the document of a capture', () => {
       ['CPU', '8.00 %', '17.0 %'],
       ['RTT p50', '50.0 µs', '51.0 µs'],
     ])
+  })
+
+  test('with updates, divides the counters and the time of each profiled member by their number', () => {
+    const updates = { rate: 2, bytes: 64, published: 10 }
+    const [clock, switches] = rowsIn(captureDocument(samplePerfStat({ updates })), 'Counters')
+    assert.deepEqual([clock?.[3], switches?.[3]], ['500 µs', '2.20'])
+    const { profile } = sampleProfile()
+    const views = profile.views.map((view) => ({ ...view, unit: 'seconds' as const, busy: 0.4 }))
+    const record = sampleProfile({ updates, profile: { ...profile, views, members: 4 } })
+    assert.match(saidIn(captureDocument(record)), /10\.0 ms per update/)
   })
 
   test('omits overhead that was not measured', () => {

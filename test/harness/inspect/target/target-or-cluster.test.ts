@@ -37,6 +37,21 @@ test('a free address gets an agent with peers', async () => {
   assert.ok(await getsAcks(target))
 })
 
+test('updates are published in a new cluster, and refused for a running or joined one', async () => {
+  const options = { ...OPTIONS, updates: { rate: 50, bytes: 64 } }
+  await using target = await openTargetOrCluster(options)
+  target.workload?.begin()
+  for (let attempt = 0; attempt < 200 && !target.workload?.result()?.latency.count; attempt++)
+    await sleep(50)
+  assert.ok(target.workload?.result()?.latency.count)
+  const joining = { request: { address: await freeAddress() }, join: [target.address ?? ''] }
+  for (const existing of [{ request: { pid: target.pid } }, joining])
+    await assert.rejects(
+      openTargetOrCluster({ ...options, ...existing }),
+      /--updates needs a cluster/,
+    )
+})
+
 test('--join finds the generated key of a local cluster', async () => {
   await using seed = await openTargetOrCluster({ ...OPTIONS, nodes: 1 })
   await using target = await openTargetOrCluster({
