@@ -8,6 +8,7 @@
  */
 
 import { z } from 'zod'
+import { counters } from './counters.ts'
 import { cpuDelay } from './cpu-delay.ts'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
@@ -246,6 +247,8 @@ const runRecord = z.object({
      * measurement. `expected`: none did, but the adapter has `patterns.suspect`.
      */
     suspectReports: z.enum(['seen', 'expected']).exactOptional(),
+    /** How it delivers application updates. Absent if it cannot publish any. */
+    updates: updates.shape.delivery.exactOptional(),
     /** The datagram transport. */
     transport: z.string().nullable(),
     /**
@@ -305,6 +308,8 @@ const runRecord = z.object({
   probes: probeCounts,
   /** Absent without --updates. */
   updates: updates.exactOptional(),
+  /** Absent if no member reported any. */
+  counters: counters.exactOptional(),
   /** Processes that exited unexpectedly, earliest first. Absent if there were none. */
   exits: z.array(memberExit).exactOptional(),
   /** One entry per injected crash. */

@@ -21,6 +21,7 @@ import { syscallBlocks } from '../syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
+import { counterPart } from './counter-part.ts'
 import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
@@ -93,6 +94,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
       { kind: 'facts', facts: loadFacts(record) },
       trafficTable(record),
     ]),
+    counterPart(record),
     syscalls && part('detail', 'syscalls', 'System calls', syscallBlocks(syscalls)),
     part('detail', 'agents', agents.label, [agents]),
     part('reference', 'environment', 'Environment', [

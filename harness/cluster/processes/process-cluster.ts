@@ -33,11 +33,14 @@ export type AgentFailure = {
 
 /** How long members may take to answer a request for their counters. */
 export const REPORT_MS_MAX = 2000
+/** A member that prints `counters` events need not answer `report`, so it is awaited only briefly. */
+const COUNTERS_MS_MAX = 100
 /** The agents of one process join one after the other, so the join deadline grows with their number. */
 const JOIN_MS_PER_AGENT = 200
 /** The events that can change a condition that a caller waits for. Probe cycles cannot, and are very frequent. */
 const STATE_EVENTS: ReadonlySet<ReceivedEvent['event']> = new Set([
   'joined',
+  'counters',
   'member',
   'stats',
   'left',
@@ -69,6 +72,7 @@ export class ProcessCluster implements Cluster {
   readonly #directory = new MemberDirectory()
   readonly #names = new MemberNames()
   #reportedAtNs = new Map<string, number>()
+  readonly #countersAtNs = new Map<string, number>()
 
   private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
     this.#options = options
@@ -181,7 +185,10 @@ export class ProcessCluster implements Cluster {
     const askedAtNs = this.nowNs()
     const reporting = members.filter((member) => this.#hasCounters(member))
     const silent = new Set(reporting)
-    const processesToAsk = new Set(reporting.map((member) => this.#slot(member).process))
+    const counting = members.filter((member) => this.#countersAtNs.has(member))
+    const processesToAsk = new Set(
+      [...reporting, ...counting].map((member) => this.#slot(member).process),
+    )
     for (const launched of processesToAsk) launched.send({ command: 'report' })
     const haveAllReported = () => {
       for (const member of silent) {
@@ -192,6 +199,8 @@ export class ProcessCluster implements Cluster {
       return true
     }
     await this.until(haveAllReported, timeoutMs, signal)
+    const hasCounted = (member: string) => (this.#countersAtNs.get(member) ?? 0) >= askedAtNs
+    await this.until(() => counting.every(hasCounted), Math.min(timeoutMs, COUNTERS_MS_MAX), signal)
     await this.#options.packetObserver?.catchUp()
     return [...silent]
   }
@@ -371,6 +380,7 @@ export class ProcessCluster implements Cluster {
     }
     if (event.event === 'joined') this.#joined.add(event.agent)
     if (event.event === 'stats') this.#reportedAtNs.set(event.agent, event.timeNs)
+    if (event.event === 'counters') this.#countersAtNs.set(event.agent, event.timeNs)
     if (event.event === 'left') {
       const slot = this.#slots.get(event.agent)
       if (slot !== undefined) slot.hasLeft = true

@@ -171,6 +171,7 @@ function implementationOf(options: RunOptions, ready: Ready): RunRecord['impleme
     name: ready?.implementation?.name ?? options.program.name,
     version: ready?.implementation?.version ?? options.program.version ?? null,
     ...(options.program.notes && { notes: [...options.program.notes] }),
+    ...(ready?.updates && { updates: ready.updates }),
     transport: ready?.transport ?? null,
     ...settingsInForce(options, ready?.settings),
   }

@@ -85,6 +85,9 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
   const { views } = measurement
   const parts = new Parts()
   const record = withoutDistortedMetrics({ ...buildRecord(facts, parts), ...facts.pooled })
+  const { probes, updates } = record
+  const counters = measurement.counters.recorded(probes.sent ?? probes.acked, updates?.published)
+  if (counters !== undefined) record.counters = counters
   if (facts.isRecovered) {
     record.detection = record.detection.filter((one) => (one.allDeadS ?? one.backAtS) !== null)
     record.telemetry = null
@@ -107,6 +110,7 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
     // For a cluster that never formed, warnings about its metrics would only hide the cause.
     ...(measurement.beganAtNs === undefined ? [] : recordWarnings(record)),
     ...facts.warnings,
+    ...measurement.counters.warnings(),
     ...stallWarnings(record, measurement),
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...networkWarnings(facts.networkUsage),

@@ -10,6 +10,7 @@ import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, type MeasuredProcess } from './agent-life.ts'
+import { CounterLog } from './counter-log.ts'
 import { CycleLog } from './cycle-log.ts'
 import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
@@ -43,6 +44,7 @@ export class Measurement {
   /** Includes exits before the measurement window, and those of processes that never became ready. */
   readonly exits: MemberExit[] = []
   readonly cycles = new CycleLog()
+  readonly counters: CounterLog = new CounterLog(this)
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
@@ -79,6 +81,9 @@ export class Measurement {
         return
       case 'answers':
         this.cycles.takeAnswers(event, (sentNs) => this.isMeasured(sentNs))
+        return
+      case 'counters':
+        this.counters.take(this.#lifeOf(event.agent, process), event)
         return
       case 'error':
         this.#takeError(event)
