@@ -67,24 +67,31 @@ export function unmeasuredFailure(
 export function countFailures(outcomes: readonly (RunFailure | null | undefined)[]): FailureCount {
   const failed = outcomes.flatMap((one) => one ?? [])
   const exits = failed.filter(({ name }) => name === 'exit')
+  const undelivered = failed.filter(({ name }) => name === 'updates').length
   const example = exits[0] ?? failed[0]
   return {
     runs: outcomes.length,
     failed: failed.length,
     exited: exits.length,
+    ...(undelivered > 0 && { undelivered }),
     ...(example && { example }),
   }
 }
 
 /** The more frequent kind of failure. */
-export function failureName({ failed, exited }: FailureCount): RunFailure['name'] {
-  return 2 * exited >= failed ? 'exit' : 'convergence'
+export function failureName({ failed, exited, undelivered = 0 }: FailureCount): RunFailure['name'] {
+  if (2 * exited >= failed) return 'exit'
+  return 2 * undelivered >= failed - exited ? 'updates' : 'convergence'
 }
 
-/** One entry for each run that failed or lasted to its end. */
-export function outcomesOf(records: readonly RunRecord[]): (RunFailure | null)[] {
+/** One entry for each run that failed or lasted to its end. `others` are failures that only a comparison can find. */
+export function outcomesOf(
+  records: readonly RunRecord[],
+  others?: ReadonlyMap<RunRecord, RunFailure>,
+): (RunFailure | null)[] {
   return records.flatMap(
-    (record) => failureOf(record) ?? (record.outcome === 'complete' ? [null] : []),
+    (record) =>
+      failureOf(record) ?? others?.get(record) ?? (record.outcome === 'complete' ? [null] : []),
   )
 }
 

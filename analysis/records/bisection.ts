@@ -89,6 +89,8 @@ const bisection = z.object({
   suspects: z.array(bisectionCommit),
   /** The sum over all steps. */
   invalidRuns: invalidRuns.optional(),
+  /** The subject can publish updates, but was measured without any. */
+  isIdle: z.literal(true).optional(),
   /** Confidence in `suspects`: 1 minus the summed error probabilities of all verdicts. */
   confidence: z.number().nullable(),
 })

@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod'
+import type { Counters } from './counters.ts'
 import { invalidRuns } from './cpu-delay.ts'
 import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
@@ -32,6 +33,7 @@ export type RunValues = {
   readonly dirty?: boolean
   readonly circumstances?: Circumstances
   readonly methods?: MeasurementMethods
+  readonly counters?: Counters
 }
 
 /** How each group of metrics was measured. A group that the run did not measure is absent. */
@@ -102,14 +104,14 @@ const unit = named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number'
 /** An established difference between the sides. */
 export const change = z
   .object({
-    kind: z.enum(['metric', 'function', 'syscall', 'message', 'failure']),
-    /** A metric id; the name of the function, system call or message type; or `exit` or `convergence`. */
+    kind: z.enum(['metric', 'function', 'syscall', 'message', 'counter', 'failure']),
+    /** A metric id, or the name of the function, system call, message type, counter or failure. */
     name: z.string(),
     base: z.number(),
     candidate: z.number(),
     unit,
-    /** Set for results of untimed trials, which are rates per member. */
-    per: z.enum(['cycle', 'second', 'minute']).optional(),
+    /** Set for rates. Those of untimed trials are per member, and counters are sums over all members. */
+    per: z.enum(['cycle', 'update', 'second', 'minute']).optional(),
     verdict: z.enum(['regression', 'improvement']),
     /** For a function: its outermost caller that only one side has. */
     caller: z.string().optional(),
@@ -173,6 +175,8 @@ const comparison = z
     verdict,
     /** Set if the verdict is inconclusive because runs were invalid or failed. */
     reason: z.string().optional(),
+    /** The subjects can publish updates, but were measured without any. */
+    isIdle: z.literal(true).optional(),
     metrics: z.array(metricComparison).readonly(),
     /** Most important first. Absent in files of earlier releases. */
     changes: z.array(change).readonly().optional(),

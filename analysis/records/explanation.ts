@@ -46,6 +46,8 @@ const explanation = z.object({
   candidate: clusters,
   /** Absent in files of earlier releases. */
   trials: z.array(trial).exactOptional(),
+  /** The updates per second that each cluster published. Absent for idle clusters. */
+  updateRate: z.number().positive().exactOptional(),
   frames: z.array(z.object({ name: z.string(), file: z.string(), layer: z.enum(LAYER_NAMES) })),
   /** Indexes into `frames`, outermost first. */
   stacks: z.array(z.array(index)),

@@ -4,13 +4,16 @@ import { memberExit } from './member-exit.ts'
 
 export const runFailure = z
   .object({
-    /** `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. */
-    name: z.enum(['exit', 'convergence']),
+    /**
+     * `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. `updates`: the
+     * cluster saturated or missed too many updates.
+     */
+    name: z.enum(['exit', 'convergence', 'updates']),
     /** The run's folder name. */
     run: z.string(),
     nodes: z.number(),
     exits: z.array(memberExit).readonly(),
-    /** For a `convergence` failure: a predicate such as `hung`, and what was observed. */
+    /** For a failure other than an exit: a predicate such as `hung`, and what was observed. */
     symptom: z.string().optional(),
     detail: z.string().optional(),
     /** Whether the cluster failed before the measurement began. */
@@ -26,6 +29,8 @@ export const failureCount = z
     failed: z.number(),
     /** How many of the failed runs had an exit. */
     exited: z.number(),
+    /** How many of them did not carry their updates. Absent if none. */
+    undelivered: z.number().optional(),
     /** The first exit, or else the first failure. */
     example: runFailure.optional(),
   })

@@ -13,6 +13,7 @@ import { TRIAL_EXITED } from '../records/explanation.ts'
 import { type CaseEnds, startsFailing } from '../searches/bisection/case-search.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'
 import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
+import { IDLE_NOTE } from './comparison/comparison-verdict.ts'
 import {
   asideOf,
   asSentence,
@@ -119,6 +120,8 @@ function verdictOf(bisection: Bisection): Verdict {
   const text =
     (isFailureSearch ? failureVerdictText(bisection) : undefined) ?? verdictText(bisection)
   const exitWarning = bisection.warnings?.find(({ code }) => code === TRIAL_EXITED)
+  if (bisection.isIdle && !isFailureSearch && reason === undefined && outcome !== 'interrupted')
+    failures.push(IDLE_NOTE)
   if (exitWarning !== undefined) failures.push(asSentence(exitWarning.message))
   return {
     tone:
@@ -207,7 +210,12 @@ function failureVerdictText({
 }: Bisection): string | undefined {
   if (confidence === null) return undefined
   const failureKind = soughtFailure(steps)
-  const verb = failureKind && failureName(failureKind) === 'exit' ? 'crashes' : 'fails to converge'
+  const verbs = {
+    exit: 'crashes',
+    convergence: 'fails to converge',
+    updates: 'does not carry the updates',
+  }
+  const verb = verbs[failureKind ? failureName(failureKind) : 'convergence']
   const finding = culprit
     ? `${culprit.sha.slice(0, 8)} “${culprit.subject}” is the first commit that ${verb}`
     : `The first commit that ${verb} is one of ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}`

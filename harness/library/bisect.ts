@@ -14,7 +14,11 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import type { BisectRequest } from '../measurements/bisect/bisect.ts'
-import { ableToMeasure, refuseParallel } from '../measurements/blocks/block-run-options.ts'
+import {
+  ableToMeasure,
+  isParallel,
+  refuseParallel,
+} from '../measurements/blocks/block-run-options.ts'
 import { BISECTION_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import { caseOptions, performCaseBisect } from './bisect-case.ts'
@@ -30,10 +34,13 @@ const metric = choice(
 )
 
 export const bisectOptions = {
-  metric: metric('Metric to bisect (default: rtt.p50, or detection.first if members crash).', {
-    char: 'm',
-    placeholder: '<metric>',
-  }),
+  metric: metric(
+    'Metric to bisect (default: rtt.p50; detection.first if members crash; with --updates, update latency or else CPU time).',
+    {
+      char: 'm',
+      placeholder: '<metric>',
+    },
+  ),
   ...caseOptions,
   // With typical noise, the default resolves a change of 10 % at the confidence that a whole bisection needs.
   blocks: integer(`Maximum number of blocks per commit. Each commit starts with ${BLOCKS_MIN}.`, {
@@ -88,9 +95,12 @@ export async function bisectRequestFrom(
   const values = { ...given, ...withDefaults(bisectOptions, given) }
   const { margin, blocks, explain: explains } = values
   const { crashMs } = await findScenario(values.scenario)
-  const [defaultMetric] = usualMetrics(crashMs !== undefined)
-  const metric = METRICS.find(({ id }) => id === (values.metric ?? defaultMetric)) as Metric
   const runs = await interleavedRuns(values, given)
+  const hasUpdates = runs.runOptions.updates !== undefined
+  const defaultIds = usualMetrics(crashMs !== undefined, hasUpdates).slice(0, hasUpdates ? 2 : 1)
+  const [metric, fallbackMetric] = (values.metric ? [values.metric] : defaultIds).map((id) =>
+    METRICS.find((one) => one.id === id),
+  ) as [Metric, Metric?]
   const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
   const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
@@ -99,6 +109,7 @@ export async function bisectRequestFrom(
     runOptions,
     sizing,
     metric,
+    ...(fallbackMetric && !isParallel(runOptions) && { fallbackMetric }),
     margin,
     blocks,
     seed: given.seed,

@@ -68,7 +68,7 @@ export const compareOptions = {
       'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds, the warm-up and the explanation are not counted.',
   }),
   primary: text(
-    'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99, or detection times if members crash).',
+    'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99; detection times if members crash; update latency and CPU time with --updates).',
     { placeholder: '<metrics>' },
   ),
   normalize: choice(['bare-rtt'], currentName)("Divide RTT metrics by each run's baseline RTT."),

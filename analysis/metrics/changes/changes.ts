@@ -1,7 +1,7 @@
 /**
  * Lists the statistically significant changes in a comparison. The primary metrics have their own error rate. The
- * probability that any other listed change is a false positive is at most 1.5 % per comparison: 0.5 % for the secondary
- * metrics, and 1 % for the untimed trials.
+ * probability that any other listed change is a false positive is at most 1.7 % per comparison: 0.5 % for the secondary
+ * metrics, 0.2 % for the members' counters, and 1 % for the untimed trials.
  */
 import type {
   Change,
@@ -23,7 +23,11 @@ const UNTIMED = /^(?:memory|messages|traffic)\./
 const DRIFT_MARGINS = 4
 
 /** Adds `changes`, most important first. A secondary metric is a regression or an improvement only if it is listed. */
-export function withChanges(comparison: Comparison, explanation?: Explanation): Comparison {
+export function withChanges(
+  comparison: Comparison,
+  explanation?: Explanation,
+  ofCounters: readonly Change[] = [],
+): Comparison {
   const tests = comparison.metrics.filter(isSecondary).length
   const metrics = comparison.metrics.map((metric) =>
     metric.role === 'primary'
@@ -34,6 +38,7 @@ export function withChanges(comparison: Comparison, explanation?: Explanation): 
     metrics.filter((metric) => metric.role === role).flatMap(changeOf)
   const secondaryChanges = [
     ...(explanation ? trialChanges(explanation) : []),
+    ...ofCounters,
     ...ofRole('exploratory'),
   ]
   const changes = [

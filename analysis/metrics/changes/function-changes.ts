@@ -31,7 +31,7 @@ const [SHARE_OF_ALL, SHARE_OF_FUNCTION] = [0.02, 0.5]
 export function functionChanges(explanation: Explanation): Omit<Change, 'verdict'>[] {
   const readings = readingsOf(explanation, 'cpu')
   if (readings === undefined) return []
-  const rates = new Rates(readings)
+  const rates = new Rates(readings, explanation)
   const paths = explanation.stacks.map((stack) => pathOf(stack, explanation.frames))
   const timeIn =
     (stacks: Stacks) =>

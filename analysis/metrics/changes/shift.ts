@@ -125,18 +125,18 @@ function trimmed(values: readonly number[]): { readonly mean: number; readonly v
   return { mean: mean(innerValues), variance }
 }
 
-/** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown. */
+/** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown or the cluster is under load. */
 export class Rates<T extends Period> {
   readonly per: 'cycle' | 'second'
   readonly #readings: Sides<T>
   /** A member's mean number of cycles, or of seconds. */
   readonly exposure: number
 
-  constructor(readings: Sides<T>) {
+  constructor(readings: Sides<T>, { updateRate }: Pick<Explanation, 'updateRate'> = {}) {
     this.#readings = readings
     const { base, candidate } = readings
     const hasCycles = [...base, ...candidate].every((cluster) => cyclesPerS(cluster) > 0)
-    this.per = hasCycles ? 'cycle' : 'second'
+    this.per = hasCycles && updateRate === undefined ? 'cycle' : 'second'
     this.exposure = mean(allOf(mapSides(readings, (one, cluster) => this.#divisor(one, cluster))))
   }
 

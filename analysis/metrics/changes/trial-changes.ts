@@ -38,8 +38,15 @@ export function trialChanges(explanation: Explanation): Change[] {
     ...messageChanges(explanation),
     ...growthChanges(explanation),
   ]
+  const { updateRate } = explanation
   return changes.map((one) => ({
     ...one,
+    ...(updateRate &&
+      one.per === 'second' && {
+        base: one.base / updateRate,
+        candidate: one.candidate / updateRate,
+        per: 'update',
+      }),
     verdict: one.candidate > one.base ? 'regression' : 'improvement',
   }))
 }
@@ -54,7 +61,7 @@ function largestFirst(changes: readonly UnjudgedChange[]): UnjudgedChange[] {
 function instructionChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'instructions')
   if (readings === undefined) return []
-  const rates = new Rates(readings)
+  const rates = new Rates(readings, explanation)
   const criterion = { alpha: FAMILY_ALPHA, threshold: (lower: number) => 0.05 * lower }
   const levels = rates.shift(({ count }) => count, criterion)
   if (levels === undefined) return []
@@ -64,13 +71,15 @@ function instructionChanges(explanation: Explanation): UnjudgedChange[] {
 function syscallChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'syscalls')
   if (readings === undefined) return []
-  const rates = new Rates(readings)
+  const rates = new Rates(readings, explanation)
+  // Under load the rates are per second, and the smallest change is that for ten updates.
+  const scale = Math.max(1, (explanation.updateRate ?? 0) / 10)
   const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
   const changes = [...names].flatMap((name): UnjudgedChange[] => {
     const [changeMin, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
     const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
       alpha: FAMILY_ALPHA / names.size,
-      threshold: (lower) => Math.max(changeMin, share * lower),
+      threshold: (lower) => Math.max(changeMin * scale, share * lower),
       varianceMin: () => roundingVariance(rates.exposure),
     })
     return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
@@ -93,7 +102,7 @@ function messageChanges(explanation: Explanation): UnjudgedChange[] {
   if (rawReadings === undefined) return []
   const isTyped = allOf(rawReadings).every(({ sent }) => sent[UNTYPED] === undefined)
   const readings = isTyped ? rawReadings : mapSides(rawReadings, withoutTypes)
-  const rates = new Rates(readings)
+  const rates = new Rates(readings, explanation)
   const { per } = rates
   const names = new Set(allOf(readings).flatMap(({ sent }) => Object.keys(sent)))
   const alpha = FAMILY_ALPHA / (2 * names.size)

@@ -17,6 +17,9 @@ export type FailureCounts = Pick<Failures, 'base' | 'candidate'>
  */
 const ALPHA = { alone: 0.03, exitsAlone: 0.005, more: 0.002 }
 
+/** If the candidate lacks updates in this share of its runs, and the base fails too, the measurement has failed. */
+const OVERLOADED_SHARE = 0.25
+
 export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candidate' | undefined {
   if (failsMoreOften(candidate, base)) return 'candidate'
   return failsMoreOften(base, candidate) ? 'base' : undefined
@@ -55,6 +58,7 @@ export function withTrialExits(
       }))
     const firstFailure = exited > 0 ? example : (failures[0] ?? example)
     return {
+      ...counts?.[side],
       runs: runs + sideTrials.length,
       failed: failed + failures.length,
       exited: exited + failures.length,
@@ -72,6 +76,7 @@ export function isSuspected(counts: FailureCounts): boolean {
 /**
  * Adds the failures to a comparison of the valid runs. A blamed candidate is a regression, whatever its timings. A
  * suspected candidate is neither equivalent nor an improvement. `lacksRuns` means that too few valid runs were left.
+ * Sides that did not carry their updates are never equivalent.
  */
 export function withFailures(
   comparison: Comparison,
@@ -85,13 +90,18 @@ export function withFailures(
     ({ runs, failed, example }) => failed === runs && !example?.exits[0]?.isOnStop,
   )
   const side = blamedSide(counts)
-  const areBothBroken = isUndecided && base.failed > 0 && candidate.failed > 0
+  const isOverloaded =
+    (candidate.undelivered ?? 0) >= OVERLOADED_SHARE * candidate.runs &&
+    comparison.verdict !== 'regression'
+  const areBothBroken = (isUndecided || isOverloaded) && base.failed > 0 && candidate.failed > 0
+  const lacksUpdates =
+    !!candidate.undelivered || (!!base.undelivered && comparison.verdict === 'equivalent')
   const failures = { ...counts, blamed: side ?? (areBothBroken ? ('both' as const) : null) }
   const changes = [...(side ? [changeOf(counts, side)] : []), ...(comparison.changes ?? [])]
   const { reason: _, ...judged } = { ...comparison, failures, changes }
   if (side === 'candidate') return { ...judged, verdict: 'regression' }
   if (comparison.verdict === 'regression') return judged
-  if (!isUndecided && !failsAlways && !isSuspected(counts))
+  if (!isUndecided && !failsAlways && !lacksUpdates && !isSuspected(counts))
     return { ...comparison, failures, changes }
   return { ...judged, verdict: 'inconclusive', reason: failuresText(failures) }
 }
@@ -127,5 +137,7 @@ export function failuresText(failures: Failures): string {
   const isBaseFirst =
     blamed === 'base' || (blamed !== 'candidate' && base.exited > candidate.exited)
   const both = isBaseFirst ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
-  return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}`
+  const { name, advice } = candidate.example ?? {}
+  const remedy = name === 'updates' && advice && blamed !== 'candidate' ? `. ${advice}` : ''
+  return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}${remedy}`
 }

@@ -37,7 +37,12 @@ export function circumstancesOf(record: RunRecord): Circumstances {
 }
 
 /** The requested configuration of a run. The implementation's settings have keys such as `settings.probeIntervalS`. */
-export function settingsOf({ config, implementation }: RunRecord): Circumstances {
+export function settingsOf({
+  config,
+  implementation,
+  updates,
+  durationS,
+}: RunRecord): Circumstances {
   const { scenario, nodes, agentsPerProcess, requestedDurationS, warmupS, preset } = config
   const settings = Object.entries(implementation.settings)
   return {
@@ -48,6 +53,10 @@ export function settingsOf({ config, implementation }: RunRecord): Circumstances
     warmupS,
     ...(preset !== null && { preset }),
     scenarioOptions: optionsText(config.scenarioOptions),
+    // The workload of a run that was never measured is unknown.
+    ...(durationS > 0 && {
+      updates: updates ? `${updates.rate} per second of ${updates.bytes} B` : 'none',
+    }),
     ...Object.fromEntries(settings.map(([name, value]) => [settingKey(name), value])),
   }
 }
@@ -65,6 +74,7 @@ function optionsText(options: RunRecord['config']['scenarioOptions']): string {
 /** Display names for keys that are unclear on their own. No decision depends on them. */
 const NAMES: Readonly<Record<string, string>> = {
   nodes: 'agents',
+  updates: 'workload',
   requestedDurationS: 'requested duration',
   warmupS: 'warm-up',
   realtime: 'real-time priority',

@@ -36,7 +36,7 @@ const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
 ]
 
 export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
-  const effects = quantitiesOf(base, candidate, options.metrics ?? METRICS).map((quantity) =>
+  const effects = quantitiesOf(base, candidate, options).map((quantity) =>
     effectOf(quantity, base, candidate, options),
   )
   const primary = options.primary.flatMap((id) => effects.filter((each) => isForMetric(each, id)))
@@ -75,13 +75,21 @@ function isForMetric({ quantity }: MetricEffect, id: string): boolean {
   return quantity.id === id
 }
 
-/** Every metric that at least one run has. Metrics without a definition come last. */
-function quantitiesOf(base: Side, candidate: Side, definitions: readonly Quantity[]): Quantity[] {
+/**
+ * Every metric that at least one run has. Metrics without a definition come last. A primary median update latency is
+ * always included, so that CPU time alone cannot show equivalence.
+ */
+function quantitiesOf(
+  base: Side,
+  candidate: Side,
+  { metrics: definitions = METRICS, primary }: CompareOptions,
+): Quantity[] {
   const measured = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ values }) =>
       Object.keys(values).filter((id) => (values[id] ?? null) !== null),
     ),
   )
+  if (primary.includes('updates.latency.p50')) measured.add('updates.latency.p50')
   const undefinedIds = [...measured].filter(
     (id) => !definitions.some((quantity) => quantity.id === id),
   )

@@ -263,9 +263,17 @@ export function labelOf(id: string): string {
   return title.charAt(0).toUpperCase() + title.slice(1)
 }
 
-/** The default metrics. Runs with crashes use detection metrics. */
-export function usualMetrics(hasCrashes: boolean): readonly string[] {
+/** The default metrics: those of the updates under load, otherwise detection times if members crash, otherwise RTT. */
+export function usualMetrics(hasCrashes: boolean, hasUpdates = false): readonly string[] {
+  if (hasUpdates) return ['updates.latency.p50', 'updates.cpuPerUpdate', 'updates.latency.p99']
   return hasCrashes ? ['detection.first', 'detection.all'] : ['rtt.p50', 'rtt.p99']
+}
+
+export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readonly string[] {
+  return usualMetrics(
+    runs.some((run) => run?.detection.length),
+    runs.some((run) => run?.updates),
+  )
 }
 
 /** A run's baseline RTT: the mean of the medians measured before and after it, or whichever exists. */

@@ -24,5 +24,6 @@ export function runValues(record: RunRecord, place?: Place): RunValues {
     // Default settings are included too, so that a comparison warns if a commit changed them.
     circumstances: { ...circumstancesOf(record), ...settingsOf(record) },
     methods: methodsOf(record),
+    ...(record.counters && { counters: record.counters }),
   }
 }

@@ -60,7 +60,10 @@ export function buildHistory({
   if (chosenGroup === undefined) return undefined
   const allPoints = pointsOf(chosenGroup, line)
   const points = since?.kind === 'last' ? lastCommits(allPoints, since.commits) : allPoints
-  const defaultIds = usualMetrics(chosenGroup.some(({ hasCrashes }) => hasCrashes))
+  const defaultIds = usualMetrics(
+    chosenGroup.some(({ hasCrashes }) => hasCrashes),
+    chosenGroup.some(({ values }) => typeof values['updates.missed'] === 'number'),
+  )
   const quantities = metrics ?? METRICS.filter(({ id }) => defaultIds.includes(id))
   const series = quantities.map((metric) => seriesOf(points, metric))
   const order = line === undefined ? 'time' : 'commits'

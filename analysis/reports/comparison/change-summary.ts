@@ -17,6 +17,8 @@ const LABELS: Readonly<Record<string, string>> = {
   messages: 'Messages',
   traffic: 'Messages',
   memory: 'Memory',
+  counter: 'Counters',
+  updates: 'Updates',
   rtt: 'Latency',
   answer: 'Latency',
   lag: 'Latency',
@@ -24,7 +26,12 @@ const LABELS: Readonly<Record<string, string>> = {
   news: 'Detection',
   falsePositives: 'Detection',
 }
-const PERIODS = { cycle: 'probe cycle', second: 'second', minute: 'minute' } as const
+const PERIODS = {
+  cycle: 'probe cycle',
+  update: 'update',
+  second: 'second',
+  minute: 'minute',
+} as const
 /** Matches metrics that are statistics of one distribution. They tend to change together, so they share a line. */
 const STATISTIC = /^(rtt|answer|lag)\./
 
@@ -77,9 +84,9 @@ function metricsText(metrics: readonly MetricComparison[]): string {
   return `${title}: ${levels}, ${changeText(first, change)} (${changeIntervalText(first, interval)})`
 }
 
-/** Describes a change that was found in the untimed trials rather than in the measured runs. */
+/** Describes a change in a counter, or one that the untimed trials found. */
 function trialText(change: Change): string {
-  const { kind, name, base, candidate, unit, per = 'cycle', caller, bytesEach } = change
+  const { kind, name, base, candidate, unit, per, caller, bytesEach } = change
   if (kind === 'metric' && name === MEMORY_GROWTH) return growthText(change)
   const format = unit === 'seconds' ? formatDuration : unit === 'bytes' ? wholeBytes : formatNumber
   const [from, to] = [base, candidate].map((value) => (value === 0 ? '0' : format(value)))
@@ -89,7 +96,8 @@ function trialText(change: Change): string {
     bytesEach === undefined
       ? ''
       : ` (${wholeBytes(bytesEach.base)} → ${wholeBytes(bytesEach.candidate)} each)`
-  return `${title}${origin}: ${from} → ${to} per ${PERIODS[per]}${sizeNote}`
+  const period = per === undefined ? 'on average' : `per ${PERIODS[per]}`
+  return `${title}${origin}: ${from} → ${to} ${period}${sizeNote}`
 }
 
 function wholeBytes(bytes: number): string {

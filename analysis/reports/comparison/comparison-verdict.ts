@@ -26,6 +26,8 @@ export const VERDICT_TONES: Readonly<Record<Verdict, Tone>> = {
   inconclusive: 'attention',
 }
 
+export const IDLE_NOTE = 'This holds for an idle cluster; --updates adds load'
+
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
 export function verdictSentences({ metrics, verdict, reason, failures }: Comparison): string[] {
   if (failures && isDecidedByFailures({ failures, reason }))
@@ -81,6 +83,7 @@ function metricsHeadline(comparison: Comparison): string {
   return [
     ...clauses,
     ...(verdict === 'inconclusive' ? advice(undecided, options) : []),
+    ...(comparison.isIdle ? [IDLE_NOTE] : []),
     ...otherRegressionsNote,
   ].join('. ')
 }

@@ -81,6 +81,7 @@ export function commonText({ circumstances, samples }: History): string {
     ...setting('scenario'),
     ...setting('nodes', '', ' agents'),
     ...setting('requestedDurationS'),
+    ...(circumstances['updates'] === 'none' ? [] : setting('updates', 'updates: ')),
     ...setting('transport'),
     ...setting('spans', 'spans '),
     ...(realtime === true ? ['real-time priority'] : []),

@@ -1,5 +1,6 @@
 /** The options of interleaved measurements, which `compare` and `bisect` share. */
 
+import { updateOptions } from '../../cluster/workload/update-options.ts'
 import {
   command,
   duration,
@@ -35,6 +36,7 @@ export const methodOptions = {
   warmup,
   nodes,
   ...scenarioOptions,
+  ...updateOptions,
   spans,
   bareRtt,
   transport,
@@ -58,7 +60,7 @@ export const methodOptions = {
   probeInterval: {
     ...protocolOptions.probeInterval,
     description:
-      'For two sides in the steady scenario, the default is 50ms if both can take it. Otherwise it is 100ms for swimbench agents.',
+      'For two sides in the steady scenario, the default is 50ms if both can take it and there are no --updates. Otherwise it is 100ms for swimbench agents.',
   },
 }
 
@@ -86,15 +88,16 @@ export const interleavedOptions = {
 
 /** The options that may be fitted to the subjects; undefined unless the scenario is the steady one. */
 export function sizingFrom(
-  { scenario, hosts }: BlockRunOptions,
+  { scenario, hosts, updates }: BlockRunOptions,
   given: Given<typeof interleavedOptions>,
   needs: { readonly baseline?: boolean; readonly page?: boolean } = {},
 ): Sizing | undefined {
   if (scenario !== 'steady' || hosts !== undefined) return undefined
   const hasBaseline = given.bareRtt ?? needs.baseline === true
   const isAdjustable = {
-    durationMs: given.duration === undefined,
-    nodes: given.nodes === undefined,
+    // These two are fitted to the number of RTT samples, which does not matter under load.
+    durationMs: given.duration === undefined && updates === undefined,
+    nodes: given.nodes === undefined && updates === undefined,
     bareRtt: !hasBaseline,
     isDuet: !given.serial && !hasBaseline && !needs.page,
   }

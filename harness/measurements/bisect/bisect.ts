@@ -69,7 +69,7 @@ import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks
 import { checkContract } from '../building/check-contract.ts'
 import type { Revision } from '../building/revision.ts'
 import { type Build, buildSide } from '../building/side.ts'
-import { shortageWarnings } from '../comparison/sides.ts'
+import { idleMark, shortageWarnings } from '../comparison/sides.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { openRange, revisionOf, type StepResult, searchCommits } from './search-commits.ts'
 
@@ -78,6 +78,8 @@ export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed
   readonly good: string
   readonly bad: string
   readonly metric: Metric
+  /** Is bisected instead, if GOOD and BAD differ in it and not in `metric`. */
+  readonly fallbackMetric?: Metric
   /** The smallest change that matters, as a fraction. */
   readonly margin: number
   /** An id, a unique prefix, `latest` or a folder. */
@@ -137,7 +139,9 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
 }
 
 /** The runs that were discarded, and those that count despite a CPU shortage, over all steps. */
-async function conditionsIn(folder: string): Promise<Pick<Bisection, 'invalidRuns' | 'warnings'>> {
+async function conditionsIn(
+  folder: string,
+): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle'>> {
   const commits = await recordedFolders(folder, holdsBlocks)
   const measured = await Promise.all(
     commits.map(async (commit) => readBlocks(await storedPlan(join(folder, commit), folder))),
@@ -145,8 +149,13 @@ async function conditionsIn(folder: string): Promise<Pick<Bisection, 'invalidRun
   const total = (kind: keyof InvalidRuns): number =>
     measured.reduce((sum, { invalidRuns }) => sum + invalidRuns[kind], 0)
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
-  const warnings = shortageWarnings({ blocks: measured.flatMap(({ blocks }) => blocks) })
-  return { invalidRuns, ...(warnings.length > 0 && { warnings }) }
+  const blocks = measured.flatMap((one) => one.blocks)
+  const warnings = shortageWarnings({ blocks })
+  return {
+    invalidRuns,
+    ...idleMark(blocks.flatMap(({ base }) => base ?? [])),
+    ...(warnings.length > 0 && { warnings }),
+  }
 }
 
 export async function readBisection(folder: string): Promise<Bisection> {
@@ -164,7 +173,7 @@ async function openSearch(request: BisectRequest): Promise<Search> {
     resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
   const stored = resumedFolder ? await readBisection(resumedFolder) : undefined
   const sizing = stored && !stored.options['isSized'] ? undefined : request.sizing
-  const settings = sizing ? withFastProbes(request.settings) : request.settings
+  const settings = sizing ? withFastProbes(request.runOptions, request.settings) : request.settings
   const unsizedOptions = sizing
     ? beforeSizing(request.runOptions, sizing, settings)
     : request.runOptions
@@ -173,7 +182,7 @@ async function openSearch(request: BisectRequest): Promise<Search> {
     : unsizedOptions
   const newBisection: Bisection = {
     ...range,
-    metric: request.metric.id,
+    metric: (metricsOf(request).find(({ id }) => id === stored?.metric) ?? request.metric).id,
     margin: request.margin,
     looks: lookSchedule(BLOCKS_MIN, request.blocks),
     seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
@@ -208,6 +217,10 @@ async function openSearch(request: BisectRequest): Promise<Search> {
     base,
     bisection,
   }
+}
+
+function metricsOf({ metric, fallbackMetric }: BisectRequest): Metric[] {
+  return fallbackMetric ? [metric, fallbackMetric] : [metric]
 }
 
 function resumeConditions({ good, bad, metric, margin, looks, seed, options }: Bisection) {
@@ -267,12 +280,34 @@ async function measureCommit(
       return { outcome: 'undecided', reason: `${id.slice(0, 8)}: ${reason}` }
     }
     step = {
-      ...judgeCommit(measured, look, bisection, request.metric),
+      ...judgeByMetrics(measured, look, bisection, metricsOf(request)),
       ...(failed > 0 && { failures: { ...failures, blamed } }),
     }
     if (step.verdict !== 'undecided') break
   }
   return step
+}
+
+/** The first step chooses the bisection's metric: one that changed, or else one that is undecided. */
+function judgeByMetrics(
+  measured: MeasuredBlocks,
+  look: Look,
+  bisection: Bisection,
+  metrics: readonly Metric[],
+): BisectionStep {
+  const tested = metrics.filter(({ id }) => bisection.steps.length === 0 || id === bisection.metric)
+  const sharedLook = {
+    ...look,
+    level: look.level / tested.length,
+    share: look.share / tested.length,
+  }
+  const steps = tested.map((metric) => judgeCommit(measured, sharedLook, bisection, metric))
+  const indexes = ['bad', 'undecided'].map((one) =>
+    steps.findIndex(({ verdict }) => verdict === one),
+  )
+  const chosen = indexes.find((index) => index >= 0) ?? 0
+  bisection.metric = (tested[chosen] as Metric).id
+  return steps[chosen] as BisectionStep
 }
 
 /** The first step compares BAD with GOOD, and decides whether the search is for a failure or for the metric. */
@@ -299,8 +334,10 @@ function judgeCommit(
     ends === undefined
       ? decideEnds(logRatios, Math.log1p(margin), look)
       : decideCommit(logRatios, Math.log1p(ends.change ?? 0), look)
-  // Do not conclude that GOOD and BAD are equivalent while only BAD has had failed runs.
-  const isOpen = ends === undefined && decision.verdict === 'not-moved' && isSuspected(failures)
+  // Do not conclude that GOOD and BAD are equivalent while only BAD has had failed runs, or either lacks updates.
+  const hasDoubt =
+    isSuspected(failures) || failures.base.undelivered || failures.candidate.undelivered
+  const isOpen = ends === undefined && decision.verdict === 'not-moved' && hasDoubt
   return stepOf(
     candidate.checkout,
     isOpen ? { ...decision, verdict: 'undecided' } : decision,
@@ -330,7 +367,9 @@ export function blockDifferences(blocks: readonly MeasuredBlock[], metric: Metri
   const runsWithoutMetric = pairs.flatMap((pair) => pair.find(isMissing) ?? [])
   if (runsWithoutMetric[0] !== undefined && 2 * runsWithoutMetric.length >= pairs.length) {
     throw new UserError(`${metric.id} was not measured in ${runsWithoutMetric[0].id}`, {
-      suggestion: `The run has only ${runsWithoutMetric[0].rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
+      suggestion: runsWithoutMetric[0].updates
+        ? 'Use a lower --updates rate if deliveries are missing, and otherwise a longer --duration.'
+        : `The run has only ${runsWithoutMetric[0].rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
     })
   }
   return pairs

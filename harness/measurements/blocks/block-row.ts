@@ -1,6 +1,6 @@
 /** The row that a finished block adds to the progress display. */
 import { ABSENT, formatDuration } from '../../../analysis/formatting/format.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS, usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
 import { type Position, roughly, type StepView } from '../../experiment/progress.ts'
 import type { MeasuredBlock } from './block-set.ts'
 
@@ -8,6 +8,8 @@ const WIDE_COLUMNS = 112
 const COLUMN_TITLES: Readonly<Record<string, string>> = {
   'rtt.p50': 'p50',
   'rtt.p99': 'p99',
+  'updates.latency.p50': 'p50',
+  'updates.cpuPerUpdate': 'CPU',
   'detection.first': 'seen',
   'detection.all': 'full',
 }
@@ -19,7 +21,7 @@ export function blockRow(
   mayStopEarly = false,
 ): StepView {
   const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
-  const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetrics(hasCrashes)
+  const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetricsOf([base, candidate])
   const row = (number: string, side: string, cells: string[], ...trailingCells: string[]): string =>
     [
       number.padEnd(7),
@@ -30,10 +32,9 @@ export function blockRow(
   const timeLeftCells = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
   return {
     line(columns) {
-      const metrics = METRICS.filter(({ id }) => ids.includes(id)).slice(
-        0,
-        columns >= WIDE_COLUMNS ? 2 : 1,
-      )
+      const metrics = ids
+        .flatMap((id) => METRICS.filter((metric) => metric.id === id))
+        .slice(0, columns >= WIDE_COLUMNS ? 2 : 1)
       const titles = metrics.flatMap(({ id }) => [
         `base ${COLUMN_TITLES[id]}`,
         `cand. ${COLUMN_TITLES[id]}`,

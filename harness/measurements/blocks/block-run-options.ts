@@ -93,7 +93,7 @@ const DISTORTION_REASON = "clusters that run at once distort each other's RTT an
 
 /** Refuses `--jobs` for questions that parallel runs cannot answer, before anything is built. */
 export async function refuseParallel(
-  options: Pick<BlockRunOptions, 'jobs' | 'scenario' | 'hosts'>,
+  options: Pick<BlockRunOptions, 'jobs' | 'scenario' | 'hosts' | 'updates'>,
   { metrics, isNormalized, hasLivePage }: Question,
 ): Promise<void> {
   if (!isParallel(options)) return
@@ -105,7 +105,9 @@ export async function refuseParallel(
     refuse(`the steady scenario: ${DISTORTION_REASON}`, suggestion)
   }
   const { crashMs } = await findScenario(options.scenario)
-  const serialOnlyMetric = (metrics ?? usualMetrics(crashMs !== undefined)).find(needsSerialRuns)
+  const serialOnlyMetric = (
+    metrics ?? usualMetrics(crashMs !== undefined, options.updates !== undefined)
+  ).find(needsSerialRuns)
   if (serialOnlyMetric === undefined) return
   refuse(
     `the metric ${serialOnlyMetric}: ${DISTORTION_REASON}`,

@@ -6,8 +6,9 @@
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { FailureCounts } from '../../../analysis/metrics/comparison/blame.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS, usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
+import { updateFailures } from '../../../analysis/metrics/comparison/update-failures.ts'
 import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import {
   countFailures,
@@ -179,13 +180,26 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     ),
   )
   const primary = primaryMetrics(set, blocks)
+  const pairedRuns = (side: SideName) =>
+    blocks.filter(isComplete).flatMap((block) => block[side] ?? [])
+  const undelivered = updateFailures(
+    { base: pairedRuns('base'), candidate: pairedRuns('candidate') },
+    primary,
+    true,
+  )
   const failuresOf = (side: SideName): FailureCount => {
     const records = [...runs].flatMap(([id, record]) => (id.split('-')[2] === side ? record : []))
     const unmeasured = unmeasuredRuns(blocks, side, primary)
     const warmUps = (set.warmUps ?? []).filter((one) => one.side === side && !one.isConflict)
     return countFailures([
-      ...outcomesOf(records.filter((record) => !unmeasured.includes(record))),
-      ...unmeasured.map((record) => failureOf(record) ?? unmeasuredFailure(record, primary)),
+      ...outcomesOf(
+        records.filter((record) => !unmeasured.includes(record)),
+        undelivered,
+      ),
+      ...unmeasured.map(
+        (record) =>
+          failureOf(record) ?? undelivered.get(record) ?? unmeasuredFailure(record, primary),
+      ),
       ...warmUps.map(({ failure }) => failure),
     ])
   }
@@ -226,8 +240,9 @@ export function primaryMetrics(
   { criteria }: Pick<BlockSet, 'criteria'>,
   blocks: readonly MeasuredBlock[],
 ): readonly string[] {
-  const hasCrashes = blocks.some((block) => SIDES.some((side) => block[side]?.detection.length))
-  return criteria?.primary ?? usualMetrics(hasCrashes)
+  return (
+    criteria?.primary ?? usualMetricsOf(blocks.flatMap(({ base, candidate }) => [base, candidate]))
+  )
 }
 
 export function hasAnyMetric(run: RunRecord | undefined, ids: readonly string[]): boolean {

@@ -169,7 +169,9 @@ async function buildSides(
 ): Promise<Pick<Pairing, 'builds'> & Pick<MeasureRequest, 'settings'>> {
   const { repositoryFolder = process.cwd(), signal, observer, runOptions } = request
   const building = { signal, observer, project: runOptions.project }
-  const settings = prefersFastProbes ? withFastProbes(request.settings) : request.settings
+  const settings = prefersFastProbes
+    ? withFastProbes(runOptions, request.settings)
+    : request.settings
   const build = async (side: SideName): Promise<Build> =>
     buildSide(repositoryFolder, await revisionOf(side, request), building, settings)
   const builds = { base: await build('base'), candidate: await build('candidate') }
@@ -212,7 +214,7 @@ export function isAsRequested(request: MeasureRequest, set: BlockSet): boolean {
   const sizing = options['isSized'] ? request.sizing : undefined
   const requestedOptions = sizing
     ? asSizedBefore(
-        beforeSizing(request.runOptions, sizing, withFastProbes(settings)),
+        beforeSizing(request.runOptions, sizing, withFastProbes(request.runOptions, settings)),
         sizing,
         options,
       )

@@ -150,7 +150,11 @@ class BlockRunner {
   #warnOfMissingRtt(block: MeasuredBlock): void {
     if (!isComplete(block)) return
     const hasNoRtt = SIDES.map((side) => block[side]).every(
-      (record) => record?.rtt === null && !record.parallel && record.detection.length === 0,
+      (record) =>
+        record?.rtt === null &&
+        !record.parallel &&
+        !record.updates &&
+        record.detection.length === 0,
     )
     if (hasNoRtt && !this.#hasCompleteBlock)
       this.#context.observer.note({ text: NO_RTT_NOTE, tone: 'attention' })

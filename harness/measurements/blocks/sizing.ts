@@ -46,7 +46,12 @@ const QUICK_SETUP_MS = 5000
  */
 const DUET_CPU_SHARE_MAX = 0.25
 
-export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest {
+/** Under load the subjects keep their own timing, because faster probes would also carry the updates faster. */
+export function withFastProbes(
+  { updates }: Pick<BlockRunOptions, 'updates'>,
+  settings: SettingsRequest = {},
+): SettingsRequest {
+  if (updates !== undefined) return settings
   return {
     ...settings,
     preferred: (subject) => busySettings(subject, PROBE_INTERVAL_MS, 'tracing'),

@@ -35,7 +35,7 @@ const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
  * Metrics that only have to be no worse, unless the user names them. The p99 is too noisy to show equivalence within
  * minutes.
  */
-const BOUNDED_BY_DEFAULT = ['rtt.p99']
+const BOUNDED_BY_DEFAULT = { idle: ['rtt.p99'], loaded: ['updates.latency.p99'] }
 
 /**
  * Plans the blocks for a time budget. An A/A test is analyzed only once, at the end, because a noise floor must not
@@ -65,7 +65,10 @@ export function designOptions(
       alpha: sequential.alpha,
       sequential: { looks: sequential.looks },
     }),
-    ...(options?.['isSized'] === true && primary === undefined && { bounded: BOUNDED_BY_DEFAULT }),
+    ...(options?.['isSized'] === true &&
+      primary === undefined && {
+        bounded: BOUNDED_BY_DEFAULT[options['updates'] ? 'loaded' : 'idle'],
+      }),
   }
 }
 

@@ -5,6 +5,7 @@ import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
+import { counterChanges } from '../../../analysis/metrics/changes/counter-changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import {
   blamedSide,
@@ -13,7 +14,7 @@ import {
 } from '../../../analysis/metrics/comparison/blame.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS, usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
 import {
   type RunHistogram,
   shiftFunction,
@@ -23,6 +24,7 @@ import { neverStarts, quoteOf } from '../../../analysis/metrics/run-failures.ts'
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
@@ -66,6 +68,7 @@ import {
 import {
   type ComparedSide,
   type ComparedSides,
+  idleMark,
   measuredSides,
   passiveMemberWarnings,
   recordedSides,
@@ -205,7 +208,7 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Loca
     (side) => side.kind !== 'samples' && side.runs.length === 0,
   )
   if (sideWithoutRuns === undefined && !(commits && isParticular))
-    return { sides: recordedSides(...namedSides) }
+    return { sides: recordedSides(...namedSides, request.criteria?.primary) }
   if (commits === undefined || measure === 'never') {
     throw new UserError(`there are no recorded runs of ${sideWithoutRuns?.label}`, {
       suggestion:
@@ -306,6 +309,7 @@ export async function judgeSides(
   const timingComparison = withChanges(
     compareSides(base.side, candidate.side, options),
     explanation,
+    counterChanges(base.side, candidate.side, options),
   )
   const { invalidRuns, shortfall } = sides
   const failures = withTrialExits(sides.failures, explanation?.trials)
@@ -326,6 +330,7 @@ export async function judgeSides(
   const comparison: Comparison = {
     schemaVersion: 1,
     ...judged,
+    ...idleMark([base, candidate].flatMap(recordsOf)),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
@@ -340,7 +345,6 @@ export async function judgeSides(
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
   const changes = await capturedChanges(base.stored, candidate.stored, { ...judgeOptions, folder })
-  const recordsOf = ({ stored }: ComparedSide) => stored.map(({ record }) => record)
   const aboutOf = ({ side, about }: ComparedSide) => ({ label: side.label, about })
   return {
     comparison,
@@ -353,6 +357,10 @@ export async function judgeSides(
     profiles: explanation && profileDiffOf(explanation),
     ...changes,
   }
+}
+
+function recordsOf({ stored }: ComparedSide): RunRecord[] {
+  return stored.map(({ record }) => record)
 }
 
 /** Refuses questions that cannot be answered, such as a margin below the machine's noise floor. */
@@ -384,10 +392,7 @@ async function compareOptionsFor(
 
 /** The scenario's usual metrics. For plain samples: p50 and p99, or else the first metric. */
 function defaultPrimary({ metrics, base, candidate }: ComparedSides): readonly string[] {
-  const hasCrashes = [...base.stored, ...candidate.stored].some(
-    ({ record }) => record.detection.length > 0,
-  )
-  if (metrics === undefined) return usualMetrics(hasCrashes)
+  if (metrics === undefined) return usualMetricsOf([base, candidate].flatMap(recordsOf))
   const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
   return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
 }

@@ -25,7 +25,7 @@ const noiseFloor = z.object({
   /** The conditions of the runs, including the machine. */
   circumstances: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
-    .transform(withForwarding),
+    .transform(withFormerDefaults),
   measuredAt: z.iso.datetime(),
   build: z.string(),
   blocks: z.number(),
@@ -33,10 +33,10 @@ const noiseFloor = z.object({
   floors: z.record(z.string(), z.number()),
 })
 
-/** In earlier releases, a virtual network always had the switch. */
-function withForwarding(stored: Circumstances): Circumstances {
+/** In earlier releases, a virtual network always had the switch, and there were no updates. */
+function withFormerDefaults(stored: Circumstances): Circumstances {
   const isVirtual = String(stored['world']).startsWith('virtual-network')
-  return isVirtual ? { forwarding: 'switch', ...stored } : stored
+  return { updates: 'none', ...(isVirtual && { forwarding: 'switch' }), ...stored }
 }
 
 const SCHEMA_VERSION = 2

@@ -11,7 +11,9 @@ import {
   groupComparable,
 } from '../../../analysis/metrics/comparison/circumstances.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
+import { updateFailures } from '../../../analysis/metrics/comparison/update-failures.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { MEMBERS_NOT_PROBING } from '../../../analysis/metrics/detection/passive-members.ts'
 import {
@@ -28,9 +30,9 @@ import {
 } from '../../../analysis/metrics/run-failures.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
-import type { FailureCount } from '../../../analysis/records/failures.ts'
+import type { FailureCount, RunFailure } from '../../../analysis/records/failures.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
@@ -73,7 +75,11 @@ export type ComparedSides = {
 }
 
 /** Both sides must have runs, or both samples. */
-export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSides {
+export function recordedSides(
+  base: NamedSide,
+  candidate: NamedSide,
+  primary?: readonly string[],
+): ComparedSides {
   if (base.kind === 'samples' && candidate.kind === 'samples') return sampleSides(base, candidate)
   if (base.kind === 'samples' || candidate.kind === 'samples') {
     const [samples, runs] = base.kind === 'samples' ? [base, candidate] : [candidate, base]
@@ -84,6 +90,13 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
   }
   const chosen = comparableRuns(preferValid(base), preferValid(candidate))
   const invalidSide = [base, candidate].find(({ runs }) => !runs.some(isValid))
+  const recordsOf = (side: SideName) => chosen[side].filter(isValid).map(({ record }) => record)
+  const records = { base: recordsOf('base'), candidate: recordsOf('candidate') }
+  const undelivered = updateFailures(
+    records,
+    primary ?? usualMetricsOf(SIDES.flatMap(recordsOf)),
+    false,
+  )
   return {
     base: runSide(base, chosen.base),
     candidate: runSide(candidate, chosen.candidate),
@@ -94,8 +107,8 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
       [...base.runs, ...candidate.runs].map(({ record }) => runProblem(record)),
     ),
     failures: {
-      base: failuresIn(base, chosen.base),
-      candidate: failuresIn(candidate, chosen.candidate),
+      base: failuresIn(base, chosen.base, undelivered),
+      candidate: failuresIn(candidate, chosen.candidate, undelivered),
     },
     shortfall:
       invalidSide?.runs[0] &&
@@ -111,12 +124,16 @@ function isValid({ record }: StoredRun): boolean {
 }
 
 /** Counts failures only in runs with the compared settings, because a subject may fail under other settings. */
-function failuresIn({ runs }: RecordedSide, chosen: readonly StoredRun[]): FailureCount {
+function failuresIn(
+  { runs }: RecordedSide,
+  chosen: readonly StoredRun[],
+  undelivered: ReadonlyMap<RunRecord, RunFailure>,
+): FailureCount {
   const [sample] = chosen.map(({ record }) => circumstancesOf(record))
   const comparableRecords = runs
     .map(({ record }) => record)
     .filter((record) => contradictions(sample ?? {}, circumstancesOf(record)).length === 0)
-  return countFailures(outcomesOf(comparableRecords))
+  return countFailures(outcomesOf(comparableRecords, undelivered))
 }
 
 function preferValid(side: RecordedSide): RecordedSide {
@@ -237,6 +254,12 @@ export function passiveMemberWarnings(sides: ComparedSides): Warning[] {
       .slice(0, 1)
       .map((warning) => ({ ...warning, message: `${where}, ${warning.message}` }))
   })
+}
+
+/** Marks a result whose subjects could all have been measured with --updates, and were not. */
+export function idleMark(runs: readonly RunRecord[]): { readonly isIdle?: true } {
+  const isIdle = runs.every(({ implementation, updates }) => implementation.updates && !updates)
+  return runs.length > 0 && isIdle ? { isIdle } : {}
 }
 
 export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Warning[] {

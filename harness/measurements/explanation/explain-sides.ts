@@ -158,6 +158,7 @@ async function runTrials(
     base: clustersOf('base'),
     candidate: clustersOf('candidate'),
     trials: session.trials,
+    ...(sides.runOptions.updates && { updateRate: sides.runOptions.updates.rate }),
     frames: table.frames,
     stacks: table.stacks,
     warnings: [...warnings.values()],
@@ -173,6 +174,8 @@ async function measureRounds(session: Session, rounds: readonly number[]): Promi
   const hasGo = members.some(({ pid }) => runtimeOf(pid) === 'go')
   const memoryClusters = hasGo ? await startClusters(session, rounds, SMALL_GO_HEAP, resources) : []
   const allClusters = [...started, ...memoryClusters]
+  // The sides of a round have one seed, so from a common start they publish at the same times.
+  for (const { cluster } of allClusters) cluster.startWorkload()
   const { readings, memory } =
     members.length === 0
       ? { readings: [], memory: () => ({}) }
@@ -207,18 +210,21 @@ function startClusters(
       const { program, settings } = builds[side]
       const name = `untimed-${side}-${round + 1}${launch === SMALL_GO_HEAP ? '-memory' : ''}`
       await makeFolder(outputFolder(sides, name))
-      const cluster = await startTrialCluster({
-        program,
-        launch,
-        signal,
-        nodes,
-        transport: runOptions.transport,
-        seed: seedOf(set.seed, round),
-        phasePosition: round % 2 === 0 ? 0 : 1,
-        protocol: settings?.protocol ?? runOptions.protocol,
-        isVirtual: programs.some(({ isOurs }) => !isOurs),
-        outputPath: join(outputFolder(sides, name), OUTPUT_FILE),
-      })
+      const cluster = await startTrialCluster(
+        {
+          program,
+          launch,
+          signal,
+          nodes,
+          transport: runOptions.transport,
+          seed: seedOf(set.seed, round),
+          phasePosition: round % 2 === 0 ? 0 : 1,
+          protocol: settings?.protocol ?? runOptions.protocol,
+          isVirtual: programs.some(({ isOurs }) => !isOurs),
+          outputPath: join(outputFolder(sides, name), OUTPUT_FILE),
+        },
+        runOptions.updates,
+      )
       return { side, round, name, nodes, cluster: resources.use(cluster) }
     }),
   )

@@ -6,6 +6,8 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
+import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
+import { Workload } from '../../cluster/workload/workload.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -35,6 +37,8 @@ export interface TrialCluster extends AsyncDisposable {
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Warning | undefined
   exits(): MemberExit[]
+  /** Starts publishing, if the trial has updates. */
+  startWorkload(): void
   /** Updates the message counters. */
   report(): Promise<void>
   /** Collects the remaining probe cycles. */
@@ -44,9 +48,13 @@ export interface TrialCluster extends AsyncDisposable {
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 
 /** Members outside a virtual network must report their own messages. */
-export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster> {
+export async function startTrialCluster(
+  spec: ClusterSpec,
+  updates?: UpdateLoad,
+): Promise<TrialCluster> {
   const { isVirtual, signal } = spec
   const sent = new Map<string, SentTotals>()
+  const workload = updates && new Workload(updates, spec.seed)
   await using resources = new AsyncDisposableStack()
   const started = await startCluster(
     {
@@ -60,12 +68,14 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
     },
     {
       event(_, event) {
+        workload?.take(event)
         if (event.event === 'stats' && !isVirtual)
           sent.set(event.agent, { atNs: event.timeNs, totals: event.messages.sent })
       },
     },
   )
   const { cluster, probes, warnings, exits } = resources.use(started)
+  resources.use(workload)
   signal.throwIfAborted()
   probes.isWarm = true
   const [problem] = warnings
@@ -91,6 +101,7 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
     members,
     problem,
     exits,
+    startWorkload: () => void (problem === undefined && workload?.start(cluster)),
     async report() {
       await probes.flush()
       for (const [member, totals] of await trafficOf(started)) {

@@ -23,6 +23,12 @@ const memory = (startBytes: number, bytesPerMinute: number, length = 8) => ({
   memory: Array.from({ length }, (_, at) => [30 * at, startBytes + (bytesPerMinute * at) / 2]),
 })
 
+test('under load, changes are per update', () => {
+  const [change] = changes(calls({ sendto: 20 }), calls({ sendto: 70 }), { updateRate: 100 })
+  assert.deepEqual([change?.base, change?.candidate, change?.per], [0.2, 0.7, 'update'])
+  assert.deepEqual(changes(calls({ mmap: 0 }), calls({ mmap: 2 }), { updateRate: 100 }), [])
+})
+
 describe('the smallest change that is reported', () => {
   for (const [name, readings, base, least] of [
     ['instructions', (count) => ({ instructions: { ...PERIOD, count } }), 1e6, 5e4],

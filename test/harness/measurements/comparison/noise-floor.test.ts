@@ -17,7 +17,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 const AT = new Date('2026-11-23T03:00:00Z')
 
 function on(host: string, requestedDurationS: number, { label, runs }: Side): Side {
-  const circumstances = { host, requestedDurationS }
+  const circumstances = { host, requestedDurationS, updates: 'none' }
   return { label, runs: runs.map((run) => ({ ...run, circumstances })) }
 }
 
@@ -51,7 +51,7 @@ describe('the noise floor', () => {
     assert.match((await warnings(here, 'detection.all'))[0].message, /no value for detection.all$/)
   })
 
-  test('of an earlier release applies to the switch, and not to the kernel', async () => {
+  test('of an earlier release applies to an idle cluster on the switch, and not to the kernel', async () => {
     await using folder = await temporaryFolder()
     const under = (some: object) => ({
       label: 'base',
@@ -63,6 +63,7 @@ describe('the noise floor', () => {
     await keepNoiseFloor(folder.path, comparison, under({}), AT)
     assert.equal((await readNoiseFloor(folder.path, under({ forwarding: 'switch' })))?.blocks, 10)
     assert.equal(await readNoiseFloor(folder.path, under({ forwarding: 'kernel' })), undefined)
+    assert.equal(await readNoiseFloor(folder.path, under({ updates: '1 per second' })), undefined)
   })
 
   test('is that of the newest measurement', async () => {
@@ -117,6 +118,7 @@ describe('the noise floor', () => {
       'settings.relayCount': 2,
       'settings.buddy': true,
       scenarioOptions: 'none',
+      updates: 'none',
       spans: true,
       realtime: false,
       host: 'here',
