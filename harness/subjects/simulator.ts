@@ -18,7 +18,7 @@ export type LibrarySimulator = {
   readonly notes: readonly string[]
   /** The conditions that it cannot model. They are refused. */
   readonly unsupported?: readonly (keyof Conditions)[]
-  /** An upper estimate of the simulator process's peak memory. */
+  /** An upper estimate of the simulator process's peak memory in an idle cluster. Under load it may double. */
   memoryBytes(nodes: number): number
   /** Approximations and known errors under these faults. Each has a code of its own that starts with `simulated-`. */
   warnings(run: { readonly nodes: number; readonly faults: RunRecord['faults'] }): Warning[]

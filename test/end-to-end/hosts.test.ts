@@ -98,13 +98,18 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('under Slurm, unmodified Serf is measured, including its RTT', async () => {
+  test('under Slurm, unmodified Serf is measured, including its RTT and updates', async () => {
     await using base = await temporaryFolder()
     const program = { ...(await serf.open('local', () => {})), commit: null }
     const settings = { preset: 'local', protocol: PRESETS.local, program }
     const choice = { by: 'slurm', hosts: 2 } as const
     const record = await recordRun(
-      shortRun(base.path, { ...settings, nodes: 4, hosts: choice }),
+      shortRun(base.path, {
+        ...settings,
+        nodes: 4,
+        hosts: choice,
+        updates: { rate: 5, bytes: 64 },
+      }),
       SILENT,
     )
     assert.equal(record.outcome, 'complete')
@@ -112,6 +117,7 @@ describe('on other hosts', { skip }, () => {
     assert.equal(record.hosts?.length, 2)
     assert.ok((record.probes.acked ?? 0) > 0)
     assert.notEqual(record.convergenceS, null)
+    assert.ok((record.updates?.missed ?? 1) < 0.5, JSON.stringify(record.updates))
     await nothingRuns()
   })
 

@@ -1,5 +1,5 @@
 /**
- * For each built-in adapter: forms a cluster, crashes a member and checks the record; then runs the four main commands
+ * For each built-in adapter: forms a cluster, crashes a member under load if it can publish, and checks the record; then runs the four main commands
  * and prints a table of their results. An adapter whose packages are unavailable is skipped. Any other problem is a
  * failure, and so is running nothing. With --available, it only sets the exit code to say whether the named adapters'
  * programs are installed.
@@ -143,6 +143,7 @@ async function crashOneMember({ argument }: Target): Promise<RunRecord> {
   const { code, stdout, stderr } = await cli([
     ...['run', argument, '--nodes', `${NODES}`, '--scenario', 'crash', '--crashes', '1'],
     ...['--warmup', '5s', '--seed', '1', '--no-bare-rtt', '--out', out.path, '--json'],
+    ...(findImplementation(argument).updates ? ['--updates', '5'] : []),
   ])
   assert.equal(code, 0, `exit code ${code}\n${stderr}${stdout.slice(0, 2000)}`)
   return JSON.parse(stdout)
@@ -162,6 +163,12 @@ function verify({ name, argument, version }: Target, record: RunRecord): string 
     { name, version, outcome: 'complete', formed: true, detectedBy: [NODES - 1], falseDeaths: 0 },
   )
   const implementation = findImplementation(argument)
+  if (implementation.updates !== undefined) {
+    const { delivery, published = 0, missed, unknown, repeated } = record.updates ?? {}
+    assert.deepEqual([delivery, unknown, repeated], [implementation.updates.delivery, 0, 0])
+    // Gossip misses a member now and then, and more often while one is down.
+    assert.ok(published > 10 && (missed ?? 1) < 0.2, `${published} updates, ${missed} missed`)
+  }
   const predicted = implementation.predictDetection?.(
     chooseSettings(implementation).protocol,
     NODES,

@@ -18,10 +18,10 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 type Run = (options: Omit<SimulateOptions, 'sweep' | 'resume' | 'advise'>) => Promise<RunRecord>
 
 const NODES = 8
-/** By library: settings that double the probe interval, and whether it can probe over TCP. */
-const LIBRARIES: Readonly<Record<string, { readonly slower: string; readonly hasTcp: boolean }>> = {
-  memberlist: { slower: 'ProbeInterval=2s', hasTcp: true },
-  foca: { slower: 'probe_period=2s', hasTcp: false },
+/** By library: settings that double the probe interval, whether it can probe over TCP, and its size limit. */
+const LIBRARIES: Record<string, { slower: string; hasTcp: boolean; largestUpdate: number }> = {
+  memberlist: { slower: 'ProbeInterval=2s', hasTcp: true, largestUpdate: 1395 },
+  foca: { slower: 'probe_period=2s', hasTcp: false, largestUpdate: 1364 },
 }
 
 const wanted = process.argv.slice(2)
@@ -42,7 +42,7 @@ for (const { name, simulated } of KNOWN) {
 
 async function verify(implementation: string): Promise<void> {
   await using out = await temporaryFolder()
-  const { slower = '', hasTcp } = LIBRARIES[implementation] ?? {}
+  const { slower = '', hasTcp, largestUpdate = 0 } = LIBRARIES[implementation] ?? {}
   const run: Run = (options) =>
     simulate({ implementation, nodes: NODES, seed: 1, out: out.path, ...options, runs: 1 })
 
@@ -66,6 +66,15 @@ async function verify(implementation: string): Promise<void> {
     const rate = traffic?.packetsPerMemberPerSecond ?? 0
     assert.ok(Math.abs(rate - expected) < 0.3, `${rate} packets per second with [${set}]`)
   }
+
+  // The largest update that the subject declares still arrives, within a few gossip intervals.
+  for (const updateBytes of [64, largestUpdate]) {
+    const { updates } = await run({ updates: 2, updateBytes, duration: '30s' })
+    const { missed, latency, unknown, repeated } = updates ?? {}
+    assert.deepEqual([unknown, repeated], [0, 0])
+    assert.ok((missed ?? 1) < 0.05 && (latency?.p50 ?? 1) < 0.5, `${missed}, ${latency?.p50} s`)
+  }
+  await assert.rejects(run({ updates: 2, updateBytes: largestUpdate + 1 }), /cannot carry/)
 
   const isDeclaredDead = async (conditions: Conditions): Promise<boolean> => {
     const scenario: Scenario = {

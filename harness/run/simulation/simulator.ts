@@ -45,7 +45,8 @@ export class Simulator implements AsyncDisposable {
     const { simulator, scenario, nodes } = requested
     // The functions of a scenario object or a live page cannot leave this thread. A library has a process of its own.
     if (simulator || isScenarioObject(scenario) || observer?.spectator !== undefined) {
-      using _reserved = simulator && (await memory.reserve(simulator.memoryBytes(nodes)))
+      const share = requested.updates === undefined ? 1 : 2
+      using _reserved = simulator && (await memory.reserve(share * simulator.memoryBytes(nodes)))
       return await simulateRun(requested, this.#environment, observer)
     }
     const { signal, program, ...options } = requested

@@ -35,6 +35,7 @@ type command struct {
 	UntilNs    time.Duration
 	Watch      bool
 	ID         int
+	SpareBytes int64
 	Conditions *fault
 }
 
@@ -104,6 +105,11 @@ func perform(c command) (event, error) {
 	defer lock()()
 	switch c.Command {
 	case "publish":
+		// Under load, a heap that may only double spends two thirds of the CPU time on garbage collection.
+		if c.SpareBytes > 0 {
+			debug.SetMemoryLimit(debug.SetMemoryLimit(-1) + c.SpareBytes)
+			debug.SetGCPercent(400)
+		}
 		p := hosts[c.Member].process
 		p.whenRunning(func() { check(p.updates.publish([]byte(c.Payload))) })
 	case "report":

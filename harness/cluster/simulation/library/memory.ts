@@ -13,6 +13,11 @@ function availableBytes(): number {
   return Math.min(free, process.constrainedMemory() || free) - RESERVED_BYTES
 }
 
+/** The extra memory that a simulator may take under load, for its members' queues and for fewer garbage collections. */
+export function spareBytes(idleBytes: number): number {
+  return Math.floor(Math.max(0, Math.min(availableBytes(), Math.max(idleBytes, 2 ** 30))))
+}
+
 export function refuseOversized(
   { library, memoryBytes }: Pick<LibrarySimulator, 'memoryBytes'> & { library: { name: string } },
   nodes: number,

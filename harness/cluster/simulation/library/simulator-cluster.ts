@@ -15,6 +15,7 @@ import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
 import { SimulatedProcess, type SimulationObserver } from '../simulated-process.ts'
 import { IdentityViews } from './identity-views.ts'
+import { spareBytes } from './memory.ts'
 import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
 import { SimulatorClock } from './simulator-clock.ts'
 import { SimulatorProcess } from './simulator-process.ts'
@@ -137,9 +138,11 @@ export class SimulatorCluster implements Cluster {
   }
 
   publish(member: string, payload: string): boolean {
+    const { simulator, nodes } = this.#options
+    const spare = !this.#hasPublished && { spareBytes: spareBytes(simulator.memoryBytes(nodes)) }
     this.#hasPublished = true
     // An error can be ignored here, because the next command fails with the same error.
-    this.#simulator.send({ command: 'publish', member, payload }).catch(() => {})
+    this.#simulator.send({ command: 'publish', member, payload, ...spare }).catch(() => {})
     return true
   }
 
