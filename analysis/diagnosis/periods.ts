@@ -1,8 +1,8 @@
 /** Splits the failures of one member into periods that have different causes, or lie far apart. */
 import { durationOf } from './history/episodes.ts'
-import { during, only, REFUSALS, spanOf } from './history/events.ts'
+import { byTime, during, only, REFUSALS, spanOf } from './history/events.ts'
 import { type MemberFailures, narrowed } from './locate/member-failures.ts'
-import type { Event } from './model/event.ts'
+import type { Event, Span } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
 
 export type Period = { readonly memberFailures: MemberFailures; readonly draft: Draft | undefined }
@@ -29,44 +29,54 @@ const SUBSTANTIAL_MIN = 10
 /** These causes cannot keep a member marked dead, because it would rejoin at the next state sync. */
 const SURVIVABLE: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu', 'packet-loss', 'stalled']
 
+/** Classifies some of a member's symptoms, which are in time order. */
+type PeriodOf = (symptoms: readonly Event[]) => Period
+
 export function periodsOf(allFailures: MemberFailures, classify: Classify): Period[] {
-  const periodOf = (symptoms: readonly Event[]): Period => {
-    const memberFailures =
-      symptoms.length === allFailures.symptoms.length
-        ? allFailures
-        : narrowed(allFailures, symptoms)
+  const periodOf: PeriodOf = (symptoms) => {
+    const isAll = symptoms.length === allFailures.symptoms.length
+    const memberFailures = isAll ? allFailures : narrowed(allFailures, symptoms)
     return { memberFailures, draft: classify(memberFailures) }
-  }
-  const combine = (periods: readonly Period[]): Period =>
-    periods.length === 1
-      ? (periods[0] as Period)
-      : periodOf(
-          periods
-            .flatMap(({ memberFailures }) => memberFailures.symptoms)
-            .sort((a, b) => a.atS - b.atS),
-        )
-  const mergeAdjacent = (
-    periods: readonly Period[],
-    belongTogether: (a: Period, b: Period) => boolean,
-  ): Period[] => {
-    const runs: Period[][] = []
-    for (const [index, period] of periods.entries()) {
-      if (index === 0 || !belongTogether(periods[index - 1] as Period, period)) runs.push([])
-      runs.at(-1)?.push(period)
-    }
-    return runs.map(combine)
   }
   if (!allFailures.history.isTimed) return [periodOf(allFailures.symptoms)]
   const bursts = burstsBetweenOutages(allFailures).map(periodOf)
-  const sparse = mergeAdjacent(bursts, (a, b) => !isSubstantial(a) && !isSubstantial(b))
+
+  // Bursts that are too small to classify alone are classified together.
+  const areBothSmall = (a: Period, b: Period): boolean => !isSubstantial(a) && !isSubstantial(b)
+  const pooled = mergeAdjacent(bursts, areBothSmall, periodOf)
+
   const returnCount = allFailures.outages.filter(({ end, next }) => end ?? next).length
-  const periods = mergeAdjacent(sparse, (a, b) => isSameIncident(a, b, returnCount))
-  const last = periods.pop() as Period
-  const allPeriods = [...periods, ...(splitOffFinalDeath(last, periodOf) ?? [last])]
-  return [...Map.groupBy(allPeriods, ({ draft }) => draft?.cause).values()].flatMap((sameCause) => {
-    const endedPeriods = sameCause.filter((period) => !endsInLastingDeath(period))
-    return endedPeriods.length > REPEATS_MAX ? combine(sameCause) : sameCause
+  const incidents = mergeAdjacent(pooled, (a, b) => isSameIncident(a, b, returnCount), periodOf)
+  const last = incidents.pop() as Period
+  return mergeRecurring([...incidents, ...splitOffFinalDeath(last, periodOf)], periodOf)
+}
+
+/** Merges each run of neighbours that belong together, and classifies it again. */
+function mergeAdjacent(
+  periods: readonly Period[],
+  belongTogether: (earlier: Period, later: Period) => boolean,
+  periodOf: PeriodOf,
+): Period[] {
+  const runs: Period[][] = []
+  for (const period of periods) {
+    const run = runs.at(-1)
+    if (run !== undefined && belongTogether(run.at(-1) as Period, period)) run.push(period)
+    else runs.push([period])
+  }
+  return runs.map((run) => merge(run, periodOf))
+}
+
+/** Merges all periods of a cause that keeps coming back, however far apart they are. */
+function mergeRecurring(periods: readonly Period[], periodOf: PeriodOf): Period[] {
+  return [...Map.groupBy(periods, ({ draft }) => draft?.cause).values()].flatMap((sameCause) => {
+    const ended = sameCause.filter((period) => !endsInLastingDeath(period))
+    return ended.length > REPEATS_MAX ? merge(sameCause, periodOf) : sameCause
   })
+}
+
+function merge(periods: readonly Period[], periodOf: PeriodOf): Period {
+  if (periods.length === 1) return periods[0] as Period
+  return periodOf(periods.flatMap(({ memberFailures }) => memberFailures.symptoms).sort(byTime))
 }
 
 /** Splits the symptoms wherever nothing failed for a while and the member was not dead. */
@@ -75,16 +85,21 @@ function burstsBetweenOutages({
   outages,
   history,
 }: MemberFailures): (readonly Event[])[] {
-  const spans = outages.map(durationOf)
+  const outageSpans = outages.map(durationOf)
   const cuts: { index: number; gapS: number }[] = []
-  let [next, busyS] = [0, Number.NEGATIVE_INFINITY]
+  let nextOutage = 0
+  let failingUntilS = Number.NEGATIVE_INFINITY
   for (const [index, event] of symptoms.entries()) {
-    const gapS = event.atS - busyS
+    const gapS = event.atS - failingUntilS
+    // A pool that probes slowly needs a longer gap, up to twice the usual one.
     const quietS = QUIET_S * Math.min(2, history.probeIntervalS(event))
     if (index > 0 && gapS > quietS) cuts.push({ index, gapS })
-    busyS = Math.max(busyS, event.atS)
-    for (let span = spans[next]; span && span.fromS <= event.atS; span = spans[++next]) {
-      busyS = Math.max(busyS, span.toS)
+    failingUntilS = Math.max(failingUntilS, event.atS)
+    // An outage that has begun counts as failing until its end.
+    for (; nextOutage < outageSpans.length; nextOutage++) {
+      const { fromS, toS } = outageSpans[nextOutage] as Span
+      if (fromS > event.atS) break
+      failingUntilS = Math.max(failingUntilS, toS)
     }
   }
   const longestCuts = cuts.sort((a, b) => b.gapS - a.gapS).slice(0, CUTS_MAX)
@@ -92,51 +107,51 @@ function burstsBetweenOutages({
   return starts.map((from, index) => symptoms.slice(from, starts[index + 1]))
 }
 
+/** `returnCount`: how often the member came back from an outage, in the whole input. */
 function isSameIncident(earlier: Period, later: Period, returnCount: number): boolean {
   const [one, other] = [earlier.draft?.cause, later.draft?.cause]
   const gapS =
     spanOf(later.memberFailures.symptoms).fromS - spanOf(earlier.memberFailures.symptoms).toS
   if (gapS > RECURRENCE_S) return false
+  // A period without a cause adds to its neighbour, and a wrong address can look like any other cause.
   if (one === undefined || other === undefined) return true
   if (one === 'wrong-address' || other === 'wrong-address') return true
   if (hasOutage(earlier) && hasOutage(later)) {
     // The outages of a flapping member may be classified differently, because the evidence for each varies.
-    if (isShallow(one) || isShallow(other)) return returnCount >= 2
-    return one === other
+    return isShallow(one) || isShallow(other) ? returnCount >= 2 : one === other
   }
-  // A stray suspicion belongs to the adjacent fault.
+  if (one === other) return true
+  if (gapS > STRAY_S) return false
+  // A few stray failures belong to the adjacent fault. Beside an outage, they must also lack a cause of their own.
+  const isBesideOutage = hasOutage(earlier) || hasOutage(later)
   const isStray = (period: Period, cause: Cause): boolean =>
-    isShallow(cause) && !isSubstantial(period)
-  if (!hasOutage(earlier) && !hasOutage(later) && gapS <= STRAY_S) {
-    return one === other || !isSubstantial(earlier) || !isSubstantial(later)
-  }
-  return one === other || (gapS <= STRAY_S && (isStray(earlier, one) || isStray(later, other)))
+    !isSubstantial(period) && (!isBesideOutage || isShallow(cause))
+  return isStray(earlier, one) || isStray(later, other)
 }
 
 /**
  * Splits a final, permanent death off a period. If the member had survived the fault until then, the death has a
  * separate cause.
  */
-function splitOffFinalDeath(
-  period: Period,
-  periodOf: (symptoms: readonly Event[]) => Period,
-): Period[] | undefined {
+function splitOffFinalDeath(period: Period, periodOf: PeriodOf): Period[] {
   const { symptoms, outages, outbound, inbound, history } = period.memberFailures
-  const { death, fromS = 0 } = outages.at(-1) ?? {}
-  if (death === undefined || !endsInLastingDeath(period)) return undefined
-  const since = { fromS: death.atS, toS: history.span.toS }
-  const isRefused = only(during(inbound, { ...since, fromS: fromS - 2 }), ...REFUSALS).length > 0
-  if (during(outbound, since).length > 0 || (since.toS - fromS < QUIET_S && !isRefused))
-    return undefined
+  const { death, fromS: outageS = 0 } = outages.at(-1) ?? {}
+  if (death === undefined || !endsInLastingDeath(period)) return [period]
+
+  const endS = history.span.toS
+  const isStillRunning = during(outbound, { fromS: death.atS, toS: endS }).length > 0
+  const isRefused = only(during(inbound, { fromS: outageS - 2, toS: endS }), ...REFUSALS).length > 0
+  const isGone = !isStillRunning && (endS - outageS >= QUIET_S || isRefused)
+  if (!isGone) return [period]
+
   // The probe that led to the first suspicion began a little earlier.
-  const cut = symptoms.findIndex(({ atS }) => atS >= fromS - 2 * history.probeIntervalS(death))
-  if (cut < SUBSTANTIAL_MIN) return undefined
+  const cut = symptoms.findIndex(({ atS }) => atS >= outageS - 2 * history.probeIntervalS(death))
+  if (cut < SUBSTANTIAL_MIN) return [period]
   const before = periodOf(symptoms.slice(0, cut))
-  const isSurvivable = before.draft !== undefined && SURVIVABLE.includes(before.draft.cause)
-  const { fromS: startS, toS: endS } = spanOf(before.memberFailures.symptoms)
-  return isSurvivable && endS - startS >= QUIET_S
-    ? [before, periodOf(symptoms.slice(cut))]
-    : undefined
+  const { fromS, toS } = spanOf(before.memberFailures.symptoms)
+  const hadSurvived =
+    before.draft !== undefined && SURVIVABLE.includes(before.draft.cause) && toS - fromS >= QUIET_S
+  return hadSurvived ? [before, periodOf(symptoms.slice(cut))] : [period]
 }
 
 function hasOutage({ memberFailures }: Period): boolean {

@@ -14,57 +14,77 @@ const ACKS_MIN = 10
 const REFUTATIONS_MAX = 4
 /** This long without symptoms counts as recovery. It spans several state syncs or join retries. */
 const QUIET_S = 300
+/** Peers may report failures for this long after the member is back. */
+const LATE_SYMPTOM_S = 10
 
 /**
  * Returns when the problem ended, or undefined if the input does not show it. `memberDrafts` are all findings for the
  * same member.
  */
 export function recoveryOf(
-  { cause, member, symptoms, isPeriod }: Draft,
+  draft: Draft,
   memberDrafts: readonly Draft[],
   history: History,
 ): number | undefined {
-  const lastS = (symptoms.at(-1) as Event).atS
-  const eventsSince = (fromS: number): Event[] =>
-    during(member === undefined ? history.events : history.of(member), {
-      fromS,
-      toS: history.span.toS,
-    })
-  const exit = only(symptoms, 'terminated:oom', 'terminated:error').at(-1)?.traits
+  const { cause, member, symptoms } = draft
+  const lastS = spanOf(symptoms).toS
+
   // Kubernetes says whether the container runs again. A crash loop may just be between two exits.
-  if (exit?.kind === 'terminated' && (exit.isDown || cause === 'down'))
-    return exit.isDown ? undefined : lastS
-  const hasLaterPeriod =
-    isPeriod &&
-    memberDrafts.some(
-      (other) =>
-        other.isPeriod && (other.symptoms[0] as Event).atS >= lastS && other.symptoms !== symptoms,
-    )
+  const exit = only(symptoms, 'terminated:oom', 'terminated:error').at(-1)?.traits
+  if (exit?.kind === 'terminated' && exit.isDown) return undefined
+  if (exit?.kind === 'terminated' && cause === 'down') return lastS
+
   const lastAlarm = only(symptoms, 'suspicion', 'membership:dead', 'membership:gone').findLast(
     ({ subject }) => subject === member,
   )
-  if (lastAlarm !== undefined) {
-    const comeback = eventsSince(lastAlarm.atS).find(({ signal, observer, subject }) =>
+  const comeback = lastAlarm && comebackAfter(lastAlarm, history)
+  if (comeback !== undefined && endsSilence(comeback, draft, history)) return comeback.atS
+  if (hasLaterPeriod(draft, memberDrafts)) return lastS
+  const isStillMissing = lastAlarm !== undefined && comeback === undefined
+  return !isStillMissing && hasStopped(draft, history) ? lastS : undefined
+}
+
+/** The first sign of life from a member after it was suspected or declared dead. */
+function comebackAfter({ subject: member, atS }: Event, history: History): Event | undefined {
+  return history
+    .of(member, { fromS: atS, toS: history.span.toS })
+    .find(({ signal, observer, subject }) =>
       signal === 'refutation'
         ? observer === member
         : subject === member && (signal === 'membership:alive' || signal === 'probe:acked'),
     )
-    if (comeback === undefined) return hasLaterPeriod ? lastS : undefined
-    const refutations = only(history.of(member ?? '', spanOf(symptoms)), 'refutation')
-    // A member that keeps refuting suspicions has not recovered just because it refuted the latest one.
-    const isRecurring =
-      refutations.filter(({ observer }) => observer === member).length > REFUTATIONS_MAX
-    if (SILENCES.includes(cause) && comeback.atS >= lastS - 10 && !isRecurring) return comeback.atS
-  }
-  if (hasLaterPeriod) return lastS
+}
+
+/** A member that keeps refuting suspicions has not recovered just because it refuted the latest one. */
+function endsSilence(
+  comeback: Event,
+  { cause, member, symptoms }: Draft,
+  history: History,
+): boolean {
+  const span = spanOf(symptoms)
+  if (!SILENCES.includes(cause) || comeback.atS < span.toS - LATE_SYMPTOM_S) return false
+  const refutations = only(history.of(member ?? '', span), 'refutation')
+  return refutations.filter(({ observer }) => observer === member).length <= REFUTATIONS_MAX
+}
+
+/** A member's periods do not overlap, so a later one ends this one. */
+function hasLaterPeriod({ isPeriod, symptoms }: Draft, memberDrafts: readonly Draft[]): boolean {
+  const isLater = (other: Draft): boolean =>
+    other.symptoms !== symptoms && spanOf(other.symptoms).fromS >= spanOf(symptoms).toS
+  return isPeriod === true && memberDrafts.some((other) => other.isPeriod && isLater(other))
+}
+
+/** Whether the input goes on long enough after the last symptom, or has enough successful probes after it. */
+function hasStopped({ cause, member, symptoms }: Draft, history: History): boolean {
+  const afterwards = { fromS: spanOf(symptoms).toS, toS: history.span.toS }
+  const quietS = afterwards.toS - afterwards.fromS
   // A recurring problem may just be between two occurrences.
   const longestGapS = gapsOf(symptoms).reduce((longest, gapS) => Math.max(longest, gapS), 0)
-  const quietS = history.span.toS - lastS
-  if (quietS < 3 * longestGapS) return undefined
-  const acks = PROBE_FAULTS.includes(cause) ? only(eventsSince(lastS), 'probe:acked').length : 0
+  if (quietS < 3 * longestGapS) return false
+  if (quietS >= QUIET_S) return true
+  if (!PROBE_FAULTS.includes(cause)) return false
   // If failures came every few seconds, a shorter quiet time is enough to show that they have stopped.
-  const wasSteady = symptoms.length >= ACKS_MIN && quietS >= Math.max(QUIET_S / 5, 10 * longestGapS)
-  return acks >= ACKS_MIN || quietS >= QUIET_S || (wasSteady && PROBE_FAULTS.includes(cause))
-    ? lastS
-    : undefined
+  if (symptoms.length >= ACKS_MIN && quietS >= Math.max(QUIET_S / 5, 10 * longestGapS)) return true
+  const events = member === undefined ? history.events : history.of(member)
+  return only(during(events, afterwards), 'probe:acked').length >= ACKS_MIN
 }
