@@ -114,6 +114,7 @@ export default class Explain extends ReportCommand {
       ...options,
       onProgress: visibleProgress?.update,
       onCollect: visibleProgress?.collected,
+      onPrompt: (text) => void (text !== '' && process.stderr.write(`kubectl: ${text}\n`)),
     })
   }
 

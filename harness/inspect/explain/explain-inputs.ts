@@ -20,6 +20,7 @@ export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress' | 'names
   /** Collects these pods and their logs first. */
   readonly pods?: PodQuery | undefined
   readonly onCollect?: OnCollect | undefined
+  readonly onPrompt?: ((text: string) => void) | undefined
   /** Gossip keys, for encrypted captures. */
   readonly keys?: readonly Uint8Array[] | undefined
   /** Where runs are looked up. The default is `results`. */

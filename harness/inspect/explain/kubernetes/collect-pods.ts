@@ -1,9 +1,15 @@
 /** Collects pods and their current and previous logs into a folder that `explain` can read again later. */
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { plural } from '../../../../analysis/formatting/format.ts'
+import { formatCount, plural } from '../../../../analysis/formatting/format.ts'
 import { parseJson } from '../../../../analysis/readers/logs/fields.ts'
-import { COLLECTED_FROM, NOT_COLLECTED } from '../../../../analysis/readers/logs/listings/row.ts'
+import {
+  COLLECTED_FROM,
+  EMPTY_LOG,
+  NOT_COLLECTED,
+  SIDECAR,
+} from '../../../../analysis/readers/logs/listings/row.ts'
+import { findTimestamp } from '../../../../analysis/readers/logs/timestamps.ts'
 import { inParallel } from '../../../cluster/processes/in-parallel.ts'
 import { systemCode, UserError } from '../../../machine/errors.ts'
 import { Capture } from '../../../machine/files/capture.ts'
@@ -32,6 +38,8 @@ export type OnCollect = (progress: { done: number; total: number; bytes: number 
 type Controls = {
   readonly signal?: AbortSignal | undefined
   readonly onCollect?: OnCollect | undefined
+  /** Receives what kubectl prints while it waits, such as the prompt of a login. */
+  readonly onPrompt?: ((text: string) => void) | undefined
 }
 
 export type Collection = AsyncDisposable & {
@@ -40,7 +48,15 @@ export type Collection = AsyncDisposable & {
   readonly label: string
 }
 
-type Log = { readonly pod: Pod; readonly container: string; readonly isPrevious: boolean }
+type Log = {
+  readonly pod: Pod
+  readonly container: string
+  readonly isPrevious: boolean
+  /** NaN unless the container is running. */
+  readonly startedAtMs: number
+}
+
+type Fetched = { head: string; bytes: number; lines: number; failure: string | undefined }
 
 const SINCE_MS = 3_600_000
 const PODS_MAX = 500
@@ -48,14 +64,19 @@ const LIST_BYTES_MAX = 2 ** 28
 /** The line limit per log, which keeps the newest lines. kubectl's --limit-bytes would keep the oldest. */
 const LINES_MAX = 200_000
 const REQUESTS_AT_ONCE = 6
+const HEAD_BYTES = 1024
+/** A member logs its first line within this time. */
+const FIRST_LINE_MS = 120_000
+const KUBELET_ERROR =
+  /^(?:\[pod\S+ )?(?:unable to retrieve container logs|failed to try resolving symlinks)/
 
 export async function collectPods(
   query: PodQuery,
-  { signal, onCollect }: Controls,
+  { signal, onCollect, onPrompt }: Controls,
 ): Promise<Collection> {
   const { save, sinceMs = SINCE_MS } = query
   if (save !== undefined) await requireEmpty(save)
-  const pods = await listPods(query, signal)
+  const pods = await listPods(query, { signal, onPrompt })
   await using stack = new AsyncDisposableStack()
   const folder = save ?? stack.use(await temporaryFolder()).path
   // The advice repeats the context, also when the folder is read later.
@@ -65,12 +86,14 @@ export async function collectPods(
   const files = ['pods.json']
   const progress = { done: 0, total: logs.length, bytes: 0 }
   onCollect?.({ ...progress })
-  await inParallel(logs, REQUESTS_AT_ONCE, async ({ pod, container, isPrevious }) => {
+  const sinceAtMs = Date.now() - sinceMs
+  await inParallel(logs, REQUESTS_AT_ONCE, async (log) => {
+    const { pod, container, isPrevious } = log
     const { name, namespace } = pod.metadata
     const file = join(name, `${container}${isPrevious ? '.previous' : ''}.log`)
+    const target = [name, ...flags({ namespace, container, context: query.context })]
     const args = [
-      name,
-      ...flags({ namespace, container, context: query.context }),
+      ...target,
       ...[
         '--prefix',
         '--timestamps',
@@ -79,12 +102,17 @@ export async function collectPods(
       ],
       ...(isPrevious ? ['--previous'] : []),
     ]
-    const { bytes, failure } = await saveLog(join(folder, file), args, signal)
+    const fetched = await saveLog(join(folder, file), args, signal)
+    const { bytes } = fetched
     if (bytes > 0) files.push(file)
-    // A failure to fetch a previous container's log is ignored, because Kubernetes may remove it at any time.
-    if (failure !== undefined && !isPrevious) {
-      pod.metadata.annotations[NOT_COLLECTED] ??= logFailure(failure)
-    }
+    const readFirstLine = async (): Promise<string> =>
+      (await fetchLog([...target, '--timestamps', `--limit-bytes=${HEAD_BYTES}`], signal)).head
+    // A missing log of a previous container is ignored, because Kubernetes may remove it at any time.
+    const gap =
+      isPrevious && fetched.lines < LINES_MAX
+        ? undefined
+        : await gapIn(log, fetched, sinceAtMs, readFirstLine)
+    if (gap !== undefined) pod.metadata.annotations[NOT_COLLECTED] ??= gap
     progress.done += 1
     progress.bytes += bytes
     onCollect?.({ ...progress })
@@ -115,14 +143,14 @@ async function requireEmpty(folder: string): Promise<void> {
 
 async function listPods(
   { namespace, selector, context }: PodQuery,
-  signal: AbortSignal | undefined,
+  controls: Controls,
 ): Promise<Pod[]> {
   const chunks: Buffer[] = []
   let bytes = 0
   const failure = await kubectl({
     verb: 'get',
     args: ['pods', '--output=json', ...flags({ namespace, selector, context })],
-    signal,
+    ...controls,
     take(chunk) {
       bytes += chunk.length
       if (bytes > LIST_BYTES_MAX) throw tooManyPodsError()
@@ -148,35 +176,74 @@ function tooManyPodsError(): UserError {
   })
 }
 
+/** An init container that is always restarted is a sidecar, and runs as long as the pod. */
 function logsOf(pod: Pod): Log[] {
-  return pod.spec.containers.flatMap(({ name: container }) => {
-    const status = pod.status.containerStatuses.find(({ name }) => name === container)
-    const previous = status?.restartCount ? [{ pod, container, isPrevious: true }] : []
-    return [...previous, { pod, container, isPrevious: false }]
+  const { containers, initContainers } = pod.spec
+  const sidecars = initContainers.filter(({ restartPolicy }) => restartPolicy === 'Always')
+  const statuses = [...pod.status.containerStatuses, ...pod.status.initContainerStatuses]
+  return [...containers, ...sidecars].flatMap(({ name: container }) => {
+    const status = statuses.find(({ name }) => name === container)
+    const log = { pod, container, startedAtMs: Date.parse(status?.state?.running?.startedAt ?? '') }
+    const previous = status?.restartCount ? [{ ...log, isPrevious: true }] : []
+    return [...previous, { ...log, isPrevious: false }]
   })
 }
 
-/** Writes one log to `path`. If kubectl fails midway, the output received until then is kept. */
+/** Why the current log of a container does not cover the requested period, if it does not. */
+async function gapIn(
+  { pod, container, startedAtMs }: Log,
+  { head, lines, failure }: Fetched,
+  sinceAtMs: number,
+  readFirstLine: () => Promise<string>,
+): Promise<string | undefined> {
+  if (failure !== undefined) return logFailure(failure)
+  if (lines === 0 && !pod.spec.nodeName) return 'the pod is not scheduled'
+  if (pod.spec.containers[0]?.name !== container && SIDECAR.test(container)) return undefined
+  if (lines >= LINES_MAX) return `only its last ${formatCount(LINES_MAX)} lines were read`
+  const timeOf = (line: string): number => (findTimestamp(line)?.atS ?? Number.NaN) * 1000
+  const expectedAtMs = Math.max(sinceAtMs, startedAtMs) + FIRST_LINE_MS
+  if (Number.isNaN(expectedAtMs) || timeOf(head) <= expectedAtMs) return undefined
+  // A log that begins late was either quiet or rotated. Only a quiet one has earlier lines.
+  const oldest = await readFirstLine()
+  if (oldest === '' && lines === 0) return EMPTY_LOG
+  return timeOf(oldest) > expectedAtMs ? 'its earlier lines were rotated away' : undefined
+}
+
+/** Passes one log to `write`. If kubectl fails midway, the output received until then is kept. */
+async function fetchLog(
+  args: readonly string[],
+  signal: AbortSignal | undefined,
+  write?: (chunk: Buffer) => Promise<void>,
+): Promise<Fetched> {
+  let [head, bytes, lines] = ['', 0, 0]
+  const take = (chunk: Buffer): Promise<void> | undefined => {
+    head += chunk.toString('utf8', 0, Math.max(0, HEAD_BYTES - bytes))
+    bytes += chunk.length
+    for (let at = chunk.indexOf('\n'); at >= 0; at = chunk.indexOf('\n', at + 1)) lines += 1
+    return write?.(chunk)
+  }
+  const failure = await kubectl({ verb: 'logs', args, signal, take })
+  // The kubelet sends these errors with status 200, in place of the log.
+  if (KUBELET_ERROR.test(head))
+    return { head: '', bytes: 0, lines: 0, failure: 'the kubelet could not read it' }
+  return { head, bytes, lines, failure }
+}
+
 async function saveLog(
   path: string,
   args: readonly string[],
   signal: AbortSignal | undefined,
-): Promise<{ bytes: number; failure: string | undefined }> {
+): Promise<Fetched> {
   const unfinished = `${path}.unfinished`
-  let bytes = 0
   await makeFolder(dirname(path))
   const copy = new Capture(unfinished)
   try {
-    const take = (chunk: Buffer): Promise<void> => {
-      bytes += chunk.length
-      return copy.write(chunk)
-    }
-    const failure = await kubectl({ verb: 'logs', args, signal, take }).finally(() =>
+    const fetched = await fetchLog(args, signal, (chunk) => copy.write(chunk)).finally(() =>
       copy[Symbol.asyncDispose](),
     )
     if (copy.failure !== undefined) throw copy.failure
-    if (bytes > 0) await finishFile(unfinished, path)
-    return { bytes, failure }
+    if (fetched.bytes > 0) await finishFile(unfinished, path)
+    return fetched
   } finally {
     await removeLeftovers([unfinished])
   }

@@ -8,7 +8,8 @@ export type KubectlCall = {
   /** Only read-only verbs are allowed, so the cluster is never changed. */
   readonly verb: 'get' | 'logs'
   readonly args: readonly string[]
-  readonly signal: AbortSignal | undefined
+  readonly signal?: AbortSignal | undefined
+  readonly onPrompt?: ((text: string) => void) | undefined
   readonly take: (chunk: Buffer) => Promise<void> | void
 }
 
@@ -17,6 +18,8 @@ export type KubectlCall = {
  * in-cluster configuration.
  */
 const SILENCE_S_MAX = 60
+const PROMPT_MS = 1000
+const LINES_SHOWN = 5
 const INSTALL =
   'Install kubectl (https://kubernetes.io/docs/tasks/tools/), or pass saved logs as files.'
 
@@ -25,6 +28,7 @@ export async function kubectl({
   verb,
   args,
   signal,
+  onPrompt,
   take,
 }: KubectlCall): Promise<string | undefined> {
   if (signal?.aborted) throw interruptedError()
@@ -38,6 +42,12 @@ export async function kubectl({
     hasTimedOut = true
     stop()
   }, SILENCE_S_MAX * 1000)
+  let shown = ''
+  const promptTimer = setInterval(() => {
+    const stderr = command.stderrTail
+    if (stderr !== shown) onPrompt?.(summaryOf(stderr.slice(shown.length)))
+    shown = stderr
+  }, PROMPT_MS)
   using _abort = onAbort(signal, stop)
   try {
     for await (const chunk of command.stdout as AsyncIterable<Buffer>) {
@@ -49,13 +59,20 @@ export async function kubectl({
     if (!hasTimedOut && !signal?.aborted) throw error
   } finally {
     clearTimeout(timer)
+    clearInterval(promptTimer)
   }
   const exit = await command.exited
-  const lines = (await command.lastWords()).trim().split('\n')
+  const message = summaryOf(await command.lastWords())
   if (signal?.aborted || exit.signal === 'SIGINT') throw interruptedError()
-  if (hasTimedOut) return `no answer for ${SILENCE_S_MAX} s`
+  if (hasTimedOut) return `no answer for ${SILENCE_S_MAX} s${message && ` after: ${message}`}`
   if (exit.code === 0) return undefined
-  return quotable(lines.at(-1) ?? '') || `kubectl ended with ${exit.code ?? exit.signal}`
+  return message || `kubectl ended with ${exit.code ?? exit.signal}`
+}
+
+/** A credential plugin gives the reason for a failed login before kubectl's own error, and repeats it at each retry. */
+function summaryOf(stderr: string): string {
+  const lines = stderr.split('\n').filter((line) => /\w/.test(line) && !/^[IWE]\d{4} /.test(line))
+  return [...new Set(lines)].slice(-LINES_SHOWN).map(quotable).join(' ')
 }
 
 function interruptedError(): UserError {
@@ -65,12 +82,9 @@ function interruptedError(): UserError {
 const LIST_REMEDIES: readonly (readonly [RegExp, string])[] = [
   [
     /forbidden/i,
-    'Ask for the rights to list pods and get pods/log, or choose another --namespace or --context.',
+    'Ask for the rights to list pods, get pods and get pods/log, or choose another --namespace or --context.',
   ],
-  [
-    /unauthorized|must be logged in|credentials/i,
-    'Log in to the cluster again, and check with kubectl get pods.',
-  ],
+  [/unauthorized|must be logged in|credentials|sign in|log ?in\b/i, 'Log in to the cluster again.'],
   [/context/, 'List your contexts with kubectl config get-contexts.'],
   [
     /requirement|selector/,
@@ -82,7 +96,7 @@ export function listFailure(message: string): UserError {
   return new UserError(`kubectl could not list the pods: ${message}`, {
     suggestion:
       LIST_REMEDIES.find(([pattern]) => pattern.test(message))?.[1] ??
-      'Check the connection with kubectl get pods, and the context with kubectl config current-context.',
+      'Check that kubectl reaches the cluster, and that the context is the intended one.',
     exitCode: 2,
   })
 }

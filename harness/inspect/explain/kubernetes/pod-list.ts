@@ -12,6 +12,10 @@ const State = z
   })
   .optional()
 
+const Statuses = z
+  .array(z.object({ name: Name, restartCount: z.number(), state: State, lastState: State }))
+  .default([])
+
 const Pod = z.object({
   metadata: z.object({
     name: Name,
@@ -22,15 +26,18 @@ const Pod = z.object({
       .default(() => ({}))
       .transform((kept): Record<string, string | null | undefined> => kept),
   }),
-  spec: z.object({ nodeName: Text, containers: z.array(z.object({ name: Name })) }),
+  spec: z.object({
+    nodeName: Text,
+    containers: z.array(z.object({ name: Name })),
+    initContainers: z.array(z.object({ name: Name, restartPolicy: Text })).default([]),
+  }),
   status: z.object({
     phase: Text,
     reason: Text,
     podIP: Text,
     startTime: Text,
-    containerStatuses: z
-      .array(z.object({ name: Name, restartCount: z.number(), state: State, lastState: State }))
-      .default([]),
+    containerStatuses: Statuses,
+    initContainerStatuses: Statuses,
   }),
 })
 

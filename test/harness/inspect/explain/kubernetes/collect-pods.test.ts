@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { collectPods } from '../../../../../harness/inspect/explain/kubernetes/collect-pods.ts'
 import { explain } from '../../../../../harness/library/explain.ts'
 import { cli } from '../../../../support/cli.ts'
 import { POD_SECRET, podObject } from '../../../../support/pasted-lists.ts'
@@ -11,8 +12,8 @@ import { temporaryFolder } from '../../../../support/temporary-folder.ts'
 const KUBECTL = `#!/bin/sh
 here=\${0%/*}
 echo "$*" >>"$here/calls"
-case "$*" in *--previous) answer=$2.previous ;; *) answer=$2 ;; esac
-if [ -f "$here/$answer.hangs" ]; then exec sleep 100; fi
+case "$*" in *--previous) answer=$2.previous ;; *--limit-bytes*) answer=$2.oldest ;; *=mesh*) answer=mesh ;; *) answer=$2 ;; esac
+if [ -f "$here/$answer.hangs" ]; then cat "$here/$answer.hangs" >&2; exec sleep 100; fi
 if [ -f "$here/$answer.error" ]; then cat "$here/$answer.error" >&2; exit 1; fi
 cat "$here/$answer"
 `
@@ -97,6 +98,59 @@ test('a denied log and a vanished pod are named, and prevent "healthy" also in t
   }
 })
 
+test('a log that is unreadable, cut, rotated or absent prevents "healthy", and a quiet one does not', async (t) => {
+  const minutesAgo = (minutes: number): string =>
+    new Date(Date.now() - minutes * 60_000).toISOString()
+  const line = (minutes: number): string =>
+    `[pod/kv-1/app] ${minutesAgo(minutes)} [INFO] agent: Synced\n`
+  const running = JSON.stringify({
+    items: [0, 1].map((n) => podObject(`kv-${n}`, `192.0.2.1${n}`)),
+  })
+  const pods = running.replaceAll('"running":{}', `"running":{"startedAt":"${minutesAgo(600)}"}`)
+  const first = logOf(
+    'kv-0',
+    'EventMemberJoin: kv-0 192.0.2.10',
+    'EventMemberJoin: kv-1 192.0.2.11',
+  )
+  const folder = await standIn(t, { 'kv-0': first })
+  for (const [expected, log, oldest, list = pods] of [
+    ['healthy', line(5), line(600)],
+    ['healthy', '', line(600)],
+    ['rotated', line(5), line(5)],
+    ['empty', '', ''],
+    ['kubelet', '[pod/kv-1/app] unable to retrieve container logs for containerd://0a1b', ''],
+    ['only its last', '\n'.repeat(200_000), ''],
+    ['not scheduled', '', '', running.replaceAll('"worker-1"', 'null')],
+  ] as const) {
+    for (const [name, text] of Object.entries({ pods: list, 'kv-1': log, 'kv-1.oldest': oldest }))
+      await writeFile(join(folder, name), text)
+    const { status, reasons } = await explain({ namespace: 'infra' })
+    assert.match(reasons[0]?.message ?? status, new RegExp(expected))
+  }
+})
+
+test('the log of a native sidecar is collected, and that of a finished init container is not', async (t) => {
+  const initContainers = JSON.stringify([
+    { name: 'mesh', restartPolicy: 'Always' },
+    { name: 'setup' },
+  ])
+  const pods = ANSWERS.pods.replace('"containers":', `"initContainers":${initContainers},$&`)
+  await standIn(t, { ...ANSWERS, pods, mesh: ANSWERS['kv-0'] })
+  const { coverage } = await explain({ namespace: 'infra' })
+  assert.deepEqual(
+    coverage.sources.map(({ source }) => source).filter((source) => source.startsWith('kv-0')),
+    ['kv-0/app.log', 'kv-0/mesh.log'],
+  )
+})
+
+test('the prompt of a login is shown while kubectl waits', async (t) => {
+  await standIn(t, { 'pods.hangs': 'To sign in, enter the code AB12CD34\n' })
+  const controller = new AbortController()
+  const onPrompt = (text: string): void => controller.abort(text)
+  await assert.rejects(collectPods({ namespace: 'infra' }, { signal: controller.signal, onPrompt }))
+  assert.match(controller.signal.reason, /AB12CD34/)
+})
+
 test('each failure to list pods has its own message', async (t) => {
   const folder = await standIn(t, { pods: '{"items":[]}' })
   await assert.rejects(explain({ selector: 'a=b' }), { exitCode: 2, message: /^no pods .* a=b/ })
@@ -106,6 +160,14 @@ test('each failure to list pods has its own message', async (t) => {
   await assert.rejects(explain({ selector: 'a=b' }), {
     message: /token=\[redacted\]$/,
     suggestion: /rights/,
+  })
+  const login = 'The session has expired.\nE0309 10:00:00.1 7 memcache.go:1] retrying\n'
+  await writeFile(
+    join(folder, 'pods.error'),
+    `${login.repeat(9)}getting credentials: exit code 255`,
+  )
+  await assert.rejects(explain({ selector: 'a=b' }), {
+    message: /pods: The session has expired. getting credentials/,
   })
   process.env['PATH'] = join(folder, 'nothing')
   await assert.rejects(explain({ selector: 'a=b' }), { message: 'kubectl is not installed' })
