@@ -249,6 +249,9 @@ function gossipToDeparted(history: History): Set<Event> {
 function opensQuietLog(member: string, atS: number, history: History): boolean {
   const events = history.of(member)
   if (atS - history.span.fromS > STARTUP_S || atS - spanOf(events).fromS > OPENING_S) return false
+  // A periodic state sync names its peer, which shows that the member was already running.
+  const opening = during(events, { fromS: atS - OPENING_S, toS: atS })
+  if (opening.some(({ traits }) => traits.kind === 'identity' && traits.isSync)) return false
   const later = events.filter((event) => event.atS > atS + OPENING_S)
   return (
     later.length > 1 &&

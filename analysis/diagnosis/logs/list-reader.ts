@@ -8,6 +8,9 @@ import type { LogCoverage } from './log-coverage.ts'
 
 /** Nearly every value is a short name or an address, which cannot hold a recognizable secret. */
 const PLAIN_VALUE = /^[a-z\d.-]{0,63}$|^[\d.:]{0,21}$/
+/** Different members may have the same placeholder, so it must not identify them. */
+const HIDDEN_ADDRESS =
+  /[^\w.:[\]-]|^[^:.]*$|^:|\.\.|(?<![a-z\d-])(?:x+|redacted|hidden|masked|removed|ip(?:_?addr(?:ess)?)?)(?![\w-])/i
 
 export class ListReader {
   readonly #source: string
@@ -17,6 +20,7 @@ export class ListReader {
   /** The names in the current list. Unrelated text or a repeated name starts a new list. */
   #list = new Set<string>()
   #kind: Row['kind'] | undefined
+  #hasWarned = false
 
   constructor(source: string, coverage: LogCoverage, listings: Listings) {
     this.#source = source
@@ -31,8 +35,22 @@ export class ListReader {
     if (rows === undefined && this.#kind !== undefined && (!isText || /\w/.test(content)))
       this.#kind = undefined
     if (rows?.length === 0) this.#coverage.skip('unrelated')
-    for (const row of rows ?? []) this.#add(redactRow(row), line)
-    return rows !== undefined
+    for (const row of rows ?? []) {
+      if (row === 'unreadable') this.#warnOfRow(`${content}`, line)
+      else this.#add(redactRow(row), line)
+    }
+    // A line that is not a row may still be a log entry.
+    return rows !== undefined && rows[0] !== 'unreadable'
+  }
+
+  #warnOfRow(text: string, line: number): void {
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    this.#coverage.warn({
+      message: `${this.#source}:${line}: the list is cut off here, or has a row that cannot be read (${quotable(text).replace(/ +/g, ' ')})`,
+      advice: 'Pass the complete list, as the command printed it.',
+      isBlindSpot: true,
+    })
   }
 
   #add(row: Row, line: number): void {
@@ -57,5 +75,6 @@ function redactRow(row: Row): Row {
   }
   if (row.kind === 'pod' && row.exit)
     fields['exit'] = { ...row.exit, reason: quotable(row.exit.reason) }
+  if (row.kind !== 'pod' && HIDDEN_ADDRESS.test(row.address)) fields['address'] = ''
   return fields as Row
 }

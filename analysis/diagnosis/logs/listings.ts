@@ -4,7 +4,12 @@
  * end of the input, and each pod or ring entry must be matched to the name that the logs use for it.
  */
 import { plural } from '../../formatting/format.ts'
-import type { MemberRow, PodRow, Row } from '../../readers/logs/listings/row.ts'
+import {
+  EMPTY_LOG,
+  type MemberRow,
+  type PodRow,
+  type Row,
+} from '../../readers/logs/listings/row.ts'
 
 import { append } from '../history/events.ts'
 import {
@@ -112,7 +117,7 @@ export class Listings {
     nameOf: (row: MemberRow) => string,
   ): void {
     const aliveAddresses = new Set(
-      list.flatMap(({ row }) => (row.state === 'alive' ? row.address : [])),
+      list.flatMap(({ row }) => (row.state === 'alive' ? row.address || row.name : [])),
     )
     // dskit's page omits dead members, and shows suspects as alive.
     const isMemberlist = list[0]?.row.kind === 'memberlist'
@@ -138,7 +143,8 @@ export class Listings {
       if (state === 'unhealthy') facts.push({ kind: 'ring', reason: 'unhealthy', subject })
       // The address of a departed member may belong to another one now.
       const isTaken = state !== 'alive' && aliveAddresses.has(listed.row.address)
-      if (!isTaken) facts.push({ kind: 'identity', subject, address, zone, datacenter, isWan })
+      if (!isTaken && address !== '')
+        facts.push({ kind: 'identity', subject, address, zone, datacenter, isWan })
       this.#emit(listed, facts, atS, text)
     }
     if (isMemberlist) {
@@ -165,9 +171,11 @@ export class Listings {
     const notes = new Map<string, ListedRow<PodRow>[]>()
     for (const { listed, subject, addresses } of matches) {
       const { name: pod, node, restarts, exit, notCollected } = listed.row
-      if (notCollected !== undefined) append(notes, notCollected, listed)
+      const isOutside = hasMembers && !workloads.has(workloadOf(listed.row))
+      if (notCollected !== undefined && !(isOutside && notCollected === EMPTY_LOG))
+        append(notes, notCollected, listed)
       // A namespace also contains pods that do not gossip. Skip workloads that the other input never mentions.
-      if (hasMembers && !workloads.has(workloadOf(listed.row))) {
+      if (isOutside) {
         if (exit?.isDown) append(notes, OUTSIDE, listed)
         continue
       }
@@ -240,23 +248,25 @@ function podWarning(note: string, pods: readonly ListedRow<PodRow>[]): CoverageW
   if (note === OUTSIDE) {
     return {
       message: `${namesOf(pods)} is not running, and no log shows that it is a member`,
-      advice: 'If it should be one, read its log with kubectl logs --previous.',
+      advice: 'If it should be one, add the log of its previous container.',
       isBlindSpot: false,
     }
   }
   if (note !== RESTARTED) {
     return {
-      message: `the log of ${namesOf(pods)} was not collected: ${note}`,
+      message: `the log of ${namesOf(pods)} is missing or incomplete: ${note}`,
       advice: /denied/.test(note)
-        ? 'Ask for the right to get pods/log; check it with kubectl auth can-i get pods --subresource=log.'
-        : 'Collect again, or export the log from your log store.',
+        ? 'Ask for the rights to get pods and to get pods/log in this namespace.'
+        : /only its last|rotated/.test(note)
+          ? 'Collect a shorter period with --since, or export the log from your log store.'
+          : 'Collect again, or export the log from your log store.',
       isBlindSpot: true,
     }
   }
   const restarts = pods.reduce((sum, { row }) => sum + row.restarts, 0)
   return {
     message: `${namesOf(pods)} restarted ${plural(restarts, 'time')} in all, earlier or for an unknown reason`,
-    advice: 'Add kubectl get pods -o json and kubectl logs --previous for that time.',
+    advice: "Add the pod list as JSON, and the previous containers' logs.",
     isBlindSpot: false,
   }
 }

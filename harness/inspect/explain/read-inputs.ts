@@ -58,7 +58,7 @@ export async function readInputs(
   )
   logReader.finish(captureCoverage)
   return [
-    ...logReader.coverage(),
+    ...withEmptyLogs(logReader.coverage(), paths),
     ...captureCoverage,
     ...Array.from(inputReader.unreadable.values(), ({ name, problem, advice }) =>
       emptyCoverage(name, {
@@ -77,6 +77,24 @@ export async function readInputs(
         }),
       ),
   ]
+}
+
+/** Warns of empty files that the user named, unless a rotated part of the same log has lines. */
+function withEmptyLogs(
+  logs: readonly SourceCoverage[],
+  paths: readonly string[],
+): SourceCoverage[] {
+  const labels = labelFiles(logs.map(({ source }) => source))
+  const withLines = new Set(
+    logs.flatMap(({ source, read }) => (read > 0 ? [labels.get(source)] : [])),
+  )
+  return logs.map((log) => {
+    const { source } = log
+    if (withLines.size === 0 || withLines.has(labels.get(source)) || !paths.includes(source))
+      return log
+    const advice = 'Collect that log again, or leave the file out.'
+    return emptyCoverage(source, { message: `${source} is empty`, advice, isBlindSpot: true })
+  })
 }
 
 class InputReader {

@@ -61,7 +61,16 @@ export const alertmanager: MessageTable = {
       (groups, message) => {
         const subject = message.field('addr')
         if (subject === '') return undefined
-        if (message.field('err')) return joinFailures(groups, message)
+        // A peer that has a name was a member, and has departed since.
+        const peer = /^[\dA-Z]{26}$/.exec(message.field('peer'))?.[0]
+        const gone = {
+          kind: 'membership',
+          state: 'gone',
+          address: subject,
+          isRestated: true,
+        } as const
+        if (message.field('err'))
+          return [...joinFailures(groups, message), ...(peer ? [{ ...gone, subject: peer }] : [])]
         // Alertmanager uses a seed's host name for a join only if the DNS lookup failed, so a name means "unresolved".
         const failure = /^[\w.-]*[a-z][\w.-]*:\d+$/i.test(subject) ? 'unresolved' : 'failed'
         const outcome = message.field('result') === 'failure' ? failure : 'ok'

@@ -52,6 +52,8 @@ export const serf: MessageTable = {
       /(?:Intent|Event|Query) queue depth|timed out broadcasting node removal/,
       () => ({ kind: 'overload', isBacklog: true, subject: '' }),
     ],
+    // The member is hundreds of events behind its peers.
+    [/received old (?:event|query)/, selfEvent('overload')],
     // Serf reconnects only to members that it considers failed.
     [
       /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
@@ -84,7 +86,7 @@ export const serf: MessageTable = {
     [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
     // Failing to re-join known nodes is harmless, because a new member with an empty snapshot logs it too.
     [
-      /Serf shutdown detected|re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
+      /Serf shutdown detected|re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|Rejected coordinate from/,
       harmless,
     ],
   ],

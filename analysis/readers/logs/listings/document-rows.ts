@@ -7,11 +7,11 @@ import {
   NOT_COLLECTED,
   type PodRow,
   type Row,
+  SIDECAR,
   stateOf,
   withPort,
 } from './row.ts'
 
-const SIDECAR = /proxy|envoy|sidecar|reloader|exporter|dataplane/
 const DEFAULT_CONTAINER = 'kubectl.kubernetes.io/default-container'
 
 /** Undefined if the document may hold log entries. Other Kubernetes objects give no rows. */
@@ -37,7 +37,7 @@ function memberRow(member: unknown, list: MemberRow['kind']): MemberRow | undefi
   const stateText = field(list === 'serf' ? 'Status' : 'State').trim()
   // An unknown state must not be mistaken for a healthy one.
   const state = stateOf(stateText, list) ?? 'suspect'
-  if (name === '' || host === '' || stateText === '') return undefined
+  if (name === '' || stateText === '' || (host === '' && field('Port') === '')) return undefined
   if (list === 'serf' && (field('Port') === '' || Object.keys(member ?? {}).some(isMessageField)))
     return undefined
   const role = textAt(member, 'Tags', 'role')

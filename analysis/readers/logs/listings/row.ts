@@ -4,7 +4,7 @@ export type MemberRow = {
   /** The command or page that printed it. */
   readonly kind: 'consul' | 'serf' | 'nomad' | 'memberlist' | 'ring'
   readonly name: string
-  /** In a ring, the port is that of gRPC. */
+  /** In a ring, the port is that of gRPC. Empty if it was hidden by hand. */
   readonly address: string
   /** `unhealthy`: its heartbeat in the ring is too old. */
   readonly state: 'alive' | 'suspect' | 'dead' | 'left' | 'unhealthy'
@@ -40,6 +40,10 @@ export type PodExit = {
 
 export type Row = MemberRow | PodRow
 
+/** Containers that accompany a pod's main one, and do not gossip. */
+export const SIDECAR = /proxy|envoy|sidecar|reloader|exporter|dataplane/
+/** A value of `NOT_COLLECTED` that matters only for a pod that gossips. */
+export const EMPTY_LOG = 'the log is empty'
 /** Set on the pods of a saved collection. */
 export const NOT_COLLECTED = 'swimbench/not-collected'
 export const COLLECTED_FROM = 'swimbench/collected-from'

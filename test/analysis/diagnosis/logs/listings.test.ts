@@ -74,6 +74,69 @@ describe('a list alone', () => {
   })
 })
 
+describe('a list as people paste it', () => {
+  const eachLine = (list: string, edit: (line: string) => string): string =>
+    list.replace(/.+/g, edit)
+  const inRow = (edit: (line: string) => string) => (list: string) => list.replace(/cedar.*/, edit)
+  const edits: Record<string, (list: string) => string> = {
+    'CI timestamps': (list) => eachLine(list, (line) => `2026-03-09T10:00:00.1234567Z ${line}`),
+    'a syslog prefix': (list) => eachLine(list, (line) => `Mar  9 10:00:00 ash sh[1]: ${line}`),
+    'a Compose prefix': (list) => eachLine(list, (line) => `cli-1  | ${line}`),
+    "Ansible's quotes": (list) => eachLine(list, (line) => `    "${line}",`),
+    'single spaces': (list) => list.replace(/ +/g, ' '),
+    'non-breaking spaces': (list) => list.replaceAll(' ', '\u00a0'),
+    'blank lines': (list) => list.replaceAll('\n', '\n\n'),
+    'a bold row': inRow((line) => `**${line.trim()}**`),
+    'a bold name and status': inRow((line) => line.replace(/cedar|failed|OOMKilled/g, '**$&**')),
+    'HTML emphasis': inRow((line) => `<b>${line}</b>`),
+    arrows: inRow((line) => `--> ${line}  <-- this one`),
+    'hidden addresses': (list) => list.replace(/192\.0\.2\.\d+/g, 'x.x.x.x'),
+    'one hidden address': (list) => list.replace('192.0.2.13', '<my address>'),
+  }
+  const { wide = '' } = POD_LISTS
+  const lists = ['consul members', 'serf members', 'nomad server members'].map(
+    (name) => MEMBER_LISTS[name] ?? '',
+  )
+  for (const [name, edit] of Object.entries(edits)) {
+    test(`gives the same finding with ${name}`, () => {
+      for (const list of [...lists, RING_PAGES['copied'] ?? '', wide]) {
+        const { found, members } = explained({ paste: edit(list) })
+        const clean = explained({ paste: list })
+        assert.deepEqual([found, members], [clean.found, clean.members], edit(list))
+      }
+    })
+  }
+
+  test('may have any name', () => {
+    for (const list of lists)
+      for (const name of [
+        'Web 2',
+        'büro_7',
+        '数据库',
+        /192\.0\.2\.13(?::\d+)?/.exec(list)?.[0] ?? '',
+        "Kim's PC (old)",
+      ])
+        assert.deepEqual(explained({ paste: list.replace('cedar', name) }).found, [
+          `${name} unreachable listed`,
+        ])
+  })
+
+  test('is never healthy if it ends inside the row of the failed member, or omits rows', () => {
+    for (const list of lists) {
+      const rowAt = list.indexOf('cedar')
+      assert.equal(explained({ paste: `${list.slice(0, rowAt)}\`\`\`\n$ ls\n` }).status, 'healthy')
+      assert.equal(explained({ paste: `${list.slice(0, rowAt)}...\n` }).status, 'inconclusive')
+      for (let end = rowAt + 1; end < list.length; end++)
+        assert.notEqual(explained({ paste: list.slice(0, end) }).status, 'healthy', `${end}`)
+    }
+  })
+
+  test('is not seen in prose or log lines', () => {
+    const paste = 'the sync with 192.0.2.1:7946 failed\n10:00:00 dialing 192.0.2.1:80 failed\n'
+    assert.deepEqual(explained({ paste }).observations, [])
+  })
+})
+
 describe('pods beside logs', () => {
   const log = (name: string): string =>
     dskit(
