@@ -117,20 +117,19 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
 }
 
 /**
- * Whether any two members reached each other. A join that reached one seed while others failed does not count, because
- * that seed may be the member itself.
+ * Whether any two members reached each other. A join that reached one seed does not count if others failed or there is
+ * no leader, because that seed may be the member itself.
  */
 function hasContact({ events }: History): boolean {
-  const hasMissedSeeds = events.some(
+  const isInDoubt = events.some(
     (event) =>
-      hasPurpose(event, 'join') &&
-      event.signal !== 'stream:ok' &&
-      event.signal !== 'stream:unresolved',
+      event.signal === 'leaderless' ||
+      (hasPurpose(event, 'join') && !['stream:ok', 'stream:unresolved'].includes(event.signal)),
   )
   return events.some(
     (event) =>
       showsContact(event) &&
-      !(hasMissedSeeds && event.traits.kind === 'stream' && event.traits.mayBeSelf),
+      !(isInDoubt && event.traits.kind === 'stream' && event.traits.mayBeSelf),
   )
 }
 

@@ -47,7 +47,7 @@ export class ListReader {
     if (this.#hasWarned) return
     this.#hasWarned = true
     this.#coverage.warn({
-      message: `${this.#source}:${line}: the list is cut off here, or has a row that cannot be read (${quotable(text).replace(/ +/g, ' ')})`,
+      message: `${this.#source}:${line}: the list is incomplete, or has a row that cannot be read (${quotable(text).replace(/ +/g, ' ')})`,
       advice: 'Pass the complete list, as the command printed it.',
       isBlindSpot: true,
     })

@@ -120,9 +120,9 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
       }
     case 'isolated':
       return {
-        message: `nothing shows that ${namesText(gap.writers)} reached another member; each log has only one join, which may be its writer's own`,
+        message: `nothing shows that ${namesText(gap.writers)} reached another member; the joins in each log are those of one address, which may be the writer's own`,
         advice:
-          'List the members on each host. If a host lists only itself, give it the addresses of the others as seeds.',
+          'List the members on each host. Each needs an advertise address of its own, and the others as seeds.',
       }
     case 'no-contact':
       return { message: 'nothing shows that two members reached each other', advice: COLLECT }

@@ -200,6 +200,14 @@ describe('missing evidence prevents "healthy"', () => {
     assert.equal(explained({ a: alone('ash'), b: alone('elm') }).status, 'inconclusive')
     assert.equal(explained({ a: log(), b: alone('fir') }).status, 'inconclusive')
     assert.equal(explained({ a: log(), b: alone('elm') }).status, 'healthy')
+    const leaderless = [
+      '[INFO] agent: (LAN) joined: 1 Err: <nil>',
+      '[ERR] agent: No cluster leader',
+    ]
+    assert.equal(
+      explained({ a: leaderless.map((line) => at(0, line)).join('\n') }).status,
+      'inconclusive',
+    )
   })
 })
 

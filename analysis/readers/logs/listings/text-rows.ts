@@ -31,12 +31,14 @@ const CONSUL_COLUMNS = /^(?:server|client)\s\S+\s\d\s(\S+)/
 const IS_ADDRESS = new RegExp(`^(?:${ADDRESS}|${HOST})$`)
 /** A prefilter that rejects ordinary log lines with a single regular expression test. */
 const MAY_BE_ROW =
-  /[\s|│,;"*_`~](?:alive|le(?:aving|ft)|failed|ACTIVE|JOINING|PENDING|UNHEALTHY|Address|READY|time: )|\d\/\d+\W+[A-Z][a-z]/i
+  /[\s|│,;"'=*_`~](?:alive|le(?:aving|ft)|failed|ACTIVE|JOINING|PENDING|UNHEALTHY|Address|READY|time: )|\d\/\d+\W+[A-Z][a-z]/i
 const LOG_LINE = /\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\]|\b(?:level|msg)["=]|(?:memberlist|serf): /
 /** What a terminal, a CI system or a collector puts before a row: a time, `host:` or `[pod]`. */
 const PREFIX = /^.*(?:\d\d:\d\d:\d\d\S*(?: [A-Z]{3,4})?|\S:|\])\s/
 const PROMPT = /^(?:\S*[$#%❯]|PS \S+>|\[.*\][$#])(?:\s|$)/
 const MARKUP = /^\s*(?=<).*?<(?:tr|title|h1|p)[\s>]/
+/** A pasted command that hides the failed members. */
+const ONLY_ALIVE = /\bmembers\b.{0,80}(?:\| ?e?grep ['"]?|-status[= ])alive/
 const PAGE_TITLE = /<(?:title|h1)[^>]{0,200}>[^<]{0,80}(?:ring|memberlist) status/i
 const DOWN = /^(?:CrashLoopBackOff|OOMKilled|Error|Evicted|RunContainerError)$/
 
@@ -85,6 +87,7 @@ export class TextRows {
     const [list, doubtful] = [this.#list, this.#doubtful]
     this.#list = this.#doubtful = undefined
     if ((list === undefined && !MAY_BE_ROW.test(line)) || LOG_LINE.test(line)) return undefined
+    if (ONLY_ALIVE.test(line)) return ['unreadable']
     const text = columnsOf(line.slice(0, ROW_CHARS_MAX))
     this.#noteTime(text)
     const header = HEADER.exec(text)

@@ -126,6 +126,8 @@ describe('a list as people paste it', () => {
       const rowAt = list.indexOf('cedar')
       assert.equal(explained({ paste: `${list.slice(0, rowAt)}\`\`\`\n$ ls\n` }).status, 'healthy')
       assert.equal(explained({ paste: `${list.slice(0, rowAt)}...\n` }).status, 'inconclusive')
+      const filtered = `$ consul members | grep alive\n${withoutCedar(list)}`
+      assert.equal(explained({ filtered }).status, 'inconclusive')
       for (let end = rowAt + 1; end < list.length; end++)
         assert.notEqual(explained({ paste: list.slice(0, end) }).status, 'healthy', `${end}`)
     }
