@@ -113,7 +113,7 @@ describe('a list as people paste it', () => {
         'Web 2',
         'büro_7',
         '数据库',
-        /192\.0\.2\.13(?::\d+)?/.exec(list)?.[0] ?? '',
+        `192.0.2.13:${/\.13[: ]+(\d+)/.exec(list)?.[1]}`,
         "Kim's PC (old)",
       ])
         assert.deepEqual(explained({ paste: list.replace('cedar', name) }).found, [
