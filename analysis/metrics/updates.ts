@@ -121,10 +121,11 @@ export function updateWarnings({
 
 function fateText({ wait }: Updates): string {
   if (wait === null) return ', but the run ended without waiting for them'
+  if (wait.missingAre === null) return ''
   const waited = formatDurationShort(Math.ceil(wait.durationS))
   const queue = wait.queue
     ? `${formatNumber(wait.queue)} per member in the queues`
-    : 'deliveries kept arriving'
+    : 'others arrived even later'
   if (wait.missingAre === 'queued')
     return `; some were still queued ${formatDurationShort(wait.limitS)} after publication (${queue})`
   return `; they are lost, not queued (${wait.queue === 0 ? 'the queues were empty' : 'no more were arriving'} ${waited} after the last publication)`
@@ -134,5 +135,5 @@ function causeOfSilence({ untaken, unknown, bytes }: Updates): string {
   if (untaken > 0) return 'the members do not read their commands'
   if (unknown > 0) return 'the members report other payloads than those published'
   if (bytes > DATAGRAM_BYTES) return `${bytes} bytes probably do not fit in a packet`
-  return 'the members do not send them, or do not print `update` events'
+  return 'the members do not read `publish` commands, send nothing, or print no `update` events'
 }

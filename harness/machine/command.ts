@@ -51,7 +51,7 @@ export type CommandResult = {
 
 const STDERR_TAIL_CHARS = 64 * 1024
 const PIPE_DRAIN_MS_MAX = 500
-const UNREAD_INPUT_BYTES_MAX = 1024 * 1024
+const UNREAD_INPUT_BYTES_MAX = 4 * 1024 * 1024
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
 type SpawnWrapper = <T>(start: () => T) => T

@@ -205,10 +205,10 @@ export class MeasuredRun {
     this.#isFormed = true
     await this.#applyConditions(cluster, options)
     await options.partner?.meet('formed')
-    phases.enter('warming-up', options.warmupMs)
-    if (!this.monitor?.isParallel) collectGarbage()
     using workload = this.workload
     workload?.start(cluster, parts.exporter && updateTracer(parts.exporter))
+    phases.enter('warming-up', options.warmupMs)
+    if (!this.monitor?.isParallel) collectGarbage()
     await cluster.wait(options.warmupMs, this.stop)
     await using tracer = await this.#attachTracer(cluster, parts)
     if (this.convergenceS !== null) this.monitor?.reset()

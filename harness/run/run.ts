@@ -102,7 +102,7 @@ async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunReco
     hosts?.ends,
   )
   const environment = hosts?.all[0]?.introduction.environment ?? machine
-  const outcome = await withLowPriority(isParallel, async () => {
+  const outcome = await withLowPriority(isParallel || options.updates !== undefined, async () => {
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     await using _journal = monitor
       ? undefined
@@ -165,10 +165,10 @@ function readMachineOnce() {
 
 /**
  * Lowers this process's priority during `measure`, so that it does not delay the members and inflate their RTTs.
- * Parallel runs record no RTTs and need prompt timestamps instead, so they keep the priority.
+ * Parallel runs need prompt timestamps instead, and runs with updates must publish on time, so they keep the priority.
  */
-async function withLowPriority<T>(isParallel: boolean, measure: () => Promise<T>): Promise<T> {
-  using _bystanders = isParallel ? undefined : deprioritizeBystanders()
+async function withLowPriority<T>(mustBePrompt: boolean, measure: () => Promise<T>): Promise<T> {
+  using _bystanders = mustBePrompt ? undefined : deprioritizeBystanders()
   return await measure()
 }
 

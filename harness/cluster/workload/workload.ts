@@ -155,8 +155,11 @@ export class Workload implements Disposable {
     const { missed, overdue } = tracker.result(nowS())
     // A short wait ends while the last retransmissions are still queued, which says nothing about older misses.
     const isQueued = overdue > 0 || (durationS >= FOLLOW_S / 2 && !isQuiet())
-    const missingAre = missed ? (isQueued ? 'queued' : 'lost') : null
-    this.#wait = { durationS, limitS: FOLLOW_S, queue: this.#meanQueue(), missingAre }
+    const queue = this.#meanQueue()
+    // Silence is evidence of loss only if other deliveries did arrive.
+    const isKnown = missed && (isQueued || latency.count > 0 || queue === 0)
+    const missingAre = isKnown ? (isQueued ? 'queued' : 'lost') : null
+    this.#wait = { durationS, limitS: FOLLOW_S, queue, missingAre }
   }
 
   /** The results so far, without the costs. Undefined before `begin`. */

@@ -172,3 +172,10 @@ describe('when a process that started others ends', { skip: NO_GUARD }, () => {
     }
   })
 })
+
+test('input for a program that does not read it is dropped instead of filling memory', async () => {
+  await using running = await startCommand('sleep', ['60'], { stdin: 'pipe' })
+  const mebibyte = 'x'.repeat(2 ** 20)
+  const taken = Array.from({ length: 20 }, () => running.write(mebibyte)).filter(Boolean).length
+  assert.ok(taken >= 4 && taken <= 6, `${taken} MiB were taken`)
+})

@@ -138,6 +138,7 @@ describe('planted delays and misses', () => {
       [updates.missed, updates.unreceived, updates.latency.p50, updates.reach],
       [1, updates.published, null, []],
     )
+    assert.equal(updates.wait?.missingAre, null)
   })
 
   it('give no verdict without updates', async () => {
