@@ -36,6 +36,7 @@ import { segmentBlocks } from './segment-blocks.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { trafficTable } from './traffic.ts'
+import { updatesPart } from './update-blocks.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
 export type RunDetails = RunTables & {
@@ -74,6 +75,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     { kind: 'numbers', numbers: headline },
     thresholdTable(record),
     warningsOf(record.warnings),
+    updatesPart(record),
     isSteady ? latency : undefined,
     hasCrashes ? detection : undefined,
     part('detail', 'views', 'Membership views', [

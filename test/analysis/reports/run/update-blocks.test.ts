@@ -5,7 +5,6 @@ import { updateWarnings, withCosts } from '../../../../analysis/metrics/updates.
 import { parseRunRecord, type RunRecord } from '../../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
-import { updatesPart } from '../../../../analysis/reports/run/update-blocks.ts'
 import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
 import { measuredPoints } from '../../../../analysis/searches/survey.ts'
 import { capacities } from '../../../../analysis/searches/update-capacity.ts'
@@ -62,9 +61,7 @@ describe('a run with updates', () => {
 
   it('charts only what happened', () => {
     const idsOf = (record: RunRecord) =>
-      allCharts(updatesPart(record)?.blocks ?? []).flatMap(
-        ({ id }) => /^update-(.*)/.exec(id)?.[1] ?? [],
-      )
+      allCharts(runDocument(record).blocks).flatMap(({ id }) => /^update-(.*)/.exec(id)?.[1] ?? [])
     assert.deepEqual([IDLE, RUNS.delivered, RUNS.lossy, RUNS.silent].map(idsOf), [
       [],
       ['reach', 'latency'],
