@@ -104,6 +104,8 @@ export type Column = {
   readonly mayBeCut?: boolean
   /** With `mayBeCut`: higher-ranked columns are dropped before this one is truncated below this length. */
   readonly charsWanted?: number
+  /** With `mayBeCut`: the beginning of a text is cut off instead of its end. */
+  readonly keepsEnd?: boolean
 }
 export type Cell =
   | string

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { basename, dirname, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
 import { commandWords } from '../machine/command-words.ts'
@@ -12,6 +12,7 @@ import { refuse } from '../machine/option.ts'
 import type { Member } from './adapter.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
+import { programName } from './program-name.ts'
 
 const PLACEHOLDER = /\{(\w+)\}/g
 const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
@@ -24,7 +25,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   const settings = placeholders.filter((name): name is Setting => name in PRESETS.default)
   validatePlaceholders(text, placeholders)
   requireOnPath(words[0] ?? '', folder)
-  const name = basename(words[0] ?? '')
+  const name = programName(words)
   const file = words.find((word) => word.includes('/') && existsSync(word))
   const clusterKey = randomBytes(KEY_BYTES).toString('base64')
   const implementation = fromAdapter({

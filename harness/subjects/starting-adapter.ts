@@ -1,7 +1,10 @@
-/** Drafts an adapter for a command that prints plain logs, with patterns made from its own lines. */
+/** Drafts an adapter for a command. If it prints plain logs, the patterns are made from its own lines. */
+import { resolve } from 'node:path'
+import { PRESETS } from '../../agent/protocol/presets.ts'
 import { commandWords } from '../machine/command-words.ts'
-import { maskCommand } from '../machine/credentials.ts'
+import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { hostOf } from './identity.ts'
+import { programName } from './program-name.ts'
 
 /** A line of output, and the address of the member that it is about. */
 export type Example = { readonly line: string; readonly address: string }
@@ -22,19 +25,49 @@ const CONTEXT_AFTER = /^[a-z]*(?: [a-z]+\b)?/i
 const DURATION = /\d+(?:\.\d+)? ?(?:ns|µs|us|ms|s)\b/
 const PLACEHOLDER = /\{(\w+)\}/g
 const LISTS = ['{seeds}', '{peers}']
-const MEMBER_FIELDS = ['address', 'host', 'port', 'name', 'advertise', 'dataDir', 'key']
+const MEMBER_FIELDS = ['address', 'host', 'port', 'name', 'advertise', 'dataDir']
+/** `member.key` is set only for a member that is meant to have the wrong key. The others share a throwaway one. */
+const KEY = "member.key ?? btoa('k'.repeat(32))"
+const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
-/** Patterns without an example are guesses, and are marked as such. */
-export function startingAdapter(command: string, examples: Examples): string {
-  const words = commandWords(maskCommand(command))
-  const { ready, alive, suspect, dead, rtt } = examples
-  const guess = (verb: string): string => `/(?<address>\\S+:\\d+) ${verb}/, // edit to match a line`
+/**
+ * Patterns without an example are guesses, and are marked as such. Without `examples`, the program prints events and
+ * needs no patterns.
+ */
+export function startingAdapter(command: string, examples: Examples | undefined): string {
+  // A path inside the project must be relative, or every commit would run today's file.
+  const words = commandWords(maskCommand(command)).map((word) =>
+    word.replace(`${resolve()}/`, './'),
+  )
+  const placeholders = [...command.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
+  const list = (field: string, names: readonly string[]): string[] => {
+    const used = names.filter((name) => placeholders.includes(name))
+    return used.length === 0 ? [] : [`  ${field}: [${used.map(quoted).join(', ')}],`]
+  }
+  const name = programName(words)
+    .replaceAll(/[^\w.+@-]|^[._+@-]+/g, '')
+    .slice(0, 64)
   return [
     'export default {',
-    `  name: ${quoted(words[0]?.replace(/.*\//, '') ?? 'mine')},`,
+    `  name: ${quoted(name || 'mine')},`,
+    words[0]?.includes('target/release/')
+      ? "  build: 'cargo build --release',"
+      : "  // build: 'make', if the program has to be built",
     '  command: (member) => [',
-    ...argumentsOf(words).map((argument) => `    ${argument},`),
+    ...argumentsOf(words).map(
+      (argument) => `    ${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`,
+    ),
     '  ],',
+    ...list('settings', Object.keys(PRESETS.default)),
+    ...list('overridable', ['key', 'name', 'advertise']),
+    ...(examples === undefined ? [] : patternLines(examples)),
+    '}',
+  ].join('\n')
+}
+
+function patternLines({ ready, alive, suspect, dead, rtt }: Examples): string[] {
+  const guess = (verb: string): string => `/(?<address>\\S+:\\d+) ${verb}/, // edit to match a line`
+  return [
     `  ready: ${ready ? `${patternOf(ready, 'ready')},` : '/./, // the first line of output'}`,
     '  patterns: {',
     `    alive: ${alive ? `${patternOf(alive, 'alive')},` : guess('joined')}`,
@@ -44,8 +77,7 @@ export function startingAdapter(command: string, examples: Examples): string {
     `    dead: ${dead ? `${patternOf(dead, 'dead')},` : guess('is dead')}`,
     ...(rtt ? [`    rtt: ${patternOf(rtt, 'rtt')},`] : []),
     '  },',
-    '}',
-  ].join('\n')
+  ]
 }
 
 export function exampleIn(
@@ -128,6 +160,7 @@ function expressionOf(word: string): string {
   if (word.match(PLACEHOLDER) === null) return quoted(word)
   const value = (placeholder: string, name: string): string => {
     if (LISTS.includes(placeholder)) return 'peer'
+    if (name === 'key') return KEY
     return MEMBER_FIELDS.includes(name) ? `member.${name}` : `member.protocol.${name}`
   }
   const template = word

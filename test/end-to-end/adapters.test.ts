@@ -119,7 +119,11 @@ describe('an adapter', { concurrency: true }, () => {
     const program = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
     const command = `${program} {address} {peers}`
     const { adapted } = (await openSubject(command)).program
-    const examples = await learnPatterns(adapted.adapter, AbortSignal.timeout(PATIENCE_MS))
+    const examples = await learnPatterns(
+      adapted.adapter,
+      AbortSignal.timeout(PATIENCE_MS),
+      () => {},
+    )
     const file = join(folder.path, 'mine.ts')
     await writeFile(file, startingAdapter(command, examples))
     const record = await run({

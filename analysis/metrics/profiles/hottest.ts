@@ -94,6 +94,8 @@ function isAgent(layer: Layer | undefined): boolean {
   return layer === 'protocol' || layer === 'wire' || layer === 'transport'
 }
 
+const NOT_OWN_SCRIPT = /^node_modules\/|^(?:wasm|evalmachine|data):/
+
 /**
  * The program's own functions, each charged with the library and kernel time that it caused: a sample counts
  * for the innermost own function in its stack. Largest first.
@@ -103,11 +105,17 @@ export function chargeOwnFunctions(
   threads: readonly ThreadStacks[],
 ): { readonly frame: Frame; readonly weight: number }[] {
   const weights = new Map<Frame, number>()
+  // JavaScript has one layer for a program and its dependencies. The built-in agent has layers of its own instead.
+  const isOurAgent = frames.some(({ layer }) => isAgent(layer))
+  const isOwn = frames.map(
+    ({ layer, file }) =>
+      layer === 'own' || (layer === 'script' && !isOurAgent && !NOT_OWN_SCRIPT.test(file)),
+  )
   for (const { tree } of threads) {
     const isWaiting = waitingNodes(tree, frames)
     const owners: (Frame | undefined)[] = []
     tree.frames.forEach((id, node) => {
-      const owner = frames[id]?.layer === 'own' ? frames[id] : owners[tree.parents[node] ?? -1]
+      const owner = isOwn[id] ? frames[id] : owners[tree.parents[node] ?? -1]
       owners.push(owner)
       const weight = isWaiting[node] ? 0 : (tree.self[node] ?? 0)
       if (owner !== undefined && weight > 0) weights.set(owner, (weights.get(owner) ?? 0) + weight)

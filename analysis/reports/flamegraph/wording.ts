@@ -25,8 +25,14 @@ export const WORDS: Readonly<Record<ProfileKind, Words>> = {
   allocations: { time: 'Memory allocated', sample: 'object', busy: 'allocated' },
 }
 
-/** The function name column. The end of a name matters most, so other columns are dropped before it is truncated. */
-export const NAME_COLUMN = { holds: 'text', rank: 0, mayBeCut: true, charsWanted: 80 } as const
+/** The function name column. The end of a name matters most, so other columns are dropped first, and then its beginning. */
+export const NAME_COLUMN = {
+  holds: 'text',
+  rank: 0,
+  mayBeCut: true,
+  charsWanted: 80,
+  keepsEnd: true,
+} as const
 
 /** A frame's source location: `agent/protocol/probing.ts:74`. */
 export function placeOf({ file, line }: Pick<Frame, 'file' | 'line'>): string {

@@ -1,8 +1,11 @@
 /** `swimbench doctor`: checks this machine, remote hosts or a member program. */
 
+import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import { hostsFrom, hostsOptions } from '../../library/options/common.ts'
 import type { Finding } from '../../machine/doctor/finding.ts'
+import { refuse, toggle } from '../../machine/option.ts'
+import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -14,6 +17,13 @@ type Diagnosis = {
   readonly hosts?: Readonly<Record<string, readonly Finding[]>>
 }
 
+const options = {
+  save: toggle(
+    `Save an adapter for COMMAND as ${ADAPTER_FILE}. An existing file is never overwritten.`,
+  ),
+  ...hostsOptions,
+}
+
 export default class Doctor extends BaseCommand {
   static override summary = 'Check this machine for the tools and permissions needed.'
   static override description =
@@ -21,22 +31,27 @@ export default class Doctor extends BaseCommand {
   static override usage = 'doctor [COMMAND]'
   static override args = {
     command: Args.string({
-      description: 'Check that this member program can be measured.',
+      description: `Check that this subject can be measured: a quoted command, a folder, an adapter file or a name. Without it, the machine is checked, and ${ADAPTER_FILE} if there is one.`,
     }),
   }
   static override examples = [
     '<%= config.bin %> doctor',
     '<%= config.bin %> doctor --json',
-    "<%= config.bin %> doctor './mine --bind {address} --join {seeds}'",
+    "<%= config.bin %> doctor './mine --bind {address} --join {seeds}' --save",
     { description: 'Check remote hosts', command: '<%= config.bin %> doctor --hosts ssh:a,b,c' },
   ]
   static override enableJsonFlag = true
-  static override flags = flagsOf(hostsOptions)
+  static override flags = flagsOf(options)
 
   override async run(): Promise<Diagnosis> {
     const { args, flags } = await this.parse(Doctor)
     const { command } = args
-    const choice = hostsFrom(valuesOf(hostsOptions, flags))
+    const { save, ...values } = valuesOf(options, flags)
+    const choice = hostsFrom(values)
+    if (save && (command === undefined || choice !== undefined)) {
+      const { SAVE_EXAMPLE } = await import('../../inspect/doctor/draft-adapter.ts')
+      refuse('--save needs a quoted command, and no --hosts', SAVE_EXAMPLE)
+    }
     const { canRun, examine, thisMachine } = await import('../../machine/doctor/examine.ts')
     const { examineImplementation } = await import('../../inspect/doctor/examine-program.ts')
     const { examineImplementations } = await import('../../subjects/examine.ts')
@@ -52,12 +67,16 @@ export default class Doctor extends BaseCommand {
       if (!ok) process.exitCode = 1
       return { ok, hosts: Object.fromEntries(hosts) }
     }
+    const note = (text: string): void => this.logToStderr(text)
     const findings =
       command === undefined
         ? [...(await examine()), ...(await examineImplementations(thisMachine()))]
-        : await examineImplementation(command, interruption.signal, (text) =>
-            this.logToStderr(text),
-          )
+        : []
+    const subject = command ?? (canRun(findings) ? nearestFolder('.', hasAdapter) : undefined)
+    if (subject !== undefined) {
+      if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
+      findings.push(...(await examineImplementation(subject, interruption.signal, note, save)))
+    }
     this.print(doctorReport(findings, layout))
     const ok = canRun(findings)
     if (!ok) process.exitCode = 1

@@ -162,12 +162,13 @@ function sideBySide(
 function tableLines(fullTable: Table, layout: Layout): string[] {
   const { columns, rows, rowsShort = ROWS_MAX, more } = tellingColumns(fullTable)
   const heads = columns.map(
-    ({ name, holds, rank, mayBeCut = false, charsWanted }, index): Column => ({
+    ({ name, holds, rank, mayBeCut = false, charsWanted, keepsEnd }, index): Column => ({
       header: index === 0 ? '' : printable(name),
       align: holds === 'text' ? 'left' : 'right',
       rank,
       mayBeCut,
       charsWanted,
+      keepsEnd,
     }),
   )
   const hiddenRows = rows.length - rowsShort

@@ -3,7 +3,7 @@
  * less important columns are omitted. Cells are never wrapped.
  */
 import { type Paint, type PaintFormat, plain } from './paint.ts'
-import { truncate, widthOf } from './text.ts'
+import { truncate, truncateStart, widthOf } from './text.ts'
 
 export type Column = {
   readonly header: string
@@ -13,10 +13,12 @@ export type Column = {
    * 0 are always kept.
    */
   readonly rank?: number
-  /** The text may be truncated, because its beginning is enough. */
+  /** The text may be truncated. */
   readonly mayBeCut?: boolean
   /** With `mayBeCut`: columns of a higher rank are omitted before this one is cut below this length. */
   readonly charsWanted?: number | undefined
+  /** With `mayBeCut`: the beginning of a text is cut off instead of its end. */
+  readonly keepsEnd?: boolean | undefined
 }
 
 export type Cell = string | { readonly text: string; readonly format: PaintFormat }
@@ -43,7 +45,7 @@ export function table(
       visibleColumns
         .map(({ index, width }) => {
           const cell = cells[index]
-          const text = truncate(textOf(cell), width)
+          const text = (columns[index]?.keepsEnd ? truncateStart : truncate)(textOf(cell), width)
           const padding = ' '.repeat(width - widthOf(text))
           const painted = paintCell(paint, text, typeof cell === 'object' ? cell.format : format)
           return columns[index]?.align === 'right' ? padding + painted : painted + padding

@@ -48,6 +48,12 @@ export function truncate(text: string, columns: number): string {
   return truncated ? `${text.slice(0, index).trimEnd()}…` : text
 }
 
+/** Like `truncate`, but keeps the end. */
+export function truncateStart(text: string, columns: number): string {
+  const reversed = (one: string): string => [...one].reverse().join('')
+  return reversed(truncate(reversed(text), columns))
+}
+
 /** Joins as many of `parts` as fit, in order, leaving out those that do not. */
 export function joinFitting(parts: readonly string[], separator: string, columns: number): string {
   let joined = ''

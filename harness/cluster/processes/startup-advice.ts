@@ -14,6 +14,9 @@ type FailedStart = {
   readonly hasPrinted: boolean
 }
 
+export const QUIET_ADVICE =
+  'If it logs less by default, raise its log level (--verbose, RUST_LOG=debug). If it has an API that lists members, write an adapter with poll: see docs/your-implementation.md.'
+
 const NOT_FOUND_EXIT_CODE = 127
 const SHOWN_CHARS_MAX = 200
 
@@ -25,7 +28,7 @@ export class PlainLogError extends UserError {
       typedCommand === undefined
         ? 'Add ready and patterns to the adapter, to match these lines. See docs/your-implementation.md.'
         : [
-            'To run it unchanged, save this adapter as mine.ts, edit its patterns, and pass ./mine.ts instead of the command. Given the command, swimbench doctor fills in the patterns from a trial crash.',
+            'To run it unchanged, it needs an adapter like this one. swimbench doctor COMMAND --save fills in the patterns from a trial crash, and saves it as swimbench.adapter.ts.',
             '',
             startingAdapter(typedCommand, { ready }),
           ].join('\n')
@@ -54,12 +57,12 @@ export function startupAdvice(start: FailedStart): string | undefined {
   if (adapter !== undefined && !speaksContract(adapter)) {
     return (
       adapter.ready &&
-      `No line matched the adapter's ready pattern ${adapter.ready}. Check the pattern, and that the program flushes its output.`
+      `No line matched the adapter's ready pattern ${adapter.ready}. Check the pattern, the program's log level, and that it flushes its output.`
     )
   }
   if (stderrTail.includes('"event"'))
     return 'The member wrote its events to stderr. Write them to stdout instead.'
   return hasPrinted
     ? undefined
-    : 'The member printed nothing on stdout. Check that it flushes after each line.'
+    : `The member printed nothing on stdout. ${QUIET_ADVICE} Also check that it flushes after each line.`
 }

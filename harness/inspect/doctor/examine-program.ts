@@ -10,12 +10,13 @@ import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { PlainLogError } from '../../cluster/processes/startup-advice.ts'
 import { type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
-import { messageOf, UserError } from '../../machine/errors.ts'
+import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { defaultProtocol, speaksContract } from '../../subjects/from-adapter.ts'
-import { startingAdapter } from '../../subjects/starting-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
+import { draftFinding, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
 import { learnPatterns } from './learn-patterns.ts'
 
 const MEMBERS = 3
@@ -23,6 +24,8 @@ const MEMBERS = 3
 const SERVERS = 5
 /** The time that memberlist's slowest preset needs to detect a crash in a cluster this small. */
 const DETECTION_TIMEOUT_MS = 30_000
+
+const LINK_LOCAL = /\bfe80:[\da-f]*:/i
 
 /** Even a slow machine reads a line within this time, so a timestamp that differs by more is from another clock. */
 const READ_DELAY_NS_MAX = 60e9
@@ -38,12 +41,22 @@ const OPTIONAL_PARTS = [
   ['stats', 'messages and counters', '{"event": "stats", …}'],
 ] as const
 
+/** With `saves`, an adapter for a quoted command is written to the working directory. */
 export async function examineImplementation(
   subjectSpec: string,
   signal: AbortSignal,
   note: (text: string) => void = () => {},
+  saves = false,
 ): Promise<Finding[]> {
+  if (saves) refuseExistingAdapter()
   const { program } = await openSubject(subjectSpec, { note })
+  const { typedCommand } = program
+  if (saves && typedCommand === undefined)
+    refuse(`--save needs a quoted command, not ${subjectSpec}`, SAVE_EXAMPLE)
+  let linkLocalLine: string | undefined
+  const onLine = (text: string): void => {
+    if (LINK_LOCAL.test(text)) linkLocalLine ??= text
+  }
   const adapter = program.adapted?.adapter
   const serverAdapter = adapter && !speaksContract(adapter) ? adapter : undefined
   const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
@@ -59,17 +72,19 @@ export async function examineImplementation(
   const spec = { program, protocol, nodes, seed: 1, isVirtual: true, signal }
   let started: StartedCluster
   try {
-    started = await startCluster(spec, { note, event })
+    started = await startCluster(spec, { note, event, line: (_, text) => onLine(text) })
   } catch (error) {
     return [notReady(error, serverAdapter)]
   }
   await using _ = started
   const { cluster, formation, warnings } = started
-  if (cluster.startError instanceof PlainLogError && adapter && program.typedCommand) {
+  if (cluster.startError instanceof PlainLogError && adapter && typedCommand) {
     note('Crashing one of three members, to see how the program logs it.')
-    const draft = startingAdapter(program.typedCommand, await learnPatterns(adapter, signal))
-    const advice = `Save this adapter as mine.ts, and check it with: swimbench doctor ./mine.ts\n\n${draft}`
-    return [{ ...requiredCheck('ready', false, '', advice), detail: cluster.startError.message }]
+    const examples = await learnPatterns(adapter, signal, onLine)
+    if (signal.aborted) throw interrupted('interrupted before the adapter was drafted')
+    const draft = await draftFinding(typedCommand, examples, saves)
+    const ready = { ...requiredCheck('ready', false, '', ''), detail: cluster.startError.message }
+    return [saves ? draft : { ...ready, advice: draft.advice }, ...linkLocalFindings(linkLocalLine)]
   }
   if (cluster.startError !== undefined) return [notReady(cluster.startError, serverAdapter)]
   const { problem } = formation
@@ -77,14 +92,23 @@ export async function examineImplementation(
     requiredCheck('ready', true, 'members report that they are listening', ''),
     ...(problem === undefined
       ? await examineLeaveAndCrash(cluster, serverAdapter, timeoutMs, signal)
-      : [notConverged(problem, serverAdapter)]),
+      : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]),
     ...warnings
       .filter((one) => one !== problem)
       .map(({ message, advice }) => finding('process', 'warn', message, advice ?? undefined)),
     ...(serverAdapter === undefined
       ? examineOutput(cluster, eventTexts.join('\n'), isOtherClock)
       : []),
+    ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true)] : []),
   ]
+}
+
+function linkLocalFindings(line: string | undefined): Finding[] {
+  if (line === undefined) return []
+  const detail = `a member may advertise its IPv6 link-local address, which its peers cannot use: ${line.slice(0, 200)}`
+  const advice =
+    'Pass its IPv4 address to advertise: {advertise} or {host} in a command, member.advertise in an adapter.'
+  return [finding('advertise', 'warn', detail, advice)]
 }
 
 function notReady(error: unknown, serverAdapter: Adapter | undefined): Finding {

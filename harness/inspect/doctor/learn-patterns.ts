@@ -17,7 +17,11 @@ const DETECTION_MS = 30_000
 const LINES_MAX = 10_000
 
 /** `adapter` starts the program. The result has no example for an event that no log line mentions. */
-export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Promise<Examples> {
+export async function learnPatterns(
+  adapter: Adapter,
+  signal: AbortSignal,
+  onLine: (text: string) => void,
+): Promise<Examples> {
   const patterns = { alive: MATCHES_NOTHING, dead: MATCHES_NOTHING }
   const timeoutMs = 2 * DETECTION_MS
   const { program, protocol } = await openSubject({ ...adapter, ready: /./, patterns, timeoutMs })
@@ -27,6 +31,7 @@ export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Prom
     { program, protocol, nodes: 3, seed: 1, convergenceMs: STEADY_MS, signal },
     {
       line({ name }, text, isEvent) {
+        onLine(text)
         const memberLines = lines.get(name) ?? []
         if (!isEvent && memberLines.length < LINES_MAX) memberLines.push(plainLine(text))
         lines.set(name, memberLines)

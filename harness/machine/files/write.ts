@@ -40,6 +40,15 @@ export async function writeWhole(
   }
 }
 
+/** Creates a small file, and fails if anything has that name. */
+export async function writeNew(path: string, content: string): Promise<void> {
+  try {
+    await writeFile(path, content, { flag: 'wx' })
+  } catch (error) {
+    throw writeFailure(path, error)
+  }
+}
+
 /** Atomically gives its final name to a file that another program wrote. Both paths must be in the same folder. */
 export async function finishFile(unfinished: string, path: string): Promise<void> {
   try {

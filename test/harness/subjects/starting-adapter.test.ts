@@ -90,3 +90,15 @@ test('an RTT pattern takes the duration in any unit', async () => {
     { address: '10.77.0.2:9000', rtt: '1.2ms' },
   )
 })
+
+test('the draft keeps the settings and the key of its command, and no path of this checkout', async () => {
+  const command = `'${process.cwd()}/target/release/mine' {address} {seeds} {key} {probeIntervalMs}`
+  const draft = await load(startingAdapter(command, undefined))
+  assert.deepEqual(
+    [draft.name, draft.build, draft.settings, draft.overridable, draft.patterns],
+    ['mine', 'cargo build --release', ['probeIntervalMs'], ['key'], undefined],
+  )
+  const { program } = await openSubject({ ...draft, build: undefined })
+  const { file, args } = program.start(MEMBER)
+  assert.deepEqual([file, Buffer.from(args[2], 'base64').length], ['./target/release/mine', 32])
+})

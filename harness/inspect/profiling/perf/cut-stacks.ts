@@ -1,14 +1,21 @@
 /** Warns of truncated stacks, which do not reach their thread's entry function, and of functions without names. */
 import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Layer } from '../../../../analysis/records/layer-names.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { Runtime } from '../process-runtime.ts'
 
 const CUT_SHARE_MIN = 0.02
+/**
+ * A receive buffer of 64 KiB in the main loop hides the loop's callers from perf. If nearly all stacks of a thread start
+ * at one function of the program, they lack only the start-up code that they all share.
+ */
+const MAIN_LOOP_SHARE_MIN = 0.9
+const PROGRAM_LAYERS: readonly Layer[] = ['own', 'library']
 const UNNAMED_SHARE_MIN = 0.1
 /** Entry functions of threads. Go's stacks begin in its runtime, whose scheduler has its own stack. */
 const THREAD_START =
-  /^(?:main|_?_?start(?:_thread)?|thread_(?:start|native_entry)|_?_?clone3?|_?_?libc_start\w*|runtime\.(?:goexit|mstart|mcall|systemstack|sysmon|morestack|rt0_go))$/
+  /^(?:(?:\w+::)?main|std::.*::__rust_begin_short_backtrace.*|_?_?start(?:_thread)?|thread_(?:start|native_entry)|_?_?clone3?|_?_?libc_start\w*|runtime\.(?:goexit|mstart|mcall|systemstack|sysmon|morestack|rt0_go))$/
 
 const ADVICE: Readonly<Record<Runtime, string | null>> = {
   node: 'libc and FFI calls have no frame pointers. --backend inspector shows the JavaScript callers.',
@@ -28,6 +35,8 @@ export function cutStacksWarning(
   for (const { frames, threads } of profiles.filter(({ kind }) => kind === 'on-cpu')) {
     for (const { tree } of threads) {
       const reachesThreadStart: boolean[] = []
+      const roots: number[] = []
+      const truncatedByRoot = new Map<number, number>()
       tree.samples.forEach((samples, node) => {
         const parent = tree.parents[node] ?? 0
         const frame = frames[tree.frames[node] ?? -1]
@@ -41,8 +50,20 @@ export function cutStacksWarning(
             (isCalledByLibc && frame?.layer !== 'kernel'),
         )
         totalSamples += samples
-        if (!reachesThreadStart[node]) truncatedSamples += samples
+        const root = parent === 0 ? node : (roots[parent] ?? node)
+        roots.push(root)
+        if (reachesThreadStart[node]) return
+        truncatedByRoot.set(root, (truncatedByRoot.get(root) ?? 0) + samples)
       })
+      const threadSamples = tree.samples.reduce((sum, samples) => sum + samples, 0)
+      for (const [root, samples] of truncatedByRoot) {
+        const { layer = 'native' } = frames[tree.frames[root] ?? -1] ?? {}
+        const isMainLoop =
+          runtime === 'native' &&
+          PROGRAM_LAYERS.includes(layer) &&
+          samples >= MAIN_LOOP_SHARE_MIN * threadSamples
+        if (!isMainLoop) truncatedSamples += samples
+      }
     }
   }
   if (totalSamples === 0 || truncatedSamples / totalSamples < CUT_SHARE_MIN) return undefined

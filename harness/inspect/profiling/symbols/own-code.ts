@@ -26,10 +26,12 @@ export function originRule(elf: ElfFile): OriginRule {
   }
 }
 
-/** Marks crates named after the subject as its own code, even in a shared object such as a Python extension. */
+/** Marks crates and npm packages named after the subject as its own code, even in a shared object such as a Python extension. */
 export function withSubjectAsOwn(profile: Profile, subject: string): Profile {
-  const isOwn = ({ name, layer }: Frame) =>
-    layer === 'library' && namespacesOf(name)?.some((crate) => isNamedAfter(crate, subject))
+  const isOwn = ({ name, file, layer }: Frame) =>
+    layer === 'script'
+      ? file.startsWith(`node_modules/${subject}/`)
+      : layer === 'library' && namespacesOf(name)?.some((crate) => isNamedAfter(crate, subject))
   if (!profile.frames.some(isOwn)) return profile
   return regroup(profile.title, profile.kind, [profile], {
     frame: (frame) => (isOwn(frame) ? { ...frame, layer: 'own' } : frame),

@@ -78,3 +78,12 @@ describe('a table', () => {
     )
   })
 })
+
+test('a column of function names is cut at the beginning', () => {
+  const name = 'github.com/hashicorp/memberlist.(*Memberlist).handleCompound'
+  const columns = [{ header: '', align: 'left', mayBeCut: true, keepsEnd: true }] as const
+  assert.deepEqual(table(columns, [[name], ['main']], { columns: 29 }), [
+    '…(*Memberlist).handleCompound',
+    'main',
+  ])
+})

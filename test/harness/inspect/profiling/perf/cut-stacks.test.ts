@@ -32,3 +32,22 @@ test('a small share of truncated stacks causes no warning', () => {
 test('an empty profile causes no warning', () => {
   assert.equal(warningOf(''), undefined)
 })
+
+/** One sample of a Rust program. The functions are outermost first. */
+function rustSample(...functions: string[]): string {
+  const frames = functions.toReversed().map((name) => `\t10 ${name} (/bin/gossip)\n`)
+  return `gossip 7 1.0: 1000000 cpu-clock:\n${frames.join('')}\n`
+}
+
+test('stacks that all start in the main loop of a native program lack nothing that matters', () => {
+  for (const loop of ['gossip::main', 'gossip::serve', 'tokio::runtime::park::block_on']) {
+    const text = rustSample(loop, 'gossip::digest') + rustSample(loop)
+    assert.equal(warningOf(text.repeat(10)), undefined, loop)
+    assert.match(warningOf(text.repeat(10) + rustSample('gossip::digest')) ?? '', /^5 %/)
+  }
+})
+
+test('stacks that start in different functions, or in libc, are truncated', () => {
+  assert.match(warningOf(rustSample('gossip::a') + rustSample('gossip::b')) ?? '', /^100 %/)
+  assert.match(warningOf(CUT) ?? '', /^100 %/)
+})

@@ -1,0 +1,44 @@
+/** Shows or saves the adapter that `doctor` drafts, and says what is left to edit. */
+import { lstatSync } from 'node:fs'
+import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
+import { isMasked } from '../../machine/credentials.ts'
+import { type Finding, finding } from '../../machine/doctor/finding.ts'
+import { writeNew } from '../../machine/files/write.ts'
+import { refuse } from '../../machine/option.ts'
+import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
+import { type Examples, startingAdapter } from '../../subjects/starting-adapter.ts'
+
+export const SAVE_EXAMPLE =
+  "Example: swimbench doctor './mine --bind {address} --join {seeds}' --save"
+
+export function refuseExistingAdapter(): void {
+  if (lstatSync(ADAPTER_FILE, { throwIfNoEntry: false }) === undefined) return
+  refuse(
+    `${ADAPTER_FILE} already exists, and is never overwritten`,
+    'Leave out --save, or move the file away.',
+  )
+}
+
+/** `examples` is undefined for a program that prints events. */
+export async function draftFinding(
+  command: string,
+  examples: Examples | undefined,
+  saves: boolean,
+): Promise<Finding> {
+  const draft = startingAdapter(command, examples)
+  const guesses = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
+  const edits = [
+    ...(isMasked(draft)
+      ? ['A secret in the command was left out: replace *** before you use it.']
+      : []),
+    ...(guesses.length > 0
+      ? [
+          `No log line showed a peer as ${guesses.join(' or ')}, so edit the pattern. ${QUIET_ADVICE}`,
+        ]
+      : []),
+  ]
+  if (saves) await writeNew(ADAPTER_FILE, `${draft}\n`)
+  const next = `${saves ? 'Check it' : `Save this adapter as ${ADAPTER_FILE}, or add --save. Then check it`} with: swimbench doctor .`
+  const advice = `${[...edits, next].join(' ')}\n\n${draft}`
+  return finding('adapter', edits.length > 0 ? 'warn' : 'ok', `saved as ${ADAPTER_FILE}`, advice)
+}

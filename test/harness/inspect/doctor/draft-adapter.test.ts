@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { readFileSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { draftFinding } from '../../../../harness/inspect/doctor/draft-adapter.ts'
+import { ADAPTER, adaptedProject } from '../../../support/adapted-project.ts'
+
+const SAVE = ['doctor', './mine {address} {seeds}', '--save']
+
+test('doctor --save never overwrites an adapter, nor writes through a link', async () => {
+  await using project = await adaptedProject()
+  project.write(ADAPTER, 'mine')
+  const { code, stderr } = await project.cli(SAVE)
+  assert.deepEqual([code, readFileSync(join(project.path, ADAPTER), 'utf8')], [2, 'mine'])
+  assert.match(stderr, /already exists/)
+  symlinkSync(join(project.base, 'absent'), join(project.base, ADAPTER))
+  assert.match((await project.cli(SAVE, { cwd: project.base })).stderr, /already exists/)
+})
+
+test('doctor --save needs a command', async () => {
+  await using project = await adaptedProject()
+  for (const args of [[], ['swimbench']])
+    assert.equal((await project.cli(['doctor', ...args, '--save'])).code, 2)
+})
+
+test('a draft says what is left to edit', async () => {
+  const example = { line: 'joined 10.0.0.1:9, dead', address: '10.0.0.1:9' }
+  const examples = { alive: example, dead: example }
+  assert.equal((await draftFinding('./mine {address} {seeds}', examples, false)).status, 'ok')
+  const secret = await draftFinding('./mine --key hunter22 {address} {seeds}', examples, false)
+  assert.deepEqual([secret.status, secret.advice?.includes('hunter22')], ['warn', false])
+  assert.match(secret.advice ?? '', /^A secret .* replace \*\*\*/)
+  const quiet = await draftFinding('./mine {address} {seeds}', {}, false)
+  assert.match(quiet.advice ?? '', /alive or dead.*log level.*poll/)
+})
