@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { configFrom } from '../../../agent/protocol/presets.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -22,6 +23,7 @@ import {
   type SubjectSpec,
   versionOf,
 } from '../../subjects/registry.ts'
+import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject, type Subject, type SubjectRequest } from '../../subjects/subject.ts'
 import { buildAgent, refuseUnknownProject } from './build-agent.ts'
@@ -121,7 +123,16 @@ export async function buildSide(
     const subfolder = await placeInTree(home ?? folder)
     const recipe = projectRecipe({ start, build: project?.build }, subfolder, current.buildCommand)
     const tree = await buildCheckout(repository, revision, recipe, building)
-    return open(subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
+    const built = await open(subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
+    const { file, args } = sampleCommand(built.program, configFrom('default'))
+    const isShared = (word: string) => word.startsWith(`${repository}/`) && !word.startsWith(tree)
+    const shared = [file, ...args].find(isShared)
+    if (shared !== undefined) {
+      building.observer.note(
+        `Warning: every commit uses ${shared} from the working tree. If that is the program, make its path relative.`,
+      )
+    }
+    return built
   }
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)

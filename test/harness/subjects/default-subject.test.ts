@@ -90,6 +90,17 @@ describe('a project with an adapter', () => {
     assert.deepEqual(await compared(project, ['main']), ['make', 'cargo'])
   })
 
+  test('warns if every commit would run a file of the working tree', async () => {
+    await using project = await adaptedProject()
+    project.commit('one', 'two')
+    project.write(
+      ADAPTER,
+      adapterText().replace("'true'", JSON.stringify(join(project.path, 'built'))),
+    )
+    const { stderr } = await project.cli(['compare', 'HEAD~1', 'HEAD', ...COMPARE], mockContext())
+    assert.match(stderr, /every commit uses .*built from the working tree/)
+  })
+
   test('does not replace the subject of a resumed check', async () => {
     await using project = await adaptedProject()
     await checked(project)

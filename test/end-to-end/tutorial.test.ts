@@ -1,0 +1,79 @@
+/**
+ * Follows docs/tutorial.md. Each swimbench command gets a copy of the project as it is at that step, so that they can
+ * all run at the same time.
+ */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { findProgram } from '../../harness/machine/command.ts'
+import { cli } from '../support/cli.ts'
+import { wordsOf } from '../support/example-commands.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
+const ADAPTER = 'swimbench.adapter.ts'
+const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
+/** These flags keep the test short. */
+const SHORTER: Readonly<Record<string, readonly string[]>> = {
+  check: ['--case', 'interface-down', '--attempts', '1', '--json'],
+  compare: ['--blocks', '1', '--duration', '5s', '--warmup', '0', '--json'],
+}
+
+function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
+  const path = join(folder, head.replace('--- ', ''))
+  const without = (mark: string): string =>
+    lines.flatMap((line) => (line.startsWith(mark) ? [] : line.slice(1))).join('\n')
+  const text = readFileSync(path, 'utf8')
+  assert.ok(text.includes(without('+')), `${path} lacks ${without('+')}`)
+  writeFileSync(path, text.replace(without('+'), without('-')))
+}
+
+test('the tutorial finds its bug, and ends with a job that passes', { skip }, async () => {
+  await using base = await temporaryFolder()
+  const project = join(base.path, 'project')
+  const environment = { XDG_CACHE_HOME: join(base.path, 'cache') }
+  const page = readFileSync('docs/tutorial.md', 'utf8')
+  const draft = /^ {2}export default.*?^ {2}}\n/ms.exec(page)?.[0].replaceAll(/^ {2}/gm, '') ?? ''
+  cpSync('docs/tutorial', project, { recursive: true })
+  const calls: { line: string; cwd: string }[] = []
+  for (const [, kind, text = ''] of page.matchAll(/^```(sh|diff)\n(.*?)\n```$/gms)) {
+    if (kind === 'diff') applyDiff(project, text.split('\n'))
+    for (const line of kind === 'sh' ? text.split('\n') : []) {
+      if (line.startsWith('git ')) {
+        execFileSync('sh', ['-c', line.replace('git ', AUTHOR)], { cwd: project })
+        continue
+      }
+      const cwd = join(base.path, `step-${calls.length}`)
+      cpSync(project, cwd, { recursive: true })
+      calls.push({ line, cwd })
+      if (line.includes('--save')) writeFileSync(join(project, ADAPTER), draft)
+    }
+  }
+  const outputs = await Promise.all(
+    calls.map(({ line, cwd }) => {
+      const words = wordsOf(line)
+      return cli([...words, ...(SHORTER[words[0] ?? ''] ?? [])], { cwd, environment })
+    }),
+  )
+  for (const [index, { code, stdout, stderr }] of outputs.entries()) {
+    const { line } = calls[index]
+    assert.equal(
+      code,
+      Number(/# exits with (\d+)/.exec(line)?.[1] ?? 0),
+      `${line}\n${stdout}${stderr}`,
+    )
+  }
+  assert.equal(readFileSync(join(calls[0].cwd, ADAPTER), 'utf8'), draft)
+  const [broken, fixed, comparison, checkInCi] = outputs
+    .slice(1)
+    .map(({ stdout }) => JSON.parse(stdout))
+  assert.deepEqual(
+    [broken, fixed, checkInCi].map(({ cases }) => cases[0].reason),
+    ['exited', null, null],
+  )
+  const detection = comparison.metrics.find(({ metric }) => metric === 'detection.all')
+  assert.ok(detection.candidate.median < detection.base.median, JSON.stringify(detection))
+})
