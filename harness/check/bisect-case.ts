@@ -37,6 +37,7 @@ export type CaseBisectRequest = Context &
     /** Git refs. */
     readonly good: string
     readonly bad: string
+    readonly repositoryFolder: string
     readonly name: CaseName
     /** The most runs per commit. */
     readonly runs: number
@@ -51,7 +52,7 @@ export async function bisectCase(
   request: CaseBisectRequest,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
   const { name, runs, resumed } = request
-  const { good, range } = await openRange(process.cwd(), request)
+  const { good, range } = await openRange(request.repositoryFolder, request)
   const goodPlan = await request.planFor(good)
   const { run, limits, simulation, fingerprint } = goodPlan
   const search = { name, isSimulated: simulation !== undefined }

@@ -1,7 +1,7 @@
 /** `bisect --case`: its options, and how each commit is opened for the case. */
 import { CASE_MEMBERS, type CaseName } from '../../analysis/conformance/guarantees.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
-import type { CommitPlan } from '../check/bisect-case.ts'
+import type { CaseBisectRequest, CommitPlan } from '../check/bisect-case.ts'
 import type { SimulatedSubject } from '../cluster/simulation/library/simulated-subject.ts'
 import type { Context } from '../experiment/engine.ts'
 import {
@@ -53,7 +53,7 @@ const allOptions = {
 }
 
 export async function performCaseBisect(
-  ends: { readonly good: string; readonly bad: string },
+  range: Pick<CaseBisectRequest, 'good' | 'bad' | 'repositoryFolder'>,
   owner: MeasurementHandle,
   session: Session,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
@@ -67,19 +67,22 @@ export async function performCaseBisect(
   const { case: _, ...commonOptions } = given
   const name = given.case as CaseName
   refuseImpossibleGuarantees(commonOptions)
+  if (given.simulate && given.jobs !== undefined) refuse('--jobs does not apply to --simulate')
   const { seed, jobs, out } = withDefaults(allOptions, given)
   owner.pin({ seed })
   const { bisectCase } = await import('../check/bisect-case.ts')
   const context = await session.experimentContext()
   return await bisectCase({
-    ...{ ...ends, ...context, ...foldersOf(out), owner, name },
+    ...{ ...range, ...context, ...foldersOf(out), owner, name },
     runs: given.runs ?? RUNS[given.simulate ? 'simulated' : 'real'],
     resumed: owner.resumed?.folder,
-    planFor: (revision) => planFor(revision, name, { ...commonOptions, seed, jobs }, context),
+    planFor: (revision) =>
+      planFor(range.repositoryFolder, revision, name, { ...commonOptions, seed, jobs }, context),
   })
 }
 
 async function planFor(
+  folder: string,
   revision: Revision,
   name: CaseName,
   given: Omit<Given<typeof allOptions>, 'case'> &
@@ -98,7 +101,7 @@ async function planFor(
     return simulated
   }
   const built = await buildSide(
-    process.cwd(),
+    folder,
     revision,
     { ...context, project: projectFrom(given), open },
     settings,

@@ -1,5 +1,5 @@
 /** `bisect`: its options, and the function behind the command. */
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { BLOCKS_MIN } from '../../analysis/metrics/comparison/judge.ts'
 import { METRICS, type Metric, usualMetrics } from '../../analysis/metrics/comparison/metrics.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
@@ -63,7 +63,7 @@ const BISECT: MeasurementKind = {
 }
 
 /**
- * `ends` are GOOD and BAD. Without them, a resumed bisection keeps its commits, although their branches may have moved.
+ * `ends` are GOOD, BAD and optionally the repository's folder. Without them, a resumed bisection keeps its commits, although their branches may have moved.
  */
 export async function performBisect(
   ends: readonly string[],
@@ -79,11 +79,15 @@ export async function performBisect(
     refuse('bisect needs two commits, GOOD and BAD', 'Example: swimbench bisect v1.2 HEAD')
   if (resumeFrom && callerInput['case'] !== undefined && owner.resumed?.input['case'] === undefined)
     refuse('the bisection of a metric cannot be resumed with --case', 'Leave out --resume.')
-  if ('case' in owner.input) return await performCaseBisect({ good, bad }, owner, session)
+  const [, , repositoryFolder = '.'] = owner.args
+  if (repositoryFolder !== '.' && 'build' in owner.input)
+    owner.pin({ start: owner.input['start'] ?? repositoryFolder })
+  const range = { good, bad, repositoryFolder: resolve(repositoryFolder) }
+  if ('case' in owner.input) return await performCaseBisect(range, owner, session)
   const caseOption = Object.keys(caseOptions).find((name) => name in owner.input)
   if (caseOption !== undefined)
     refuse(`--${flagName(caseOption)} needs --case`, 'swimbench check --list shows the cases.')
-  const request = { ...(await bisectRequestFrom(owner.input)), good, bad, resumeFrom, owner }
+  const request = { ...(await bisectRequestFrom(owner.input)), ...range, resumeFrom, owner }
   const result = await bisect({ ...request, ...(await session.experimentContext()) })
   return { result, folder: resumeFrom ?? join(request.runOptions.resultsDir, result.id) }
 }

@@ -13,7 +13,7 @@ export default class Bisect extends LibraryCommand {
   static override summary = 'Find the commit that changed a metric or a conformance case.'
   static override description =
     'Measures BAD against GOOD, then does a binary search over the commits between them. Each commit is built in its own worktree and run against GOOD in interleaved blocks, with more blocks added until the result is significant. A commit is bad if its metric is significantly closer to BAD than to GOOD. All verdicts together have 95 % confidence. With --case, each commit repeats that case until it clearly fails as often as one of the two ends. Commits that do not build are skipped. Exits with 3 if the result is inconclusive.'
-  static override usage = 'bisect GOOD BAD [FLAGS]'
+  static override usage = 'bisect GOOD BAD [FOLDER] [FLAGS]'
   static override examples = [
     '<%= config.bin %> bisect v1.2 HEAD',
     {
@@ -32,6 +32,10 @@ export default class Bisect extends LibraryCommand {
   static override args = {
     good: Args.string({ description: 'A commit before the change.', ignoreStdin: true }),
     bad: Args.string({ description: 'A commit after the change.', ignoreStdin: true }),
+    folder: Args.string({
+      description: 'The project. Default: the current folder.',
+      ignoreStdin: true,
+    }),
   }
   static override flags = flagsOf({ ...bisectOptions, quiet: terminalOptions.quiet })
 

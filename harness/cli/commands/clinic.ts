@@ -45,6 +45,7 @@ export const clinicOptions = {
   probeInterval,
   open,
   out,
+  quiet: captureOptions.quiet,
 }
 
 export async function clinicOptionsFrom(
@@ -87,7 +88,7 @@ export default class ClinicCommand extends CaptureCommand {
     const { args, flags } = await this.parse(ClinicCommand)
     const values = valuesOf(clinicOptions, flags)
     const { recordClinic } = await import('../../inspect/clinic/record-clinic.ts')
-    return this.capture(values.open, async (signal, observer) =>
+    return this.capture(values, async (signal, observer) =>
       recordClinic(await clinicOptionsFrom(args, values, signal), observer),
     )
   }

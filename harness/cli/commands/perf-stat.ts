@@ -59,7 +59,7 @@ export default class PerfStat extends CaptureCommand {
     const source = await captureArgumentFrom(args.address, values, givenNames(options, flags))
     if ('file' in source) return this.#readFile(source.file)
     const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
-    return this.capture(false, async (signal, observer) =>
+    return this.capture(values, async (signal, observer) =>
       recordPerfStat(perfStatOptionsFrom(values, source.request, signal), observer),
     )
   }

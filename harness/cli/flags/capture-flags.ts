@@ -51,6 +51,7 @@ export const captureOptions = {
     negatable: true,
   }),
   open: terminalOptions.open,
+  quiet: terminalOptions.quiet,
   out,
   // These apply to the cluster that is started unless a running process is named.
   nodes: integer('Number of members to start, including the inspected one.', {
@@ -86,9 +87,9 @@ export async function captureArgumentFrom(
   return { file: argument }
 }
 
-/** Of the `given` options, a saved file takes only `open`, `out` and those in `allowed`. */
+/** Of the `given` options, a saved file takes only `open`, `out`, `quiet` and those in `allowed`. */
 export function refuseLiveOptions(given: readonly string[], allowed: readonly string[] = []): void {
-  const liveOption = given.find((name) => !['open', 'out', ...allowed].includes(name))
+  const liveOption = given.find((name) => !['open', 'out', 'quiet', ...allowed].includes(name))
   if (liveOption === undefined) return
   refuse(
     `--${flagName(liveOption)} applies only to live captures`,
@@ -136,12 +137,12 @@ async function startsLikeProgram(path: string): Promise<boolean> {
 export async function requestFrom(
   kind: ArgumentKind,
   argument: string | undefined,
-  { pid, join }: Partial<Pick<CaptureValues, 'pid' | 'join'>>,
+  { pid, join, quiet }: Partial<Pick<CaptureValues, 'pid' | 'join' | 'quiet'>>,
 ): Promise<TargetRequest> {
   if (kind !== 'subject' && (argument ?? pid ?? join) !== undefined)
     return { address: argument, pid }
   const { subjectOrDefault } = await import('../../subjects/default-subject.ts')
-  const subject = subjectOrDefault(argument, (text) => process.stderr.write(`${text}\n`))
+  const subject = subjectOrDefault(argument, (text) => quiet || process.stderr.write(`${text}\n`))
   return subject === undefined ? { address: undefined, pid } : { subject, pid }
 }
 

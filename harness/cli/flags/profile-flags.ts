@@ -45,6 +45,7 @@ export const profileOptions = {
   control,
   open,
   out,
+  quiet: captureOptions.quiet,
 }
 
 /** Options that the user has not set may be raised to collect enough samples. More members would change a workload. */

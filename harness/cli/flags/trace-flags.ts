@@ -61,6 +61,7 @@ export const traceOptions = {
   }),
   open,
   out,
+  quiet: captureOptions.quiet,
 }
 
 export type TraceSubject =

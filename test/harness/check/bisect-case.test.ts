@@ -89,7 +89,12 @@ describe('bisect --case', () => {
 
   test('names a range if the commit before the change does not build', async () => {
     await using project = await history('passes', 'broken', 'fails')
-    const { code, result } = await project.bisect()
+    const args = ['bisect', 'HEAD~2', 'HEAD', project.path, '--case', 'cut-link', '--json']
+    const { code, stdout } = await project.cli(args, {
+      ...mockContext(bySource),
+      cwd: project.base,
+    })
+    const result = JSON.parse(stdout) as Bisection
     assert.deepEqual(
       [code, result.outcome, result.suspects.map(({ sha }) => sha)],
       [3, 'range', project.shas.slice(1)],

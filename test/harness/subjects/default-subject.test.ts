@@ -163,7 +163,7 @@ test('any other folder, and a commit, are refused with the way out', async () =>
   project.commit('one', 'two')
   const refusals: [string, RegExp][] = [
     ['run .', /has no swimbench\.adapter\.ts[\s\S]*doctor .* --save/],
-    ['flamegraph .', /has no swimbench\.adapter\.ts/],
+    ['flamegraph . -q', /has no swimbench\.adapter\.ts/],
     ['run HEAD', /swimbench compare HEAD$/m],
     ['check origin/main', /swimbench compare origin\/main$/m],
     [

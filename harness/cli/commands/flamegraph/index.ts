@@ -45,7 +45,7 @@ export default class Flamegraph extends CaptureCommand {
     )
     if ('file' in source) return this.#drawFile(source.file, values)
     const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
-    return this.capture(values.open, async (signal, observer) =>
+    return this.capture(values, async (signal, observer) =>
       recordProfile(profileOptionsFrom(values, source.request, signal), observer),
     )
   }

@@ -62,7 +62,7 @@ export default class TraceSyscalls extends CaptureCommand {
     )
     if ('files' in subject) return this.#analyze(subject.files, values)
     const { recordTrace } = await import('../../../inspect/tracing/record-trace.ts')
-    return this.capture(values.open, async (signal, observer) =>
+    return this.capture(values, async (signal, observer) =>
       recordTrace(traceOptionsFrom(values, subject.request, signal), observer),
     )
   }
