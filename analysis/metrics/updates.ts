@@ -128,6 +128,8 @@ function fateText({ wait }: Updates): string {
     : 'others arrived even later'
   if (wait.missingAre === 'queued')
     return `; some were still queued ${formatDurationShort(wait.limitS)} after publication (${queue})`
+  // Such a short wait means that the members that lack them have gone down since, or that the limit had passed.
+  if (wait.queue !== 0 && wait.durationS < 5) return '; they are lost'
   return `; they are lost, not queued (${wait.queue === 0 ? 'the queues were empty' : 'no more were arriving'} ${waited} after the last publication)`
 }
 

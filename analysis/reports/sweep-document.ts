@@ -30,7 +30,13 @@ import {
   type SurveyPoint,
   soonest,
 } from '../searches/survey.ts'
-import { capacities, capacityText, loadOf } from '../searches/update-capacity.ts'
+import {
+  type Capacity,
+  capacities,
+  capacityText,
+  loadOf,
+  tallyText,
+} from '../searches/update-capacity.ts'
 import { adviceOf } from './advice.ts'
 import { libraryAdviceReport } from './advice-library.ts'
 import {
@@ -258,9 +264,10 @@ function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
   const found = capacities(points)
   if (found.length === 0)
     return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
-  const texts = found.map((one) =>
-    found.length > 1 ? `“${pointName(one)}” ${capacityText(one)}` : asSentence(capacityText(one)),
-  )
+  const isRateSwept = points.some(({ settings }) => 'updates' in settings)
+  const named = (one: Capacity): string =>
+    found.length > 1 ? `“${pointName(one)}” ${capacityText(one)}` : asSentence(capacityText(one))
+  const texts = found.length > 1 && !isRateSwept ? [tallyText(found)] : found.map(named)
   const isGood =
     points.every((point) => (loadOf(point)?.verdict ?? 'delivered') === 'delivered') &&
     fastest?.isBetter !== false

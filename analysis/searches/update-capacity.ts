@@ -86,3 +86,15 @@ export function capacityText({ highest, exceeded }: Capacity): string {
   }
   return clauses.join('; ')
 }
+
+/** The result of several configurations at one rate. */
+export function tallyText(found: readonly Capacity[]): string {
+  const loads = found.flatMap(({ highest, exceeded }) => highest ?? exceeded ?? [])
+  const countOf = (holds: (load: PointLoad) => unknown): number => loads.filter(holds).length
+  const queueing = countOf(({ isQueueing }) => isQueueing)
+  return [
+    `${countOf(({ keptUp }) => keptUp)} of ${loads.length} configurations kept up with ${rateText(loads[0]?.rate ?? 0)}`,
+    `${countOf(({ missed }) => missed) || 'none'} missed deliveries`,
+    ...(queueing > 0 ? [`the queues kept growing in ${queueing}`] : []),
+  ].join('; ')
+}

@@ -80,6 +80,8 @@ export class Workload implements Disposable {
       const length = event.gauges?.['broadcastQueue']
       if (length !== undefined) this.#queues.set(event.agent, length)
     } else if (event.event === 'ready') {
+      // A restarted member may receive updates again that its previous process has reported.
+      if (this.#running !== undefined) this.#refresh(this.#running)
       this.#delivery ??= event.updates
       if (event.updates === undefined) this.#memberWithoutUpdates ??= event.agent
     }

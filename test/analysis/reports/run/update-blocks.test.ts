@@ -7,7 +7,7 @@ import { allCharts } from '../../../../analysis/reports/document.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
 import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
 import { measuredPoints } from '../../../../analysis/searches/survey.ts'
-import { capacities } from '../../../../analysis/searches/update-capacity.ts'
+import { capacities, tallyText } from '../../../../analysis/searches/update-capacity.ts'
 import { measurePlanted, type Plant } from '../../../support/planted-cluster.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -144,6 +144,14 @@ describe('a sweep over rates', () => {
         [{ loss: '5%' }, undefined],
       ],
     )
+  })
+
+  it('counts the configurations that kept up with one rate', () => {
+    const points = (['delivered', 'oneMiss', 'lossy'] as const).map((name) => ({
+      ...pointOf(name),
+      settings: { name },
+    }))
+    assert.match(tallyText(capacities(points)), /^2 of 3 .*; 2 missed/)
   })
 
   it('is good only if every run was', () => {

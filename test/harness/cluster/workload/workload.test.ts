@@ -314,3 +314,18 @@ it('a run that ends without waiting misses only the updates that had time to spr
   })
   assertNear(lossy.missed, 0.2, 0.1)
 })
+
+it('an update that a restarted member receives again is not repeated', async () => {
+  const { repeated } = await updatesOf({
+    rate: 0.5,
+    delaysS: ({ id, from, to }) => (id === 0 && to === (from + 1) % 5 ? [0.01, 0.02] : [0.01]),
+    async faults(cluster) {
+      while (cluster.published.length === 0) await cluster.wait(2)
+      await cluster.wait(12)
+      const member = `${(Number(cluster.published[0]?.member) + 1) % 5}`
+      cluster.process(member)?.end('killed', cluster.nowNs())
+      cluster.start(member)
+    },
+  })
+  assert.equal(repeated, 0)
+})
