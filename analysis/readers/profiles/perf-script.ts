@@ -193,8 +193,9 @@ export class PerfScriptParser {
 
   /** The event is recorded for the thread that leaves the CPU, and names the thread that runs next. */
   #onSwitch({ tid, timeS, detail }: PerfHead, stack: Stack): void {
-    const next = /\bnext_pid=(\d+)/.exec(detail)?.[1]
-    if (next !== undefined) this.#onRunning(Number(next), timeS)
+    const [, previous, next] = /\bprev_pid=(\d+).*\bnext_pid=(\d+)/.exec(detail) ?? []
+    // In a container these ids are the host's, and mean other threads.
+    if (Number(previous) === tid) this.#onRunning(Number(next), timeS)
     if (tid === 0) return
     const unendedWait = this.#clock.running(tid, timeS)
     if (unendedWait !== undefined) {

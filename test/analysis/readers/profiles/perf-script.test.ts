@@ -197,3 +197,20 @@ describe('the text of perf script', () => {
     )
   })
 })
+
+test("in a PID namespace, the host's thread ids do not end a wait", () => {
+  const switchOf = (tid, timeS, previous, next) =>
+    `t 7/${tid} ${timeS}: sched:sched_switch: prev_comm=t prev_pid=${previous} prev_prio=120 prev_state=S ==> next_comm=t next_pid=${next} next_prio=120\n\tffffffff821facd8 schedule ${KERNEL}\n\n`
+  const waitMs = (hostOffset) => {
+    const text = [
+      switchOf(8, '100.000000', hostOffset + 8, 0),
+      switchOf(9, '100.010000', hostOffset + 9, 8),
+      't 7/8 100.040000: PERF_RECORD_SWITCH IN\n',
+    ].join('')
+    return foldedStacks(only(text))
+      .split('\n')
+      .filter((line) => line.startsWith('t-8;'))
+      .map((line) => Number(line.split(' ').at(-1)) / 1000)
+  }
+  assert.deepEqual([waitMs(0), waitMs(5000)], [[10], [40]])
+})
