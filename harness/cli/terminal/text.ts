@@ -45,7 +45,11 @@ export function wrapAdvice(
 /** Cuts unpainted text to `columns`, marking the cut. */
 export function truncate(text: string, columns: number): string {
   const { truncated, index } = measure(text, { limit: columns, ellipsis: '…' })
-  return truncated ? `${text.slice(0, index).trimEnd()}…` : text
+  if (!truncated) return text
+  // The library's index can be too late after a character that is not Latin.
+  const kept = [...text.slice(0, index)]
+  while (kept.length > 0 && widthOf(kept.join('')) >= columns) kept.pop()
+  return `${kept.join('').trimEnd()}…`
 }
 
 /** Like `truncate`, but keeps the end. */

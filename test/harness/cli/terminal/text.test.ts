@@ -56,3 +56,11 @@ test('wide characters and emoji take two columns, and combining marks none', () 
   assert.deepEqual(['节点-1', 'e\u0301', '👩‍💻', '✓ ✗ … µs →'].map(widthOf), [6, 1, 2, 10])
   assert.deepEqual([truncate('节点节点', 6), truncate('节点节点', 8)], ['节点…', '节点节点'])
 })
+
+test('a truncated text is never wider than its limit', () => {
+  assert.equal(truncate('swimbench → swimbench', 16), 'swimbench → swi…')
+  for (const text of ['swimbench → swimbench', 'a·b → 名前 c µs défg', '→→→ abcdef']) {
+    for (let columns = 1; columns < 24; columns++)
+      assert.ok(widthOf(truncate(text, columns)) <= columns, `${text} ${columns}`)
+  }
+})
