@@ -67,6 +67,16 @@ describe('reading inputs', () => {
     }
   })
 
+  test('an empty log that the user named is a blind spot, unless it was just rotated', async () => {
+    const files = { 'ash.log': '', 'ash.log.1': LINE, 'elm.log': '' }
+    const path = folder(files)
+    const { coverage } = await read(...Object.keys(files).map((name) => join(path, name)))
+    assert.deepEqual(
+      coverage.flatMap(({ source, warnings }) => (warnings[0]?.isBlindSpot ? source : [])),
+      [join(path, 'elm.log')],
+    )
+  })
+
   test('a zip file is read, also inside another archive', async () => {
     const zip = fixture('logs.zip')
     for (const files of [{ zip }, { outer: await tar({ zip }) }]) {
