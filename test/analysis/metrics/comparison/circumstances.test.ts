@@ -17,6 +17,11 @@ test('runs that differ in seed, load, commit or versions only were made under th
   assert.deepEqual(changed({ seed: 99, commit: null, environment, id: 'x' }), [])
 })
 
+test('the workload is a circumstance, also for runs that had none', () => {
+  const updates = { rate: 20, bytes: 64 } as never
+  assert.deepEqual(changed({ updates }), ['updates: none → 20 per second of 64 B'])
+})
+
 test('scenario, settings, machine, transport, tool and spans are circumstances', () => {
   const { config, environment, implementation, measuredUnder } = record
   const settings = { ...implementation.settings, probeIntervalS: 2 }
