@@ -138,6 +138,6 @@ export function failuresText(failures: Failures): string {
     blamed === 'base' || (blamed !== 'candidate' && base.exited > candidate.exited)
   const both = isBaseFirst ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
   const { name, advice } = candidate.example ?? {}
-  const remedy = name === 'updates' && advice && blamed !== 'candidate' ? `. ${advice}` : ''
+  const remedy = name === 'updates' && advice && blamed === 'both' ? `. ${advice}` : ''
   return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}${remedy}`
 }

@@ -191,5 +191,6 @@ export function targetOrClusterFrom(
       `For example: swimbench ${example} --join 127.0.0.1:9000`,
     )
   }
-  return { request, nodes, probeIntervalMs: probeInterval, updates: updatesFrom(values) }
+  const updates = updatesFrom(values)
+  return { request, nodes, probeIntervalMs: probeInterval, ...(updates && { updates }) }
 }
