@@ -239,6 +239,8 @@ function clusterSpec(
       exporter: options.spansOfPackets ? exporter : undefined,
       // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
       ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
+      // Inference would analyze every packet of the load, which costs more than tracking the updates does.
+      ...(options.updates && { infers: false }),
     },
     environment: async (reach) => ({
       ...(hosts && telemetrySettings(process.env)),

@@ -1,6 +1,7 @@
 /**
  * The harness's own CPU time and memory at 20,000 deliveries a second, in a real run of 11 members. The targets are half
- * a core, and a heap that does not grow. Both figures are valid on a busy machine.
+ * a core, and a heap that does not grow. CPU time is divided by the deliveries, so a busy machine does not
+ * flatter it.
  *
  *     npm run bench:updates [-- SECONDS]
  */
@@ -14,41 +15,39 @@ const durationS = Number(process.argv[2] ?? 60)
 setFlagsFromString('--expose-gc')
 const collectGarbage: () => void = runInNewContext('gc')
 
-const readings: { atS: number; cpuS: number; heapMiB: number }[] = []
+function cpuS(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1e6
+}
+
+const heapsMiB: number[] = []
+const cpuAt: Record<string, number> = {}
+let collectingS = 0
 await using folder = await temporaryFolder()
 const { updates } = await run({
   implementation: `${process.execPath} test/fixtures/planted/updating-member.ts {address} 0 0 {peers}`,
   nodes: NODES,
   updates: RATE,
   duration: durationS * 1000,
+  warmup: 0,
   bareRtt: false,
   out: folder.path,
   onProgress(progress) {
-    if (progress.kind !== 'run' || progress.phase !== 'measuring') return
-    const atS = progress.elapsedMs / 1000
-    if (atS < (0.1 + 0.2 * readings.length) * durationS) return
+    if (progress.kind !== 'run') return
+    cpuAt[progress.phase] ??= cpuS()
+    const isDue = progress.elapsedMs >= (0.3 + 0.3 * heapsMiB.length) * durationS * 1000
+    if (progress.phase !== 'measuring' || !isDue) return
+    const beforeS = cpuS()
     collectGarbage()
-    const [{ user, system }, { heapUsed, arrayBuffers }] = [
-      process.cpuUsage(),
-      process.memoryUsage(),
-    ]
-    readings.push({
-      atS,
-      cpuS: (user + system) / 1e6,
-      heapMiB: (heapUsed + arrayBuffers) / 2 ** 20,
-    })
+    collectingS += cpuS() - beforeS
+    const { heapUsed, arrayBuffers } = process.memoryUsage()
+    heapsMiB.push((heapUsed + arrayBuffers) / 2 ** 20)
   },
 })
 
-const [first, last] = [readings[0], readings.at(-1)]
-if (updates === undefined || first === undefined || last === undefined)
-  throw new Error('nothing was measured')
-const perSecond = (updates.latency.count - updates.latency.missing) / durationS
-const cores = (last.cpuS - first.cpuS) / (last.atS - first.atS)
-console.log(
-  `${perSecond.toFixed(0)} deliveries/s on ${cores.toFixed(2)} cores; ${updates.latency.missing} missing`,
-)
-console.log(
-  `live heap: ${readings.map(({ atS, heapMiB }) => `${heapMiB.toFixed(1)} MiB at ${atS.toFixed(0)} s`).join(', ')}`,
-)
-process.exitCode = cores / perSecond <= 0.5 / 20_000 && last.heapMiB < first.heapMiB + 10 ? 0 : 1
+const { count = 0, missing = 0 } = updates?.latency ?? {}
+const usedS = Number(cpuAt['recording']) - Number(cpuAt['measuring']) - collectingS
+const cores = (20_000 * usedS) / (count - missing)
+console.log(`${cores.toFixed(2)} cores per 20,000 deliveries/s; ${missing} of ${count} missing`)
+console.log(`live heap: ${heapsMiB.map((mebibytes) => mebibytes.toFixed(1)).join(', ')} MiB`)
+process.exitCode = cores <= 0.5 && Number(heapsMiB.at(-1)) < Number(heapsMiB[0]) + 10 ? 0 : 1
