@@ -24,19 +24,20 @@ describe('README', () => {
   })
 
   test('shows the diagnosis of the sample logs', async () => {
-    const [, shown] = [...README.matchAll(/```text\n([\s\S]*?)```/g)][1]
+    const [, shown] = [...README.matchAll(/```text\n([\s\S]*?)```/g)].at(-1)
     const cwd = fileURLToPath(new URL('test/fixtures/udp-blocked/', ROOT))
     const files = (await readdir(cwd)).filter((name) => name.endsWith('.gz'))
     const { stdout } = await cli(['explain', ...files], { cwd, environment: { COLUMNS: '100' } })
     assert.equal(stdout.slice(0, shown.length), shown)
   })
 
-  test('shows a scenario that can be run', async () => {
+  test('links to a page with a scenario that can be run', async () => {
     await using folder = await temporaryFolder()
-    const [, scenario = ''] = /```ts\n([\s\S]*?)```/.exec(README) ?? []
-    const file = join(folder.path, 'half-deaf.ts')
+    const page = await readFile(new URL('docs/fault-injection.md', ROOT), 'utf8')
+    const [, scenario = ''] = /```ts\n([\s\S]*?)```/.exec(page) ?? []
+    const file = join(folder.path, 'two-faults.ts')
     await writeFile(file, scenario)
-    assert.deepEqual((await findScenario(file)).needs, ['network'])
+    assert.deepEqual((await findScenario(file)).needs, ['network', 'key'])
   })
 })
 
