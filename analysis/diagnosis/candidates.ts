@@ -3,6 +3,7 @@ import { hasPurpose, only, peersIn, REFUSALS, spanOf, widened } from './history/
 import { type History, PROBE_S_MAX } from './history/history.ts'
 import type { Signal } from './model/event.ts'
 import { type Candidate, type Draft, isShallow, type Variant } from './model/finding.ts'
+import { usesUdp } from './products/profile.ts'
 
 /** A running process accepted the connection, and rejected the name or key in it or could not forward it. */
 const HANG_UPS: readonly Candidate[] = ['wrong-address', 'key-mismatch', 'proxy']
@@ -57,7 +58,12 @@ export function candidatesOf(draft: Draft, history: History): readonly Candidate
   if (isUnanswered && hasRefuted) return ['wrong-address', 'partition', 'packet-loss']
   if (!isUnanswered && has('stream:stalled', 'probe:tcp-only', 'probe:indirect', 'late-ack'))
     return ['stalled', 'packet-loss']
-  if (hasRefuted) return ['stalled', 'packet-loss', 'wrong-address']
+  // A missed ack without a suspicion was made up for by a relay or TCP. An excerpt may end before its last suspicion.
+  if (only(symptoms, 'probe:no-direct-ack').length > 2 * only(symptoms, 'suspicion').length + 1)
+    return ['packet-loss', 'stalled']
+  // If gossip uses only TCP, lost packets are sent again, and an ack needs a connection to the member.
+  if (hasRefuted)
+    return ['stalled', usesUdp(history.profile) ? 'packet-loss' : 'tcp-blocked', 'wrong-address']
   // A peer that probes a stalled process logs a timeout of the fallback ping beside its suspicion.
   const isProbed = events.some(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
   // A member with a wrong address keeps rejoining over its own connections, and fails again at once.
@@ -75,7 +81,10 @@ function alternativesInOneLog(draft: Draft, { writers }: History): Candidate[] {
   // Acks get lost if the writer advertises a wrong address, or if its peer cannot send them.
   const lostAcks = writers.has(member ?? '') ? 'wrong-address' : 'send-failure'
   if (cause === 'udp-blocked') return [cause, lostAcks, 'packet-loss']
-  if (cause === 'mtu') return [cause, 'stalled', 'packet-loss']
+  if (cause === 'mtu') {
+    const isInbound = symptoms.every((event) => hasPurpose(event, 'inbound'))
+    return [cause, 'stalled', isInbound ? 'stray-traffic' : 'packet-loss']
+  }
   if (cause !== 'packet-loss') return []
   const { fromS, toS } = spanOf(symptoms)
   const mayBeBlocked =

@@ -1,5 +1,6 @@
 /** Collects log warnings that look like failures but that the diagnosis found to be normal. */
 import { append, burstsOf, hasPurpose, only, spanOf } from './history/events.ts'
+import { isAboutPredecessor } from './history/symptoms.ts'
 import type { Investigation } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'
 
@@ -35,7 +36,8 @@ export function harmlessIn(investigation: Investigation): Harmless[] {
     if (investigation.unsettled.has(event)) return undefined
     if (lifecycle.isAway(subject, atS) || lifecycle.isAway(observer, atS)) return 'departure'
     if (traits.kind === 'ring' || hasPurpose(event, 'join')) return 'startup'
-    return traits.kind === 'refutation' && traits.of === 'alive' ? 'restart' : undefined
+    const isOwnPast = traits.kind === 'refutation' && traits.of === 'alive'
+    return isOwnPast || isAboutPredecessor(event, history) ? 'restart' : undefined
   }
   const kinds = new Map<Harmless['kind'], Event[]>()
   for (const event of history.events) {

@@ -25,6 +25,8 @@ const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:ali
 const STARTUP_S = 30
 /** Lines logged within this time of each other belong to the same startup or shutdown. */
 const OPENING_S = 2
+/** memberlist's shortest state sync interval on a LAN. */
+const SYNC_S = 30
 /**
  * The number of refutations that are normal after a start: one each in the LAN and WAN pools, to correct the peers'
  * state about the previous process.
@@ -166,6 +168,26 @@ export function unsettledErrors(history: History): Event[] {
     .concat(lookupsBeforeRetry(history))
 }
 
+/** Whether the line shows that peers still probed or suspected the writer's previous process. */
+export function isAboutPredecessor(event: Event, history: History): boolean {
+  const { traits, observer, subject, atS } = event
+  if (!traits.isLogged) return false
+  if (traits.kind === 'refutation')
+    return traits.of === 'suspect' && hasJustStarted(observer, atS, history)
+  return ['misdirected', 'suspicion'].includes(traits.kind) && observer === subject
+}
+
+/** Whether the line may belong to a crash loop: no shutdown precedes it, and the log ends too soon after it. */
+export function mayFollowCrash(event: Event, history: History): boolean {
+  const { observer, atS } = event
+  if (!isAboutPredecessor(event, history)) return false
+  if (history.endOfLog(event) - atS >= CATCH_UP_S) return false
+  const before = history.of(observer, { fromS: atS - OLD_NAME_S, toS: atS })
+  return !only(before, 'stopping', 'membership:left').some(
+    (stop) => (stop.subject || stop.observer) === observer,
+  )
+}
+
 /**
  * Returns the failed DNS lookups of an Alertmanager whose log ends before its first retry. The name of a pod does not
  * resolve until the pod runs, so a healthy start logs the same.
@@ -249,8 +271,8 @@ function gossipToDeparted(history: History): Set<Event> {
 function opensQuietLog(member: string, atS: number, history: History): boolean {
   const events = history.of(member)
   if (atS - history.span.fromS > STARTUP_S || atS - spanOf(events).fromS > OPENING_S) return false
-  // A periodic state sync names its peer, which shows that the member was already running.
-  const opening = during(events, { fromS: atS - OPENING_S, toS: atS })
+  // A periodic state sync names its peer. The first comes a whole interval after the start.
+  const opening = during(events, { fromS: atS - OPENING_S, toS: atS + SYNC_S - OPENING_S })
   if (opening.some(({ traits }) => traits.kind === 'identity' && traits.isSync)) return false
   const later = events.filter((event) => event.atS > atS + OPENING_S)
   return (

@@ -3,7 +3,7 @@ import { type Episode, episodesOf } from '../history/episodes.ts'
 import { byMember, during, rangeOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { Lifecycle } from '../history/lifecycle.ts'
-import { isPlanned, symptomsOf, unsettledErrors } from '../history/symptoms.ts'
+import { isPlanned, mayFollowCrash, symptomsOf, unsettledErrors } from '../history/symptoms.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import { HubFinder } from './hubs.ts'
 
@@ -34,11 +34,14 @@ export class Investigation {
       (episode) => !isPlanned(episode, history, this.lifecycle),
     )
     this.#symptoms = symptomsOf(history, this.lifecycle, this.episodes)
-    this.unsettled = new Set(unsettledErrors(history))
     this.#byMember = byMember(this.#symptoms)
     this.#isExplained = new Uint8Array(history.events.reduce((n, { id }) => Math.max(n, id + 1), 0))
     this.#isSymptom = new Uint8Array(this.#isExplained.length)
     for (const { id } of this.#symptoms) this.#isSymptom[id] = 1
+    const afterCrashes = history.events.filter(
+      (event) => !this.isSymptom(event) && mayFollowCrash(event, history),
+    )
+    this.unsettled = new Set(unsettledErrors(history).concat(afterCrashes))
   }
 
   isSymptom({ id }: Event): boolean {

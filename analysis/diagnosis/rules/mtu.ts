@@ -1,5 +1,6 @@
 /** Small packets pass and large ones do not: probes and handshakes succeed, and state syncs stall. */
 import { hasPurpose, MISSED_PINGS, only } from '../history/events.ts'
+import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
 
 /**
@@ -9,6 +10,8 @@ import type { Rule } from './rule.ts'
 const MISS_RATE_MAX = 0.15
 /** Up to this many hanging connections from a non-member may be a health check or a port scan. */
 const STRAY_MAX = 2
+/** A longer log would show more hanging connections, if they were a member's state syncs. */
+const EXCERPT_S = 300
 
 export const mtu: Rule = {
   cause: 'mtu',
@@ -27,7 +30,14 @@ export const mtu: Rule = {
         return event.traits.isLogged && hasPurpose(event, 'sync')
       return !hasPurpose(event, 'ping') && !hasPurpose(event, 'packet')
     })
-    const isStray = evidence.length <= STRAY_MAX && !history.members.has(member)
+    const isExcerpt = history.span.toS - history.span.fromS <= EXCERPT_S
+    // memberlist syncs only with members, and a log without a roster does not name them all.
+    const mayBeMember = (event: Event): boolean =>
+      event.traits.isLogged &&
+      !history.hasRoster &&
+      (hasPurpose(event, 'sync') || (isExcerpt && hasPurpose(event, 'inbound')))
+    const isStray =
+      evidence.length <= STRAY_MAX && !history.members.has(member) && !evidence.some(mayBeMember)
     const otherFailureCount = missedCount + only(symptoms, 'stream:connect-timeout').length
     return evidence.length > otherFailureCount && !isStray
       ? { isCertain: false, evidence }

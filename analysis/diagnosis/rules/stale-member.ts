@@ -25,8 +25,12 @@ export const staleMember: Rule = {
   detectLast(investigation, drafts) {
     const { history } = investigation
     const errors = investigation.unexplained('ring:unhealthy')
+    const reporters = new Set(errors.map(({ observer }) => observer))
+    // The only member that logs the errors has not departed, whatever else it fails at.
+    const isDeparture = ({ cause, member = '' }: Draft): boolean =>
+      DEPARTURE_CAUSES.includes(cause) && !(reporters.size === 1 && reporters.has(member))
     const otherFaults = drafts.filter(
-      ({ cause }) => !DEPARTURE_CAUSES.includes(cause) && cause !== 'stray-traffic',
+      (draft) => !isDeparture(draft) && draft.cause !== 'stray-traffic',
     )
     const namedErrors = errors.filter(({ subject }) => subject !== '')
     const byMember = Map.groupBy(namedErrors, ({ subject }) => subject)
@@ -56,8 +60,7 @@ export const staleMember: Rule = {
     }
     // The error names no instance. A member that was lost before the error is the most likely candidate.
     const departures = drafts.filter(
-      ({ cause, symptoms }) =>
-        DEPARTURE_CAUSES.includes(cause) && spanOf(symptoms).fromS <= spanOf(errors).toS,
+      (draft) => isDeparture(draft) && spanOf(draft.symptoms).fromS <= spanOf(errors).toS,
     )
     const members = [...new Set(departures.flatMap(({ member }) => member ?? []))]
     return members.length > 0

@@ -57,6 +57,39 @@ describe('candidates', () => {
     ])
   })
 
+  test('omit a stopped process if most missed acks led to no suspicion', () => {
+    const missed = (count: number) => [
+      ...every(10, count, () => 'Failed ping: fig (timeout reached)'),
+      line(10 * count - 9, SUSPECT),
+    ]
+    assert.deepEqual(causes(missed(3)).slice(1), ['down', 'partition', 'wrong-address'])
+    assert.deepEqual(causes(missed(4)).slice(1), ['packet-loss', 'stalled'])
+  })
+
+  test('of one stalled sync include a scraper only if the connection was inbound', () => {
+    const error = 'read tcp 10.0.0.1:8301->10.0.0.3:4711: i/o timeout'
+    const inbound = line(0, `failed to receive: ${error} from=10.0.0.3:4711`)
+    assert.deepEqual(causes([line(0, `Push/Pull with fig failed: ${error}`)]).slice(1), [
+      'mtu',
+      'stalled',
+      'packet-loss',
+    ])
+    assert.deepEqual(causes([inbound]).slice(1), ['mtu', 'stalled', 'stray-traffic'])
+    assert.deepEqual(causes([inbound, line(301, 'Stream connection from=10.0.0.4:4712')]), [])
+  })
+
+  test('include blocked TCP instead of loss if gossip uses only TCP', () => {
+    const log = every(30, 3, () => 'Refuting a suspect message (from: loki-read-0-0a1b2c3d)')
+    const suspicions = [1, 2].map((peer) =>
+      line(peer, `Suspect loki-write-${peer}-0a1b2c3d has failed, no acks received`),
+    )
+    assert.deepEqual(causes([...log, ...suspicions].sort()).slice(1), [
+      'stalled',
+      'tcp-blocked',
+      'wrong-address',
+    ])
+  })
+
   test('are absent if the evidence shows the cause', () => {
     const refused = line(
       2,
@@ -64,6 +97,17 @@ describe('candidates', () => {
     )
     assert.deepEqual(causes([line(0, SUSPECT), refused, line(4, DEAD)]), ['down'])
   })
+})
+
+test('a member that fails its probes and logs ring errors is not the stale entry', () => {
+  const findings = explained([
+    ...every(5, 4, (index) => `Suspect peer-${index} has failed, no acks received`),
+    'level=warn ts=2026-01-05T09:01:00Z msg="push failed" err="too many unhealthy instances in the ring"',
+  ]).findings
+  assert.deepEqual(
+    findings.map(({ cause, member }) => [cause, member]),
+    [['unreachable', 'oak']],
+  )
 })
 
 describe('a symptom gives way to a cause', () => {

@@ -28,6 +28,12 @@ const ROLLOUT = ['yew', 'bay'].flatMap((name, turn) => [
   at(44 + 10 * turn, join(name)),
 ])
 const BRIEF_FAILURE = [at(60, FAILED), at(64, join('fig'))]
+const refutationAndSyncs = (firstS: number): string[] => [
+  at(0, REFUTE),
+  ...[0, 30, 60].map((afterS) =>
+    at(firstS + afterS, 'memberlist: Initiating push/pull sync with: yew 10.0.0.2:7946'),
+  ),
+]
 
 function diagnoseLog(lines: readonly string[]): Diagnosis {
   const { observations, coverage } = readLogs({ 'oak.log': lines.join('\n') })
@@ -123,7 +129,14 @@ const CASES: readonly [name: string, lines: string[], expected: string][] = [
     ],
     SEED_UNREACHABLE,
   ],
-  ['a refutation after a start without a banner', [...CLUSTER, at(2, REFUTE)], 'healthy'],
+  [
+    'a refutation after a start without a banner',
+    [...CLUSTER, at(2, REFUTE), at(62, join('bay'))],
+    'healthy',
+  ],
+  ['a log that ends after that refutation', [...CLUSTER, at(2, REFUTE)], 'inconclusive'],
+  ['a refutation, and syncs from one interval later', refutationAndSyncs(30), 'healthy'],
+  ['a refutation, and syncs from sooner than that', refutationAndSyncs(20), 'oak unreachable'],
   [
     'refutations between TCP-only probes',
     [...repeated(0, overTcp('fig')), at(1, REFUTE), at(20, REFUTE)],
