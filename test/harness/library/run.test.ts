@@ -19,6 +19,7 @@ describe('the flags of run', () => {
       agentsPerProcess: 1,
       basePort: undefined,
       durationMs: 30_000,
+      forwarding: undefined,
       hosts: undefined,
       warmupMs: 2000,
       preset: 'default',
