@@ -11,13 +11,13 @@ import { ATTRIBUTES } from '../../../agent/telemetry/attributes.ts'
 import { formatDuration } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { FORWARDINGS, type Forwarding } from '../../../analysis/records/traffic.ts'
-import { run } from '../../../harness/library/api.ts'
 import { runCommand, startCommand } from '../../../harness/machine/command.ts'
 import { nowNs } from '../../../harness/machine/now-ns.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { atMost, printTable, type Target } from '../rtt/targets.ts'
 
 const ROOT = dirname(findPackageJSON(import.meta.url) ?? '')
+const CLI = join(ROOT, 'dist/harness/cli/main.js')
 const NODES = 4
 const WARMUP_MS = 2000
 const PLANTED_US = 400
@@ -78,8 +78,14 @@ export async function ownRtt(folder: string, design: Design): Promise<Target[]> 
     )
     for (const path of FORWARDINGS) {
       const errors = samples[path].map(({ ownS, record }) => error(record?.rtt?.count, ownS.length))
-      const { record } = await underRun(subject, design, path, PLANTED_US)
-      const foundUs = 1e6 * ((record?.rtt?.p50 ?? Number.NaN) - observedS(path))
+      // Side by side, because the machine's speed drifts by more than a tenth of the delay.
+      const [plainS = 0, delayedS = 0] = await Promise.all(
+        [0, PLANTED_US].map(async (delayUs) => {
+          const { record } = await underRun(subject, design, path, delayUs)
+          return record?.rtt?.p50 ?? Number.NaN
+        }),
+      )
+      const foundUs = 1e6 * (delayedS - plainS)
       targets.push(
         atMost(
           `${subject.name}, ${path}: largest error of the probe count`,
@@ -133,14 +139,11 @@ async function underRun(
     adapter,
     `export default { ...${fields}, command: ${command}, environment: () => (${environment}) }`,
   )
-  const record = await run({
-    implementation: adapter,
-    nodes: NODES,
-    duration: `${seconds}s`,
-    forwarding,
-    bareRtt: false,
-    out: out.path,
-  })
+  // The command lowers its own priority while it measures, which a library call cannot do to its host program.
+  const flags = ['--nodes', NODES, '--duration', `${seconds}s`, '--forwarding', forwarding]
+  const args = [CLI, 'run', adapter, ...flags, '--no-bare-rtt', '--json', '--out', out.path]
+  const { stdout } = await runCommand(process.execPath, args.map(String), { timeoutMs: 300_000 })
+  const record: RunRecord = JSON.parse(stdout)
   // A cycle's span uses the members' clock, while the record gives its time since the start of the measurement.
   const traced = record.slowest.find(({ spans }) => spans.length > 0)
   const beganNs =
