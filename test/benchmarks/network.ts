@@ -2,7 +2,7 @@
  * Checks the virtual network against its targets: `npm run bench:network`. For the part `switch`, the hosts run a small
  * C program (test/fixtures/c/udp-hosts.c), so nearly all of the measured cost is the network's.
  */
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -97,7 +97,8 @@ if (values.help || parts.includes(undefined)) console.log(HELP)
 else for (const part of parts) await part?.()
 
 function benchmark(file: string, args: readonly string[]): void {
-  execFileSync(process.execPath, [join(ROOT, file), ...args], { stdio: 'inherit' })
+  const { status } = spawnSync(process.execPath, [join(ROOT, file), ...args], { stdio: 'inherit' })
+  if (status !== 0) process.exitCode = 1
 }
 
 async function measureSwitch(): Promise<void> {
