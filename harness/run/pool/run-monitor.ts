@@ -23,6 +23,8 @@ const SAMPLED_MEMBERS = 5
 const SMOOTHING = 0.5
 /** The typical CPU use is the median of this many first samples. */
 const TYPICAL_SAMPLES = 120
+/** The gossip that follows the joins has died down after this many samples. */
+const SETTLED_SAMPLES = 8
 /** How long a delay near its limit keeps further runs from starting. */
 const STRAIN_MS = 2000
 /** The threads of a member that starts during the run compete with each other for about this long. */
@@ -80,6 +82,11 @@ export class RunMonitor implements Disposable {
 
   get isStarting(): boolean {
     return this.#timer === undefined
+  }
+
+  /** Whether `cost` no longer shows the burst of gossip at the cluster's start. */
+  get isSettled(): boolean {
+    return this.#coreSamples.length >= SETTLED_SAMPLES
   }
 
   get isStrained(): boolean {

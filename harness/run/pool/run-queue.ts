@@ -29,6 +29,8 @@ export class RunQueue implements Disposable {
    * of cluster would then be admitted only to an empty pool.
    */
   readonly #costs = new Map<string, Cost>()
+  /** The kinds whose cost is that of a settled cluster. A young cluster costs about three times as much. */
+  readonly #settledKinds = new Set<string>()
   /** The cost per member, by program. It gives an estimate for the first cluster of another size. */
   readonly #memberCosts = new Map<string, Cost>()
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
@@ -60,9 +62,11 @@ export class RunQueue implements Disposable {
     this.#dropCancelled()
     for (const { options, monitor } of this.#running) {
       const { cost } = monitor
-      if (cost === undefined) continue
+      const kind = clusterKey(options)
+      if (cost === undefined || (this.#settledKinds.has(kind) && !monitor.isSettled)) continue
+      if (monitor.isSettled) this.#settledKinds.add(kind)
       const typical = { ...cost, cores: cost.typicalCores }
-      this.#costs.set(clusterKey(options), typical)
+      this.#costs.set(kind, typical)
       this.#memberCosts.set(programKey(options), scaleCost(typical, 1 / options.nodes))
     }
     const [next] = this.#waiting
