@@ -47,13 +47,14 @@ import {
 /** Disables the terminal's row limit, which would hide the worst results at the end of a ranking. */
 const ALL_ROWS = { rowsShort: Number.MAX_SAFE_INTEGER }
 
-/** The metrics of each table, grouped so that every table fits the width of a page. */
+/** The metrics of each table, grouped so that every table fits the width of a page. The main tables come first. */
 const TABLES: readonly (readonly Metric['key'][])[] = [
   ['detectionS', 'silentDetectionS', 'hungDetectionS', 'lossDetectionS'],
   ['slowDeaths', 'lossDeaths', 'oneWayDeaths', 'pauseDeaths'],
   ['recoveryS', 'joinS'],
   ['bytesPerS', 'packetsPerS', 'cpuCores', 'rssBytes'],
 ]
+const MAIN_TABLES = TABLES.slice(0, 2)
 
 const OTHER_ESTIMATORS: ReportWarning = {
   message:
@@ -64,7 +65,7 @@ const OTHER_ESTIMATORS: ReportWarning = {
 /** A preset or version after a built-in name, as in `swimbench:resilient`. */
 const NAME_SUFFIX = /(?<=^[a-z]+)[:@].*/
 
-/** `isBrief` leaves out the appendices, and the tuned rows that only repeat those of the defaults. */
+/** `isBrief` is for a page that has the charts beside it. Of the results, it keeps the main tables at default settings. */
 export function fieldDocument(field: Field, isBrief = false): Document {
   const { machine, entries } = field
   const count = new Set(entries.map(({ name }) => name.replace(NAME_SUFFIX, ''))).size
@@ -99,8 +100,9 @@ export function fieldDocument(field: Field, isBrief = false): Document {
       ]),
       part('answer', 'limits', 'Limits of these results', [listOf(limitsOf(field))]),
       lossesPart(field),
-      ...variantsOf(field).map((variant) => resultsPart(field, variant, isBrief)),
-      ...(isBrief ? [] : appendices),
+      ...(isBrief
+        ? [resultsPart(field, 'defaults', MAIN_TABLES)]
+        : [...variantsOf(field).map((variant) => resultsPart(field, variant)), ...appendices]),
       part('detail', 'problems', 'Failed and incomplete runs', [problemList(field)]),
     ]),
   }
@@ -187,12 +189,11 @@ function metricTable(
   field: Field,
   groups: readonly Group[],
   metrics: readonly Metric[],
-  isTunedOnly = false,
 ): Block | undefined {
   const rows = groups.flatMap((group) =>
     standings(field, group, metrics[0] ?? DETECTION).flatMap(({ entry }) => {
       const estimates = metrics.map((metric) => estimateOf(field, entry, group, metric))
-      if (!estimates.some(Boolean) || (isTunedOnly && typeof entry.tuned === 'string')) return []
+      if (!estimates.some(Boolean)) return []
       return [
         [
           entry.name,
@@ -210,19 +211,17 @@ function metricTable(
   return tableOf(titles.join('; '), { columns, rows }, ALL_ROWS)
 }
 
-function resultsPart(field: Field, variant: Variant, isBrief: boolean): Block | undefined {
-  const isTunedOnly = isBrief && variant === 'tuned'
-  const sameRuns = isBrief ? 'so their rows above apply' : 'and shown with the same runs'
+function resultsPart(field: Field, variant: Variant, tables = TABLES): Block | undefined {
+  const sameRuns = 'and shown with the same runs'
   const measured = panelMetrics(field, variant)
-  const inWords = TABLES.flatMap((keys) => {
+  const inWords = tables.flatMap((keys) => {
     const metrics = measured.filter(({ key }) => keys.includes(key))
     const captions = metrics.map((metric) => {
       const { causes } = captionOf(field, variant, metric)
       const conditions = `${metric.title}: ${conditionsOf(field.design, metric)}`
       return [conditions, ...causes.map((cause) => `${cause}.`)].join(' ')
     })
-    const table = metricTable(field, groupsOf(field, [variant]), metrics, isTunedOnly)
-    return [table, isTunedOnly ? undefined : listOf(captions)]
+    return [metricTable(field, groupsOf(field, [variant]), metrics), listOf(captions)]
   })
   const tuningNote = (label: string, tuning: Entry['tuned']): string | undefined => {
     const names = field.entries.flatMap(({ name, tuned }) => (tuned === tuning ? name : []))

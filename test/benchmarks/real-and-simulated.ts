@@ -1,4 +1,4 @@
-/** Compares simulated memberlist and foca clusters with real processes, and prints the table of docs/simulation.md. */
+/** Compares simulated memberlist and foca clusters with real processes, and prints the table of agreement/README.md. */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { userCache } from '../../harness/machine/files/user-cache.ts'

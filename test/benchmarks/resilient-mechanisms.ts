@@ -1,5 +1,6 @@
 /**
- * The table of mechanisms in docs/agent.md, on virtual time, so it does not depend on the machine:
+ * Prints what each mechanism of the resilient preset contributes, on virtual time, so it does not depend on the machine.
+ * The simulator approximates TCP, and does not retransmit a lost SYN.
  * `node test/benchmarks/resilient-mechanisms.ts [--nodes 10] [--runs 100] [--only TEXT]`.
  */
 import { parseArgs } from 'node:util'

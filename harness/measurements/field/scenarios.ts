@@ -1,4 +1,4 @@
-/** The kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
+/** The kinds of run in a field comparison. docs/comparing-implementations.md describes the method. */
 import { isListed, type Pair } from '../../../analysis/metrics/detection/member-lists.ts'
 import type { Phase } from '../../../analysis/metrics/field/run-values.ts'
 import type { Design, RunKind } from '../../../analysis/records/field.ts'
@@ -20,12 +20,18 @@ export const DESIGN: FullDesign = {
   timeoutS: 120,
   settleS: 5,
   crashes: 1,
+  // Outlasts memberlist's detection time plus its 30 s of gossip to dead members, so that it tests reconnection. The
+  // partition leaves a majority, which Valkey needs.
   partitionS: 60,
   healSpreadS: 30,
   phaseS: 60,
   slowMembers: 2,
+  // Longer than the target, so that a refutation reaches slow members too late unless they allow for their own
+  // slowness. The delay comes and goes, because a heartbeat detector notices a constant delay only once.
   lateS: 8,
+  // Indirect probes and refutations hide moderate loss, and rates near zero cannot be ranked in minutes.
   loss: 0.4,
+  // Low enough that member lists are still nearly complete.
   detectionLoss: 0.2,
   pauseS: 7,
   cpuWindowS: 8,
