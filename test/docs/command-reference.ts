@@ -109,7 +109,7 @@ function flagRow(flag): string {
   const fallback = value && flag.default !== undefined ? `Default: \`${flag.default}\`.` : ''
   // Other details are left to the help and the guides. Only this page says what a protocol setting costs.
   const details = flag.helpGroup?.toLowerCase() === 'protocol' ? flag.description : ''
-  const text = [flag.summary, fallback, details].filter(Boolean).join(' ')
+  const text = [flag.summary ?? flag.description, fallback, details].filter(Boolean).join(' ')
   return `| ${cell(`\`${usage}\``)} | ${cell(text)} |`
 }
 
