@@ -26,6 +26,7 @@ export function harmlessIn(investigation: Investigation): Harmless[] {
       })
       .flat(),
   )
+  const mayHaveFailed = new Set(lifecycle.unclear.map(({ subject }) => subject))
   const kindOf = (event: Event): Harmless['kind'] | undefined => {
     const { signal, traits, subject, observer, atS } = event
     if (signal === 'leaderless') return inElections.has(event) ? 'election' : undefined
@@ -33,7 +34,7 @@ export function harmlessIn(investigation: Investigation): Harmless[] {
       ['suspicion', 'misdirected', 'ring', 'refutation', 'raft-peer'].includes(traits.kind) ||
       (traits.kind === 'stream' && signal !== 'stream:ok')
     if (!traits.isLogged || !isFailure || investigation.isSymptom(event)) return undefined
-    if (investigation.unsettled.has(event)) return undefined
+    if (investigation.unsettled.has(event) || mayHaveFailed.has(subject)) return undefined
     if (lifecycle.isAway(subject, atS) || lifecycle.isAway(observer, atS)) return 'departure'
     if (traits.kind === 'ring' || hasPurpose(event, 'join')) return 'startup'
     const isOwnPast = traits.kind === 'refutation' && traits.of === 'alive'

@@ -1,5 +1,5 @@
 /** Decides whether and when a problem ended. After a member was declared dead, a quiet log does not prove recovery. */
-import { during, gapsOf, only, spanOf } from './history/events.ts'
+import { burstsOf, during, gapsOf, only, spanOf } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
 import type { Cause, Draft } from './model/finding.ts'
@@ -10,8 +10,8 @@ const SILENCES: readonly Cause[] = ['down', 'stalled', 'unreachable', 'partition
 const PROBE_FAULTS: readonly Cause[] = [...SILENCES, 'udp-blocked', 'packet-loss', 'flapping']
 /** This many acks show recovery: under 30 % loss, ten probes in a row succeed less than once in a thousand times. */
 const ACKS_MIN = 10
-/** The most refutations that one recovery produces: of a suspicion and of a death, in each of two gossip pools. */
-const REFUTATIONS_MAX = 4
+/** One recovery produces at most one burst in each gossip pool, which refutes a suspicion and a death. */
+const [POOLS_MAX, REFUTATIONS_MAX] = [2, 4]
 /** This long without symptoms counts as recovery. It spans several state syncs or join retries. */
 const QUIET_S = 300
 /** Peers may report failures for this long after the member is back. */
@@ -64,7 +64,8 @@ function endsSilence(
   const span = spanOf(symptoms)
   if (!SILENCES.includes(cause) || comeback.atS < span.toS - LATE_SYMPTOM_S) return false
   const refutations = only(history.of(member ?? '', span), 'refutation')
-  return refutations.filter(({ observer }) => observer === member).length <= REFUTATIONS_MAX
+  const own = refutations.filter(({ observer }) => observer === member)
+  return own.length <= REFUTATIONS_MAX && burstsOf(own, LATE_SYMPTOM_S).length <= POOLS_MAX
 }
 
 /** A member's periods do not overlap, so a later one ends this one. */

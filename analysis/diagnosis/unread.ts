@@ -60,7 +60,7 @@ function countOf(entries: readonly { readonly count: number }[]): number {
 
 /** Whether the lines include a fatal error after which their writer logged nothing more. */
 function endsLog(
-  { fatalAtS, writer }: UnreadLines,
+  { fatalAtS, writer, example }: UnreadLines,
   member: string,
   source: SourceCoverage,
   history: History,
@@ -68,8 +68,13 @@ function endsLog(
   if (fatalAtS === undefined) return false
   const exitS = fatalAtS + EXIT_S
   if (source.assumedWriter === writer && (source.toS ?? exitS) > exitS) return false
-  const last = history.of(member).findLast(({ observer }) => observer === member)
-  return !(last !== undefined && last.atS + (history.clockOffsets.get(member) ?? 0) > exitS)
+  const offsetS = history.clockOffsets.get(member) ?? 0
+  const sinceExit = history
+    .of(member, { fromS: fatalAtS - EXIT_S - offsetS, toS: Number.POSITIVE_INFINITY })
+    .filter(({ observer }) => observer === member)
+  // Consul and Nomad exit with status 1 if they are told to stop without leaving.
+  if (example.text.includes('code=exited') && only(sinceExit, 'stopping').length > 0) return false
+  return !sinceExit.some(({ atS }) => atS + offsetS > exitS)
 }
 
 /** Raft's errors are read only as evidence for other findings. Those that no finding used are quoted. */

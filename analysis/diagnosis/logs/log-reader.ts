@@ -23,7 +23,7 @@ import { isAboutMembership, matchMessage, mayBeGossip } from './match-message.ts
 import { memoized } from './memoized.ts'
 import { Origins } from './origins.ts'
 import { UnreadTable } from './unread-table.ts'
-import { asWarning, mayBeWarning, type Warning, warningIn } from './warning.ts'
+import { asWarning, lacksFiles, mayBeWarning, type Warning, warningIn } from './warning.ts'
 import { WriterField } from './writer-field.ts'
 import { Writers } from './writers.ts'
 
@@ -43,6 +43,10 @@ const ENTRY_HEADER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:mem
 /** What kubectl, the kubelet and journald print in place of log lines. */
 const LOST_LINES =
   /unable to retrieve container logs for |failed to try resolving symlinks in |Error from server[ :]|Suppressed \d+ messages from (?:consul|nomad|serf|docker|loki|mimir|tempo|\S*alertmanager)/
+
+/** Errors of the gossip port's own socket. They are harmless only for as long as a shutdown takes. */
+const CLOSED_PORT = /\b(?:udp|accept tcp)\b.{0,200}use of closed network connection/
+const SHUTDOWN_S = 60
 
 /** Facts about the writer itself. They are dropped if the writer is unknown. */
 const ABOUT_WRITER = new Set(['self', 'started', 'stopping'])
@@ -126,6 +130,8 @@ export class LogFile {
   readonly #programs = new Set<string>()
   /** By line. A fatal error often has no timestamp, and then gets that of the line before it. */
   readonly #fatalTimes = new Map<number, Timestamp | undefined>()
+  /** By writer: when its port was first closed, since it last started or saw a member join. */
+  readonly #closedAtS = new Map<string, number>()
   #lastTime: Timestamp | undefined
   #batchChars = 0
   #entryCount = 0
@@ -180,7 +186,10 @@ export class LogFile {
     // The concatenation copies the entry. In V8 a substring keeps the whole chunk that it came from alive.
     const record = unwrap(` ${entry}`, section)
     const warning = warningIn(record, entry)
-    const isGossip = warning !== undefined && isAboutMembership(record, warning)
+    const isGossip =
+      warning !== undefined &&
+      (isAboutMembership(record, warning) ||
+        (lacksFiles(warning) && this.#programs.has(programOf(record))))
     const match = isCandidate || isGossip ? matchMessage(record, isGossip) : undefined
     this.#clock.learn(record)
     this.#batchChars += entry.length
@@ -267,10 +276,22 @@ export class LogFile {
     this.#context.unread.add({ shape, writer, count: 1, example, isGossip, fatalAtS })
   }
 
+  #noteClosedPort(writer: string, event: LogEvent): void {
+    const sinceS = this.#closedAtS.get(writer) ?? event.atS
+    this.#closedAtS.set(writer, sinceS)
+    if (event.atS - sinceS > SHUTDOWN_S)
+      this.#addUnread(writer, { ...event, unread: { ...asWarning(event.record), isGossip: true } })
+  }
+
   #emit(observer: string, event: LogEvent): void {
     const { facts, atS, isWan, line, text } = event
     this.#addUnread(observer, event)
+    if (event.unread === undefined && CLOSED_PORT.test(text)) this.#noteClosedPort(observer, event)
     if (facts.length === 0) return
+    if (
+      facts.some((fact) => fact.kind === 'started' || ('state' in fact && fact.state === 'alive'))
+    )
+      this.#closedAtS.delete(observer)
     if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
     const ref = { source: this.#source, line, text: quote(text) }
     for (const fact of facts) {

@@ -15,14 +15,14 @@ export type Warning = {
 
 /** A level may follow an escaped tab or colour, which end in `t` and `m`. */
 const HINT =
-  /(?<![a-ln-su-z])(?:warn(?:ing)?|wrn|err(?:or?)?|eror|crit(?:ical)?|fatal?|panic)\b|[WEF]\d{4} \d\d:|==> |code=(?:killed|dumped)|Killed process/i
+  /(?<![a-ln-su-z])(?:warn(?:ing)?|wrn|err(?:or?)?|eror|crit(?:ical)?|fatal?|panic)\b|[WEF]\d{4} \d\d:|==> |code=(?:killed|dumped|exited)|Killed(?: process|$)/i
 /** A level that no envelope has read, because unknown text precedes it. */
 const LATE_LEVEL =
   /^.{0,120}?(?:\[(?:WARN(?:ING)?|ERR(?:OR)?)\]| (?:WARN(?:ING)?|ERROR)\b)|^error /is
 const FATAL_LEVEL = /level\W{1,6}(?:fatal|panic)\b|\b(?:FATAL?|PANIC)\b|\bF\d{4} \d\d:/
-/** Go's runtime, command-line libraries, systemd and the kernel print these without a level. */
+/** Go's runtime, command-line libraries, shells, systemd and the kernel print these without a level. */
 const LAST_WORDS =
-  /^(?:panic|fatal error|Error): |^failed to start daemon|^error (?:starting agent|running \w+:|initiali[sz]ing module)|Main process exited, code=(?:dumped|killed, status=9)|Killed process \d+ \(/i
+  /^(?:panic|fatal error|Error): |^failed to start daemon|^error (?:starting agent|running \w+:|initiali[sz]ing module)|Main process exited, code=(?:dumped|killed, status=9|exited, status=[1-9])|Killed process \d+ \(|^Killed$/i
 const EXITING = /^(?:error running \w+|module failed)$|, (?:exiting|quitting)\b/i
 /** HashiCorp's agents print the reason for a failed start after an arrow. */
 const FAILED_START = /==> (?!Newer |.* <==)(?:Error|Failed|.{0,200}\b(?:cannot|must|invalid)\b)/
@@ -34,6 +34,11 @@ const [FIRST_WORDS, LAST_WORDS_KEPT] = [10, 4]
 /** A cheap prefilter, like `mayBeGossip`. */
 export function mayBeWarning(entry: string): boolean {
   return HINT.test(entry)
+}
+
+/** Whether the writer could not open a socket for lack of file descriptors, which affects its gossip too. */
+export function lacksFiles({ text }: Warning): boolean {
+  return /(?:accept4?|socket): too many open files/.test(text) && !text.includes('rpc error')
 }
 
 export function errorOf({ fields }: Pick<LogRecord, 'fields'>): string {

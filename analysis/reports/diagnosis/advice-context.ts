@@ -72,7 +72,17 @@ const PROTOCOLS: Readonly<Record<Profile['transport'], string>> = {
 const SAMPLE_MAX = 50
 /** A debug container inherits its pod's user, and only root may open raw sockets. */
 const AS_ROOT = ` --profile=netadmin --custom=<(echo '{"securityContext":{"runAsUser":0,"runAsNonRoot":false}}')`
-const LIBRARIES: readonly Profile['product'][] = ['memberlist', 'dskit', 'swim-rs']
+/** No systemd unit has the name of these products. */
+const WITHOUT_UNIT: readonly Profile['product'][] = ['memberlist', 'dskit', 'swim-rs', 'metallb']
+/** These products usually run in Kubernetes. */
+const IN_PODS: readonly Profile['product'][] = [
+  'dskit',
+  'loki',
+  'mimir',
+  'tempo',
+  'cortex',
+  'metallb',
+]
 
 /**
  * Returns text from the input if no shell gives it a meaning, and otherwise the placeholder. Quoting is not enough,
@@ -229,7 +239,10 @@ function stepsFor(
   if (origin === undefined) {
     const writer = lacksOwnLog ? target : pasteable(readableName(peers), 'a peer')
     const { debugLevel } = profile.hidesSuspicions ?? {}
-    const journal = LIBRARIES.includes(profile.product)
+    const pods = IN_PODS.includes(profile.product)
+      ? '. In Kubernetes, swimbench explain --namespace NAMESPACE reads the logs of all pods'
+      : ''
+    const journal = WITHOUT_UNIT.includes(profile.product)
       ? ''
       : `. With systemd, run there: journalctl -u '*${profile.product}*' -o short-iso >> ${pasteable(writer, 'peer')}.log`
     return {
@@ -241,7 +254,7 @@ function stepsFor(
       configCheck: '',
       missingLog:
         lacksOwnLog || lacksPeerLog
-          ? `run explain again with the log of ${writer} for that time added${debugLevel ? `, written with ${debugLevel}` : ''}${journal}`
+          ? `run explain again with the log of ${writer} for that time added${debugLevel ? `, written with ${debugLevel}` : ''}${pods}${journal}`
           : undefined,
     }
   }

@@ -140,7 +140,7 @@ function distinct(warnings: readonly ReportWarning[]): ReportWarning[] {
 }
 
 const HARMLESS: Readonly<Record<Harmless['kind'], string>> = {
-  startup: 'while members were starting; they passed by themselves',
+  startup: 'that passed, as during a start or rollout',
   departure: 'about members that had left or were restarting',
   restart: 'from a restarted member, about its previous process',
   election: 'while the servers elected a leader',

@@ -110,6 +110,12 @@ test('a member that fails its probes and logs ring errors is not the stale entry
   )
 })
 
+test('a member that keeps refuting has not recovered with its last refutation', () => {
+  const hasEnded = (count: number): boolean =>
+    explained(every(30, count, () => REFUTE)).incidents?.[0]?.endedAtS !== null
+  assert.deepEqual([2, 3].map(hasEnded), [true, false])
+})
+
 describe('a symptom gives way to a cause', () => {
   test('if Raft is refused by a member that is declared dead, but not if it times out', () => {
     const cause = (error: string) =>

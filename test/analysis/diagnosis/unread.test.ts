@@ -88,6 +88,32 @@ describe('an unread warning', () => {
     })
   })
 
+  test("of any component is a finding if the member's own process has run out of files", () => {
+    const causes = (program: string, error: string): string[] =>
+      explained({
+        all: [
+          ...JOINS.map((line) => at(1, `ash consul[7]: ${line}`)),
+          at(9, `ash ${program}[7]: [ERROR] agent.http: failed: error="${error}"`),
+        ].join('\n'),
+      }).findings.map(({ cause }) => cause)
+    const error = 'accept tcp [::]:8500: accept4: too many open files'
+    assert.deepEqual(causes('consul', error), ['overload'])
+    assert.deepEqual(causes('consul', `rpc error making call: ${error}`), [])
+    assert.deepEqual(causes('backup', error), [])
+  })
+
+  test('includes errors of a closed gossip port that outlast a shutdown', () => {
+    const closed = (atS: number): string =>
+      at(
+        atS,
+        '[ERR] memberlist: Failed to send ping: write udp 192.0.2.1:8301->192.0.2.2:8301: use of closed network connection',
+      )
+    const restart = at(50, '[INFO] serf: EventMemberJoin: ash 192.0.2.1')
+    assert.equal(explained({ ash: log(closed(9), closed(69)) }).status, 'healthy')
+    assert.equal(explained({ ash: log(closed(9), closed(70)) }).status, 'inconclusive')
+    assert.equal(explained({ ash: log(closed(9), restart, closed(70)) }).status, 'healthy')
+  })
+
   test('includes Raft errors that last and that no finding explains', () => {
     const errors = (count: number): string[] =>
       Array.from({ length: count }, (_, n) =>
@@ -155,6 +181,7 @@ describe('a fatal error', () => {
   test('at the end of a log comes first, and prevents "healthy"', () => {
     for (const line of [
       'panic: runtime error: index out of range',
+      'Killed',
       '==> Error starting agent: listen tcp :8500: bind: address already in use',
       at(9, 'level=fatal msg="cannot open the database"'),
       at(9, 'level=error caller=log.go:1 msg="error running loki" err="mkdir /wal: denied"'),
@@ -184,6 +211,19 @@ describe('a fatal error', () => {
       assert.partialDeepStrictEqual(result, { status: 'healthy', unread: [{ isFatal: false }] })
     const killed = 'consul.service: Main process exited, code=killed, status=9/KILL'
     assert.equal(endsWith(syslog('systemd', killed)).unread[0]?.isFatal, true)
+  })
+
+  test('includes a failed exit under systemd, unless the member was told to stop', () => {
+    const statusAfter = (last: string, exit: string): string =>
+      explained({
+        all: [
+          ...[...JOINS, at(8, last)].map((line) => at(8, `ash consul[7]: ${line}`)),
+          at(9, `ash systemd[1]: consul.service: Main process exited, code=exited, status=${exit}`),
+        ].join('\n'),
+      }).status
+    assert.equal(statusAfter('[INFO]  agent: Synced', '1/FAILURE'), 'inconclusive')
+    assert.equal(statusAfter('[INFO]  agent: Synced', '0/SUCCESS'), 'healthy')
+    assert.equal(statusAfter('[WARN] serf: Shutdown without a Leave', '1/FAILURE'), 'healthy')
   })
 })
 
@@ -220,4 +260,15 @@ test('a failed lookup is a finding only once Alertmanager has retried it', () =>
     )
   assert.equal(explained({ am: [start, failure(0)].join('\n') }).status, 'inconclusive')
   assert.equal(explained({ am: [start, failure(0), failure(10)].join('\n') }).status, 'problems')
+})
+
+test('failed connections are harmless only if their target is known to have left', () => {
+  const refused = at(
+    20,
+    '[ERR] memberlist: Push/Pull with elm failed: dial tcp 192.0.2.2:8301: connect: connection refused',
+  )
+  const harmless = (departure: string): number =>
+    explained({ ash: log(at(19, departure), refused) }).harmless?.length ?? 0
+  assert.equal(harmless('[INFO] serf: EventMemberLeave: elm 192.0.2.2'), 1)
+  assert.equal(harmless('level=debug component=cluster received=NotifyLeave node=elm'), 0)
 })

@@ -30,9 +30,9 @@ const tooFewReplicas: MessageParser = (_, { text }) => {
 
 export const ring: MessageTable = {
   product: 'dskit',
-  hint: /unhealthy instances|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|\d in state [JLP]|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
+  hint: /unhealthy in(?:stances|gesters)|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|\d in state [JLP]|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
   topic:
-    /lifecycler\w*\.go|\b(?:partition_)?ring(?:_?watcher|_?manager)?\.go|\t.*(?:\bring\b(?! buffer)|unhealthy instances)/,
+    /lifecycler\w*\.go|\b(?:partition_)?ring(?:_?watcher|_?manager)?\.go|\t.*(?:\bring\b(?! buffer)|unhealthy instances|autoforget)/,
   rows: [
     [/(?:instance|ingester) (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
     [
@@ -65,7 +65,7 @@ export const ring: MessageTable = {
     ],
     [/(?:live|healthy) (?:replicas?|ingesters) required/, tooFewReplicas],
     [
-      /too many (?:unhealthy instances in the ring|failed ingesters)|(?:instance|ingester)\(s\) with a problem in the ring/,
+      /too many (?:unhealthy instances in the ring|failed ingesters)|(?:instance|ingester)\(s\) with a problem in the ring|autoforget have seen [1-9]/,
       () => unhealthy(''),
     ],
     [
@@ -85,10 +85,8 @@ export const ring: MessageTable = {
           ? { kind: 'foreign-state', reason: 'instance', subject: '' }
           : [],
     ],
-    [
-      /auto-?forget(?:ting| removed| have seen)|instance (?:not found|is missing|found) in (?:the )?ring/,
-      harmless,
-    ],
+    // A single Loki ingester warns that it has seen no unhealthy ones.
+    [/instance (?:not found|is missing|found) in (?:the )?ring|autoforget have seen 0/, harmless],
     // A first start has no tokens file, and a planned stop has no instance to hand over to.
     [
       /loading tokens from file.{0,300}no such file|transfer chunks.{0,80}transfers disabled|^not tracking metrics for zone/,

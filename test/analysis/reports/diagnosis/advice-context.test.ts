@@ -67,6 +67,14 @@ describe('the next step for a symptom', () => {
     )
   })
 
+  test('names no systemd unit for a product that runs only in Kubernetes', () => {
+    const { confirm } = adviceFor([
+      '{"caller":"state.go:1","component":"Memberlist","level":"info","msg":"memberlist: Suspect fig has failed, no acks received","ts":"2026-01-05T09:00:00Z"}',
+    ])
+    assert.match(confirm, /swimbench explain --namespace NAMESPACE/)
+    assert.doesNotMatch(confirm, /journalctl/)
+  })
+
   test('is one check if both ends are in the input', () => {
     const fig = [consul(9, 'memberlist: Initiating push/pull sync with: yew 10.0.0.2:8301')]
     assert.match(
