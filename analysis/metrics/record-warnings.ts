@@ -20,6 +20,9 @@ import { updateWarnings } from './updates.ts'
 /** The code of the warning that says why a cluster failed to form. */
 export const NOT_FORMED = 'cluster-not-formed'
 export const PACKETS_UNOBSERVED = 'packets-unobserved'
+/** The codes of the warnings that the virtual switch replaced the kernel: from the start, or during the run. */
+export const FORWARDING_REFUSED = 'forwarding-refused'
+export const FORWARDING_CHANGED = 'forwarding-changed'
 /**
  * The code of the warning that signals and resource sampling may have targeted a process other than the one that runs
  * the gossip protocol.
@@ -325,4 +328,9 @@ function dirtyTree({ commit }: RecordWithoutWarnings): Warning[] {
     'the working tree had uncommitted changes',
     'Commit first if you want to compare this run with others.',
   )
+}
+
+/** Whether the virtual switch took over during the run, whose RTTs are then from both paths. */
+export function hasChangedPath({ warnings }: Pick<RunRecord, 'warnings'>): boolean {
+  return warnings.some(({ code }) => code === FORWARDING_CHANGED)
 }

@@ -6,7 +6,7 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { METRICS, type MeasuredFigures } from './comparison/metrics.ts'
+import { isUnobserved, METRICS, type MeasuredFigures } from './comparison/metrics.ts'
 import { whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>
@@ -91,7 +91,9 @@ export function checkThresholds(
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
     const value = METRICS.find(({ id }) => id === threshold.metric)?.of(record)
-    const obstacle = record.updates && updateObstacle(record.updates, threshold.metric)
+    const obstacle = isUnobserved(threshold.metric, record)
+      ? 'the packet observer missed packets'
+      : record.updates && updateObstacle(record.updates, threshold.metric)
     if (obstacle !== undefined) return { ...threshold, value: null, reason: obstacle, isMet: false }
     if (typeof value === 'number') {
       const isMet = OPERATORS[threshold.operator](value, threshold.limit)

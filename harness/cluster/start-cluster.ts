@@ -2,6 +2,7 @@
  * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
  * members and waits for them to converge. Disposing of the result undoes all of that.
  */
+import { FORWARDING_REFUSED } from '../../analysis/metrics/record-warnings.ts'
 import type { MemberExit } from '../../analysis/records/member-exit.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../analysis/records/traffic.ts'
@@ -217,10 +218,10 @@ async function checkForwarding(
   }
   return [
     {
-      code: 'forwarding-refused',
+      code: FORWARDING_REFUSED,
       message: `${problem}, so the virtual switch forwarded them, which adds to every RTT`,
       advice:
-        'Check for a sandbox that restricts routes in network namespaces. --forwarding switch avoids this warning.',
+        'Check for a sandbox that restricts routes in network namespaces. In run and compare, --forwarding switch avoids this warning.',
     },
   ]
 }

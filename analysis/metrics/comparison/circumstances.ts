@@ -10,13 +10,17 @@
 import { formatCount, formatDurationShort } from '../../formatting/format.ts'
 import type { Circumstances } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { hasChangedPath } from '../record-warnings.ts'
 
 export function circumstancesOf(record: RunRecord): Circumstances {
   const { environment, implementation, measuredUnder } = record
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
+  const forwarding = hasChangedPath(record)
+    ? 'kernel then switch'
+    : (measuredUnder.forwarding ?? 'switch')
   return {
     world: record.world + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
-    ...(record.world === 'virtual-network' && { forwarding: measuredUnder.forwarding ?? 'switch' }),
+    ...(record.world === 'virtual-network' && { forwarding }),
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
       Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),

@@ -57,8 +57,7 @@ export function rttSourceConflict(
   runs: readonly Pick<RunValues, 'methods' | 'circumstances'>[],
 ): string | undefined {
   const paths = new Set(runs.flatMap(({ circumstances }) => circumstances?.['forwarding'] ?? []))
-  if (paths.size > 1)
-    return 'the kernel forwarded the packets of some runs, and the virtual switch those of others'
+  if (paths.size > 1) return `the runs have different network paths (${[...paths].join(' and ')})`
   const sources = new Set(
     runs
       .flatMap(({ methods }) => methods?.rtt ?? [])

@@ -19,7 +19,8 @@ export type MeasuredFigures = Pick<
   | ('rtt' | 'lag' | 'witnessed' | 'probes' | 'convergenceS' | 'bareRtt')
   | ('detection' | 'falsePositives' | 'cpu' | 'memory' | 'messages' | 'traffic')
 > &
-  Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates'>>
+  Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates'>> &
+  Partial<Pick<RunRecord, 'network' | 'measuredUnder' | 'implementation'>>
 
 export type Metric = Quantity & {
   /** The value of one run. Null if not measured; undefined if the implementation does not report it. */
@@ -291,7 +292,19 @@ function metric(
 ): Definition {
   const estimator = unit === 'seconds' ? 'positive-mean' : 'mean'
   const defaults = { better: 'lower', marginAbsolute: null, scalesWithBareRtt: false } as const
-  return { id, title, unit, of, estimator, ...defaults, ...details }
+  const ofComplete: Metric['of'] = (record) => (isUnobserved(id, record) ? null : of(record))
+  return { id, title, unit, of: ofComplete, estimator, ...defaults, ...details }
+}
+
+/** Whether a metric comes from packets, and the observer missed some. Its value may then be too high or too low. */
+export function isUnobserved(id: string, record: MeasuredFigures): boolean {
+  if (!record.network?.unobserved) return false
+  const source = record.measuredUnder?.rttSource
+  if (/^(rtt|lag|probes)\./.test(id)) return source === 'decoder' || source === 'inferred'
+  if (record.witnessed === null) return false
+  // Our agents report their own messages and suspicions.
+  const isOurs = record.implementation?.name === 'swimbench'
+  return /^(answer|news)\./.test(id) || (!isOurs && /^messages\.|suspicions$/i.test(id))
 }
 
 function updateMetric(

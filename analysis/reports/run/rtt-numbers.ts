@@ -8,6 +8,7 @@ import {
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
+import { hasChangedPath } from '../../metrics/record-warnings.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
@@ -56,11 +57,16 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
 }
 
 /** The packets' path, and the RTT that the virtual switch adds by holding the ping and the ack. Injected delay is not included. */
-export function networkNumbers({ network, rtt, measuredUnder }: RunRecord): HeadlineNumber[] {
+export function networkNumbers(record: RunRecord): HeadlineNumber[] {
+  const { network, rtt, measuredUnder } = record
   if (measuredUnder.forwarding === 'kernel')
     return [row('Forwarding', 'kernel', 'swimbench reads copies of the packets')]
   if (!network?.held) return []
   const addedS = 2 * network.held.p50S
+  if (hasChangedPath(record))
+    return [
+      row('Network adds', formatDuration(addedS), 'in the virtual switch, after it took over'),
+    ]
   // The estimate is the median over all packets, so it can exceed the RTT: replies arrive while the switch is still
   // awake, and can pass much faster than other packets. In that case, show the delay per packet instead.
   if (rtt?.p50 && addedS >= rtt.p50) {

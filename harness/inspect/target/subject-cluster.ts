@@ -1,7 +1,7 @@
 /** Starts a cluster of a subject as `run` does, and makes its last member the target of a capture. */
 import { randomInt } from 'node:crypto'
 import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
-import { when } from '../../../analysis/metrics/record-warnings.ts'
+import { FORWARDING_REFUSED, when } from '../../../analysis/metrics/record-warnings.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Updates } from '../../../analysis/records/updates.ts'
@@ -71,9 +71,11 @@ export async function startSubjectCluster(
     )
   }
   resources.use(workload)?.start(cluster)
-  let startProblems = formation.kind === 'partial' ? started.warnings.map(withCaptureCode) : []
+  const pathWarnings = started.warnings.filter(({ code }) => code === FORWARDING_REFUSED)
+  let startProblems =
+    formation.kind === 'partial' ? started.warnings.map(withCaptureCode) : pathWarnings
   cluster.views.whenAgreed = () => {
-    startProblems = []
+    startProblems = pathWarnings
   }
   // The last member is inspected, because the seed also serves the joins of all others.
   const member = cluster.slots.at(-1) as Slot

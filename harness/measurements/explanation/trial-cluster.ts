@@ -1,5 +1,6 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
+import { FORWARDING_REFUSED } from '../../../analysis/metrics/record-warnings.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -78,7 +79,8 @@ export async function startTrialCluster(
   resources.use(workload)
   signal.throwIfAborted()
   probes.isWarm = true
-  const [problem] = warnings
+  // A trial is not timed, so either network path will do.
+  const problem = warnings.find(({ code }) => code !== FORWARDING_REFUSED)
   if (problem !== undefined) await cluster.stop()
   const members = await Promise.all(
     (problem === undefined ? cluster.slots : []).map(async (slot): Promise<TrialMember> => {

@@ -1,8 +1,8 @@
 /**
  * The virtual network's process. The links of all hosts end in its network namespace. Either the kernel forwards the
  * packets there, and this process reads copies of them on a timer, or this process forwards them as a virtual switch.
- * Its single thread handles packets first and then serves the harness's requests. When the harness exits, stdin closes and this process exits too. The
- * namespaces disappear once it and the members are gone.
+ * Its single thread handles packets first and then serves the harness's requests. When the harness exits, stdin closes
+ * and this process exits too. The namespaces disappear once it and the members are gone.
  */
 import { readSync, writeSync } from 'node:fs'
 import { getPriority } from 'node:os'

@@ -6,7 +6,10 @@ import {
   passiveMembers,
 } from '../../../analysis/metrics/detection/passive-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
-import { PACKETS_UNOBSERVED } from '../../../analysis/metrics/record-warnings.ts'
+import {
+  FORWARDING_CHANGED,
+  PACKETS_UNOBSERVED,
+} from '../../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
@@ -96,7 +99,7 @@ export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
   }
   if (fallback?.cause === 'conditions') {
     warnings.push({
-      code: 'forwarding-changed',
+      code: FORWARDING_CHANGED,
       message:
         'the virtual switch took over from the kernel at the first network fault, and added to the RTTs from then on',
       advice:

@@ -136,3 +136,37 @@ describe('the result of a threshold', () => {
     )
   })
 })
+
+test('a metric from packets meets no threshold and enters no comparison if the observer missed some', () => {
+  const record = shownRun()
+  const newsAge = { suspect: record.rtt, dead: record.rtt }
+  const witnessed = { answerTime: record.rtt, newsAge }
+  const ids = [
+    'rtt.p50',
+    'probes.lost',
+    'answer.p50',
+    'messages.perAgent',
+    'falsePositives.suspicions',
+    'cpu.perAgent',
+  ]
+  const unknown = (unobserved, name, rttSource, decoded) => {
+    const run = {
+      ...record,
+      network: { unobserved },
+      witnessed: decoded,
+      implementation: { ...record.implementation, name },
+      measuredUnder: { ...record.measuredUnder, rttSource },
+    }
+    return ids.filter((id) => {
+      const [result] = checkThresholds(run, [{ metric: id, operator: '>=', limit: 0 }])
+      assert.equal(METRICS.find((one) => one.id === id).of(run) ?? null, result.value)
+      assert.equal(result.isMet, result.value !== null)
+      return result.reason === 'the packet observer missed packets'
+    })
+  }
+  assert.deepEqual(unknown(undefined, 'serf', 'decoder', witnessed), [])
+  assert.deepEqual(unknown(1, 'serf', 'decoder', witnessed), ids.slice(0, -1))
+  assert.deepEqual(unknown(1, 'mine', 'inferred', null), ['rtt.p50', 'probes.lost'])
+  assert.deepEqual(unknown(1, 'mine', 'events', null), [])
+  assert.deepEqual(unknown(1, 'swimbench', 'events', witnessed), ['answer.p50'])
+})

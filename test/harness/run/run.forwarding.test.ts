@@ -4,7 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
+import { openTargetOrCluster } from '../../../harness/inspect/target/target-or-cluster.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
+import { startTrialCluster } from '../../../harness/measurements/explanation/trial-cluster.ts'
 import { networkWarnings } from '../../../harness/run/recording/run-warnings.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { networkMissing } from '../../support/network-missing.ts'
@@ -12,6 +14,7 @@ import { sampleRun } from '../../support/sample-run.ts'
 import { runShort, shortRun } from '../../support/short-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
+const PLANTED = join(import.meta.dirname, '../../fixtures/planted/adapter.ts')
 const SHORT = { network: 'virtual', nodes: 2, durationMs: 500, isCold: true } as const
 const pathOf = async (folder: string, some: Partial<RunOptions>) => {
   const record = await runShort(shortRun(folder, { ...SHORT, ...some }))
@@ -56,6 +59,16 @@ describe('a run in a virtual network', { skip: await networkMissing() }, () => {
       await assert.rejects(
         pathOf(folder.path, { forwarding: 'kernel' }),
         /refused to forward.*EPERM/,
+      )
+      const { program, protocol, signal } = shortRun(folder.path, SHORT)
+      const spec = { program, protocol, nodes: 2, seed: 1, isVirtual: true, signal }
+      await using trial = await startTrialCluster(spec)
+      assert.deepEqual([trial.problem, trial.members.length], [undefined, 2])
+      const request = { subject: PLANTED }
+      await using target = await openTargetOrCluster({ request, join: [], nodes: 2, signal })
+      assert.deepEqual(
+        target.warnings().map(({ code }) => code),
+        ['forwarding-refused'],
       )
     } finally {
       delete process.env['LD_PRELOAD']

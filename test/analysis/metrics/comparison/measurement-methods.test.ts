@@ -73,8 +73,9 @@ test('RTTs from different sources are not compared, and other metrics are', () =
 
 test('RTTs of the kernel and the switch are neither compared nor joined, and an older record has the switch', () => {
   const on = (forwarding, id = 'a') => ({
-    ...measured(id, { ...CURRENT, forwarding }),
+    ...measured(id, { ...CURRENT, forwarding: forwarding === 'both' ? 'switch' : forwarding }),
     world: 'virtual-network',
+    warnings: forwarding === 'both' ? [{ code: 'forwarding-changed' }] : [],
   })
   const outcome = (...paths) => {
     const [base, candidate] = paths.map((path) => ({
@@ -94,9 +95,14 @@ test('RTTs of the kernel and the switch are neither compared nor joined, and an 
   assert.deepEqual(outcome('switch', undefined), [0, false])
   assert.deepEqual(outcome('kernel', 'switch'), [null, true])
   assert.deepEqual(outcome(undefined, 'kernel'), [null, true])
-  const runs = [on(undefined, 'a'), on('switch', 'b'), on('kernel', 'c')].map(historyRun)
+  assert.deepEqual(outcome('both', 'switch'), [null, true])
+  assert.deepEqual(outcome('both', 'kernel'), [null, true])
+  assert.deepEqual(outcome('both', 'both'), [0, false])
+  const runs = [on(undefined, 'a'), on('switch', 'b'), on('kernel', 'c'), on('both', 'd')].map(
+    historyRun,
+  )
   assert.deepEqual(
     groupComparable(runs).map(({ length }) => length),
-    [2, 1],
+    [2, 1, 1],
   )
 })

@@ -52,6 +52,8 @@ describe('the RTT summary', () => {
     const rtt = { ...shownRun().rtt, p50: 92e-6 }
     const network = { held: { p50S: 56e-6 } }
     assert.equal(networkNumbers(shownRun({ rtt, network }))[0].value, 'most')
+    const warnings = [{ code: 'forwarding-changed' }]
+    assert.equal(networkNumbers(shownRun({ rtt, network, warnings }))[0].value, '112 µs')
   })
 
   test('suggests flags that turn 120 samples in 30 s into the 368 that p99 needs', () => {
