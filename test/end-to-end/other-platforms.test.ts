@@ -10,7 +10,7 @@ const NEED_LINUX = [
   ['run', 'node mine.js {address} {seeds}'],
   ['run', '--loss', '5%'],
   ['check'],
-  ['compare', 'HEAD', '--build', 'false', '--start', 'node mine.js {address} {seeds}'],
+  ['compare', 'HEAD', '--aa', '--build', 'false', '--start', 'node mine.js {address} {seeds}'],
   ['field'],
   ['overhead'],
   ['trace-syscalls'],
@@ -21,7 +21,7 @@ const NEED_LINUX = [
 const NOT_ON_WINDOWS = [
   ['run', '--scenario', 'pause'],
   ['simulate', 'foca'],
-  ['compare', 'HEAD'],
+  ['compare', 'HEAD', '--aa'],
 ]
 
 for (const [platform, commands, wayOut] of [
