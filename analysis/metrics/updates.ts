@@ -50,6 +50,10 @@ export function whyUnknown(updates: Updates, metric: string): string | undefined
   return `needs ${samplesNeeded(key === 'p50' ? 0.5 : 0.99)} ${samples}, and had ${count}`
 }
 
+export function hasCuts(faults: RunRecord['faults']): boolean {
+  return faults.some(({ kind }) => ['cut', 'interface-down', 'hold'].includes(kind))
+}
+
 export function rateText(rate: number): string {
   return `${rate} ${rate === 1 ? 'update' : 'updates'}/s`
 }
@@ -82,7 +86,7 @@ export function updateWarnings({
     warn(
       'missed',
       `${formatCount(latency.missing)} of ${plural(latency.count, 'delivery', 'deliveries')} never happened${fateText(updates)}`,
-      faults.length > 0
+      hasCuts(faults)
         ? 'Members that were cut off still count as receivers. The report charts the misses beside the faults.'
         : 'Gossip repeats an update a limited number of times. More retransmissions, or a state sync, make misses rarer.',
     )
@@ -92,7 +96,7 @@ export function updateWarnings({
     warn(
       'unreceived',
       `${formatCount(unreceived)} of ${plural(published, 'update')} reached no member${cause}`,
-      `Check the members' output for errors${bytes > DATAGRAM_BYTES ? ', and try a smaller --update-bytes' : ''}.`,
+      `Check that members keep reading their stdin, and look for errors in their output${bytes > DATAGRAM_BYTES ? '. Try a smaller --update-bytes' : ''}.`,
     )
   }
   if (untaken > 0) {

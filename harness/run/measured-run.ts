@@ -5,6 +5,7 @@ import type { MemberLine } from '../../agent/contract.ts'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
+import { hasCuts } from '../../analysis/metrics/updates.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../analysis/records/traffic.ts'
 import { type Attached, attachInstrument } from '../cluster/attach-instrument.ts'
@@ -102,7 +103,8 @@ export class MeasuredRun {
 
   constructor(options: RunOptions, monitor?: RunMonitor) {
     this.monitor = monitor
-    this.workload = options.updates && new Workload(options.updates, options.seed)
+    this.workload =
+      options.updates && new Workload(options.updates, options.seed, () => hasCuts(this.faults()))
     this.stop = AbortSignal.any([options.signal, this.#abortOnFailure.signal])
     const groundTruth = {
       outages: () => {

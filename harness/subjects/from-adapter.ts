@@ -153,7 +153,7 @@ function traitsOf({
   suspicionTimeoutMs,
   guarantees,
 }: Adapter): Traits {
-  const pollingNote = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
+  const pollingNote = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes${poll?.updates ? ' and updates' : ''} are seen up to that much late, and answering counts as the member's CPU time.`
   return {
     warmupMs,
     notes: poll === undefined ? notes : [...notes, pollingNote],

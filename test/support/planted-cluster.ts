@@ -23,9 +23,12 @@ export type Plant = {
   /** The delays, in seconds, after which the member reports the update. It is also asked for the publisher. */
   delaysS(sending: Sending): readonly number[]
   echo?(payload: string): string
+  /** Added to the timestamps of `update` events. */
+  readonly clockOffsetS?: number
   queue?(atS: number): number
   /** Runs beside the load. */
   faults?(cluster: PlantedCluster): Promise<void>
+  readonly wasCut?: boolean
   readonly skipsDrain?: boolean
 }
 
@@ -42,7 +45,8 @@ export class PlantedCluster implements LoadedCluster {
     processNext: () => {
       const { agent = '', payload = '' } = this.#due.pop() ?? {}
       if (this.process(agent)?.condition !== 'running') return
-      this.#take({ event: 'update', agent, timeNs: this.nowNs(), payload })
+      const timeNs = this.nowNs() + (this.#plant.clockOffsetS ?? 0) * 1e9
+      this.#take({ event: 'update', agent, timeNs, payload })
     },
   })
 
@@ -117,7 +121,7 @@ export async function measurePlanted(
   plant: Plant,
 ): Promise<{ updates: Updates; cluster: PlantedCluster; traces: UpdateTrace[] }> {
   const { rate = 20, durationS = 30, warmupS = 0, seed = 1 } = plant
-  using workload = new Workload({ rate, bytes: 64 }, seed)
+  using workload = new Workload({ rate, bytes: 64 }, seed, () => plant.wasCut === true)
   const cluster = new PlantedCluster(plant, (event) => workload.take(event))
   const traces: UpdateTrace[] = []
   await cluster.report()

@@ -1,6 +1,7 @@
 /**
  * Matches deliveries with publications as they arrive. An update is forgotten once every member has it, or after
- * `FOLLOW_S`, so memory does not grow with the run. Times are seconds since the measurement began.
+ * `FOLLOW_S`, so memory does not grow with the run. Times are seconds since the load began. Updates of the warm-up
+ * count only as evidence of a backlog.
  */
 import type { UpdateDelivery } from '../../../agent/contract.ts'
 import { samplesNeeded } from '../../../analysis/metrics/latency/quantile-interval.ts'
@@ -13,7 +14,7 @@ import { type Missing, TimeSlices } from './time-slices.ts'
 export const FOLLOW_S = 60
 /** A member that goes down this soon after a publication may not have had its turn, and is not expected to receive it. */
 const SPREADING = { minS: 2, meanLatencies: 5 }
-/** Fewer updates than this, delivered after the load has ended, are stragglers and not a backlog. */
+/** Fewer updates than this, outstanding when the load ends, are stragglers and not a backlog. */
 const BACKLOG_UPDATES_MIN = 10
 /** Keeps the traces of `FOLLOW_S` within the exporter's default queue. */
 const TRACED_DELIVERIES_PER_SECOND = 30
@@ -63,7 +64,8 @@ export type TrackerOptions = {
 }
 
 export class DeliveryTracker {
-  readonly slices = new TimeSlices()
+  /** Includes the warm-up: the backlog that builds up there would hide the growth during the measurement. */
+  readonly wholeLoad = new TimeSlices()
   readonly latency = binned()
   /** When the publications ended. */
   endedAtS = Number.POSITIVE_INFINITY
@@ -71,6 +73,7 @@ export class DeliveryTracker {
   repeated = 0
   overdue = 0
   readonly #options: TrackerOptions
+  readonly #slices = new TimeSlices()
   readonly #full = binned()
   readonly #tally: Tally = { missing: 0, excused: 0, incomplete: 0, unreceived: 0 }
   readonly #open = new Map<number, OpenUpdate>()
@@ -80,6 +83,7 @@ export class DeliveryTracker {
   readonly #exempt: Int32Array
   readonly #backlog = new Set<number>()
   #audience: readonly Uptime[] | undefined
+  #began = { id: Number.POSITIVE_INFINITY, atS: 0 }
   #nextId = 0
   #firstOpenId = 0
   /** Reports of lower ids are overdue. */
@@ -91,8 +95,18 @@ export class DeliveryTracker {
     this.#exempt = new Int32Array(Math.ceil(2 * options.rate * FOLLOW_S) + 1000)
   }
 
+  /** The number of updates since `begin`. */
   get published(): number {
-    return this.#nextId
+    return Math.max(0, this.#nextId - this.#began.id)
+  }
+
+  get hasBegun(): boolean {
+    return Number.isFinite(this.#began.id)
+  }
+
+  /** The updates from now on are measured. */
+  begin(atS: number): void {
+    this.#began = { id: this.#nextId, atS }
   }
 
   /** The member is expected to receive the updates that are published from now on. */
@@ -121,7 +135,7 @@ export class DeliveryTracker {
       ({ downAtS }) => downAtS === Number.POSITIVE_INFINITY,
     )
     const audience = this.#audience
-    const isTraced = this.#options.trace !== undefined && atS >= this.#nextTraceS
+    const isTraced = this.#options.trace !== undefined && this.hasBegun && atS >= this.#nextTraceS
     if (isTraced)
       this.#nextTraceS = atS + Math.max(1, audience.length / TRACED_DELIVERIES_PER_SECOND)
     const states = new Uint8Array(this.#uptimes.size)
@@ -147,13 +161,14 @@ export class DeliveryTracker {
     const update = this.#open.get(id)
     const { slot } = uptime
     if (update?.publisher.slot === slot) return
+    const weight = id < this.#began.id ? 0 : 1
     if (id < this.#oldestId || (update !== undefined && atS - update.atS > FOLLOW_S))
-      this.overdue += 1
+      this.overdue += weight
     else if (update === undefined) {
       const exempt = this.#exempt[id % this.#exempt.length]
-      if (exempt !== slot && exempt !== ANY_MEMBER) this.repeated += 1
+      if (exempt !== slot && exempt !== ANY_MEMBER) this.repeated += weight
     } else if (update.states[slot] === PENDING) this.#deliverWithOlder(update, uptime, atS)
-    else if (update.states[slot] === REPORTED) this.repeated += 1
+    else if (update.states[slot] === REPORTED) this.repeated += weight
     else update.states[slot] = REPORTED
   }
 
@@ -161,6 +176,7 @@ export class DeliveryTracker {
   isWaiting(nowS: number): boolean {
     this.#expire(nowS)
     for (const update of this.#open.values()) {
+      if (update.id < this.#began.id) continue
       if (this.#missingOf(update).some(({ downAtS }) => downAtS > nowS)) return true
     }
     return false
@@ -172,13 +188,14 @@ export class DeliveryTracker {
   }
 
   /** The results so far. An update that is still spreading at `nowS` is not held against the members that lack it. */
-  result(nowS: number) {
+  result(nowS: number, wasCut = false) {
     const [tally, settled, alsoMissing] = [{ ...this.#tally }, binned(), [] as Missing[]]
     for (const update of this.#open.values()) {
+      if (update.id < this.#began.id) continue
       const missing = this.#missingOf(update, nowS)
       if (missing.length === 0 && nowS - update.atS < this.#spreadingS) continue
       count(update, missing.length, tally, settled)
-      alsoMissing.push({ atS: update.atS, count: missing.length })
+      alsoMissing.push({ atS: update.atS - this.#began.atS, count: missing.length })
     }
     const { missing, incomplete, excused, unreceived } = tally
     const deliveries = rank([this.latency])
@@ -186,9 +203,10 @@ export class DeliveryTracker {
       percentiles(deliveries, missing),
       percentiles(rank([this.#full, settled]), incomplete),
     ]
-    const growth = this.slices.growth(
+    const growth = this.wholeLoad.growth(
       Math.min(nowS, this.endedAtS),
-      this.#backlog.size >= BACKLOG_UPDATES_MIN,
+      this.#backlog.size + this.#open.size >= BACKLOG_UPDATES_MIN,
+      wasCut,
     )
     const withoutMisses = latency.count === 0 ? 'unmeasured' : growth ? 'queueing' : 'delivered'
     return {
@@ -207,7 +225,7 @@ export class DeliveryTracker {
         afterS: deliveries.quantile(share),
         share: (share * deliveries.count) / latency.count,
       })),
-      overTime: this.slices.recorded(alsoMissing),
+      overTime: this.#slices.recorded(alsoMissing),
     } satisfies Partial<Updates>
   }
 
@@ -227,9 +245,12 @@ export class DeliveryTracker {
       if (update !== newest) this.#exempt[update.id % this.#exempt.length] = ANY_MEMBER
       update.slowestS = Math.max(update.slowestS, latencyS)
       update.arrivals?.set(member, atS)
-      this.latency.take(latencyS)
-      this.slices.add('published', update.atS, latencyS)
-      this.slices.add('arrived', Math.min(atS, this.endedAtS), latencyS)
+      if (update.id >= this.#began.id) {
+        this.latency.take(latencyS)
+        this.#slices.add('published', update.atS - this.#began.atS, latencyS)
+      }
+      this.wholeLoad.add('published', update.atS, latencyS)
+      this.wholeLoad.add('arrived', Math.min(atS, this.endedAtS), latencyS)
       if (atS > this.endedAtS && this.#backlog.size < BACKLOG_UPDATES_MIN)
         this.#backlog.add(update.id)
       if (++update.delivered === update.audience.length - 1) this.#close(update)
@@ -251,10 +272,11 @@ export class DeliveryTracker {
 
   #close(update: OpenUpdate): void {
     const { id, atS, publisher, arrivals } = update
-    const missing = this.#missingOf(update)
     this.#open.delete(id)
+    if (id < this.#began.id) return
+    const missing = this.#missingOf(update)
     count(update, missing.length, this.#tally, this.#full)
-    if (missing.length > 0) this.slices.add('missing', atS, missing.length)
+    if (missing.length > 0) this.#slices.add('missing', atS - this.#began.atS, missing.length)
     if (arrivals === undefined) return
     const members = [...arrivals.keys(), ...missing.map(({ member }) => member)]
     const deliveries = members.map((member) => ({ member, atS: arrivals.get(member) }))

@@ -11,7 +11,7 @@ const QUEUE_GROWTH = { factor: 1.5, margin: 10 }
 
 /** `published` holds latencies by time of publication, and `arrived` the same latencies by time of arrival. */
 type Series = 'published' | 'arrived' | 'queue' | 'missing'
-type Sum = { count: number; total: number; max: number }
+type Sum = { count: number; total: number; min: number; max: number }
 export type Missing = { readonly atS: number; readonly count: number }
 
 export class TimeSlices {
@@ -30,6 +30,7 @@ export class TimeSlices {
     const sum = sums[index] as Sum
     sum.count += 1
     sum.total += value
+    sum.min = Math.min(sum.min, value)
     sum.max = Math.max(sum.max, value)
   }
 
@@ -59,8 +60,11 @@ export class TimeSlices {
     )
   }
 
-  /** Compares the last quarter of the run with its first half. Latency counts only if a backlog outlasted the load. */
-  growth(durationS: number, hasBacklog: boolean): Updates['growth'] {
+  /**
+   * Compares the last quarter of the load with its first half. Latency counts only if a backlog outlasted the load.
+   * A cut also leaves a backlog, so after one, the queues or even the fastest deliveries must show the growth too.
+   */
+  growth(durationS: number, hasBacklog: boolean, wasCut: boolean): Updates['growth'] {
     const sumOf = (series: Series, ...shares: number[]): Sum =>
       merged(
         this.#series[series].slice(
@@ -73,6 +77,7 @@ export class TimeSlices {
         from: early.total / early.count,
         to: late.total / late.count,
         peakRatio: late.max / early.max,
+        areAllSlower: late.min > 2 * early.min + LATENCY_MARGIN_S,
       }
     }
     const queue = trend('queue', 0.25)
@@ -80,7 +85,8 @@ export class TimeSlices {
     // A queue that sends the newest update first, as memberlist's does, delivers its oldest ones only after the load has
     // ended. That shows only by time of arrival.
     for (const series of hasBacklog ? (['published', 'arrived'] as const) : []) {
-      const { from, to, peakRatio } = trend(series, 0)
+      const { from, to, peakRatio, areAllSlower } = trend(series, 0)
+      if (wasCut && !isQueueLonger && !areAllSlower) continue
       const marginS = series === 'arrived' && !isQueueLonger ? REPAIR_MARGIN_S : LATENCY_MARGIN_S
       // A fixed share of slow deliveries also raises the late mean, but not the maximum.
       if (to > 2 * from + marginS && peakRatio > 1.5) return { of: 'latency', from, to }
@@ -99,11 +105,12 @@ export class TimeSlices {
 
 function merged(sums: readonly Sum[]): Sum {
   return sums.reduce(
-    (all, { count, total, max }) => ({
+    (all, { count, total, min, max }) => ({
       count: all.count + count,
       total: all.total + total,
+      min: Math.min(all.min, min),
       max: Math.max(all.max, max),
     }),
-    { count: 0, total: 0, max: 0 },
+    { count: 0, total: 0, min: Number.POSITIVE_INFINITY, max: 0 },
   )
 }

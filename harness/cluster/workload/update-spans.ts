@@ -12,19 +12,19 @@ const [PRODUCER, CONSUMER, FAILED] = [4, 5, 2]
 /** Returns the `trace` argument of `Workload.start`, for a cluster in real time. */
 export function updateTracer(
   exporter: Pick<SpanExporter, 'add'>,
-): (trace: UpdateTrace, beganAtNs: number) => void {
+): (trace: UpdateTrace, startedAtNs: number) => void {
   const epochNs = monotonicEpochNs()
-  return (trace, beganAtNs) => exporter.add(updateSpans(trace, epochNs + BigInt(beganAtNs)))
+  return (trace, startedAtNs) => exporter.add(updateSpans(trace, epochNs + BigInt(startedAtNs)))
 }
 
-/** `beganAtUnixNs` is the start of the measurement. A missing delivery is a failed span without duration. */
+/** `startedAtUnixNs` is the start of the load. A missing delivery is a failed span without duration. */
 function updateSpans(
   { id, publisher, atS, deliveries }: UpdateTrace,
-  beganAtUnixNs: bigint,
+  startedAtUnixNs: bigint,
 ): MemberSpan[] {
   const traceId = randomBytes(16).toString('hex')
   const unixNs = (seconds: number): string =>
-    String(beganAtUnixNs + BigInt(Math.round(seconds * 1e9)))
+    String(startedAtUnixNs + BigInt(Math.round(seconds * 1e9)))
   const spanOf = (member: string, endS: number, hasFailed: boolean) => ({
     traceId,
     spanId: randomBytes(8).toString('hex'),

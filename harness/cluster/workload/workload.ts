@@ -35,6 +35,7 @@ type Running = {
 
 export class Workload implements Disposable {
   readonly #load: UpdateLoad
+  readonly #wasCut: () => boolean
   readonly #random: () => number
   readonly #payloads: Payloads
   readonly #stopped = new AbortController()
@@ -44,17 +45,17 @@ export class Workload implements Disposable {
   #running: Running | undefined
   #delivery: UpdateDelivery | undefined
   #memberWithoutUpdates: string | undefined
-  #beganAtNs: number | undefined
+  #startedAtNs = 0
   #dueNs = 0
-  /** Ids count all publications. Those below `#firstId` belong to the warm-up. */
   #nextId = 0
-  #firstId = Number.POSITIVE_INFINITY
   #unknown = 0
   #untaken = 0
   #wait: Updates['wait'] = null
   #failure: unknown
 
-  constructor(load: UpdateLoad, seed: number) {
+  /** `wasCut` tells whether an injected fault has cut members off. */
+  constructor(load: UpdateLoad, seed: number, wasCut = () => false) {
+    this.#wasCut = wasCut
     this.#load = load
     this.#random = seededRandom(seed, RANDOM_STREAM)
     this.#payloads = new Payloads(load.bytes, seededRandom(seed, RANDOM_STREAM + 1))
@@ -69,12 +70,12 @@ export class Workload implements Disposable {
     if (event.event === 'update') {
       const id = this.#payloads.idOf(event.payload)
       if (id === undefined || id >= this.#nextId) this.#unknown += 1
-      else if (id >= this.#firstId && this.#wait === null) {
-        this.#running?.tracker.deliver(
-          event.agent,
-          id - this.#firstId,
-          this.#secondsAt(event.timeNs),
-        )
+      else if (this.#running !== undefined && this.#wait === null) {
+        const { cluster, tracker } = this.#running
+        // A timestamp from another clock would make every delivery instant, or overdue.
+        const isOtherClock = Math.abs(cluster.nowNs() - event.timeNs) > FOLLOW_S * 1e9
+        const atNs = isOtherClock ? cluster.nowNs() : event.timeNs
+        tracker.deliver(event.agent, id, this.#secondsAt(atNs))
       }
     } else if (event.event === 'counters') {
       const length = event.gauges?.['broadcastQueue']
@@ -87,8 +88,8 @@ export class Workload implements Disposable {
     }
   }
 
-  /** Publishes in the background until `end`. `trace` gets a sample of the measured updates, with the time of `begin`. */
-  start(cluster: LoadedCluster, trace?: (trace: UpdateTrace, beganAtNs: number) => void): void {
+  /** Publishes in the background until `end`. `trace` gets a sample of the measured updates, with the time of this call. */
+  start(cluster: LoadedCluster, trace?: (trace: UpdateTrace, startedAtNs: number) => void): void {
     const [delivery, member] = [this.#delivery, this.#memberWithoutUpdates]
     if (delivery === undefined || member !== undefined || cluster.publish === undefined) {
       refuse(
@@ -99,11 +100,11 @@ export class Workload implements Disposable {
     const tracker = new DeliveryTracker({
       delivery,
       rate: this.#load.rate,
-      trace:
-        trace && ((one) => trace({ ...one, id: one.id + this.#firstId }, this.#beganAtNs ?? 0)),
+      trace: trace && ((one) => trace(one, this.#startedAtNs)),
     })
     this.#running = { cluster, tracker, audience: new Audience(cluster) }
-    this.#dueNs = cluster.nowNs() + this.#gapNs()
+    this.#startedAtNs = cluster.nowNs()
+    this.#dueNs = this.#startedAtNs + this.#gapNs()
     for (const loop of [
       this.#keepPublishing(this.#running),
       this.#keepReadingQueues(this.#running),
@@ -116,9 +117,7 @@ export class Workload implements Disposable {
 
   /** The updates from now on are measured. */
   begin(): void {
-    if (this.#running === undefined) return
-    this.#beganAtNs = this.#publishDue(this.#running)
-    this.#firstId = this.#nextId
+    this.#running?.tracker.begin(this.#secondsAt(this.#publishDue(this.#running)))
   }
 
   end(): void {
@@ -166,7 +165,7 @@ export class Workload implements Disposable {
 
   /** The results so far, without the costs. Undefined before `begin`. */
   result(): Updates | undefined {
-    if (this.#running === undefined || this.#beganAtNs === undefined) return undefined
+    if (!this.#running?.tracker.hasBegun) return undefined
     const { cluster, tracker } = this.#running
     return {
       ...this.#load,
@@ -177,7 +176,10 @@ export class Workload implements Disposable {
       untaken: this.#untaken,
       unknown: this.#unknown,
       late: { ...this.#late },
-      ...tracker.result(Math.min(tracker.endedAtS, this.#secondsAt(cluster.nowNs()))),
+      ...tracker.result(
+        Math.min(tracker.endedAtS, this.#secondsAt(cluster.nowNs())),
+        this.#wasCut(),
+      ),
     }
   }
 
@@ -196,10 +198,10 @@ export class Workload implements Disposable {
     const { signal } = this.#stopped
     while (!signal.aborted) {
       await cluster.wait(QUEUE_READING_MS, signal)
-      if (signal.aborted || this.#queues.size === 0 || this.#beganAtNs === undefined) continue
+      if (signal.aborted || this.#queues.size === 0) continue
       await cluster.report(QUEUE_READING_MS, signal)
       const length = this.#meanQueue()
-      if (length !== null) tracker.slices.add('queue', this.#secondsAt(cluster.nowNs()), length)
+      if (length !== null) tracker.wholeLoad.add('queue', this.#secondsAt(cluster.nowNs()), length)
     }
   }
 
@@ -212,10 +214,10 @@ export class Workload implements Disposable {
       const member = audience.members[Math.floor(this.#random() * audience.members.length)]
       if (member === undefined) continue
       const payload = this.#payloads.make(this.#nextId++)
-      if (this.#beganAtNs !== undefined) tracker.publish(member, this.#secondsAt(this.#dueNs))
+      tracker.publish(member, this.#secondsAt(this.#dueNs))
       const lateS = (cluster.nowNs() - this.#dueNs) / 1e9
       const isTaken = cluster.publish?.(member, payload)
-      if (this.#beganAtNs === undefined) continue
+      if (!tracker.hasBegun) continue
       if (!isTaken) this.#untaken += 1
       if (lateS > LATE_S) this.#late.count += 1
       this.#late.maxS = Math.max(this.#late.maxS, lateS)
@@ -244,6 +246,6 @@ export class Workload implements Disposable {
   }
 
   #secondsAt(atNs: number): number {
-    return (atNs - (this.#beganAtNs ?? atNs)) / 1e9
+    return (atNs - this.#startedAtNs) / 1e9
   }
 }

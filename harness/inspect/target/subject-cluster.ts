@@ -162,10 +162,11 @@ function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Wa
 
 /** A capture does not wait for late deliveries, so only a clear shortfall is reported. */
 function updateWarnings(updates: Updates | undefined): Warning[] {
+  const isSaturated = updates?.verdict === 'saturated'
   return when(
-    updates?.verdict === 'saturated' || (updates?.missed ?? 0) > MISSED_SHARE_MAX,
+    isSaturated || (updates?.missed ?? 0) > MISSED_SHARE_MAX,
     'updates-not-carried',
-    `the cluster did not carry all its updates (${formatPercent(updates?.missed)} of deliveries were overdue), so the cost per update may be too low`,
+    `the cluster ${isSaturated ? 'was saturated' : `missed ${formatPercent(updates?.missed)} of deliveries`}, so the cost per update may be too low`,
     'Use a lower --updates rate. swimbench run with the same flags shows whether the tool is the cause.',
   )
 }

@@ -46,6 +46,14 @@ describe('the publisher', () => {
     assert.deepEqual([updates.unknown, updates.repeated], [0, 0])
   })
 
+  it('times a delivery by its arrival if its timestamp is from another clock', async () => {
+    for (const clockOffsetS of [-1e6, 1e6]) {
+      const { latency, verdict } = await updatesOf({ clockOffsetS, delaysS: after(0.2) })
+      assertNear(latency.p50, 0.2)
+      assert.equal(verdict, 'delivered')
+    }
+  })
+
   it('keeps its schedule after a stall, times from the schedule, and counts what was late or not taken', () => {
     using workload = new Workload({ rate: 100, bytes: 16 }, 1)
     const cluster = new PlantedCluster({ nodes: 2, delaysS: () => [] }, (event) =>
@@ -227,6 +235,35 @@ describe('saturation', () => {
     const { verdict, growth, missed } = await updatesOf({ delaysS: servedAt(16) })
     assert.deepEqual([verdict, growth?.of, missed], ['saturated', 'latency', 0])
     assert.equal((await updatesOf({ delaysS: servedAt(25) })).verdict, 'delivered')
+  })
+
+  it('shows after a long warm-up, and without a wait for late deliveries', async () => {
+    for (const plant of [
+      { warmupS: 60 },
+      { warmupS: 10, durationS: 5 },
+      { skipsDrain: true },
+      { skipsDrain: true, warmupS: 10, durationS: 10 },
+    ]) {
+      const verdictOf = async (delaysS: Plant['delaysS']) =>
+        (await updatesOf({ ...plant, delaysS })).verdict
+      const random = seededRandom(1, 0)
+      assert.deepEqual(
+        [await verdictOf(servedAt(14)), await verdictOf(() => [3 * random()])],
+        ['saturated', 'delivered'],
+      )
+    }
+  })
+
+  it('is told from the backlog that a partition leaves', async () => {
+    const partition: Plant['delaysS'] = ({ atS, from, to }) => [
+      atS > 15 && from < 2 !== to < 2 ? 31 - atS : 0.1,
+    ]
+    const verdictOf = async (delaysS: Plant['delaysS']) =>
+      (await updatesOf({ wasCut: true, delaysS })).verdict
+    assert.deepEqual(
+      [await verdictOf(partition), await verdictOf(servedAt(16))],
+      ['delivered', 'saturated'],
+    )
   })
 
   it('shows in a queue that starves a few updates until the load ends', async () => {
