@@ -6,11 +6,14 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { isUnobserved, METRICS, type MeasuredFigures } from './comparison/metrics.ts'
+import { CATALOGUE, isUnobserved, type MeasuredFigures } from './comparison/metrics.ts'
 import { whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>
 type Operator = Threshold['operator']
+
+/** The number of updates is not compared between sides, but a threshold can require enough of them. */
+const METRICS = CATALOGUE.filter((one) => !one.isDescriptive || one.id === 'updates.published')
 
 const NOT_MEASURED = 'not measured, or too few samples'
 
@@ -105,10 +108,12 @@ export function checkThresholds(
   })
 }
 
-/** A saturated cluster passes no threshold on its updates, because a longer run would have worse values. */
+/** A saturated cluster would have worse values in a longer run, and one that delivers nothing has no cost per update. */
 function updateObstacle(updates: Updates, metric: string): string | undefined {
-  const isSaturated = updates.verdict === 'saturated' && metric.startsWith('updates.')
-  return isSaturated ? 'the cluster was saturated' : whyUnknown(updates, metric)
+  if (!metric.startsWith('updates.')) return undefined
+  if (updates.verdict === 'saturated') return 'the cluster was saturated'
+  if (updates.missed === 1 && metric.endsWith('PerUpdate')) return 'no update reached any member'
+  return whyUnknown(updates, metric)
 }
 
 function parseFailure(problem: string): ParsedThreshold {

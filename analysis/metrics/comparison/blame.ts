@@ -76,7 +76,8 @@ export function isSuspected(counts: FailureCounts): boolean {
 /**
  * Adds the failures to a comparison of the valid runs. A blamed candidate is a regression, whatever its timings. A
  * suspected candidate is neither equivalent nor an improvement. `lacksRuns` means that too few valid runs were left.
- * Sides that did not carry their updates are never equivalent.
+ * Sides that did not carry their updates are never equivalent. If only the base did not, and the timings are no worse,
+ * the candidate is an improvement.
  */
 export function withFailures(
   comparison: Comparison,
@@ -101,6 +102,9 @@ export function withFailures(
   const { reason: _, ...judged } = { ...comparison, failures, changes }
   if (side === 'candidate') return { ...judged, verdict: 'regression' }
   if (comparison.verdict === 'regression') return judged
+  const isRepaired = side === 'base' && failureName(base) === 'updates' && candidate.failed === 0
+  if (isRepaired && comparison.verdict !== 'inconclusive')
+    return { ...judged, verdict: 'improvement' }
   if (!isUndecided && !failsAlways && !lacksUpdates && !isSuspected(counts))
     return { ...comparison, failures, changes }
   return { ...judged, verdict: 'inconclusive', reason: failuresText(failures) }

@@ -46,6 +46,8 @@ export function updateFailures(
         `it could not keep up with ${record.updates.rate} updates per second`,
         'Compare at a lower --updates rate',
       )
+    else if (missedOf(record) === 1)
+      fail(record, 'delivered no update', missed, 'swimbench run with the same flags says why')
     else if (unknownId !== undefined)
       fail(
         record,

@@ -23,6 +23,7 @@ import type { ComparisonFindings } from './comparison-findings.ts'
 import {
   hasOtherRegressions,
   headline,
+  missesNote,
   VERDICT_TONES,
   VERDICT_WORDS,
 } from './comparison-verdict.ts'
@@ -34,8 +35,8 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
   const exploratoryTable = metricTable(comparison, 'exploratory')
   const { verdict, failures } = comparison
   const hasPassiveMembers = comparison.warnings.some(({ code }) => code === MEMBERS_NOT_PROBING)
-  const hasCaveat =
-    hasOtherRegressions(comparison) || ((failures || hasPassiveMembers) && verdict !== 'regression')
+  const isFlawed = failures || hasPassiveMembers || missesNote(comparison).length > 0
+  const hasCaveat = hasOtherRegressions(comparison) || (isFlawed && verdict !== 'regression')
   const hasFailed = failures?.blamed === 'both'
   return {
     command: 'compare',

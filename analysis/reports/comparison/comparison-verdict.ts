@@ -1,6 +1,6 @@
 /** The wording of a comparison: the verdict first, then the result for each primary metric. */
 
-import { plural } from '../../formatting/format.ts'
+import { formatPercent, plural } from '../../formatting/format.ts'
 import {
   changeIntervalText,
   changeText,
@@ -84,8 +84,17 @@ function metricsHeadline(comparison: Comparison): string {
     ...clauses,
     ...(verdict === 'inconclusive' ? advice(undecided, options) : []),
     ...(comparison.isIdle ? [IDLE_NOTE] : []),
+    ...missesNote(comparison),
     ...otherRegressionsNote,
   ].join('. ')
+}
+
+/** Empty unless the candidate missed deliveries. It then gets no ✓, even if the base missed as many. */
+export function missesNote({ metrics }: Comparison): string[] {
+  const { baseLevel, candidateLevel } = metrics.find((one) => one.metric === 'updates.missed') ?? {}
+  if (!candidateLevel) return []
+  const [base, candidate] = [baseLevel, candidateLevel].map(formatPercent)
+  return [`The candidate missed ${candidate} of deliveries, and the base ${base}`]
 }
 
 /** Whether any measurement regressed although the overall verdict is not a regression. */

@@ -86,6 +86,17 @@ describe('a run with updates', () => {
     )
   })
 
+  it('can require a number of updates, and meets no cost threshold without a delivery', () => {
+    const isMet = (text: string, { updates, ...record }: RunRecord) => {
+      const parsed = parseThreshold(text)
+      assert.ok(parsed.ok && updates)
+      const costly = { ...record, updates: { ...updates, cpuPerUpdate: 0.001 } }
+      return checkThresholds(costly, [parsed.threshold])[0]?.isMet
+    }
+    for (const text of ['updates.published>100', 'updates.cpuPerUpdate<2ms'])
+      assert.deepEqual([isMet(text, RUNS.delivered), isMet(text, RUNS.silent)], [true, false])
+  })
+
   it('divides its costs by the updates, and leaves unknown costs unknown', () => {
     const updates = { ...(RUNS.delivered.updates as Required<RunRecord>['updates']), published: 10 }
     const sent = { packets: 1, bytes: 500 }

@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test'
 import { seededRandom } from '../../../../agent/index.ts'
 import type { Bisection, Comparison, RunRecord } from '../../../../analysis/index.ts'
 import type { Updates } from '../../../../analysis/records/updates.ts'
+import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { measurePlanted } from '../../../support/planted-cluster.ts'
@@ -38,7 +39,7 @@ function loaded(
       ...DELIVERED,
       verdict: verdict ?? (missed > 0 ? 'missed' : 'delivered'),
       latency: { count: 1e4, missing: missed * 1e4, ...percentiles, rough: percentiles },
-      missed: noisy(missed),
+      missed: Math.min(1, noisy(missed)),
       cpuPerUpdate: noisy(1e-4 * cpu),
     },
     counters: {
@@ -147,10 +148,11 @@ describe('with --updates', () => {
       'a base that misses more',
       { missed: 0.004 },
       {},
-      'inconclusive',
+      'improvement',
       0,
       'failure updates improvement',
     ],
+    ['a saturated base', SATURATED, {}, 'improvement', 0, 'failure updates improvement'],
     ['two saturated sides', SATURATED, SATURATED, 'inconclusive', 1],
     ['two sides without a p99', { missed: 0.02 }, { missed: 0.02 }, 'inconclusive', 1],
     ['too few deliveries for a median', { latency: null }, { latency: null }, 'inconclusive', 0],
@@ -170,6 +172,21 @@ describe('with --updates', () => {
     const args = [...COMPARE, ...LOAD, '--primary', 'updates.cpuPerUpdate']
     assert.equal((await swimbench(args, [{ missed: 0.02 }, { missed: 0.02, latency: 2 }])).code, 0)
     assert.equal((await swimbench(args, [{}, { missed: 0.02 }])).code, 99)
+    const silent = { latency: null, missed: 1 }
+    assert.equal((await swimbench(args, [silent, silent])).code, 1)
+  })
+
+  test('equivalent sides get a ✓ only if no delivery was missed', async () => {
+    for (const [missed, tone] of [
+      [0, 'good'],
+      [0.005, 'attention'],
+    ] as const) {
+      const { result } = await swimbench<Comparison>(
+        [...COMPARE, ...LOAD],
+        [{ missed }, { missed }],
+      )
+      assert.equal(storedComparisonDocument(result).verdict?.tone, tone)
+    }
   })
 
   test('members keep their probe interval, and only a verdict without load is marked as idle', async () => {
