@@ -93,8 +93,7 @@ export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
     warnings.push({
       code: PACKETS_UNOBSERVED,
       message: `the packet observer missed ${plural(unobserved, 'packet')}, so results from packets are incomplete and may show false timeouts${uncounted > 0 ? '; traffic is unknown' : ''}`,
-      advice:
-        'The members were not affected. Use fewer members or less traffic, or stop other work on this machine.',
+      advice: `The members were not affected. Use fewer members or less traffic, or stop other work on this machine.${uncounted > 0 ? ' --forwarding switch can count larger bursts of TCP traffic.' : ''}`,
     })
   }
   if (fallback?.cause === 'conditions') {

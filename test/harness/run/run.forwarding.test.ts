@@ -84,6 +84,8 @@ test('packets that the observer missed are told from those that a capture left o
   assert.deepEqual(codes(5, 0, 0), ['packets-left-out'])
   assert.deepEqual(codes(5, 5, 0), ['packets-unobserved'])
   assert.deepEqual(codes(2, 5, 5), ['packets-left-out', 'packets-unobserved'])
+  assert.match(warnings(0, 5, 5)[0].advice, /--forwarding switch/)
+  assert.doesNotMatch(warnings(5, 5, 0)[0].advice, /--forwarding/)
   const { record } = sampleRun({ agents: 4, durationS: 30 })
   assert.equal(verdictOf(record).tone, 'good')
   assert.equal(verdictOf({ ...record, warnings: warnings(0, 5, 5) }).tone, 'attention')
