@@ -17,7 +17,7 @@ const SMALL_FOOTPRINT = [
 /**
  * Maglev alone optimizes the probe path within the warm-up, and compiling synchronously keeps only one job in memory.
  * Without Maglev, RTT is a fifth higher. Earlier versions of Node do not enable it. TurboFan would lower the median
- * RTT, but costs memory and stalls the thread for longer: see docs/measured-results.md.
+ * RTT by a tenth, but costs 4 to 6 MiB, and its compilations stall the protocol thread for up to 16 ms.
  */
 const MAGLEV_ONLY = ['--no-sparkplug', '--no-turbofan', '--no-concurrent-recompilation']
 const MAGLEV_NODE_MIN = 24
