@@ -89,14 +89,14 @@ export function parseThreshold(text: string): ParsedThreshold {
 }
 
 export function checkThresholds(
-  record: MeasuredFigures & Pick<RunRecord, 'implementation'>,
+  record: MeasuredFigures & Pick<RunRecord, 'implementation' | 'exits'>,
   thresholds: readonly Threshold[],
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
     const value = METRICS.find(({ id }) => id === threshold.metric)?.of(record)
     const obstacle = isUnobserved(threshold.metric, record)
       ? 'the packet observer missed packets'
-      : record.updates && updateObstacle(record.updates, threshold.metric)
+      : record.updates && updateObstacle(record.updates, threshold.metric, record.exits)
     if (obstacle !== undefined) return { ...threshold, value: null, reason: obstacle, isMet: false }
     if (typeof value === 'number') {
       const isMet = OPERATORS[threshold.operator](value, threshold.limit)
@@ -108,9 +108,17 @@ export function checkThresholds(
   })
 }
 
-/** A saturated cluster would have worse values in a longer run, and one that delivers nothing has no cost per update. */
-function updateObstacle(updates: Updates, metric: string): string | undefined {
+/**
+ * The figures leave out a member that exited, a saturated cluster would have worse ones in a longer run, and one that
+ * delivers nothing has no cost per update.
+ */
+function updateObstacle(
+  updates: Updates,
+  metric: string,
+  exits: RunRecord['exits'],
+): string | undefined {
   if (!metric.startsWith('updates.')) return undefined
+  if (exits?.some(({ isOnStop }) => !isOnStop)) return 'a member exited'
   if (updates.verdict === 'saturated') return 'the cluster was saturated'
   if (updates.missed === 1 && metric.endsWith('PerUpdate')) return 'no update reached any member'
   return whyUnknown(updates, metric)

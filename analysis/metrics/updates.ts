@@ -15,6 +15,8 @@ import { samplesNeeded } from './latency/quantile-interval.ts'
 export const MISSED_SHARE_MAX = 0.01
 /** Above this share, late publications affect the p99. */
 const LATE_SHARE_MAX = 0.01
+/** If this share of updates reached nobody, all members have the same defect. */
+const SILENT_SHARE = 0.9
 const IP_AND_UDP_HEADER_BYTES = 28
 /** Updates above this size fit in no datagram of a common gossip library. */
 const DATAGRAM_BYTES = 1300
@@ -83,16 +85,20 @@ export function updateWarnings({
     )
   }
   if (latency.missing > 0) {
+    const generalAdvice = updates.mostlyMissedAt
+      ? 'Look at the output of that member: chance would spread the misses over all members.'
+      : 'Gossip repeats an update a limited number of times. More retransmissions, or a state sync, make misses rarer.'
     warn(
       'missed',
-      `${formatCount(latency.missing)} of ${plural(latency.count, 'delivery', 'deliveries')} never happened${fateText(updates)}`,
+      `${formatCount(latency.missing)} of ${plural(latency.count, 'delivery', 'deliveries')} never happened${placeText(updates)}${fateText(updates)}`,
       hasCuts(faults)
         ? 'Members that were cut off still count as receivers. The report charts the misses beside the faults.'
-        : 'Gossip repeats an update a limited number of times. More retransmissions, or a state sync, make misses rarer.',
+        : generalAdvice,
     )
   }
   if (unreceived > 0) {
-    const cause = unreceived < updates.full.count ? '' : `: ${causeOfSilence(updates)}`
+    const cause =
+      unreceived < SILENT_SHARE * updates.full.count ? '' : `: ${causeOfSilence(updates)}`
     warn(
       'unreceived',
       `${formatCount(unreceived)} of ${plural(published, 'update')} reached no member${cause}`,
@@ -110,7 +116,7 @@ export function updateWarnings({
     warn(
       'unmatched',
       `members reported ${plural(unknown, 'unknown id')} and ${plural(repeated, 'repeated id')}`,
-      'These are not timed. A member should print the first 16 characters of each payload, unchanged and once.',
+      'These are not timed, and an altered payload counts as unknown. Print each payload, or its first 16 characters, unchanged and once.',
     )
   }
   if (late.count > LATE_SHARE_MAX * published) {
@@ -121,6 +127,13 @@ export function updateWarnings({
     )
   }
   return warnings
+}
+
+function placeText({ mostlyMissedAt, latency }: Updates): string {
+  if (mostlyMissedAt === undefined) return ''
+  const { member, role, count } = mostlyMissedAt
+  const amount = count === latency.missing ? 'all' : formatCount(count)
+  return `, ${amount} of them ${role === 'receiver' ? 'to' : 'from'} ${member}`
 }
 
 function fateText({ wait }: Updates): string {

@@ -53,6 +53,10 @@ export const updates = z.object({
       missingAre: z.enum(['queued', 'lost']).nullable(),
     })
     .nullable(),
+  /** Present if nearly all missed deliveries had the same receiver or publisher. `count` is their number. */
+  mostlyMissedAt: z
+    .object({ member: z.string(), role: z.enum(['receiver', 'publisher']), count })
+    .exactOptional(),
   /** Updates that reached no member, and updates that their publisher did not take. */
   unreceived: count,
   untaken: count,

@@ -15,7 +15,7 @@ export function syscallWarnings(report: SyscallReport, tool: string | null): War
     ...noTimes(report),
     ...slowTool(report, tool),
     ...outOfOrder(report, tool),
-    ...undecoded(report),
+    ...undecoded(report, tool),
     ...unanswered(report),
     ...leftOut(report),
   ]
@@ -87,14 +87,16 @@ function outOfOrder({ inOrder }: SyscallReport, tool: string | null): Warning[] 
   )
 }
 
-function undecoded({ protocol }: SyscallReport): Warning[] {
+function undecoded({ protocol }: SyscallReport, tool: string | null): Warning[] {
   if (protocol === null) return []
   const share = undecodedShare(protocol)
   return when(
     share > UNDECODED_SHARE_MAX,
     'undecoded',
     `${formatPercent(share)} of the datagrams are truncated or are not protocol messages`,
-    'Run strace with -s 1500 to capture whole datagrams.',
+    tool === 'bpftrace'
+      ? 'bpftrace keeps only the start of each datagram. Use --tool strace to capture whole ones.'
+      : 'Run strace with -s 1500 to capture whole datagrams.',
   )
 }
 

@@ -18,6 +18,8 @@ const SPREADING = { minS: 2, meanLatencies: 5 }
 const BACKLOG_UPDATES_MIN = 10
 /** Keeps the traces of `FOLLOW_S` within the exporter's default queue. */
 const TRACED_DELIVERIES_PER_SECOND = 30
+/** One member stands out if it is involved in this share of the missed deliveries, in at least this many updates. */
+const OUTSTANDING = { share: 0.9, updatesMin: 10 }
 const REACH_SHARES = [...Array.from({ length: 50 }, (_, index) => index / 50), 0.99, 0.999, 1]
 
 /** A member's state for one update. `IMPLIED` means that it has reported a newer update from the same publisher. */
@@ -81,6 +83,7 @@ export class DeliveryTracker {
   readonly #newestIds = new Map<string, number>()
   /** For recent ids, the slot of the member that may report the update without repeating a delivery. */
   readonly #exempt: Int32Array
+  readonly #missesBy = { receiver: new Map<string, number>(), publisher: new Map<string, number>() }
   readonly #backlog = new Set<number>()
   #audience: readonly Uptime[] | undefined
   #began = { id: Number.POSITIVE_INFINITY, atS: 0 }
@@ -155,6 +158,11 @@ export class DeliveryTracker {
     if (this.#options.delivery === 'latest') this.#newestIds.set(member, id)
   }
 
+  /** Undefined if the update is no longer followed. */
+  publishedAtS(id: number): number | undefined {
+    return this.#open.get(id)?.atS
+  }
+
   deliver(member: string, id: number, atS: number): void {
     const uptime = this.#uptimes.get(member)
     if (uptime === undefined || id < uptime.firstId || atS > uptime.downAtS) return
@@ -217,6 +225,7 @@ export class DeliveryTracker {
       incomplete: full.count === 0 ? null : incomplete / full.count,
       missed: latency.count === 0 ? null : missing / latency.count,
       growth,
+      ...this.#mostlyMissedAt(),
       unreceived,
       excused,
       repeated: this.repeated,
@@ -227,6 +236,18 @@ export class DeliveryTracker {
       })),
       overTime: this.#slices.recorded(alsoMissing),
     } satisfies Partial<Updates>
+  }
+
+  #mostlyMissedAt(): Pick<Updates, 'mostlyMissedAt'> {
+    const { missing, incomplete } = this.#tally
+    if (incomplete < OUTSTANDING.updatesMin) return {}
+    const found = (['receiver', 'publisher'] as const).flatMap((role) =>
+      [...this.#missesBy[role]].flatMap(([member, count]) =>
+        count >= OUTSTANDING.share * missing ? { member, role, count } : [],
+      ),
+    )
+    // If a receiver and a publisher both stand out, either could be the cause.
+    return found[0] && !found[1] ? { mostlyMissedAt: found[0] } : {}
   }
 
   get #spreadingS(): number {
@@ -277,6 +298,10 @@ export class DeliveryTracker {
     const missing = this.#missingOf(update)
     count(update, missing.length, this.#tally, this.#full)
     if (missing.length > 0) this.#slices.add('missing', atS - this.#began.atS, missing.length)
+    for (const receiver of missing) {
+      increment(this.#missesBy.receiver, receiver.member)
+      increment(this.#missesBy.publisher, publisher.member)
+    }
     if (arrivals === undefined) return
     const members = [...arrivals.keys(), ...missing.map(({ member }) => member)]
     const deliveries = members.map((member) => ({ member, atS: arrivals.get(member) }))
@@ -307,6 +332,10 @@ function count(
   if (missing > 0) tally.incomplete += 1
   else if (delivered > 0) full.take(slowestS)
   if (missing > 0 && delivered === 0) tally.unreceived += 1
+}
+
+function increment(counts: Map<string, number>, member: string): void {
+  counts.set(member, (counts.get(member) ?? 0) + 1)
 }
 
 function binned(): Samples {

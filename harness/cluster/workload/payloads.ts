@@ -7,13 +7,11 @@ const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const TEXT_CHARS = 2 ** 18
 
 export class Payloads {
-  readonly #random: () => number
   readonly #salt: number
   readonly #text: string
   readonly #tailChars: number
 
   constructor(bytes: number, random: () => number) {
-    this.#random = random
     this.#salt = random() * 2 ** 32
     this.#tailChars = bytes - UPDATE_ID_CHARS
     const codes = Buffer.alloc(TEXT_CHARS).map(() =>
@@ -23,19 +21,25 @@ export class Payloads {
   }
 
   make(id: number): string {
-    const start = Math.floor(this.#random() * (TEXT_CHARS - this.#tailChars))
     const digits = id.toString(16).padStart(ID_DIGITS, '0')
     const check = this.#checkOf(id)
       .toString(36)
       .padStart(UPDATE_ID_CHARS - ID_DIGITS - 1, '0')
-    return `${digits}:${check}${this.#text.slice(start, start + this.#tailChars)}`
+    return `${digits}:${check}${this.#tailOf(id)}`
   }
 
-  /** Returns undefined unless the text begins like one of this run's payloads. */
+  /** Returns undefined unless the text begins like one of this run's payloads and, if it has their length, equals it. */
   idOf(payload: string): number | undefined {
     const id = Number(`0x${payload.slice(0, ID_DIGITS)}`)
     const check = Number.parseInt(payload.slice(ID_DIGITS + 1, UPDATE_ID_CHARS), 36)
-    return Number.isInteger(id) && check === this.#checkOf(id) ? id : undefined
+    if (!Number.isInteger(id) || check !== this.#checkOf(id)) return undefined
+    const isWhole = payload.length === UPDATE_ID_CHARS + this.#tailChars
+    return isWhole && !payload.endsWith(this.#tailOf(id)) ? undefined : id
+  }
+
+  #tailOf(id: number): string {
+    const start = this.#checkOf(id) % (TEXT_CHARS - this.#tailChars)
+    return this.#text.slice(start, start + this.#tailChars)
   }
 
   #checkOf(id: number): number {

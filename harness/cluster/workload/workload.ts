@@ -19,6 +19,8 @@ export type LoadedCluster = AudienceCluster & Pick<Cluster, 'nowNs' | 'wait' | '
 const REFRESH_MS = 100
 const QUEUE_READING_MS = 2000
 const LATE_S = 0.01
+/** A receipt may precede its publication by this much because of a coarse clock, or that of another host. */
+const CLOCK_ERROR_S = 0.02
 /**
  * The wait for late deliveries ends early after this long without one, or after twice the longest latency. Replicated
  * state is repaired by a state sync, which commonly runs every 30 s.
@@ -41,6 +43,8 @@ export class Workload implements Disposable {
   readonly #stopped = new AbortController()
   /** The latest `broadcastQueue` gauge of each member. */
   readonly #queues = new Map<string, number>()
+  /** Their deliveries are timed when swimbench reads them. */
+  readonly #membersWithOtherClock = new Set<string>()
   readonly #late = { count: 0, maxS: 0 }
   #running: Running | undefined
   #delivery: UpdateDelivery | undefined
@@ -72,9 +76,11 @@ export class Workload implements Disposable {
       if (id === undefined || id >= this.#nextId) this.#unknown += 1
       else if (this.#running !== undefined && this.#wait === null) {
         const { cluster, tracker } = this.#running
-        // A timestamp from another clock would make every delivery instant, or overdue.
-        const isOtherClock = Math.abs(cluster.nowNs() - event.timeNs) > FOLLOW_S * 1e9
-        const atNs = isOtherClock ? cluster.nowNs() : event.timeNs
+        // A timestamp from another clock would make deliveries too fast, or overdue.
+        const earlyS = (tracker.publishedAtS(id) ?? -Infinity) - this.#secondsAt(event.timeNs)
+        if (earlyS > CLOCK_ERROR_S || Math.abs(cluster.nowNs() - event.timeNs) > FOLLOW_S * 1e9)
+          this.#membersWithOtherClock.add(event.agent)
+        const atNs = this.#membersWithOtherClock.has(event.agent) ? cluster.nowNs() : event.timeNs
         tracker.deliver(event.agent, id, this.#secondsAt(atNs))
       }
     } else if (event.event === 'counters') {

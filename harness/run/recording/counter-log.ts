@@ -31,7 +31,8 @@ export class CounterLog {
 
   take(life: Life, { timeNs, values = {}, gauges = {} }: CountersEvent): void {
     for (const [name, value] of Object.entries(values)) {
-      const byLife = this.#entry(this.#series, name, () => new Map())
+      this.#hasDroppedNames ||= value < 0
+      const byLife = value < 0 ? undefined : this.#entry(this.#series, name, () => new Map())
       if (byLife !== undefined) this.#takeValue(byLife, life, timeNs, value)
     }
     const { beganAtNs = Infinity, endedAtNs = Infinity } = this.#window
@@ -66,8 +67,8 @@ export class CounterLog {
     return when(
       this.#hasDroppedNames,
       'counters-dropped',
-      `some counters were left out: a run keeps ${NAMES_MAX} counters and ${NAMES_MAX} gauges, with names of up to ${NAME_CHARS_MAX} characters`,
-      'Report a fixed set of short names, without addresses or ids in them.',
+      `some counters were left out: a run keeps ${NAMES_MAX} counters and ${NAMES_MAX} gauges, with names of up to ${NAME_CHARS_MAX} characters, and no negative total`,
+      'Report a fixed set of short names, without addresses or ids in them. A value that can fall is a gauge.',
     )
   }
 

@@ -65,5 +65,7 @@ describe('warnings about a capture', () => {
     const late: FakeSyscall = { name: 'epoll_wait', atUs: 10, tookUs: 3e6, result: 0 }
     assert.deepEqual(codesOf([sends('ping 1'), late]), ['unanswered-pings'])
     assert.deepEqual(codesOf([...probing(2), sends('?', { atUs: 1e5 })]), ['undecoded'])
+    const cut = feed(new SyscallSummary({ decode: decodeWords }), [sends('ping 1'), sends('?')])
+    assert.match(syscallWarnings(cut.summary(), 'bpftrace').at(-1)?.advice ?? '', /--tool strace/)
   })
 })

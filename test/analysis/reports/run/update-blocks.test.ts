@@ -86,6 +86,18 @@ describe('a run with updates', () => {
     )
   })
 
+  it('meets no threshold on them if a member exited under the load', () => {
+    const parsed = parseThreshold('updates.missed<1%')
+    assert.ok(parsed.ok)
+    const exit = { members: ['a'], code: 3, signal: null, afterS: 6, lastLines: [] }
+    assert.deepEqual(
+      [[], [exit], [{ ...exit, isOnStop: true as const }]].map(
+        (exits) => checkThresholds({ ...RUNS.delivered, exits }, [parsed.threshold])[0]?.isMet,
+      ),
+      [true, false, true],
+    )
+  })
+
   it('can require a number of updates, and meets no cost threshold without a delivery', () => {
     const isMet = (text: string, { updates, ...record }: RunRecord) => {
       const parsed = parseThreshold(text)

@@ -47,11 +47,16 @@ describe('the publisher', () => {
   })
 
   it('times a delivery by its arrival if its timestamp is from another clock', async () => {
-    for (const clockOffsetS of [-1e6, 1e6]) {
+    for (const clockOffsetS of [-1e6, 1e6, -5, -0.3]) {
       const { latency, verdict } = await updatesOf({ clockOffsetS, delaysS: after(0.2) })
       assertNear(latency.p50, 0.2)
       assert.equal(verdict, 'delivered')
     }
+  })
+
+  it('distrusts a clock that was early once, also for slower deliveries', async () => {
+    const delaysS: Plant['delaysS'] = ({ id }) => [id % 10 === 0 ? 0.1 : 2]
+    assertNear((await updatesOf({ clockOffsetS: -1, delaysS })).latency.p50, 2)
   })
 
   it('keeps its schedule after a stall, times from the schedule, and counts what was late or not taken', () => {
@@ -119,6 +124,28 @@ describe('planted delays and misses', () => {
     }
   })
 
+  it('are attributed to a member only if nearly all of them involve it', async () => {
+    const missing = (isMissed: (...sending: Parameters<Plant['delaysS']>) => boolean) =>
+      updatesOf({ delaysS: (one) => (isMissed(one) ? [] : [0.1]) })
+    const deaf = await missing(({ to }) => to === 3)
+    const mute = await missing(({ from }) => from === 1)
+    assert.deepEqual(
+      [deaf.mostlyMissedAt, mute.mostlyMissedAt],
+      [
+        { member: '3', role: 'receiver', count: deaf.latency.missing },
+        { member: '1', role: 'publisher', count: mute.latency.missing },
+      ],
+    )
+    for (const { missed, mostlyMissedAt } of [
+      await missing(({ id, to }) => id % 5 === to),
+      await missing(({ from, to }) => from === 1 && to === 3),
+      await missing(({ id, to }) => id < 8 && to === 3),
+    ]) {
+      assert.ok(missed)
+      assert.equal(mostlyMissedAt, undefined)
+    }
+  })
+
   it('give a percentile only with enough samples', async () => {
     const { latency, full, verdict } = await updatesOf({ rate: 5, delaysS: after(0.2) })
     assertNear(latency.p99, 0.2)
@@ -162,6 +189,7 @@ describe('planted delays and misses', () => {
       () => '',
       () => 'ffffffff:0000000',
       (text: string) => `${text.slice(0, 9)}corrupt`,
+      (text: string) => `${text.slice(0, 40)}?${text.slice(41)}`,
     ]) {
       const { unknown, published, missed } = await updatesOf({
         durationS: 3,

@@ -39,6 +39,11 @@ const steady = (...times: number[]): Member['readings'] =>
   times.map((atS) => [atS, 1e6 + 100 * atS])
 
 describe('the counters of a run', () => {
+  test('leave out a negative total, but not a negative level', () => {
+    const { counter, gauge } = replay({ readings: [10, 15, 20].map((atS) => [atS, -atS]) })
+    assert.deepEqual([counter, gauge?.max], [undefined, -15])
+  })
+
   test('sum the increase of all members in the measured time, per second, cycle and update', () => {
     const member: Member = { readings: [[0, 0], ...steady(10, 15, 20), [30, 9e6]] }
     assert.deepEqual(replay(member, member).counter, {
