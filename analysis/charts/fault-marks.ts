@@ -9,6 +9,8 @@ import { type ChartOption, color, type Json } from './chart.ts'
 const LABEL_SPACING_SHARE = 0.06
 /** With more faults than this, labels are omitted because they would overlap. */
 const LABELLED_MARKS_MAX = 6
+/** Labels are vertical, and must fit in the lowest chart. */
+const LABEL_PX_MAX = 150
 
 /** Returns a series that draws only the marks, or no series if there are no faults. */
 export function faultMarks(
@@ -55,6 +57,8 @@ export function faultMarks(
           position: 'insideStartBottom',
           color: color('muted'),
           fontSize: 11,
+          width: LABEL_PX_MAX,
+          overflow: 'truncate',
         },
         data: lines,
       },

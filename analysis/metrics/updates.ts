@@ -102,7 +102,9 @@ export function updateWarnings({
     warn(
       'unreceived',
       `${formatCount(unreceived)} of ${plural(published, 'update')} reached no member${cause}`,
-      `Check that members keep reading their stdin, and look for errors in their output${bytes > DATAGRAM_BYTES ? '. Try a smaller --update-bytes' : ''}.`,
+      hasCuts(faults) && cause === ''
+        ? 'Their publishers may have been cut off.'
+        : `Check that members keep reading their stdin, and look for errors in their output${bytes > DATAGRAM_BYTES ? '. Try a smaller --update-bytes' : ''}.`,
     )
   }
   if (untaken > 0) {

@@ -56,7 +56,10 @@ import { repeatText } from './simulation-text.ts'
 
 /** If a configuration name is longer than this (usually a command line), the name column may be truncated. */
 const NAME_MAX = 40
-const METRIC_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
+/** The metrics of updates come first, so that the page of a sweep under load shows them without scrolling. */
+const METRIC_NAMES = (Object.keys(RUNS_FIGURES) as RunsFigureName[]).sort(
+  (one, other) => Number(other.startsWith('update')) - Number(one.startsWith('update')),
+)
 /** The metrics that a narrow terminal keeps, most important first. */
 const BY_PRIORITY: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
 /** The same for a sweep with updates. */

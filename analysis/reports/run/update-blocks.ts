@@ -92,10 +92,10 @@ export function updatesPart(record: RunRecord): Part | undefined {
     textOf(
       `random members published ${rateText(rate)}, timed from their schedule`,
       delivery === 'latest'
-        ? 'a newer update from the same publisher also delivers its older ones'
+        ? 'each update also delivers the older ones of its publisher'
         : undefined,
       wait
-        ? `a delivery counts as missed after ${formatDurationShort(wait.limitS)}, or once no more are arriving; the run waited ${formatDuration(wait.durationS)} for the last ones`
+        ? `deliveries count as missed after ${formatDurationShort(wait.limitS)}, or once no more are arriving; the run waited ${formatDuration(wait.durationS)} for the last ones`
         : undefined,
       overdue > 0 ? `${formatCount(overdue)} arrived after that limit` : undefined,
       excused > 0

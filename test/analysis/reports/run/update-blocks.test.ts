@@ -184,6 +184,16 @@ describe('a sweep over rates', () => {
     assert.equal(toneOf(pointOf('saturated')), 'bad')
   })
 
+  it('has the metrics of updates in its first columns', () => {
+    const points = [pointOf('delivered'), pointOf('saturated')]
+    const [table] = surveyDocument({ command: 'simulate', id: 'sweep', points }).blocks
+    assert.ok(table?.kind === 'table')
+    assert.deepEqual(
+      table.columns.slice(1, 3).map(({ name }) => name),
+      ['saturated', 'latency p50'],
+    )
+  })
+
   it('has no percentile if one run has none', () => {
     const [{ figures } = { figures: {} }] = measuredPoints([pointOf('delivered', 'lossy')])
     assert.equal(figures.updateLatency?.mean.toFixed(2), '0.20')
