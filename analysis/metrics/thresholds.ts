@@ -7,6 +7,7 @@ import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { CATALOGUE, isUnobserved, type MeasuredFigures } from './comparison/metrics.ts'
+import { mayHideSuspicions } from './detection/reported-states.ts'
 import { whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>
@@ -88,15 +89,16 @@ export function parseThreshold(text: string): ParsedThreshold {
   return { ok: true, threshold: { text: text.trim(), metric: id, unit, operator, limit } }
 }
 
+/** A finished run, or the figures so far. */
+type Checked = RunRecord | (MeasuredFigures & Pick<RunRecord, 'implementation' | 'exits'>)
+
 export function checkThresholds(
-  record: MeasuredFigures & Pick<RunRecord, 'implementation' | 'exits'>,
+  record: Checked,
   thresholds: readonly Threshold[],
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
     const value = METRICS.find(({ id }) => id === threshold.metric)?.of(record)
-    const obstacle = isUnobserved(threshold.metric, record)
-      ? 'the packet observer missed packets'
-      : record.updates && updateObstacle(record.updates, threshold.metric, record.exits)
+    const obstacle = obstacleTo(threshold.metric, record)
     if (obstacle !== undefined) return { ...threshold, value: null, reason: obstacle, isMet: false }
     if (typeof value === 'number') {
       const isMet = OPERATORS[threshold.operator](value, threshold.limit)
@@ -106,6 +108,14 @@ export function checkThresholds(
       value === null ? NOT_MEASURED : `${record.implementation.name} does not report this metric`
     return { ...threshold, value: null, reason, isMet: false }
   })
+}
+
+/** Why the metric's value cannot be trusted, if it cannot. */
+function obstacleTo(metric: string, record: Checked): string | undefined {
+  if (isUnobserved(metric, record)) return 'the packet observer missed packets'
+  if (/suspicions$/i.test(metric) && 'warnings' in record && mayHideSuspicions(record))
+    return 'no member ever reported a suspicion, and probes may have failed'
+  return record.updates && updateObstacle(record.updates, metric, record.exits)
 }
 
 /**

@@ -41,8 +41,18 @@ export function reportedStates(record: RunRecord): ReportedStates {
  * a failed probe raises a suspicion.
  */
 function isZeroCredible(record: RunRecord): boolean {
+  const { suspectReports } = record.implementation
+  return suspectReports === 'expected' ? didAllProbesSucceed(record) : suspectReports === 'seen'
+}
+
+/** Whether a count of zero suspicions may only mean that the members do not report them. */
+export function mayHideSuspicions(record: RunRecord): boolean {
+  if (record.falsePositives.suspicions !== 0) return false
+  return !reportedStates(record).suspicions && !didAllProbesSucceed(record)
+}
+
+function didAllProbesSucceed(record: RunRecord): boolean {
   const { implementation, probes, faults, rtt, measuredUnder, warnings } = record
-  if (implementation.suspectReports !== 'expected') return implementation.suspectReports === 'seen'
   // Packets show that an ack came, but not whether the member was still waiting for it.
   const timeoutS = Number(implementation.settings['probeTimeoutS'] ?? PROBE_TIMEOUT_S_MIN)
   const wereInTime = measuredUnder.rttSource === 'events' || (rtt?.max ?? Infinity) < timeoutS

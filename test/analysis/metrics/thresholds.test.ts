@@ -154,7 +154,7 @@ test('a metric from packets meets no threshold and enters no comparison if the o
       ...record,
       network: { unobserved },
       witnessed: decoded,
-      implementation: { ...record.implementation, name },
+      implementation: { ...record.implementation, name, suspectReports: 'seen' },
       measuredUnder: { ...record.measuredUnder, rttSource },
     }
     return ids.filter((id) => {

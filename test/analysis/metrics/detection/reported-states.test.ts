@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { reportedStates } from '../../../../analysis/metrics/detection/reported-states.ts'
+import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { untold } from '../../../support/untold-record.ts'
@@ -41,5 +42,25 @@ test('a pattern that never matched proves nothing if a probe may have failed', (
     { falsePositives: { suspicions: null, deaths: 0 } },
   ]) {
     assert.equal(areSuspicionsKnown('expected', changes), false, JSON.stringify(changes))
+  }
+})
+
+test('a threshold on suspicions needs a reported suspicion, or probes that all succeeded', () => {
+  const isMet = (metric, suspectReports, probes) => {
+    const implementation = { ...foreign.implementation, suspectReports }
+    const run = { ...foreign, implementation, probes, rtt: { ...record.rtt, max: 0.004 } }
+    return checkThresholds(run, [parseThreshold(`${metric}==0`).threshold])[0].isMet
+  }
+  const failed = { ...record.probes, timedOut: 1 }
+  for (const metric of ['falsePositives.suspicions', 'falsePositives.healthySuspicions']) {
+    assert.deepEqual(
+      [
+        isMet(metric, undefined, record.probes),
+        isMet(metric, 'seen', failed),
+        isMet(metric, undefined, failed),
+        isMet(metric, 'expected', foreign.probes),
+      ],
+      [true, true, false, false],
+    )
   }
 })
