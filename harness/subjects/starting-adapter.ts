@@ -1,5 +1,5 @@
 /** Drafts an adapter for a command. If it prints plain logs, the patterns are made from its own lines. */
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
@@ -28,6 +28,8 @@ const LISTS = ['{seeds}', '{peers}']
 const MEMBER_FIELDS = ['address', 'host', 'port', 'name', 'advertise', 'dataDir']
 /** `member.key` is set only for a member that is meant to have the wrong key. The others share a throwaway one. */
 const KEY = "member.key ?? btoa('k'.repeat(32))"
+/** Tools that build the project in the working directory, and then start it. */
+export const BUILD_TOOL = /^(?:go|cargo|make|mvnw?|gradlew?|mix|npm|pnpm|yarn)$/
 const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
 /**
@@ -44,7 +46,8 @@ export function startingAdapter(command: string, examples: Examples | undefined)
     const used = names.filter((name) => placeholders.includes(name))
     return used.length === 0 ? [] : [`  ${field}: [${used.map(quoted).join(', ')}],`]
   }
-  const name = programName(words)
+  const program = programName(words)
+  const name = (BUILD_TOOL.test(program) ? basename(resolve()) : program)
     .replaceAll(/[^\w.+@-]|^[._+@-]+/g, '')
     .slice(0, 64)
   return [

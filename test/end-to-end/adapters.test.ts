@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
+import { examineImplementation } from '../../harness/inspect/doctor/examine-program.ts'
 import { learnPatterns } from '../../harness/inspect/doctor/learn-patterns.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
@@ -126,14 +127,19 @@ describe('an adapter', { concurrency: true }, () => {
     )
     const file = join(folder.path, 'mine.ts')
     await writeFile(file, startingAdapter(command, examples))
-    const record = await run({
-      implementation: file,
-      scenario: 'crash',
-      crashes: 1,
-      warmup: '0s',
-      bareRtt: false,
-      out: folder.path,
-    })
+    const [findings, record] = await Promise.all([
+      examineImplementation(file, AbortSignal.timeout(PATIENCE_MS)),
+      run({
+        implementation: file,
+        scenario: 'crash',
+        crashes: 1,
+        warmup: '0s',
+        bareRtt: false,
+        out: folder.path,
+      }),
+    ])
+    // A draft has no leave signal, so a pattern for leaving is not what it lacks.
+    assert.match(findings.find(({ name }) => name === 'left')?.advice ?? '', /leave: 'SIGINT'/)
     assert.notEqual(record.convergenceS, null)
     assert.deepEqual(
       record.detection.map(({ detectedBy }) => detectedBy),

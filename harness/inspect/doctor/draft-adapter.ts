@@ -1,12 +1,17 @@
 /** Shows or saves the adapter that `doctor` drafts, and says what is left to edit. */
-import { lstatSync } from 'node:fs'
+import { createReadStream, existsSync, lstatSync } from 'node:fs'
+import { relative } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
+import { commandWords } from '../../machine/command-words.ts'
 import { isMasked } from '../../machine/credentials.ts'
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
+import { isRegular } from '../../machine/files/read.ts'
 import { writeNew } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
+import { programName } from '../../subjects/program-name.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
-import { type Examples, startingAdapter } from '../../subjects/starting-adapter.ts'
+import { BUILD_TOOL, type Examples, startingAdapter } from '../../subjects/starting-adapter.ts'
 
 export const SAVE_EXAMPLE =
   "Example: swimbench doctor './mine --bind {address} --join {seeds}' --save"
@@ -28,6 +33,7 @@ export async function draftFinding(
   const draft = startingAdapter(command, examples)
   const guesses = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
   const edits = [
+    ...(/^ {2}build:/m.test(draft) ? [] : await buildAdvice(commandWords(command))),
     ...(isMasked(draft)
       ? ['A secret in the command was left out: replace *** before you use it.']
       : []),
@@ -41,4 +47,21 @@ export async function draftFinding(
   const next = `${saves ? 'Check it' : `Save this adapter as ${ADAPTER_FILE}, or add --save. Then check it`} with: swimbench doctor .`
   const advice = `${[...edits, next].join(' ')}\n\n${draft}`
   return finding('adapter', edits.length > 0 ? 'warn' : 'ok', `saved as ${ADAPTER_FILE}`, advice)
+}
+
+/** What goes wrong if this command is used without a build command. Nothing for a script or an installed program. */
+async function buildAdvice(words: readonly string[]): Promise<string[]> {
+  const tool = programName(words)
+  if (BUILD_TOOL.test(tool)) {
+    return [
+      `Every member would start through ${tool}, whose time and memory are then measured too. Set build, and start the built program in command.`,
+    ]
+  }
+  for (const word of words) {
+    if (relative('.', word).startsWith('..') || !existsSync(word) || !isRegular(word)) continue
+    const head = await text(createReadStream(word, { end: 3 })).catch(() => '')
+    if (head === '\x7fELF' || word.endsWith('.jar'))
+      return [`Set build to the command that makes ${word}, or a stale file may be measured.`]
+  }
+  return []
 }

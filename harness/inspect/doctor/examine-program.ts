@@ -14,7 +14,7 @@ import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
-import { defaultProtocol, speaksContract } from '../../subjects/from-adapter.ts'
+import { defaultProtocol, leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
 import { draftFinding, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
 import { learnPatterns } from './learn-patterns.ts'
@@ -26,6 +26,13 @@ const SERVERS = 5
 const DETECTION_TIMEOUT_MS = 30_000
 
 const LINK_LOCAL = /\bfe80:[\da-f]*:/i
+
+const NO_LEAVE = finding(
+  'left',
+  'warn',
+  'the adapter has no graceful leave, so check does not require one',
+  "If the program leaves on a signal, name it, as in leave: 'SIGINT', and report the peer's state as left.",
+)
 
 /** Even a slow machine reads a line within this time, so a timestamp that differs by more is from another clock. */
 const READ_DELAY_NS_MAX = 60e9
@@ -171,14 +178,21 @@ async function examineLeaveAndCrash(
   const isGone = await waitUntil(() => isInState(leaving, 'left', 'dead'))
   await cluster.kill(crashing)
   const isDead = await waitUntil(() => isInState(crashing, 'dead'))
+  const left =
+    isGone && isInState(leaving, 'left')
+      ? finding('left', 'ok', 'a graceful leave is reported as left')
+      : finding('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left'))
+  const hasNoLeave = serverAdapter !== undefined && leaveSignalOf(serverAdapter) === 'none'
   return [
     requiredCheck('alive', true, 'every member sees every other', ''),
     requiredCheck('dead', isDead, 'a member that is killed is declared dead', adviceFor('dead')),
-    isGone && isInState(leaving, 'left')
-      ? finding('left', 'ok', 'a graceful leave is reported as left')
-      : finding('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left')),
+    hasNoLeave ? NO_LEAVE : left,
     hasLeftOnRequest
-      ? finding('commands', 'ok', 'a member leaves when it is told to')
+      ? finding(
+          'commands',
+          'ok',
+          hasNoLeave ? 'a member exits on SIGTERM' : 'a member leaves when it is told to',
+        )
       : finding(
           'commands',
           'warn',

@@ -124,7 +124,13 @@ export async function buildSide(
     const recipe = projectRecipe({ start, build: project?.build }, subfolder, current.buildCommand)
     const tree = await buildCheckout(repository, revision, recipe, building)
     const built = await open(subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
-    const { file, args } = sampleCommand(built.program, configFrom('default'))
+    const { file, args, cwd = '.' } = sampleCommand(built.program, configFrom('default'))
+    const hasBuild = (project?.build ?? current.buildCommand) !== undefined
+    if (!hasBuild && /^[^/]+\//.test(file) && !existsSync(resolve(cwd, file))) {
+      throw new UnmeasurableError(`the checkout of ${revision.name} has no ${file}`, {
+        suggestion: "Give the command that builds it, as the adapter's build or with --build.",
+      })
+    }
     const isShared = (word: string) => word.startsWith(`${repository}/`) && !word.startsWith(tree)
     const shared = [file, ...args].find(isShared)
     if (shared !== undefined) {

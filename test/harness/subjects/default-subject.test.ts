@@ -101,6 +101,19 @@ describe('a project with an adapter', () => {
     assert.match(stderr, /every commit uses .*built from the working tree/)
   })
 
+  test('is not measured at a commit that lacks the program and has nothing to build it', async () => {
+    await using project = await adaptedProject()
+    project.commit('one', 'two')
+    project.write('built', 'ignored by git')
+    project.write(ADAPTER, "export default { name: 'mine', command: () => ['./built'] }")
+    const { executor, measured } = mockContext()
+    const { code, stderr } = await project.cli(['compare', 'HEAD~1', ...COMPARE], { executor })
+    assert.deepEqual([code, measured().length], [1, 0])
+    assert.match(stderr, /HEAD~1 has no \.\/built[\s\S]*--build/)
+    const build = ['--build', 'cp source built']
+    assert.deepEqual(await compared(project, ['HEAD~1', ...build]), ['one', 'two'])
+  })
+
   test('does not replace the subject of a resumed check', async () => {
     await using project = await adaptedProject()
     await checked(project)

@@ -33,3 +33,28 @@ test('a draft says what is left to edit', async () => {
   const quiet = await draftFinding('./mine {address} {seeds}', {}, false)
   assert.match(quiet.advice ?? '', /alive or dead.*log level.*poll/)
 })
+
+test('a draft asks for a build command where the program is compiled', async () => {
+  await using project = await adaptedProject()
+  project.write('bin/mine', '\x7fELF')
+  project.write('target/release/mine', '\x7fELF')
+  project.write('mine.jar', 'PK')
+  project.write('member.py', '#!/usr/bin/env python3')
+  const start = process.cwd()
+  process.chdir(project.path)
+  using _ = { [Symbol.dispose]: () => process.chdir(start) }
+  const drafts = {
+    './bin/mine': ['warn', 'mine'],
+    'env A=1 bin/mine': ['warn', 'mine'],
+    'java -jar mine.jar': ['warn', 'mine.jar'],
+    'go run ./cmd/member': ['warn', 'myproject'],
+    'cargo run --release --': ['warn', 'myproject'],
+    './target/release/mine': ['ok', 'mine'],
+    './member.py': ['ok', 'member.py'],
+    '/bin/sh member.py member.py/x': ['ok', 'member.py'],
+  }
+  for (const [command, expected] of Object.entries(drafts)) {
+    const { status, advice } = await draftFinding(`${command} {address} {seeds}`, undefined, false)
+    assert.deepEqual([status, /name: '(.*)'/.exec(advice ?? '')?.[1]], expected, command)
+  }
+})
