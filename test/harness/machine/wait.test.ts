@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
+import { setMaxListeners } from 'node:events'
 import { test } from 'node:test'
-import { waitFor } from '../../../harness/machine/wait.ts'
+import { onAbort, waitFor } from '../../../harness/machine/wait.ts'
 
 const never = new AbortController().signal
 
@@ -22,6 +23,17 @@ test('an abort ends a pause, without an error', async () => {
   assert.equal(await stateOf(pause), 'waiting')
   controller.abort()
   assert.equal(await stateOf(pause), 'ended')
+})
+
+test('many waits on one signal are not reported as a leak', async (t) => {
+  const warnings = t.mock.method(process, 'emitWarning', () => {})
+  for (const wait of [(signal) => waitFor(1, signal), (signal) => onAbort(signal, () => {})]) {
+    const { signal } = new AbortController()
+    // The default of Node 20.
+    setMaxListeners(10, signal)
+    await Promise.all(Array.from({ length: 16 }, () => wait(signal)))
+  }
+  assert.equal(warnings.mock.callCount(), 0)
 })
 
 /** The state before any timer has had a chance to fire. */
