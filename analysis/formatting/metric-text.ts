@@ -86,7 +86,8 @@ export function changeIntervalText(
   if (metric.scale === 'ratio' && isTooWide(interval)) return TOO_FEW_RUNS
   const [low, high] = interval.map((end) => changeText(metric, end))
   // The percent sign is printed once, because these intervals appear in wide tables.
-  return metric.scale === 'ratio' ? `${low?.replace(/ %$/, '')} … ${high}` : `${low} … ${high}`
+  const sharesUnit = metric.scale === 'ratio' && high?.endsWith('%')
+  return `${sharesUnit ? low?.replace(/ %$/, '') : low} … ${high}`
 }
 
 /** A relative change without its sign, for sentences that state the direction in words: `12.3 %`. */

@@ -84,6 +84,11 @@ export function failureName({ failed, exited, undelivered = 0 }: FailureCount): 
   return 2 * undelivered >= failed - exited ? 'updates' : 'convergence'
 }
 
+/** Members that exit or never converge cannot be profiled. Those that only fall behind their updates can. */
+export function preventsProfiling(failures: FailureCount | undefined): boolean {
+  return failures !== undefined && failureName(failures) !== 'updates'
+}
+
 /** One entry for each run that failed or lasted to its end. `others` are failures that only a comparison can find. */
 export function outcomesOf(
   records: readonly RunRecord[],

@@ -48,13 +48,17 @@ export function verdictSentences({ metrics, verdict, reason, failures }: Compari
 export function headline(comparison: Comparison): string {
   const { failures, metrics } = comparison
   if (failures === undefined) return metricsHeadline(comparison)
+  // Runs that did not carry their updates keep their timings.
+  const sides = [failures.base, failures.candidate]
+  const runs = sides.some(({ undelivered }) => undelivered)
+    ? 'With those runs'
+    : 'In the other runs'
   if (!isDecidedByFailures(comparison))
-    return `${asSentence(failuresText(failures))}. In the other runs: ${metricsHeadline(comparison).replace(/:$/, '.')}`
+    return `${asSentence(failuresText(failures))}. ${runs}: ${metricsHeadline(comparison).replace(/:$/, '.')}`
   const decided = metrics.filter(
     ({ role, verdict }) => role === 'primary' && verdict !== 'inconclusive',
   )
-  const otherRunsNote =
-    decided.length === 0 ? '' : `. In the other runs: ${decided.map(clause).join('. ')}`
+  const otherRunsNote = decided.length === 0 ? '' : `. ${runs}: ${decided.map(clause).join('. ')}`
   return asSentence(failuresText(failures)) + otherRunsNote
 }
 

@@ -14,7 +14,7 @@ import {
 } from '../../../analysis/metrics/comparison/blame.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
-import { describeFailures } from '../../../analysis/metrics/run-failures.ts'
+import { describeFailures, preventsProfiling } from '../../../analysis/metrics/run-failures.ts'
 import {
   type Bisection,
   type BisectionCommit,
@@ -116,7 +116,8 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
 async function explainCulprit({ request, folder, base, bisection }: Search): Promise<void> {
   const { repositoryFolder = process.cwd(), runOptions, signal, observer } = request
   const { culprit, commits } = bisection
-  if (culprit === null || signal.aborted || soughtFailure(bisection.steps)) return
+  if (culprit === null || signal.aborted || preventsProfiling(soughtFailure(bisection.steps)))
+    return
   const building = { signal, observer, project: runOptions.project }
   const build = (commit: BisectionCommit): Promise<Build> =>
     buildSide(repositoryFolder, revisionOf(commit), building, request.settings)

@@ -20,7 +20,7 @@ import {
   shiftFunction,
 } from '../../../analysis/metrics/comparison/shift-function.ts'
 import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
-import { neverStarts, quoteOf } from '../../../analysis/metrics/run-failures.ts'
+import { neverStarts, preventsProfiling, quoteOf } from '../../../analysis/metrics/run-failures.ts'
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
@@ -245,7 +245,9 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
     throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
   const isMeasured =
     blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
-  const explains = request.explains && isMeasured && blamedSide(blocks.failures) !== 'candidate'
+  const isBroken =
+    blamedSide(blocks.failures) === 'candidate' && preventsProfiling(blocks.failures.candidate)
+  const explains = request.explains && isMeasured && !isBroken
   const explanation = explains ? await explainSides(blocks.pairing, request) : undefined
   return { sides: measuredSides(blocks), folder: blocks.folder, blocks, explanation }
 }

@@ -10,5 +10,6 @@ test('an interval that is too wide to mean anything is withheld, and a large cle
   assert.equal(text(-0.8, 4), TOO_FEW_RUNS)
   assert.equal(text(-0.3, 0.5), '−30.0 … +50.0 %')
   assert.equal(text(19, 299), '× 20.0 … × 300')
+  assert.equal(text(7, 12), '+700 % … × 13.0')
   assert.equal(estimateMeanDuration([0.01, 0.02, 9])?.interval, undefined)
 })

@@ -8,6 +8,7 @@ import {
   failureOf,
   neverStarts,
   outcomesOf,
+  preventsProfiling,
   quoteOf,
 } from '../../../analysis/metrics/run-failures.ts'
 
@@ -108,5 +109,15 @@ test('a subject never starts only if every run failed, and did so at the start',
   assert.deepEqual(
     [[atStart, atStart], [atStart, null], [STALL], []].map(countFailures).map(neverStarts),
     [true, false, false, false],
+  )
+})
+
+test('a side that only falls behind its updates can still be profiled', () => {
+  const failed = { runs: 8, failed: 6, exited: 0 }
+  assert.deepEqual(
+    [undefined, { ...failed, undelivered: 6 }, failed, { ...failed, exited: 6 }].map(
+      preventsProfiling,
+    ),
+    [false, false, true, true],
   )
 })
