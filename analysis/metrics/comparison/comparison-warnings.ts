@@ -20,6 +20,9 @@ import { BLOCKS_MIN } from './judge.ts'
 import { methodWarnings } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 
+/** The code of the warning that both sides may have run the same program. */
+export const SHARED_FILE = 'shared-file'
+
 type Rule = (input: ComparisonInput) => readonly Warning[]
 
 /** In the order in which the warnings are shown. */

@@ -5,6 +5,7 @@ import { changesChart } from '../../charts/comparison-changes.ts'
 import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
+import { SHARED_FILE } from '../../metrics/comparison/comparison-warnings.ts'
 import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { quoteOf } from '../../metrics/run-failures.ts'
 import type { Comparison } from '../../records/comparison.ts'
@@ -34,8 +35,10 @@ import { segmentChangeBlocks } from './segment-changes.ts'
 export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
   const exploratoryTable = metricTable(comparison, 'exploratory')
   const { verdict, failures } = comparison
-  const hasPassiveMembers = comparison.warnings.some(({ code }) => code === MEMBERS_NOT_PROBING)
-  const isFlawed = failures || hasPassiveMembers || missesNote(comparison).length > 0
+  const isDoubtful = comparison.warnings.some(({ code }) =>
+    [MEMBERS_NOT_PROBING, SHARED_FILE].includes(code),
+  )
+  const isFlawed = failures || isDoubtful || missesNote(comparison).length > 0
   const hasCaveat = hasOtherRegressions(comparison) || (isFlawed && verdict !== 'regression')
   const hasFailed = failures?.blamed === 'both'
   return {

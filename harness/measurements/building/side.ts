@@ -4,6 +4,8 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
+import { SHARED_FILE } from '../../../analysis/metrics/comparison/comparison-warnings.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -54,6 +56,8 @@ export type Build = {
   readonly changed?: readonly Setting[]
   /** Undefined for a build of our agent. */
   readonly subject?: Subject
+  /** A reason to doubt that the program is the commit's. */
+  readonly warning?: Warning
 }
 
 type SideOptions = BuildOptions & {
@@ -133,12 +137,14 @@ export async function buildSide(
     }
     const isShared = (word: string) => word.startsWith(`${repository}/`) && !word.startsWith(tree)
     const shared = [file, ...args].find(isShared)
-    if (shared !== undefined) {
-      building.observer.note(
-        `Warning: every commit uses ${shared} from the working tree. If that is the program, make its path relative.`,
-      )
+    if (shared === undefined) return built
+    const warning = {
+      code: SHARED_FILE,
+      message: `every commit uses ${shared} from the working tree`,
+      advice: 'If that is the program, make its path relative.',
     }
-    return built
+    building.observer.note(`Warning: ${warning.message}. ${warning.advice}`)
+    return { ...built, warning }
   }
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)

@@ -249,7 +249,11 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
     blamedSide(blocks.failures) === 'candidate' && preventsProfiling(blocks.failures.candidate)
   const explains = request.explains && isMeasured && !isBroken
   const explanation = explains ? await explainSides(blocks.pairing, request) : undefined
-  return { sides: measuredSides(blocks), folder: blocks.folder, blocks, explanation }
+  const { builds } = blocks.pairing
+  const sides = measuredSides(blocks)
+  const buildWarning = builds.base.warning ?? builds.candidate.warning
+  const warnings = buildWarning ? [buildWarning, ...sides.warnings] : sides.warnings
+  return { sides: { ...sides, warnings }, folder: blocks.folder, blocks, explanation }
 }
 
 export async function writeComparison(
