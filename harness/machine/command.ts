@@ -255,7 +255,7 @@ async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
     const lines = decoder.write(chunk).split('\n')
     lines[0] = partialLine + lines[0]
     partialLine = lines.pop() ?? ''
-    yield* lines
+    for (const line of lines) yield line
     if (partialLine.length > LINE_CHARS_MAX) {
       yield partialLine
       partialLine = ''

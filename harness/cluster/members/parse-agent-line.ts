@@ -144,7 +144,7 @@ export function parseAgentLine(line: string, defaults: LineDefaults = {}): Parse
     return { ok: false, problem: `not JSON: ${excerpt(line)}` }
   }
   const parsed = agentEvent.safeParse(
-    isObject(value) ? { ...defaults, ...withoutUnusable(value) } : value,
+    isObject(value) ? withDefaults(withoutUnusable(value), defaults) : value,
   )
   if (!parsed.success) {
     const [issue] = parsed.error.issues
@@ -169,6 +169,13 @@ export function parseAgentLine(line: string, defaults: LineDefaults = {}): Parse
     return { ok: false, problem: `a row names a peer that is not listed: ${excerpt(line)}` }
   }
   return { ok: true, event }
+}
+
+/** Changes `line`, because a merged copy is slow at the rate of update events. */
+function withDefaults(line: { agent?: unknown; timeNs?: unknown }, defaults: LineDefaults): object {
+  if (line.agent === undefined && 'agent' in defaults) line.agent = defaults.agent
+  if (line.timeNs === undefined && 'timeNs' in defaults) line.timeNs = defaults.timeNs
+  return line
 }
 
 /** Drops an unknown reason or an unset identity (serialized as null or ""), so that the event itself still counts. */

@@ -11,6 +11,7 @@ import { messageOf, systemCode, UserError } from '../errors.ts'
 import { userCache } from './user-cache.ts'
 
 const WAITING_BYTES_MAX = 1024 * 1024
+const BATCH_MS = 20
 
 export class Capture implements AsyncDisposable {
   readonly path: string
@@ -32,8 +33,15 @@ export class Capture implements AsyncDisposable {
     this.#stream.on('error', (error) => this.#fail(error))
   }
 
-  async append(line: string): Promise<void> {
-    await this.write(`${line}\n`)
+  append(line: string): Promise<void> {
+    return this.write(`${line}\n`)
+  }
+
+  /** Joins the writes of the next moment, each of which would otherwise wake a thread. */
+  batch(): void {
+    if (this.#stream.writableCorked > 0) return
+    this.#stream.cork()
+    setTimeout(() => this.#stream.uncork(), BATCH_MS)
   }
 
   /** Resolves when there is room for more. After a failure it throws that failure again. */

@@ -64,9 +64,10 @@ export class RunCaptures implements AsyncDisposable {
    * Stores a line of a member's stdout: an event as JSON, anything else as a string. A write error is reported through
    * `failed`, so that the member's output is still drained.
    */
-  async event(process: LaunchedProcess, line: string, isEvent: boolean): Promise<void> {
+  event(process: LaunchedProcess, line: string, isEvent: boolean): Promise<void> {
     const tagged = outputLine(process, line, isEvent)
-    await this.#append(this.#captures[0], tagged, isBulk(line)).catch(() => {})
+    if (line.includes('"update"')) this.#captures[0].batch()
+    return this.#append(this.#captures[0], tagged, isBulk(line)).catch(() => {})
   }
 
   async #append(capture: Capture, line: string, isBulk: boolean): Promise<void> {
