@@ -19,6 +19,19 @@ const noMemberlist = await implementationMissing(memberlist)
 test('packet analysis of real members attributes nearly every suspicion to the slow receiver', {
   skip: noMemberlist,
 }, async () => {
+  // One cluster has about six suspicions, too few for a share.
+  const clusters = await Promise.all([1, 2, 3].map(diagnoseStarvedCluster))
+  const all = clusters.reduce((sum, { accusations }) => sum + accusations, 0)
+  const right = clusters.reduce((sum, one) => sum + one.right, 0)
+  assert.ok(all >= 9, `${all} accusations`)
+  assert.ok(right >= 0.8 * all, `${right} of ${all}`)
+  assert.ok(
+    clusters.every(({ knowsCpu }) => knowsCpu),
+    'it is known how accusers fared on their CPU',
+  )
+})
+
+async function diagnoseStarvedCluster() {
   await using base = await temporaryFolder()
   const options = shortRun(base.path, {
     scenario: 'starve',
@@ -31,16 +44,12 @@ test('packet analysis of real members attributes nearly every suspicion to the s
   const { id, faults } = await recordRun(options, { progress() {}, note() {} })
   const starved = new Set(faults.flatMap(({ kind, to }) => (kind === 'starve' ? to : [])))
   const { diagnosis, details } = await diagnoseInputs([id], options)
-  const accusations = diagnosis.suspicions
-  assert.ok(accusations.length >= 3, `${accusations.length} accusations`)
-  const right = accusations.filter(({ finding }) => starved.has(finding?.member ?? ''))
-  assert.ok(
-    right.length >= 0.8 * accusations.length,
-    `${right.length} of ${accusations.length}, seed ${options.seed}`,
-  )
-  const timed = details?.accusers?.filter(({ cpu }) => (cpu?.usedS ?? 0) > 0) ?? []
-  assert.ok(timed.length > 0, 'it is known how accusers fared on their CPU')
-})
+  return {
+    accusations: diagnosis.suspicions.length,
+    right: diagnosis.suspicions.filter(({ finding }) => starved.has(finding?.member ?? '')).length,
+    knowsCpu: details?.accusers?.some(({ cpu }) => (cpu?.usedS ?? 0) > 0),
+  }
+}
 
 const noTcpdump = (await thisMachine().run('tcpdump', ['--version'])) === undefined
 const skip = noTcpdump && process.env['CI'] === undefined && 'tcpdump is not installed'
