@@ -7,6 +7,7 @@ import {
   formatPercent,
   plural,
 } from '../formatting/format.ts'
+import { CUTTING_FAULTS } from '../records/fault.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
@@ -53,7 +54,7 @@ export function whyUnknown(updates: Updates, metric: string): string | undefined
 }
 
 export function hasCuts(faults: RunRecord['faults']): boolean {
-  return faults.some(({ kind }) => ['cut', 'interface-down', 'hold'].includes(kind))
+  return faults.some(({ kind }) => CUTTING_FAULTS.includes(kind))
 }
 
 export function rateText(rate: number): string {

@@ -74,4 +74,7 @@ export const fault = z.object({
 
 export type Fault = z.infer<typeof fault>
 export type FaultKind = Fault['kind']
+
+/** The faults that cut running members off from their peers. */
+export const CUTTING_FAULTS: readonly FaultKind[] = ['cut', 'hold', 'interface-down']
 export type UntimedFault = Omit<Fault, 'startedAtS' | 'endedAtS' | 'agreedAtS'>

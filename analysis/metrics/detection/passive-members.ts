@@ -3,7 +3,7 @@
  * that could time out, so every other metric makes it look healthy.
  */
 import { median } from 'simple-statistics'
-import type { Fault, FaultKind } from '../../records/fault.ts'
+import { CUTTING_FAULTS, type Fault } from '../../records/fault.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
 /** The code of the warning that lists the passive members. */
@@ -31,8 +31,6 @@ const EXPECTED_MIN = {
  * because inference can mistake pings that a member relays for its own probes.
  */
 const SHARE_MAX = { observed: 0.1, inferred: 0.2 }
-/** When one of these affects the whole cluster, no member has a peer to probe. */
-const BLACKOUTS: readonly FaultKind[] = ['cut', 'hold', 'interface-down']
 
 export function passiveMembers({
   perAgent,
@@ -65,13 +63,14 @@ function expectedMin({ probes }: AgentRecord, faults: readonly Fault[]): number 
 
 /**
  * The measured time during which no fault targeted this member. A fault counts as lasting until the cluster
- * reconverged, because a member that is running but knows no peer has nothing to probe.
+ * reconverged, because a member that is running but knows no peer has nothing to probe. For the same reason, a cut of
+ * the whole cluster affects every member.
  */
 function unaffectedS(member: string, faults: readonly Fault[], durationS: number): number {
   const periods = faults
     .filter(({ kind, from, to }) =>
       from === null && to === null
-        ? BLACKOUTS.includes(kind)
+        ? CUTTING_FAULTS.includes(kind)
         : from?.includes(member) || to?.includes(member),
     )
     .map(({ kind, startedAtS, agreedAtS }) => ({

@@ -1,7 +1,6 @@
 /** The options that all capture commands share: which process to inspect, for how long, and where to write. */
 
-import { createReadStream, existsSync, statSync } from 'node:fs'
-import { text as readAll } from 'node:stream/consumers'
+import { existsSync, statSync } from 'node:fs'
 import { Args } from '@oclif/core'
 import { updateOptions, updatesFrom } from '../../cluster/workload/update-options.ts'
 import type { CaptureOptions } from '../../inspect/capture/record-capture.ts'
@@ -10,6 +9,7 @@ import type { TargetOrClusterOptions } from '../../inspect/target/target-or-clus
 import { keyFile, out } from '../../library/options/common.ts'
 import { closest } from '../../machine/closest.ts'
 import { writeDuration } from '../../machine/duration.ts'
+import { magicOf } from '../../machine/files/read.ts'
 import {
   duration,
   flagName,
@@ -129,7 +129,7 @@ export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
 }
 
 async function startsLikeProgram(path: string): Promise<boolean> {
-  const head = await readAll(createReadStream(path, { end: 3 })).catch(() => '')
+  const head = await magicOf(path)
   return head === '\x7fELF' || head.startsWith('#!/')
 }
 

@@ -1,12 +1,11 @@
 /** Shows or saves the adapter that `doctor` drafts, and says what is left to edit. */
-import { createReadStream, existsSync, lstatSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { relative } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { commandWords } from '../../machine/command-words.ts'
 import { isMasked } from '../../machine/credentials.ts'
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
-import { isRegular } from '../../machine/files/read.ts'
+import { isRegular, magicOf } from '../../machine/files/read.ts'
 import { writeNew } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
 import { programName } from '../../subjects/program-name.ts'
@@ -59,7 +58,7 @@ async function buildAdvice(words: readonly string[]): Promise<string[]> {
   }
   for (const word of words) {
     if (relative('.', word).startsWith('..') || !existsSync(word) || !isRegular(word)) continue
-    const head = await text(createReadStream(word, { end: 3 })).catch(() => '')
+    const head = await magicOf(word)
     if (head === '\x7fELF' || word.endsWith('.jar'))
       return [`Set build to the command that makes ${word}, or a stale file may be measured.`]
   }

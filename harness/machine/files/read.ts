@@ -5,6 +5,7 @@
 
 import { constants, createReadStream, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
+import { text as readAll } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import {
@@ -59,6 +60,11 @@ export async function* linesIn(path: string): AsyncGenerator<string, void> {
 
 export function isRegular(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true
+}
+
+/** The first four bytes of a regular file, which tell its type. Empty if it cannot be read. */
+export function magicOf(path: string): Promise<string> {
+  return readAll(createReadStream(path, { end: 3 })).catch(() => '')
 }
 
 export async function openRegular(path: string): Promise<FileHandle> {
