@@ -23,7 +23,7 @@ test('packet analysis of real members attributes nearly every suspicion to the s
   const clusters = await Promise.all([1, 2, 3].map(diagnoseStarvedCluster))
   const all = clusters.reduce((sum, { accusations }) => sum + accusations, 0)
   const right = clusters.reduce((sum, one) => sum + one.right, 0)
-  assert.ok(all >= 9, `${all} accusations`)
+  for (const { accusations } of clusters) assert.ok(accusations >= 3, `${accusations} accusations`)
   assert.ok(right >= 0.8 * all, `${right} of ${all}`)
   assert.ok(
     clusters.every(({ knowsCpu }) => knowsCpu),
