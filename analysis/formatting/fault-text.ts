@@ -17,7 +17,12 @@ const MEMBER_FAULTS: ReadonlySet<FaultKind> = new Set([
   'wrong-name',
   'wrong-address',
 ])
-const FRACTION_FAULTS: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', 'reordering'])
+const FRACTION_FAULTS: ReadonlySet<FaultKind> = new Set([
+  'loss',
+  'duplicates',
+  'reordering',
+  'damage',
+])
 
 /** The affected members: `:9002`, or `:9000 → :9002` for a fault on the packets between them. */
 export function affectedMembersText(

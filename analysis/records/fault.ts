@@ -41,6 +41,8 @@ const FAULT_KINDS = [
   'replay',
   /** A member starts at a new address; ends when it is ready. `value` is its previous address, if it moved. */
   'join',
+  /** The amount is the share of packets that are cut or have bytes changed, with valid checksums. */
+  'damage',
 ] as const
 
 const members = z.array(z.string()).nullable()
@@ -60,8 +62,8 @@ export const fault = z.object({
   /** The name or address of a misconfigured member. */
   value: z.string().exactOptional(),
   /**
-   * For `cut`, `interface-down`, `loss`, `hold` and `replay`: the packets that the fault dropped, held or copied.
-   * Sends that failed on a downed interface are not included. Absent if packets were not counted.
+   * For `cut`, `interface-down`, `loss`, `hold`, `replay` and `damage`: the packets that the fault dropped, held, copied
+   * or changed. Sends that failed on a downed interface are not included. Absent if packets were not counted.
    */
   packets: z.number().int().nonnegative().exactOptional(),
   /** From the start of the measured part. */

@@ -46,6 +46,8 @@ export type LinkConditions = {
   readonly duplicates: number
   /** The share of packets that are held back for 10 ms, so that later ones overtake them. */
   readonly reordering: number
+  /** The share of UDP datagrams and TCP segments with a payload that are cut or have bytes changed. */
+  readonly damage: number
   /** A rate limit. Packets queue, and one that would wait more than a second is dropped. */
   readonly bytesPerSecond: number
 }
@@ -57,6 +59,7 @@ export const NO_FAULTS: LinkConditions = {
   jitterMs: 0,
   duplicates: 0,
   reordering: 0,
+  damage: 0,
   bytesPerSecond: Number.POSITIVE_INFINITY,
 }
 
@@ -69,6 +72,7 @@ export function combine(one: LinkConditions, other: Partial<LinkConditions>): Li
     jitterMs: one.jitterMs + (other.jitterMs ?? 0),
     duplicates: either(one.duplicates, other.duplicates),
     reordering: either(one.reordering, other.reordering),
+    damage: either(one.damage, other.damage),
     bytesPerSecond: Math.min(one.bytesPerSecond, other.bytesPerSecond ?? NO_FAULTS.bytesPerSecond),
   }
 }
@@ -97,6 +101,7 @@ const RULES: Record<Exclude<keyof Conditions, 'from' | 'to'>, Rule> = {
   jitterMs: TIME,
   duplicates: SHARE,
   reordering: SHARE,
+  damage: SHARE,
   bytesPerSecond: range(1, Number.MAX_SAFE_INTEGER, 'at least 1 byte per second'),
   starvedMs: TIME,
   interfaceDown: BOOLEAN,

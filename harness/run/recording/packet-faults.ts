@@ -14,6 +14,7 @@ const KINDS: Readonly<Record<Effect, FaultKind>> = {
   jitterMs: 'jitter',
   duplicates: 'duplicates',
   reordering: 'reordering',
+  damage: 'damage',
   bytesPerSecond: 'rate',
   starvedMs: 'starve',
 }
