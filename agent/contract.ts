@@ -29,6 +29,7 @@ export type AgentEvent =
   | LeftEvent
   | SummaryEvent
   | ErrorEvent
+  | ViolationEvent
 
 /** The first event: the agent is listening, on the port shown in its address. */
 export type ReadyEvent = {
@@ -48,6 +49,16 @@ export type ReadyEvent = {
   readonly settings?: Readonly<Record<string, number | boolean>>
   /** Omitted if the agent does not support the `publish` command. */
   readonly updates?: UpdateDelivery
+  /** Whether the agent supports the `exercise` command. */
+  readonly exercise?: boolean
+}
+
+/** A call to the library broke its documented contract. Only numbers and addresses may vary in the message. */
+export type ViolationEvent = {
+  readonly event: 'violation'
+  readonly agent: Address
+  readonly timeNs: number
+  readonly message: string
 }
 
 /** `each`: every update must arrive. `latest`: a newer update from the same publisher also delivers its older ones. */
@@ -278,5 +289,7 @@ export type AgentCommand =
   | { readonly command: 'set-metadata'; readonly metadata: string; readonly agent?: Address }
   /** Spread an application update to all members. The payload is ASCII that needs no escaping in JSON. */
   | { readonly command: 'publish'; readonly payload: string; readonly agent?: Address }
+  /** Make one call to the library's public API. `seed % 256` chooses the call, and the whole seed its arguments. */
+  | { readonly command: 'exercise'; readonly seed: number; readonly agent?: Address }
   /** Flush `probes` and `stats` of all agents now. */
   | { readonly command: 'report' }

@@ -14,6 +14,7 @@ import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
 import { memberError } from './member-errors.ts'
 import { memberExit } from './member-exit.ts'
+import { memberViolation } from './member-violation.ts'
 import { parseStored } from './parse-stored.ts'
 import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
@@ -298,6 +299,8 @@ const runRecord = z.object({
     warmupS: seconds,
     /** Null if the implementation ran without a preset. */
     preset: z.string().nullable(),
+    /** The values that `check --case random` drew from the subject's features. */
+    features: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])).exactOptional(),
   }),
   /** From the first start until every agent saw every other alive; null when that did not happen. */
   convergenceS: seconds.nullable(),
@@ -320,6 +323,8 @@ const runRecord = z.object({
   errors: z.array(memberError).exactOptional(),
   /** The log lines that `errors` leaves out, because members flooded their logs. Absent if there were none. */
   errorsCut: count.exactOptional(),
+  /** Grouped by signature, earliest first. Absent if there were none. */
+  violations: z.array(memberViolation).exactOptional(),
   /** One entry per injected crash. */
   detection: z.array(detection),
   /** Members that were paused, or cut off from the largest part of the cluster. */

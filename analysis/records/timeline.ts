@@ -27,6 +27,8 @@ const life = z.object({
       outcome: z.enum(['stopped', 'killed', 'died']),
       code: z.number().int().nullable(),
       signal: z.string().nullable(),
+      /** It was told to leave, did not exit in time, and was killed. */
+      isOverdue: z.literal(true).exactOptional(),
     })
     .nullable(),
 })
@@ -52,6 +54,12 @@ export const timeline = z.object({
   reports: z.array(report),
   /** About one sample per second for each member that sent anything; null without a virtual network. */
   traffic: z.array(trafficSample).nullable(),
+  /** Descriptors, threads and gauges of each running member, at moments that the scenario chose. */
+  levels: z
+    .array(
+      z.object({ atS: z.number(), member: z.string(), values: z.record(z.string(), z.number()) }),
+    )
+    .exactOptional(),
   /** Reports or samples exceeded their limit, and the later ones are missing. */
   isTruncated: z.boolean(),
 })

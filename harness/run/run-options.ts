@@ -13,6 +13,7 @@ import type { UpdateLoad } from '../cluster/workload/update-options.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
+import type { Features } from '../subjects/adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { ownAgent } from '../subjects/own-agent.ts'
 import type { Spectator } from './live/spectator.ts'
@@ -127,6 +128,8 @@ export interface RunOptions
   readonly weather?: Conditions | undefined
   /** Application updates to publish, from the warm-up on. */
   readonly updates?: UpdateLoad | undefined
+  /** The same for all members, also those that start later. */
+  readonly features?: Features | undefined
   /** Default: this machine. */
   readonly hosts?: HostsChoice | undefined
   readonly durationMs: number

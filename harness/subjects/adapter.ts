@@ -83,14 +83,24 @@ export interface Traits {
   /** The actual suspicion timeout, if it does not follow from the settings as in memberlist. */
   suspicionTimeoutMs?(protocol: ProtocolConfig, nodes: number): number
   /** The guarantees that `swimbench check` tests. Default: derived from the protocol settings. */
-  guarantees?(protocol: ProtocolConfig): Guarantees
+  guarantees?(protocol: ProtocolConfig, features?: Features): Guarantees
+  /** Each run of `check --case random` draws one value for each name. Null leaves the setting at its default. */
+  readonly features?: Readonly<Record<string, readonly (FeatureValue | null)[]>>
+  /** Matches the last output of a member that exits by design, for example because it was declared dead. */
+  readonly stopsItself?: RegExp
 }
+
+/** A duration is in milliseconds. */
+export type FeatureValue = number | boolean | string
+export type Features = Readonly<Record<string, FeatureValue>>
 
 export type DetectionRange = { readonly minMs: number; readonly maxMs: number }
 
 export type PrepareRequest = {
   /** The text after `@` in `NAME@…`: a version, or the path of a checkout or an executable. */
   readonly at: string | undefined
+  /** Asks for a build with the language's run-time checks, such as a race detector. It is never timed. */
+  readonly checked?: boolean | undefined
   /** Shows progress. */
   note(text: string): void
 }
@@ -105,6 +115,8 @@ export type Prepared = {
   readonly cwd?: string | undefined
   /** Local files that remote hosts need. */
   readonly files?: readonly string[] | undefined
+  /** Names the run-time checks that a `checked` build really has. */
+  readonly checks?: string | undefined
 }
 
 export type Member = {
@@ -134,6 +146,8 @@ export type Member = {
   readonly changed: readonly Setting[]
   /** Settings given with `--set`, under a built-in library's own names. They override the others. */
   readonly own?: OwnSettings | undefined
+  /** The values drawn from the adapter's `features`. Undefined outside `check --case random`. */
+  readonly features?: Features | undefined
 }
 
 /** A duration is in milliseconds. */

@@ -8,7 +8,7 @@ import type { TransportChoice } from '../../agent/transport/transport.ts'
 import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
 import type { Finding, Machine } from '../machine/doctor/finding.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
-import type { Adapter, Member, OwnSettings, Setting, Traits } from './adapter.ts'
+import type { Adapter, Features, Member, OwnSettings, Setting, Traits } from './adapter.ts'
 import type { LibrarySimulator } from './simulator.ts'
 
 export type { Setting }
@@ -37,6 +37,7 @@ export interface Implementation extends Traits {
     note: (text: string) => void,
     changed?: readonly Setting[],
     own?: OwnSettings,
+    checked?: boolean,
   ): Promise<MemberProgram>
 }
 
@@ -63,6 +64,8 @@ export interface MemberProgram extends Traits {
   readonly isOurs: boolean
   /** The checkout that it was built from, if any. */
   readonly checkout?: string | undefined
+  /** The run-time checks that it was built with, such as "Go's race detector". */
+  readonly checks?: string | undefined
   /** The protocol settings that apply to it. Members may report further ones, which are the program's own defaults. */
   readonly settings: readonly Setting[]
   /** The settings that were given by the library's own names. */
@@ -123,6 +126,7 @@ export type MemberOptions = {
   readonly overrides?: MemberOverrides | undefined
   readonly seed: number
   readonly protocol: ProtocolConfig
+  readonly features?: Features | undefined
   readonly spans: boolean
   readonly transport: TransportChoice
   /** Runs the protocol thread under SCHED_FIFO. */

@@ -48,6 +48,8 @@ export type SettingsRequest = {
     | Partial<ProtocolConfig>
     | ((subject: Implementation) => Partial<ProtocolConfig>)
     | undefined
+  /** Builds the subject with its language's run-time checks. Such a build is never timed. */
+  readonly checked?: boolean | undefined
 }
 
 export type Settings = {

@@ -49,7 +49,7 @@ export async function openSubject(
   const implementation =
     folder === undefined ? namedImplementation : builtFrom(folder, namedImplementation)
   const { preset, protocol, changed } = chooseSettings(implementation, request)
-  const program = await implementation.open(preset, note, changed, own)
+  const program = await implementation.open(preset, note, changed, own, request.checked)
   const hasCommit = program.isOurs || program.checkout !== undefined
   return {
     implementation,

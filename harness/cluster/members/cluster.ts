@@ -67,6 +67,8 @@ export interface Cluster extends AsyncDisposable {
    * taking commands. Undefined if the backend has no updates.
    */
   publish?(member: string, payload: string): boolean
+  /** Tells a running member to make one call to its library's API. Otherwise like `publish`. */
+  exercise?(member: string, seed: number): boolean
   /** Kills a member without a graceful leave, and returns the time of the kill. */
   kill(member: string): Promise<number>
   /** Makes a member leave gracefully and exit. Returns the time of the request. */

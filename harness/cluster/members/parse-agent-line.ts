@@ -70,7 +70,9 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     rttMethod: z.string().max(200).exactOptional(),
     settings: z.record(z.string(), z.union([z.number(), z.boolean()])).exactOptional(),
     updates: z.enum(['each', 'latest']).exactOptional(),
+    exercise: z.boolean().exactOptional(),
   }),
+  z.object({ event: z.literal('violation'), ...common, message: z.string() }),
   z.object({ event: z.literal('identity'), ...common, id }),
   z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),
   z.object({

@@ -1,6 +1,7 @@
 /** The options of a cluster of processes, and the launch options that follow from them for each process. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
+import type { Features } from '../../subjects/adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { Place } from '../members/place.ts'
 import type { LiveObserver } from '../packets/live-observer.ts'
@@ -21,6 +22,7 @@ export type ClusterOptions = {
   /** The addresses of the first members, if they have already been taken from `place`. */
   readonly addresses?: readonly string[]
   readonly protocol: ProtocolConfig
+  readonly features?: Features | undefined
   readonly seed: number
   readonly spans: boolean
   readonly transport: TransportChoice

@@ -1,5 +1,5 @@
 /** Collects a record's `traffic`, `marks` and, if the scenario needs it, `timeline`. */
-import type { MemberLine } from '../../../agent/contract.ts'
+import type { MemberLine, ReadyEvent } from '../../../agent/contract.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Life, Mark, StateReport, Timeline } from '../../../analysis/records/timeline.ts'
 import type { NetworkTraffic } from '../../../analysis/records/traffic.ts'
@@ -49,6 +49,11 @@ export class TimelineLog {
         this.take({ event: 'member', agent, peer, state: 'alive', timeNs: 0, ...(id && { id }) })
       }
     }
+  }
+
+  /** What the latest process at this address announced. */
+  readyOf(member: string): ReadyEvent | undefined {
+    return this.#measurement.livesOf(member).at(-1)?.ready
   }
 
   nowS(): number {

@@ -128,6 +128,16 @@ export interface Stage {
   note(text: string): void
 }
 
+/** The stage with the operations that only swimbench's own scenarios use. */
+export interface DrivenStage extends Stage {
+  /** Returns false, and sends nothing, if the member is down, has no updates, or has stopped reading its commands. */
+  publish(member: Member, payload: string): boolean
+  /** Makes the member call its library's API once. Returns false as `publish` does. */
+  exercise(member: Member, seed: number): boolean
+  /** Adds one entry for each running member to the timeline's `levels`. */
+  sampleLevels(): Promise<void>
+}
+
 /** Cluster settings that are known before startup. */
 export type ClusterSettings = {
   readonly nodes: number

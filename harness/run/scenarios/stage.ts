@@ -24,7 +24,7 @@ import {
   misconfigurationFaults,
   restartMisconfigured,
 } from './misconfiguration.ts'
-import type { End, Member, Misconfiguration, Stage } from './scenario.ts'
+import type { DrivenStage, End, Member, Misconfiguration, Stage } from './scenario.ts'
 import { checkMembers, MemberStarter } from './starting.ts'
 import { waitUntil } from './wait-until.ts'
 
@@ -51,9 +51,10 @@ const FLUSH_MS = 500
 type Context = StageParts & { readonly act: Act; readonly starter: MemberStarter }
 
 /** The operations are closures, because scenarios may destructure the stage. */
-export function stageOn(parts: StageParts, act: Act): Stage {
+export function stageOn(parts: StageParts, act: Act): DrivenStage {
   const { cluster, faults, timeline, protocol, random, endsAtNs, signal, note } = parts
   const context = { ...parts, act, starter: new MemberStarter(cluster, faults) }
+  const isUp = (member: Member): boolean => !signal.aborted && cluster.running.includes(member)
   return {
     get members() {
       return cluster.running
@@ -71,6 +72,18 @@ export function stageOn(parts: StageParts, act: Act): Stage {
     disturb: (conditions) => act(() => disturb(context, conditions)),
     ...startOperations(context),
     ...waitOperations(context),
+    publish: (member, payload) =>
+      isUp(member) &&
+      (timeline.readyOf(member)?.updates ?? parts.program.updates) !== undefined &&
+      cluster.publish?.(member, payload) === true,
+    exercise: (member, seed) =>
+      isUp(member) &&
+      timeline.readyOf(member)?.exercise === true &&
+      cluster.exercise?.(member, seed) === true,
+    sampleLevels: () =>
+      act(async () => {
+        await cluster.report(FLUSH_MS, signal)
+      }),
     view: (member) => cluster.viewOf(member),
     timeline() {
       if (timeline.isDetailed) return { ...timeline.snapshot(), nowS: timeline.nowS() }

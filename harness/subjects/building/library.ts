@@ -32,6 +32,8 @@ export type Build = {
   /** Where the result goes. It is renamed afterwards, so nothing in it may hold this path. */
   readonly output: string
   readonly run: RunStep
+  /** Build with the toolchain's run-time checks. */
+  readonly checked?: boolean | undefined
 }
 
 /** Runs a build tool and returns its stdout. A failure is thrown as a `BuildError`. */

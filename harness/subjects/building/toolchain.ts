@@ -3,6 +3,14 @@ import type { Machine } from '../../machine/doctor/finding.ts'
 
 export interface Toolchain {
   readonly name: string
+  /** The run-time checks of a checked build, if the toolchain has any. */
+  readonly checks?: {
+    readonly name: string
+    /** Simulators are built without them. */
+    readonly isForProcessesOnly?: boolean
+    /** Says why they are unavailable, if they are. */
+    problem?(machine: Machine): Promise<string | undefined>
+  }
   /** Whether members also need the toolchain to run, as with an interpreter. */
   readonly isRuntime?: boolean
   /** Source files in this folder that all members in this language use. They are copied next to a library's `files`. */

@@ -1,0 +1,15 @@
+/** A broken API contract that a member reported, or a data race that its runtime detected. */
+import { z } from 'zod'
+
+export const memberViolation = z.object({
+  kind: z.enum(['violation', 'race']),
+  /** The same in every run and commit. */
+  signature: z.string(),
+  /** `member`, `atS` and `lines` are those of the first occurrence. */
+  member: z.string(),
+  atS: z.number(),
+  count: z.number().int().nonnegative(),
+  lines: z.array(z.string()),
+})
+
+export type MemberViolation = z.infer<typeof memberViolation>
