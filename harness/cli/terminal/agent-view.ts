@@ -48,7 +48,8 @@ export class AgentView {
         return []
       case 'left':
         return ['left the cluster']
-      case 'error':
+      case 'violation':
+    case 'error':
         return [{ text: event.message, tone: 'bad' }]
       case 'summary': {
         const { probesSent, probesAcked, probesAckedIndirect, probesTimedOut } = event.counters

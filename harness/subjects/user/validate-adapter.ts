@@ -83,6 +83,15 @@ const updatePattern = pattern.refine(
   'needs a named group for the payload, such as (?<payload>\\S+)',
 )
 
+const featureValues = z
+  .array(
+    z.union([z.number(), z.boolean(), z.string(), z.null()], {
+      error: 'must be a finite number, a boolean, a string, or null for the default',
+    }),
+    { error: 'must be a list of the values to draw from, such as [null, 512, 9000]' },
+  )
+  .min(1, 'must have at least one value')
+
 const settings = z.array(oneOf('setting', Object.keys(PRESETS.default))).optional()
 
 const adapter = fields({
@@ -139,6 +148,8 @@ const adapter = fields({
   predictDetection: callback.optional(),
   suspicionTimeoutMs: callback.optional(),
   guarantees: callback.optional(),
+  features: z.record(z.string(), featureValues).optional(),
+  stopsItself: pattern.optional(),
 } satisfies Record<keyof Adapter, z.ZodType>)
   .refine(
     ({ patterns = {}, poll }) =>
