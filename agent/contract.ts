@@ -29,7 +29,6 @@ export type AgentEvent =
   | LeftEvent
   | SummaryEvent
   | ErrorEvent
-  | ViolationEvent
 
 /** The first event: the agent is listening, on the port shown in its address. */
 export type ReadyEvent = {
@@ -53,13 +52,11 @@ export type ReadyEvent = {
   readonly exercise?: boolean
 }
 
-/** A call to the library broke its documented contract. Only numbers and addresses may vary in the message. */
-export type ViolationEvent = {
-  readonly event: 'violation'
-  readonly agent: Address
-  readonly timeNs: number
-  readonly message: string
-}
+/**
+ * `{"event": "violation", "message": "…"}` says that a call to the library broke its documented contract. It is short
+ * for a non-fatal `error` event with this code. Only numbers and addresses may vary in the message.
+ */
+export const VIOLATION_CODE = 'swimbench.violation'
 
 /** `each`: every update must arrive. `latest`: a newer update from the same publisher also delivers its older ones. */
 export type UpdateDelivery = 'each' | 'latest'

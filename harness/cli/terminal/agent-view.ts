@@ -48,8 +48,7 @@ export class AgentView {
         return []
       case 'left':
         return ['left the cluster']
-      case 'violation':
-    case 'error':
+      case 'error':
         return [{ text: event.message, tone: 'bad' }]
       case 'summary': {
         const { probesSent, probesAcked, probesAckedIndirect, probesTimedOut } = event.counters

@@ -3,7 +3,7 @@
  * A line that is not a valid contract event is returned as a problem, and never throws.
  */
 import { z } from 'zod'
-import type { AgentEvent } from '../../../agent/contract.ts'
+import { type AgentEvent, VIOLATION_CODE } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES, PROBE_OUTCOMES } from '../../../agent/protocol/event.ts'
 import { areMemberRows, type MemberRow } from './member-rows.ts'
 
@@ -72,7 +72,6 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     updates: z.enum(['each', 'latest']).exactOptional(),
     exercise: z.boolean().exactOptional(),
   }),
-  z.object({ event: z.literal('violation'), ...common, message: z.string() }),
   z.object({ event: z.literal('identity'), ...common, id }),
   z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),
   z.object({
@@ -153,6 +152,8 @@ export function parseAgentLine(line: string, defaults: LineDefaults = {}): Parse
   } catch {
     return { ok: false, problem: `not JSON: ${excerpt(line)}` }
   }
+  if (isObject(value) && 'event' in value && value.event === 'violation')
+    Object.assign(value, { event: 'error', code: VIOLATION_CODE, fatal: false })
   const parsed = parseEvent(isObject(value) ? withDefaults(value, defaults) : value)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
