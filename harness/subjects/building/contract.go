@@ -3,12 +3,16 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"flag"
+	"fmt"
 	"log"
+	"math/rand"
 	"net"
 	"os"
+	"reflect"
 	"runtime"
 	"strconv"
 	"strings"
@@ -24,6 +28,15 @@ type publisher struct {
 	publish func(payload []byte) error
 	queued  func() int
 }
+
+// One call to the library's public API. It may block, and it runs concurrently with other calls and with a leave.
+type call func(random *rand.Rand)
+
+// Further calls wait, and those that find no room are dropped.
+const callsInFlightMax, callsWaitingMax = 64, 256
+
+// In the random case, a member runs on after its leave, so that calls follow it and their violations are printed.
+const timeAfterLeave = 200 * time.Millisecond
 
 // This much of a payload identifies an update.
 const updateIDBytes = 16
@@ -44,6 +57,18 @@ var (
 
 // Buffered, because memberlist holds its member lock during callbacks.
 var events = make(chan interface{}, 1<<14)
+
+// The settings that `check --case random` drew for this run. Nil in all other runs.
+var features map[string]interface{}
+
+// What `exercise` chooses from. A member sets it before writeEvents.
+var calls []call
+
+func init() {
+	if text := os.Getenv("SWIMBENCH_FEATURES"); text != "" {
+		check(json.Unmarshal([]byte(text), &features))
+	}
+}
 
 var presets = map[string]func() *memberlist.Config{
 	"lan":   memberlist.DefaultLANConfig,
@@ -81,6 +106,7 @@ func milliseconds(duration time.Duration) float64 {
 func configFromFlags() *memberlist.Config {
 	flag.Parse()
 	config := presets[*preset]()
+	applyMemberlistFeatures(config)
 	decoder := json.NewDecoder(strings.NewReader(*overrides))
 	// An older library may lack a setting.
 	decoder.DisallowUnknownFields()
@@ -90,8 +116,78 @@ func configFromFlags() *memberlist.Config {
 	config.AdvertiseAddr, config.AdvertisePort = splitAddress(*advertise)
 	secret, err := base64.StdEncoding.DecodeString(*key)
 	check(err)
-	config.SecretKey = secret
+	if len(secret) > 0 {
+		config.SecretKey = secret
+	}
 	return config
+}
+
+// A numeric feature, or 0 if it was not drawn.
+func feature(name string) int {
+	number, _ := features[name].(float64)
+	return int(number)
+}
+
+// Sets the fields of a struct that `values` names, with durations in milliseconds. An older library may lack a field.
+func setFields(target interface{}, values map[string]interface{}) {
+	for name, value := range values {
+		if field := reflect.ValueOf(target).Elem().FieldByName(name); field.CanSet() {
+			if _, isDuration := field.Interface().(time.Duration); isDuration {
+				value = value.(float64) * float64(time.Millisecond)
+			}
+			field.Set(reflect.ValueOf(value).Convert(field.Type()))
+		}
+	}
+}
+
+// Applies MEMBERLIST_FEATURES of ../memberlist/features.ts.
+func applyMemberlistFeatures(config *memberlist.Config) {
+	setFields(config, features)
+	setFields(config, event{"Label": strings.Repeat("l", feature("labelBytes"))})
+	if size := feature("keyBytes"); size > 0 {
+		config.SecretKey = bytes.Repeat([]byte{'k'}, size)
+	}
+	// The documented steps from plain to encrypted gossip.
+	config.GossipVerifyIncoming = config.GossipVerifyIncoming && features["verify"] == nil
+	config.GossipVerifyOutgoing = config.GossipVerifyOutgoing && features["verify"] != "none"
+	if features["allowList"] == true {
+		_, ipv4, _ := net.ParseCIDR("0.0.0.0/0")
+		_, ipv6, _ := net.ParseCIDR("::/0")
+		setFields(config, event{"CIDRsAllowed": []net.IPNet{*ipv4, *ipv6}})
+	}
+}
+
+// The largest broadcast that certainly fits into a packet. A larger one could stay in the queue for ever.
+func broadcastBytesMax(config *memberlist.Config) int {
+	const headersBytesMax = 64
+	return config.UDPBufferSize - feature("labelBytes") - headersBytesMax
+}
+
+// Returns a function that starts the call which a seed chooses, and never blocks.
+func startExercise(calls []call) func(seed uint32) {
+	waiting, inFlight := make(chan uint32, callsWaitingMax), make(chan bool, callsInFlightMax)
+	if len(calls) > 0 {
+		go func() {
+			for seed := range waiting {
+				inFlight <- true
+				go func(seed uint32) {
+					calls[int(seed%256)%len(calls)](rand.New(rand.NewSource(int64(seed))))
+					<-inFlight
+				}(seed)
+			}
+		}()
+	}
+	return func(seed uint32) {
+		select {
+		case waiting <- seed:
+		default:
+		}
+	}
+}
+
+// Reports that the library broke its documented contract. Only numbers and addresses may vary in a message.
+func violation(format string, values ...interface{}) {
+	events <- event{"event": "violation", "message": fmt.Sprintf(format, values...)}
 }
 
 func splitAddress(address string) (string, int) {
@@ -139,13 +235,17 @@ func reportCounters(updates publisher) {
 // `delivery` is "each" or "latest".
 func writeEvents(implementation, delivery string, config *memberlist.Config) {
 	out := json.NewEncoder(os.Stdout)
-	check(out.Encode(event{
+	ready := event{
 		"event":          "ready",
 		"id":             *name,
 		"implementation": event{"name": implementation, "version": *version},
 		"settings":       settingsOf(config),
 		"updates":        delivery,
-	}))
+	}
+	if len(calls) > 0 {
+		ready["exercise"] = true
+	}
+	check(out.Encode(ready))
 	for next := range events {
 		check(out.Encode(next))
 	}
@@ -162,13 +262,19 @@ func joinOnce(join func(seeds []string) (int, error)) {
 	events <- event{"event": "joined"}
 }
 
+type commandLine struct {
+	Command, Payload string
+	Seed             uint32
+}
+
 // Returns after a leave or shutdown command, or at the end of stdin.
 func readCommands(leave func() error, updates publisher) {
+	exercise := startExercise(calls)
 	reportCounters(updates)
 	in := bufio.NewScanner(os.Stdin)
 	in.Buffer(nil, 16<<20)
 	for in.Scan() {
-		var line struct{ Command, Payload string }
+		var line commandLine
 		if json.Unmarshal(in.Bytes(), &line) != nil {
 			continue
 		}
@@ -177,15 +283,30 @@ func readCommands(leave func() error, updates publisher) {
 			if err := updates.publish([]byte(line.Payload)); err != nil {
 				log.Print("cannot publish: ", err)
 			}
+		case "exercise":
+			exercise(line.Seed)
 		case "report":
 			reportCounters(updates)
 		case "leave":
+			go keepExercising(in, exercise)
 			if err := leave(); err != nil {
 				log.Print(err)
+			}
+			if features != nil {
+				time.Sleep(timeAfterLeave)
 			}
 			return
 		case "shutdown":
 			return
+		}
+	}
+}
+
+func keepExercising(in *bufio.Scanner, exercise func(seed uint32)) {
+	for in.Scan() {
+		var line commandLine
+		if json.Unmarshal(in.Bytes(), &line) == nil && line.Command == "exercise" {
+			exercise(line.Seed)
 		}
 	}
 }
