@@ -1,7 +1,7 @@
 /** The control protocol between the harness and a virtual switch: JSON lines, with one reply per request, in order. */
 import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
-import type { FaultCounts } from './conditions/network-conditions.ts'
+import type { PacketCounts } from './conditions/network-conditions.ts'
 
 export type SwitchProcessOptions = {
   readonly seed: number
@@ -66,7 +66,7 @@ export type Replies = {
   readonly begin: { readonly id: number; readonly atNs: number }
   /** When the conditions ended, in nanoseconds of CLOCK_MONOTONIC like `atNs`. */
   readonly end: number
-  readonly counts: FaultCounts
+  readonly counts: PacketCounts
   /** The total traffic that each virtual host has sent so far. */
   readonly traffic: readonly MemberTraffic[]
   readonly contacts: readonly Contacts[]

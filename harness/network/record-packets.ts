@@ -1,7 +1,9 @@
 /** Writes a virtual network's packets to a capture file, and passes each to an optional callback. */
+
 import { setImmediate as pendingInputRead } from 'node:timers/promises'
 import { Capture } from '../machine/files/capture.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
+import { DAMAGED } from './conditions/describe-fate.ts'
 import { JoinedPackets } from './join-packets.ts'
 import { type CaptureListener, type Kept, PacketReader, type SeenPacket } from './packet-reader.ts'
 import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './switch/pcapng.ts'
@@ -11,8 +13,8 @@ export type PacketOptions = {
   /** The path of the pcapng file. */
   readonly packetsPath?: string | undefined
   /**
-   * Called for every packet, whether or not it is kept in the file. The call comes within a tenth of a second of the
-   * send, or within a second if the network spans several machines.
+   * Called for every undamaged packet, even if it is not kept in the file. The call comes within a tenth of a second of
+   * the send, or within a second if the network spans several machines.
    */
   readonly onPacket?: ((packet: SeenPacket) => void) | undefined
 }
@@ -30,7 +32,10 @@ export async function recordPackets(
   await using capture = packetsPath === undefined ? undefined : new Capture(packetsPath)
   if (switches.length === 1 && switches[0]?.isHere) {
     const reader = new PacketReader()
-    const listener = onPacket && { packet: onPacket }
+    // A damaged packet says what its sender never said, so only the file has it.
+    const listener: CaptureListener | undefined = onPacket && {
+      packet: (packet, { comment }) => comment.includes(DAMAGED) || onPacket(packet),
+    }
     await drainStreams(switches, (_, piece = EMPTY) => reader.take(piece, listener), capture)
     return
   }

@@ -8,7 +8,7 @@ import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.t
 import { UserError } from '../machine/errors.ts'
 import { requireLinux } from '../machine/platform.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
-import type { FaultCounts } from './conditions/network-conditions.ts'
+import type { PacketCounts } from './conditions/network-conditions.ts'
 import { LAN } from './lan.ts'
 import {
   type Contacts,
@@ -43,7 +43,7 @@ export type Disturbance = {
   readonly atNs: number
   /** Ends the fault, and returns the time at which it ended, in nanoseconds. */
   end(): Promise<number>
-  counts(): Promise<FaultCounts>
+  counts(): Promise<PacketCounts>
 }
 
 const PACKET_BYTES_MAX = 256 * 2 ** 20
@@ -59,6 +59,7 @@ export class VirtualNetwork implements AsyncDisposable {
   /** What forwards the packets, as of the last call to `usage` or `disturb`. */
   forwarding: Forwarding
   readonly #switches: readonly VirtualSwitch[]
+  readonly #isOnThisMachine: boolean
   /** Resolves when all packets have been written to the capture file. */
   readonly #recorded: Promise<void>
   /** The index of each host's switch, by address. */
@@ -77,11 +78,16 @@ export class VirtualNetwork implements AsyncDisposable {
       packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? UNLIMITED : null,
       isWatched,
     })
-    return new VirtualNetwork(switches, options)
+    return new VirtualNetwork(switches, options, startSwitches === onThisMachine)
   }
 
-  private constructor(switches: readonly VirtualSwitch[], options: NetworkOptions) {
+  private constructor(
+    switches: readonly VirtualSwitch[],
+    options: NetworkOptions,
+    isOnThisMachine: boolean,
+  ) {
     this.#switches = switches
+    this.#isOnThisMachine = isOnThisMachine
     this.forwarding = options.forwarding ?? 'switch'
     this.#recorded = recordPackets(switches, options)
     this.failed = new Promise((_, reject) => {
@@ -133,6 +139,11 @@ export class VirtualNetwork implements AsyncDisposable {
       .map((address) => `there is no host ${address}`)
     const [problem] = [...problems, ...unknownHosts]
     if (problem !== undefined) throw new UserError(problem)
+    if (conditions.damage && !this.#isOnThisMachine) {
+      throw new UserError('damage needs the virtual network of this machine alone', {
+        suggestion: 'A damaged packet can send a member to any address. Run without --hosts.',
+      })
+    }
     const ids = new Map<VirtualSwitch, number>()
     const beganNs = await this.#askAll(async (vswitch) => {
       const { id, atNs } = await vswitch.ask({ ask: 'begin', conditions })
@@ -149,9 +160,9 @@ export class VirtualNetwork implements AsyncDisposable {
         const countsBySwitch = await this.#askAll((vswitch) =>
           vswitch.ask({ ask: 'counts', id: ids.get(vswitch) ?? 0 }),
         )
-        const sum = (name: keyof FaultCounts) =>
-          countsBySwitch.reduce((total, one) => total + one[name], 0)
-        return { cut: sum('cut'), lost: sum('lost'), held: sum('held') }
+        const sum = (name: keyof PacketCounts) =>
+          countsBySwitch.reduce((total, one) => total + (one[name] ?? 0), 0)
+        return { cut: sum('cut'), lost: sum('lost'), held: sum('held'), damaged: sum('damaged') }
       },
     }
   }

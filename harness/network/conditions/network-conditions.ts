@@ -19,10 +19,12 @@ import { Inbox } from './in-flight.ts'
 import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.ts'
 
 /**
- * The number of packets that one fault has dropped (`cut`, `lost`) or stored for later delivery (`held`). A dropped
- * packet is counted for every fault that could have caused the drop.
+ * The number of packets that one fault has dropped (`cut`, `lost`), stored for later delivery (`held`) or `damaged`. A
+ * dropped or damaged packet is counted for every fault that could have caused that.
  */
 export type FaultCounts = { cut: number; lost: number; held: number }
+/** A library's simulator may not know `damage`. */
+export type PacketCounts = FaultCounts & { damaged?: number }
 
 /** The fields by which conditions select a packet. */
 export type PacketHeader = {
@@ -36,7 +38,7 @@ export type PacketHeader = {
 export type Release = (atMs: number) => void
 
 type ActiveFault = {
-  readonly counts: FaultCounts
+  readonly counts: Required<PacketCounts>
   readonly kept: Release[]
   readonly conditions: Conditions
   readonly isGlobal: boolean
@@ -49,7 +51,7 @@ export class NetworkConditions<Packet> {
   readonly #seed: number
   readonly #activeFaults = new Map<number, ActiveFault>()
   /** The packet counts by fault id, including those of faults that have ended. */
-  readonly #counts = new Map<number, FaultCounts>()
+  readonly #counts = new Map<number, PacketCounts>()
   #lastId = 0
   /** The combined conditions of all links, and the conditions that apply only to some links or packets. */
   #globalConditions = NO_FAULTS
@@ -74,7 +76,7 @@ export class NetworkConditions<Packet> {
     const isGlobal = from === undefined && to === undefined && !isFiltered(conditions)
     const delaysSelectively =
       isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
-    const counts = { cut: 0, lost: 0, held: 0 }
+    const counts = { cut: 0, lost: 0, held: 0, damaged: 0 }
     this.#counts.set(id, counts)
     this.#activeFaults.set(id, {
       counts,
@@ -96,7 +98,7 @@ export class NetworkConditions<Packet> {
     for (const [index, release] of kept.entries()) release(nowMs + index * APART_MS)
   }
 
-  counts(id: number): FaultCounts {
+  counts(id: number): PacketCounts {
     return { cut: 0, lost: 0, held: 0, ...this.#counts.get(id) }
   }
 
@@ -106,6 +108,12 @@ export class NetworkConditions<Packet> {
       const { cut, interfaceDown, loss } = fault.conditions
       if (because === 'cut' && (cut || interfaceDown)) fault.counts.cut++
       if (because === 'lost' && loss) fault.counts.lost++
+    }
+  }
+
+  countDamage(packet: PacketHeader): void {
+    for (const fault of this.#activeFaults.values()) {
+      if (fault.conditions.damage && matches(fault, packet)) fault.counts.damaged++
     }
   }
 

@@ -20,6 +20,8 @@ export type Fate =
       readonly copies: 1 | 2
       /** Later packets may overtake this one. */
       readonly isHeldBack: boolean
+      /** Present if the packet's payload is to be damaged. */
+      readonly damageSeed?: number
     }
 
 /** The queue length of a rate-limited link. A packet that would wait longer is dropped. */
@@ -51,7 +53,10 @@ export function unqueuedFate(
   const isHeldBack = orderDraw < conditions.reordering
   const delayMs = Math.max(0, conditions.delayMs + spreadMs) + (isHeldBack ? HELD_BACK_MS : 0)
   const copies = copyDraw < conditions.duplicates ? 2 : 1
-  return { arrives: true, atMs: nowMs + delayMs, copies, isHeldBack }
+  const fate = { arrives: true, atMs: nowMs + delayMs, copies, isHeldBack } as const
+  // Loss takes the lowest values of its draw, and damage takes its share of the others from the top.
+  const isDamaged = 1 - lossDraw <= conditions.damage * (1 - conditions.loss)
+  return isDamaged ? { ...fate, damageSeed: Math.floor(copyDraw * 2 ** 32) } : fate
 }
 
 export class Link {

@@ -93,6 +93,15 @@ export class PacketRing {
     return this.#address + this.start
   }
 
+  /** The packet that was taken last. It can be replaced by one of up to 1500 bytes. */
+  get packet(): Buffer {
+    return this.bytes.subarray(this.start, this.start + this.sizeBytes)
+  }
+
+  set packet(replacement: Buffer) {
+    this.sizeBytes = replacement.copy(this.bytes, this.start)
+  }
+
   /** Whether `take` would find a packet. */
   get hasNext(): boolean {
     const frame = (this.#takenCount % FRAMES) * FRAME_BYTES

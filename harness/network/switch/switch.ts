@@ -13,6 +13,7 @@ import { describeFate } from '../conditions/describe-fate.ts'
 import { type Inbox, InFlight } from '../conditions/in-flight.ts'
 import { NetworkConditions, type Release } from '../conditions/network-conditions.ts'
 import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
+import { damagePacket } from '../damage/damage-packet.ts'
 import { addressBytes, isGroupAddress } from '../lan.ts'
 import type { Contacts, NetworkUsage } from '../messages.ts'
 import { ContactLog } from './contact-log.ts'
@@ -275,6 +276,7 @@ export class Switch {
       this.#counts.unreachable++
       from.contactLog.addUnknown(ring)
     }
+    const original = Buffer.from(ring.packet)
     for (const to of isForAll ? this.#members : []) {
       if (to === from) continue
       from.contactLog.addSent(to.address, ring)
@@ -282,6 +284,10 @@ export class Switch {
       if (fate === undefined) this.#addToBatch(to, ring, Number.NaN)
       else if (fate.arrives) this.#deliver(to, ring, fate, nowMs)
       else this.#counts[fate === ON_HOLD ? 'delayed' : 'lost']++
+      if (original.equals(ring.packet)) continue
+      // Each receiver's copy is damaged independently.
+      this.#send()
+      ring.packet = original
     }
     this.#log?.add(from.logInterface, ring, isForAll ? '' : NO_HOST, sentMs, nowMs)
   }
@@ -337,9 +343,20 @@ export class Switch {
       link = conditions.link(from.address, to.address)
       from.links[to.number] = link
     }
-    const fate = link.fate(sizeBytes, sentMs, protocol)
-    if (fate.arrives && !conditions.isKeeping) return fate
+    let fate = link.fate(sizeBytes, sentMs, protocol)
+    if (fate.arrives && !conditions.isKeeping && fate.damageSeed === undefined) return fate
     const header = { from: from.address, to: to.address, protocol, sizeBytes }
+    if (fate.arrives && fate.damageSeed !== undefined) {
+      const { damageSeed, ...intact } = fate
+      const damaged = damagePacket(this.#ring.packet, damageSeed)
+      if (damaged === undefined) fate = intact
+      else {
+        // The batch may still refer to this packet, for another receiver of a broadcast.
+        this.#send()
+        this.#ring.packet = damaged
+        conditions.countDamage(header)
+      }
+    }
     if (fate.arrives) return conditions.keep(header, () => this.#storeCopyFor(to)) ? ON_HOLD : fate
     conditions.countDrop(header, fate)
     return fate

@@ -48,7 +48,7 @@ for (const [where, wires] of [
         assert.equal((await lines.next()).value, text)
         if (text === 'x') await fault.end()
       }
-      assert.deepEqual(await fault.counts(), { cut: 0, lost: 0, held: 2 })
+      assert.deepEqual(await fault.counts(), { cut: 0, lost: 0, held: 2, damaged: 0 })
     }
     const nothing = { packets: 0, bytes: 0 }
     const udp = { packets: 6, bytes: 6 * HEADER_BYTES + 2 * 'firstsecondx'.length }

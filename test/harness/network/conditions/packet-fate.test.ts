@@ -22,6 +22,7 @@ const anyConditions: fc.Arbitrary<LinkConditions> = fc.record({
   jitterMs: time,
   duplicates: share,
   reordering: share,
+  damage: share,
   bytesPerSecond: fc.integer({ min: 1000, max: 1e9 }),
 })
 function newLink(seed: number, conditions: () => LinkConditions): Link {
@@ -52,6 +53,21 @@ describe('a link', () => {
   test('without faults delivers every packet once, immediately', () => {
     for (const { sentMs, fate } of sendAll({}, { gapsMs: [0, 3, 5] })) {
       assert.deepEqual(fate, { arrives: true, atMs: sentMs, copies: 1, isHeldBack: false })
+    }
+  })
+
+  test('damages the configured share of the packets that arrive', () => {
+    for (const [loss, damage] of [
+      [0, 0],
+      [0, 0.2],
+      [0.5, 0.2],
+      [0.5, 1],
+    ] as const) {
+      const link = newLink(1, () => ({ ...NO_FAULTS, loss, damage }))
+      const fates = Array.from({ length: 5000 }, (_, atMs) => link.fate(100, atMs))
+      const arrived = fates.filter((fate) => fate.arrives)
+      const damaged = arrived.filter(({ damageSeed }) => damageSeed !== undefined)
+      assert.ok(Math.abs(damaged.length / arrived.length - damage) <= 0.15 * damage * (1 - damage))
     }
   })
 

@@ -1,0 +1,63 @@
+/** Damages the payload of an IPv4 packet, and repairs its lengths and checksums so that the receiver's kernel accepts it. */
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import { claimsMemory, fitStream, mutatePayload } from './memberlist.ts'
+
+const MTU = 1500
+const [TCP, UDP] = [6, 17]
+const [MORE_FRAGMENTS, FRAGMENT_OFFSET, FIN] = [0x2000, 0x1fff, 0x01]
+/** A mutation is drawn again if it changes nothing, does not fit, or claims too much memory. */
+const ATTEMPTS = 32
+
+/**
+ * Returns a damaged copy, or undefined if the packet has no payload to damage. A TCP segment keeps its length, and so
+ * its sequence numbers, or is cut and ends the stream. Of a fragmented datagram, only the first fragment is changed.
+ */
+export function damagePacket(packet: Buffer, seed: number): Buffer | undefined {
+  const [protocol, fragment] = [packet[9], packet.readUInt16BE(6)]
+  const transport = 4 * (packet.readUInt8(0) & 15)
+  const isFragment = (fragment & MORE_FRAGMENTS) !== 0
+  const isDamageable = protocol === UDP || (protocol === TCP && !isFragment)
+  if (!isDamageable || fragment & FRAGMENT_OFFSET) return undefined
+  const start = transport + (protocol === UDP ? 8 : 4 * ((packet[transport + 12] ?? 0) >> 4))
+  const payload = packet.subarray(start)
+  if (payload.length === 0) return undefined
+  const random = seededRandom(seed, 0)
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    let changed = mutatePayload(payload, random)
+    if (random() < 0.25) changed = mutatePayload(changed, random)
+    if (protocol === TCP && changed.length !== payload.length) {
+      const fitted = random() < 0.9 ? fitStream(changed, payload) : undefined
+      changed = fitted ?? changed.subarray(0, payload.length)
+    }
+    const fits = isFragment ? changed.length === payload.length : start + changed.length <= MTU
+    if (!fits || payload.equals(changed)) continue
+    if (claimsMemory(changed) && !claimsMemory(payload)) continue
+    const damaged = Buffer.concat([packet.subarray(0, start), changed])
+    if (protocol === TCP && damaged.length < packet.length) {
+      damaged[transport + 13] = damaged.readUInt8(transport + 13) | FIN
+    }
+    repair(damaged, transport, isFragment)
+    return damaged
+  }
+  return undefined
+}
+
+function repair(packet: Buffer, transport: number, isFragment: boolean): void {
+  const [protocol, length] = [packet.readUInt8(9), packet.length - transport]
+  packet.writeUInt16BE(packet.length, 2)
+  packet.writeUInt16BE(0, 10)
+  packet.writeUInt16BE(checksum(packet.subarray(0, transport)), 10)
+  const at = transport + (protocol === UDP ? 6 : 16)
+  packet.writeUInt16BE(0, at)
+  // The checksum would cover the other fragments too. Zero means that the datagram has none.
+  if (isFragment) return
+  if (protocol === UDP) packet.writeUInt16BE(length, transport + 4)
+  const covered = Buffer.concat([packet.subarray(12, 20), packet.subarray(transport)])
+  packet.writeUInt16BE(checksum(covered, protocol + length) || 0xffff, at)
+}
+
+/** The Internet checksum (RFC 1071). */
+function checksum(bytes: Buffer, initial = 0): number {
+  const sum = bytes.reduce((total, byte, at) => total + (at % 2 === 0 ? byte << 8 : byte), initial)
+  return (0xffff - (sum % 0xffff)) % 0xffff
+}

@@ -1,0 +1,153 @@
+/**
+ * Damages a payload inside memberlist's label, checksum, compression and compound messages, and wraps it again validly.
+ * Each layer is recognized by its own structure, so ciphertext and other protocols get plain mutations.
+ */
+import { crc32 } from '../../../analysis/readers/memberlist/crc32.ts'
+import { withoutLabel } from '../../../analysis/readers/memberlist/envelope.ts'
+import { unpackLzw } from '../../../analysis/readers/memberlist/lzw.ts'
+import { TYPES } from '../../../analysis/readers/memberlist/message.ts'
+import { integer, mapOffset, mutateMessage, readValue, tokenAt, withHeader } from './msgpack.ts'
+import { below, mutateBytes, type Random } from './mutations.ts'
+
+type Layer = {
+  readonly parts: readonly Uint8Array[]
+  readonly wrap: (parts: readonly Uint8Array[]) => Uint8Array
+}
+
+/** The share of mutations that hit a layer itself instead of its contents. */
+const OUTSIDE = 0.06
+const UNPACKED_BYTES_MAX = 65_535
+/** A receiver may really allocate a size in this range. It refuses a larger one, or panics, without using memory. */
+const [HARMFUL_MIN, HARMFUL_MAX] = [2 ** 17, 2 ** 48]
+/** The start of a compressed message, and the same without the default algorithm, which leaves six bytes of room. */
+const COMPRESSED = Buffer.from('\x09\x82\xa4Algo\x00\xa3Buf', 'latin1')
+const COMPRESSED_SHORT = Buffer.from('\x09\x81\xa3Buf', 'latin1')
+const [CLEAR, END, CODE_MAX] = [256, 257, 4095]
+
+export function mutatePayload(bytes: Uint8Array, random: Random): Uint8Array {
+  const layer = unwrap(bytes)
+  if (layer === undefined) return mutateMessage(bytes, random)
+  if (random() < OUTSIDE) return mutateBytes(bytes, random)
+  const at = below(layer.parts.length, random)
+  return layer.wrap(layer.parts.with(at, mutatePayload(layer.parts[at] as Uint8Array, random)))
+}
+
+/**
+ * Gives a changed stream message the size of the original, if it can. memberlist reads one message from a connection,
+ * accepts compression whatever its own setting, and ignores the padding that follows.
+ */
+export function fitStream(changed: Uint8Array, original: Uint8Array): Uint8Array | undefined {
+  if (mapOffset(original) !== 1 || (original[0] as number) > TYPES.error) return undefined
+  const packed = changed[0] === TYPES.compressed ? changed : compress([changed])
+  const short = Buffer.concat([COMPRESSED_SHORT, packed.subarray(COMPRESSED.length)])
+  const fitting = [packed, short, changed].find(({ length }) => length <= original.length)
+  return fitting && Buffer.concat([fitting], original.length)
+}
+
+/** Whether a length in the payload could make its receiver allocate enough memory to harm this machine. */
+export function claimsMemory(bytes: Uint8Array): boolean {
+  if (unwrap(bytes)?.parts.some(claimsMemory)) return true
+  const hasSizes = bytes[0] === TYPES.pushPull || bytes[0] === TYPES.user
+  const headerEnd = hasSizes ? 1 + (readValue(bytes.subarray(1))?.whole.length ?? 0) : 0
+  for (let at = mapOffset(bytes) ?? bytes.length; at < bytes.length; ) {
+    const { kind, value, body } = tokenAt(bytes, at)
+    const isSize = kind === 'integer' ? at < headerEnd : kind !== 'other'
+    if (isSize && HARMFUL_MIN < value && value <= HARMFUL_MAX) return true
+    at = kind === 'bytes' ? body + value : body
+    if (kind === 'bytes' && claimsMemory(bytes.subarray(body, at))) return true
+  }
+  return false
+}
+
+function unwrap(bytes: Uint8Array): Layer | undefined {
+  switch (bytes[0]) {
+    case TYPES.labelled: {
+      const inner = withoutLabel(bytes)
+      const label = bytes.subarray(0, bytes.length - inner.length)
+      if (inner.length === 0) return undefined
+      return { parts: [inner], wrap: (parts) => Buffer.concat([label, ...parts]) }
+    }
+    case TYPES.checked: {
+      const parts = [bytes.subarray(5)]
+      return withChecksum(parts).equals(bytes) ? { parts, wrap: withChecksum } : undefined
+    }
+    case TYPES.compressed: {
+      const packed = readValue(bytes.subarray(1))?.items.at(-1)
+      const inner = packed && unpackLzw(packed.whole.subarray(packed.body), UNPACKED_BYTES_MAX)
+      return inner && { parts: [inner], wrap: compress }
+    }
+    case TYPES.compound: {
+      let end = 2 + 2 * (bytes[1] ?? 0)
+      const parts = Array.from({ length: bytes[1] ?? 0 }, (_, at) => {
+        const start = end
+        end += 256 * (bytes[2 + 2 * at] ?? 0) + (bytes[3 + 2 * at] ?? 0)
+        return bytes.subarray(start, end)
+      })
+      return parts.length > 0 && end === bytes.length ? { parts, wrap: compound } : undefined
+    }
+    default:
+      return bytes[0] === TYPES.pushPull || bytes[0] === TYPES.user ? withTail(bytes) : undefined
+  }
+}
+
+/** A stream ends with the application's bytes, whose length is the last field of the stream's header. */
+function withTail(bytes: Uint8Array): Layer | undefined {
+  const header = readValue(bytes.subarray(1))
+  const length = header?.items.at(-1)
+  if (header === undefined || length?.kind !== 'integer' || length.value === 0) return undefined
+  const [headerEnd, tailStart] = [1 + header.whole.length, bytes.length - length.value]
+  if (tailStart < headerEnd) return undefined
+  const [head, tail] = [bytes.subarray(0, tailStart), bytes.subarray(tailStart)]
+  const lengthStart = headerEnd - length.whole.length
+  const wrap = ([newHead = head, newTail = tail]: readonly Uint8Array[]) => {
+    if (newTail === tail) return Buffer.concat([newHead, tail])
+    const newLength = integer(BigInt(newTail.length))
+    return Buffer.concat([
+      head.subarray(0, lengthStart),
+      newLength,
+      head.subarray(headerEnd),
+      newTail,
+    ])
+  }
+  return { parts: [head, tail], wrap }
+}
+
+function withChecksum(parts: readonly Uint8Array[]): Buffer {
+  const bytes = Buffer.concat([Uint8Array.of(TYPES.checked, 0, 0, 0, 0), ...parts])
+  bytes.writeUInt32BE(crc32(bytes.subarray(5)), 1)
+  return bytes
+}
+
+function compound(parts: readonly Uint8Array[]): Uint8Array {
+  const lengths = parts.flatMap(({ length }) => [length >> 8, length])
+  return Buffer.concat([Uint8Array.of(TYPES.compound, parts.length, ...lengths), ...parts])
+}
+
+/** LZW with the least significant bits first and 8-bit literals. */
+function compress(parts: readonly Uint8Array[]): Uint8Array {
+  const packed: number[] = []
+  const codes = new Map<number, number>()
+  let [bits, bitCount, newest, prefix] = [0, 0, END, -1]
+  const write = (code: number) => {
+    bits |= code << bitCount
+    for (bitCount += 32 - Math.clz32(newest); bitCount >= 8; bitCount -= 8) {
+      packed.push(bits & 255)
+      bits >>= 8
+    }
+    newest = code === CLEAR ? END : newest + 1
+    if (code === CLEAR) codes.clear()
+    else if (newest === CODE_MAX && code !== END) write(CLEAR)
+  }
+  write(CLEAR)
+  for (const byte of Buffer.concat(parts)) {
+    const key = (prefix << 8) | byte
+    const known = prefix < 0 ? byte : codes.get(key)
+    if (known === undefined) write(prefix)
+    if (known === undefined && newest !== END) codes.set(key, newest)
+    prefix = known ?? byte
+  }
+  if (prefix >= 0) write(prefix)
+  write(END)
+  if (bitCount > 0) packed.push(bits)
+  return Buffer.concat([COMPRESSED, withHeader('bytes', packed.length, [Uint8Array.from(packed)])])
+}
