@@ -34,14 +34,21 @@ export function isCrash({
   )
 }
 
-/** Go prints each frame as a function and then its file. The runtime's own frames say nothing about the cause. */
-const GO_RUNTIME_FRAME =
-  /^ *(?:panic|(?:runtime|testing|sync|internal)[./]\S*)\(.*\)\r?\n\s+\S+:\d+.*\n/gm
+const GO_STANDARD_PACKAGES =
+  'bufio|bytes|compress|container|context|crypto|encoding|errors|fmt|hash|internal|io|iter|log|maps|math|net|os|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|testing|time|unicode'
+/** Go prints each frame as a function and then its file. The standard library's frames say nothing about the cause. */
+export const GO_RUNTIME_FRAME: RegExp = new RegExp(
+  String.raw`^ *(?:panic|(?:${GO_STANDARD_PACKAGES})[./]\S*)\(.*\)\r?\n\s+\S+:\d+.*\n`,
+  'gm',
+)
+/** Rust prints a frame's file only if it has debug information. */
+const RUST_RUNTIME_FRAME =
+  /^stack backtrace:\n|^ +\d+: (?:.*\n +at \/rustc\/.*\n|[<&]*(?:(?:core|std|alloc|__rustc)::|rust_begin_unwind).*\n(?: +at .*\n)?)/gm
 /** The two accesses of a race, each with its innermost function. The detector may let the program run on. */
 const GO_RACE = /^(WARNING: DATA RACE)\n(.+)\n(.+)\n(?:.+\n)*\n(Previous .+)\n(.+)/m
 
 export function lastLinesIn(rawOutput: string): string[] {
-  const output = rawOutput.replace(GO_RUNTIME_FRAME, '')
+  const output = rawOutput.replace(GO_RUNTIME_FRAME, '').replace(RUST_RUNTIME_FRAME, '')
   const race = /^(?:panic|fatal error): /m.test(output) ? null : GO_RACE.exec(output)
   if (race !== null) return race.slice(1).map(quotable)
   const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))

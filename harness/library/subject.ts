@@ -12,6 +12,7 @@ type Settings = Partial<
   Values<typeof protocolOptions> &
     Pick<RunOptions, 'transport' | 'realtime' | 'nodes'> & {
       readonly set: readonly string[] | undefined
+      readonly checked: boolean | undefined
     }
 >
 
@@ -31,7 +32,12 @@ export async function openMeasured(
   const validatedSubject = await checkOwnSettings(spec, values, note)
   const own = validatedSubject?.run.simulator.own
   const subject = {
-    ...(await openSubject(spec, { ...settingsRequest(values), own, note })),
+    ...(await openSubject(spec, {
+      ...settingsRequest(values),
+      own,
+      note,
+      checked: values.checked,
+    })),
     ...(validatedSubject && {
       protocol: validatedSubject.protocol,
       guarantees: validatedSubject.guarantees,

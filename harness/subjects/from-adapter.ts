@@ -8,6 +8,7 @@ import { requireLinux } from '../machine/platform.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
 import { buildMember } from './building/build-member.ts'
+import { asksForChecks } from './checked-build.ts'
 import { hostOf, identityOf, portOf } from './identity.ts'
 import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
 import type { LibrarySimulator } from './simulator.ts'
@@ -59,10 +60,11 @@ function simulatorAdapter(adapter: Adapter, { library, notes }: LibrarySimulator
     ...adapter,
     notes: [...(adapter.notes ?? []), SIMULATED_NOTE, ...notes],
     command: ({ program }) => program,
-    async prepare({ at, note }) {
-      const { folder, version, checkout } = await buildMember(library, at, note)
+    async prepare({ at, note, checked }) {
+      const wantsChecks = checked && !library.toolchain.checks?.isForProcessesOnly
+      const { folder, ...built } = await buildMember(library, at, note, wantsChecks)
       const executable = joinPath(folder, library.name)
-      return { program: [executable], files: [executable], version, checkout }
+      return { program: [executable], files: [executable], ...built }
     },
   }
 }
@@ -77,11 +79,18 @@ export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false):
     presets,
     knobs: settings,
     configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
-    async open(preset, note, changed = [], own = undefined) {
+    async open(preset, note, changed = [], own = undefined, checked = false) {
       // Real members need the virtual network.
       if (!isSimulator) requireLinux(`running ${name}`)
-      const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
+      const prepared: Prepared = (await adapter.prepare?.({
+        at,
+        note,
+        ...(checked && { checked }),
+      })) ?? { program: [] }
       const { program, version, checkout, cwd, files = [] } = prepared
+      const {
+        checks = checked && asksForChecks(adapter.build) ? 'the checks of its build' : undefined,
+      } = prepared
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed, ...(own && { own }) })
       const protocol = defaultProtocol(adapter)
@@ -103,6 +112,7 @@ export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false):
         checkout,
         files,
         overridable,
+        ...(checks && { checks }),
         ...(own && { own }),
         isOurs: false,
         localOnly: localOnlyFeature(adapter, sample, configuration),
@@ -152,6 +162,8 @@ function traitsOf({
   predictDetection,
   suspicionTimeoutMs,
   guarantees,
+  features,
+  stopsItself,
 }: Adapter): Traits {
   const pollingNote = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes${poll?.updates ? ' and updates' : ''} are seen up to that much late, and answering counts as the member's CPU time.`
   return {
@@ -161,17 +173,19 @@ function traitsOf({
     ...(predictDetection && { predictDetection }),
     ...(suspicionTimeoutMs && { suspicionTimeoutMs }),
     ...(guarantees && { guarantees }),
+    ...(features && { features }),
+    ...(stopsItself && { stopsItself }),
   }
 }
 
 function memberOf(
   options: Pick<
     MemberOptions,
-    'addresses' | 'name' | 'home' | 'join' | 'peers' | 'overrides' | 'protocol'
+    'addresses' | 'name' | 'home' | 'join' | 'peers' | 'overrides' | 'protocol' | 'features'
   >,
   shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed' | 'own'>,
 ): Member {
-  const { home = { index: 0, dataDir: '' }, join, overrides, protocol } = options
+  const { home = { index: 0, dataDir: '' }, join, overrides, protocol, features } = options
   const identity = identityOf(options)
   return {
     ...shared,
@@ -183,5 +197,6 @@ function memberOf(
     peers: options.peers ?? [],
     key: overrides?.key?.base64,
     protocol,
+    ...(features && { features }),
   }
 }

@@ -5,6 +5,7 @@ import type { Guarantees } from '../../analysis/conformance/guarantees.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readCommit } from '../machine/commit.ts'
 import type { OwnSettings } from './adapter.ts'
+import { refuseLeftoverChecks } from './checked-build.ts'
 import { type Fingerprint, fingerprintOf } from './fingerprint.ts'
 import type {
   Implementation,
@@ -50,6 +51,7 @@ export async function openSubject(
     folder === undefined ? namedImplementation : builtFrom(folder, namedImplementation)
   const { preset, protocol, changed } = chooseSettings(implementation, request)
   const program = await implementation.open(preset, note, changed, own, request.checked)
+  if (folder === undefined) await refuseLeftoverChecks(program)
   const hasCommit = program.isOurs || program.checkout !== undefined
   return {
     implementation,

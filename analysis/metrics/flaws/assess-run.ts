@@ -109,6 +109,15 @@ const RULES: Readonly<Record<FlawKind, Rule>> = {
   hung: (record) => record.outcome !== 'interrupted' && warned(record, [MEMBERS_STALLED]),
   'fell-apart': fellApart,
   'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
+  violation: ({ violations: [first] = [] }) =>
+    first && {
+      summary:
+        first.kind === 'race'
+          ? first.signature
+          : `a member reported a violation: ${first.signature}`,
+      detail: `${first.member}: ${first.kind === 'race' ? first.signature : first.lines[0]}`,
+      signature: first.signature,
+    },
   // The member's host was lost, or the scenario had misconfigured it.
   'excused-exit': (record) => {
     const died = record.perAgent.filter(({ outcome }) => outcome === 'died').length

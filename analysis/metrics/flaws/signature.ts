@@ -1,4 +1,5 @@
 /** Signatures: the part of an error line or crash report that stays the same when the failure repeats. */
+import { GO_RUNTIME_FRAME } from '../../readers/crash-report.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
 
 const LENGTH_MAX = 200
@@ -22,32 +23,49 @@ export function lineSignature(line: string): string {
 }
 
 /** A line that states why a program ended. Ordinary log lines before an exit differ from run to run. */
-const CAUSE = /\b(?:panic|fatal|assert|abort|terminate|segmentation|\w+Sanitizer)/i
+const CAUSE =
+  /\b(?:panic|fatal|assert|abort|terminate|segmentation|\w+Sanitizer|simulation is stuck)/i
 /** Before a signal, such a line is more likely an ordinary one. */
 const ERROR = /(?:error|exception)\b/i
-/** A stack frame's function in Go, in Java and JavaScript, and in Python. Rust names only the file. */
+/** A stack frame's function in Go, in Java and JavaScript, and in Python, and in Rust. */
 const FRAMES = [
-  /^([\w./@-]+(?:\.\(\*?\w+\))?[\w.]*\.[\w.]+)\([^()]*\)$/,
+  /^([\w./@%-]+(?:\.\(\*?\w+\))?[\w.]*\.[\w.-]+)\([^()]*\)$/,
   /^at (?:async )?([\w$.<>#/]+) ?\(/,
   /^File ".+", line \d+, in (\S+)/,
-  /\bpanicked at (?:\S*\/)?([\w-]+\.rs)/,
+  /^\d+: ([<\w{]\S*(?: as \S+)?)$/,
 ]
+/** Without a backtrace, Rust names only the file. */
+const RUST_FILE = /\bpanicked at (?:\S*\/)?([\w-]+\.rs)/
 const RUNTIME_FRAME = /^(?:runtime|internal|sync|java|jdk)[./]/
+
+/** The function of a stack frame, without its folders, type arguments and closures, which change between commits. */
+function frameIn(line: string): string | undefined {
+  let text = line.trim().replace(/(?<=\w)\[.*\](?=[).(])/, '')
+  const typeArguments = /(?<=\w)(?:::)?<[^<>]*>/
+  while (/^\d/.test(text) && typeArguments.test(text)) text = text.replace(typeArguments, '')
+  const [name] = FRAMES.flatMap((pattern) => pattern.exec(text)?.[1] ?? [])
+  if (name === undefined || RUNTIME_FRAME.test(name)) return undefined
+  return name
+    .replace(/^.*\//, '')
+    .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-fm|-range\d+|::\{+\w+(?:#\d+)?\}+)+$/, '')
+}
+
+/** The innermost function outside Go's standard library of both accesses. Either can come first in a report. */
+export function raceSignature(report: string): string {
+  const accesses = `${report}\n`
+    .replace(GO_RUNTIME_FRAME, '')
+    .split(/^(?=Previous |Goroutine )/m, 2)
+  const frames = accesses.flatMap((stack) => stack.split('\n').map(frameIn).find(Boolean) ?? [])
+  return `data race in ${frames.sort().join(' and ') || 'an unknown function'}`
+}
 
 /**
  * A crash's message and its innermost function outside the runtime, or else its exit code or signal. Line numbers and
  * folders are left out, because they change between commits.
  */
 export function exitSignature({ lastLines, code, signal }: MemberExit): string {
-  const frameIn = (line: string): string | undefined =>
-    FRAMES.flatMap((pattern) => pattern.exec(line)?.[1] ?? [])[0]
-  const frames = lastLines
-    .flatMap((line) => frameIn(line) ?? [])
-    .filter((name) => !RUNTIME_FRAME.test(name))
-    .map((name) => name.replace(/^.*\//, ''))
-  // Either access of a race can come first.
-  if (lastLines[0] === 'WARNING: DATA RACE') return `data race in ${frames.sort().join(' and ')}`
-  const [frame] = frames
+  if (lastLines[0] === 'WARNING: DATA RACE') return raceSignature(lastLines.join('\n'))
+  const frame = lastLines.map(frameIn).find(Boolean) ?? RUST_FILE.exec(lastLines.join('\n'))?.[1]
   // Rust prints the message on the line after the place.
   const rustAt = lastLines.findIndex((line) => /\bpanicked at .*:$/.test(line))
   const message =
@@ -56,7 +74,7 @@ export function exitSignature({ lastLines, code, signal }: MemberExit): string {
       : lastLines.find(
           (line) =>
             (CAUSE.test(line) || (signal === null && ERROR.test(line))) &&
-            frameIn(line) === undefined,
+            !FRAMES.some((pattern) => pattern.test(line)),
         )
   const cause = message === undefined ? (signal ?? `code ${code}`) : lineSignature(message)
   return frame === undefined ? cause : `${cause} in ${frame}`

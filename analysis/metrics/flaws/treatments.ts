@@ -40,6 +40,7 @@ const TABLE = {
   'hung':                   ['subject',   'fail',  'fail',    'fail',    'keep',    'fail',    'fail'],
   'fell-apart':             ['subject',   'keep',  'count',   'count',   'keep',    'keep',    'keep'],
   'exit-on-stop':           ['subject',   'fail',  'count',   'count',   'fail',    'count',   'keep'],
+  'violation':              ['subject',   'fail',  'count',   'count',   'fail',    'count',   'count'],
   'excused-exit':           ['user',      'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],
   'probes-skipped':         ['machine',   'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],
   'crashes-missed':         ['subject',   'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],

@@ -16,7 +16,11 @@ export type MemberLife = {
   readonly member: string
   readonly name: string
   readonly startedAtNs: number
-  readonly process: { readonly condition: ProcessCondition; readonly exit: Exit | undefined }
+  readonly process: {
+    readonly condition: ProcessCondition
+    readonly exit: Exit | undefined
+    readonly isOverdue?: boolean
+  }
 }
 
 export type JoinOptions = {

@@ -3,7 +3,12 @@
  * sure that the process ends. Lines that are not valid events are counted, and the first few are kept.
  */
 
-import type { AgentCommand, AgentEvent, MemberLine } from '../../../agent/contract.ts'
+import {
+  type AgentCommand,
+  type AgentEvent,
+  type MemberLine,
+  VIOLATION_CODE,
+} from '../../../agent/contract.ts'
 import { isCrash, lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import { redact as redactAny } from '../../../analysis/readers/logs/redact.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
@@ -28,6 +33,7 @@ import {
 import { memberLines, type ReceivedEvent } from '../members/member-rows.ts'
 import { parseAgentLine } from '../members/parse-agent-line.ts'
 import { PeerLives } from '../members/peer-lives.ts'
+import { RACE_CODE, RaceReader, withoutRaces } from './race-reader.ts'
 import { PlainLogError, startupAdvice } from './startup-advice.ts'
 
 export type LaunchOptions = MemberOptions & {
@@ -69,6 +75,10 @@ const LOG_LINES_KEPT = 1000
 const PLAIN_LOG_NOTICE_MS = 4000
 /** How long an agent may take to send its last telemetry, after its graceful leave. */
 const FLUSH_MS = 5000
+/** A race does not end a member or delay its exit, and a Rust panic names its function. */
+const CHECKED_ENVIRONMENT = { GORACE: 'exitcode=0 atexit_sleep_ms=0', RUST_BACKTRACE: '1' }
+/** The default exit code of a Go program in which a race was detected. */
+const RACE_EXIT_CODE = 66
 const ABANDON_MS = 500
 /** Serf keeps running for some seconds after a graceful leave, so that the leave reaches all members. */
 const LEAVE_GRACE_MS = 10_000
@@ -92,6 +102,7 @@ export class LaunchedProcess {
   /** The last log lines of a program that does not print contract events. */
   readonly #lastLines: string[] = []
   readonly #logBudget = new LogBudget()
+  readonly #races = new RaceReader((report) => this.#takeError(RACE_CODE, report, false))
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
@@ -109,6 +120,8 @@ export class LaunchedProcess {
     const startedAtNs = nowNs()
     const environment = {
       ...options.environment,
+      ...(options.program.checks !== undefined && CHECKED_ENVIRONMENT),
+      ...(options.features && { SWIMBENCH_FEATURES: JSON.stringify(options.features) }),
       ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
     }
     const launch = { ...options, run, directory, environment }
@@ -173,7 +186,13 @@ export class LaunchedProcess {
 
   get stderrTail(): string {
     const lines = [...this.#lastLines, ...this.#command.stderrTail.split('\n')]
-    return this.#redact(lines.map(plainLine).join('\n'))
+    const text = this.#redact(lines.map(plainLine).join('\n'))
+    return this.exit?.code === RACE_EXIT_CODE ? text : withoutRaces(text)
+  }
+
+  /** It was told to leave or stop, and had to be killed. */
+  get isOverdue(): boolean {
+    return this.#condition === 'stopped' && this.exit?.signal === 'SIGKILL'
   }
 
   /** Undefined unless the process has ended without being told to. */
@@ -250,8 +269,13 @@ export class LaunchedProcess {
   /** Returns false if the process has stopped reading its commands. */
   publish(agent: string, payload: string): boolean {
     if (this.program.adapted?.adapter.publish) return this.#adapted?.publish(payload) === true
-    const command = { command: 'publish', payload, ...(this.addresses.length > 1 && { agent }) }
-    return this.#command.write(`${JSON.stringify(command)}\n`)
+    return this.sendTo(agent, { command: 'publish', payload })
+  }
+
+  /** Returns false if the process has stopped reading its commands. */
+  sendTo(agent: string, command: AgentCommand): boolean {
+    const addressed = this.addresses.length > 1 ? { ...command, agent } : command
+    return this.#command.write(`${JSON.stringify(addressed)}\n`)
   }
 
   pause(): void {
@@ -351,6 +375,7 @@ export class LaunchedProcess {
   }
 
   async #log(line: string, stream: 'stdout' | 'stderr'): Promise<void> {
+    if (this.#races.take(line)) return
     const admitted = this.#logBudget.admit(line)
     if (admitted === undefined) return
     const text = this.#mask(admitted)
@@ -374,17 +399,14 @@ export class LaunchedProcess {
    */
   #abandon(reason: string): void {
     if (this.#requestedEnd !== undefined) return
-    const [agent = ''] = this.addresses
-    const message = this.#mask(reason)
-    this.#takeDerived({
-      event: 'error',
-      agent,
-      timeNs: nowNs(),
-      code: 'adapter',
-      message,
-      fatal: true,
-    })
+    this.#takeError('adapter', reason, true)
     this.#command.signal('SIGKILL')
+  }
+
+  #takeError(code: string, text: string, fatal: boolean): void {
+    const [agent = ''] = this.addresses
+    const message = this.#mask(text)
+    this.#takeDerived({ event: 'error', agent, timeNs: nowNs(), code, message, fatal })
   }
 
   #take(event: AgentEvent): void {
@@ -399,7 +421,8 @@ export class LaunchedProcess {
         void this.#adapted?.join()
       }
     }
-    if (event.event === 'error') this.#lastError = event
+    if (event.event === 'error' && event.code !== VIOLATION_CODE && event.code !== RACE_CODE)
+      this.#lastError = event
     if (event.event === 'members') for (const line of memberLines(event)) this.#takeMember(line)
     else if (event.event !== 'member') this.#observer.event?.(this, event)
     else if (!this.#speaksContract) this.#takeMember(event)

@@ -209,6 +209,10 @@ export class ProcessCluster implements Cluster {
     return this.#slot(member).process.publish(member, payload)
   }
 
+  exercise(member: string, seed: number): boolean {
+    return this.#slot(member).process.sendTo(member, { command: 'exercise', seed })
+  }
+
   async kill(member: string): Promise<number> {
     return this.#exclusiveSlot(member, 'killed').process.kill()
   }

@@ -24,6 +24,8 @@ export class SimulatedProcess {
   condition: 'running' | 'paused' | 'stopped' | 'killed' | 'died' = 'running'
   exit: Exit | undefined
   unexpectedExit: MemberExit | undefined
+  /** It did not finish its leave, and was killed. */
+  isOverdue = false
   #end = 'simulated'
   readonly #startedAtNs: number
 

@@ -12,6 +12,7 @@ import { writeWhole } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows, requireLinux } from '../../machine/platform.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
+import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -156,7 +157,14 @@ export async function buildSide(
     chooseSettings(current, settings)
     if (building.open === undefined) requireLinux(`running ${current.name}`)
     const subfolder = await placeInTree(home ?? folder)
-    const recipe = projectRecipe({ start, build: project?.build }, subfolder, current.buildCommand)
+    const checked =
+      settings.checked === true && asksForChecks(project?.build ?? current.buildCommand)
+    const recipe = projectRecipe(
+      { start, build: project?.build },
+      subfolder,
+      current.buildCommand,
+      checked,
+    )
     const hasBuild = (project?.build ?? current.buildCommand) !== undefined
     for (let attempt = 1; ; attempt++) {
       const built = await buildCheckout(repository, revision, recipe, building)
@@ -252,9 +260,10 @@ function projectRecipe(
   { build, start }: ProjectCommands,
   subfolder: string,
   currentBuild: string | undefined,
+  checked: boolean,
 ): Recipe {
   return {
-    id: `-${digestOf([build ?? [start, currentBuild], subfolder])}`,
+    id: `-${digestOf([build ?? [start, currentBuild], subfolder])}${checked ? '-checked' : ''}`,
     isWhole: existsSync,
     async make(steps, tree, name) {
       const folder = join(tree, subfolder)
@@ -265,7 +274,7 @@ function projectRecipe(
       const listReads = await watchReads(dirname(tree))
       // This read shows whether the file system records reads.
       await readText(`${tree}.git/HEAD`)
-      await steps.run(building, 'sh', ['-c', command], folder)
+      await steps.run(building, 'sh', ['-c', buildScript(command, checked)], folder)
       const reads = await listReads()
       if (reads.length > 0 && !reads.some((path) => CODE_FILE.test(path)))
         await writeWhole(dirname(tree), NO_SOURCE_READ_FILE, '')

@@ -6,6 +6,7 @@
 import type { AgentEvent, IdentityEvent } from '../../../agent/contract.ts'
 import { NO_RHYTHM, type Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import { NAMES_MAX } from './counter-log.ts'
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>
 type Ready = Extract<AgentEvent, { event: 'ready' }>
@@ -36,6 +37,8 @@ export class AgentLife {
   newest: Totals | undefined
   /** Within the window. */
   localHealthMax = 0
+  /** The latest value of each gauge. Undefined until the agent reports one. */
+  gauges: Map<string, number> | undefined
   #reportedCycles = 0
   #unreported = 0
   #isFrozen = false
@@ -62,6 +65,13 @@ export class AgentLife {
     this.last = totals
     this.#unreported = Math.max(0, totals.counters.probesSent - this.#reportedCycles)
     this.localHealthMax = Math.max(this.localHealthMax, totals.localHealth)
+  }
+
+  takeGauges(gauges: Readonly<Record<string, number>> = {}): void {
+    for (const [name, value] of Object.entries(gauges)) {
+      this.gauges ??= new Map()
+      if (this.gauges.size < NAMES_MAX || this.gauges.has(name)) this.gauges.set(name, value)
+    }
   }
 
   takeRow(sentNs: number): void {

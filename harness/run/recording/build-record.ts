@@ -105,6 +105,7 @@ export function buildRecord(
     ...(measurement.exits.length > 0 && { exits: [...measurement.exits] }),
     // The journal of a killed run has only events.
     ...(!facts.isRecovered && measurement.loggedErrors()),
+    ...measurement.violations.recorded((atNs) => measurement.secondsAt(atNs)),
     ...resourcesOf(facts),
     ...membershipMetrics(facts, parts),
     ...sumsOf(perAgent, measurement, facts.sampler, durationS),
@@ -233,6 +234,7 @@ function configOf({ options, scenario }: RunFacts): RunRecord['config'] {
     requestedDurationS: options.durationMs / 1000,
     warmupS: options.warmupMs / 1000,
     preset: options.preset,
+    ...(options.features && { features: options.features }),
   }
 }
 

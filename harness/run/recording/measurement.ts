@@ -15,6 +15,7 @@ import { CycleLog } from './cycle-log.ts'
 import { ErrorLog, type LogSource } from './error-log.ts'
 import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
+import { ViolationLog } from './violation-log.ts'
 
 type ErrorEvent = Extract<AgentEvent, { event: 'error' }>
 
@@ -51,6 +52,7 @@ export class Measurement {
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
+  readonly violations: ViolationLog = new ViolationLog()
   /** When each host sent packets. Undefined if packets were not observed. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   beganAtNs: number | undefined
@@ -87,10 +89,11 @@ export class Measurement {
         this.cycles.takeAnswers(event, (sentNs) => this.isMeasured(sentNs))
         return
       case 'counters':
+        this.#lifeOf(event.agent, process).takeGauges(event.gauges)
         this.counters.take(this.#lifeOf(event.agent, process), event)
         return
       case 'error':
-        this.#takeError(event)
+        if (!this.violations.take(event)) this.#takeError(event)
         return
     }
   }

@@ -1,9 +1,10 @@
 /** Collects a record's `traffic`, `marks` and, if the scenario needs it, `timeline`. */
-import type { MemberLine, ReadyEvent } from '../../../agent/contract.ts'
+import type { MemberLine } from '../../../agent/contract.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Life, Mark, StateReport, Timeline } from '../../../analysis/records/timeline.ts'
 import type { NetworkTraffic } from '../../../analysis/records/traffic.ts'
 import type { Cluster, MemberLife } from '../../cluster/members/cluster.ts'
+import { DEFAULT_TICKS_PER_SECOND, ProcessSampler } from '../../machine/process-sampler.ts'
 import type { AgentLife } from './agent-life.ts'
 import { TrafficLog } from './traffic-log.ts'
 
@@ -14,6 +15,7 @@ type MeasurementSource = {
 }
 
 const REPORTS_MAX = 100_000
+const GAUGES_MS_MAX = 2000
 
 export class TimelineLog {
   /** Whether to keep the timeline, as opposed to totals and marks alone. */
@@ -21,6 +23,7 @@ export class TimelineLog {
   readonly #measurement: MeasurementSource
   readonly #reports: MemberLine[] = []
   readonly #marks: Mark[] = []
+  readonly #levels: NonNullable<Timeline['levels']> = []
   #isTruncated = false
   #cluster: Cluster | undefined
   /** The lives that were running when the measurement ended. Their exits are part of the harness's shutdown. */
@@ -51,9 +54,34 @@ export class TimelineLog {
     }
   }
 
-  /** What the latest process at this address announced. */
-  readyOf(member: string): ReadyEvent | undefined {
-    return this.#measurement.livesOf(member).at(-1)?.ready
+  /** Undefined if the member is starting, paused or gone. */
+  activeLifeOf(member: string): AgentLife | undefined {
+    const life = this.#measurement.livesOf(member).at(-1)
+    return life?.process.condition === 'running' && !life.process.exit ? life : undefined
+  }
+
+  /** A gauge that is not reported in time is left out, because an earlier value could be mistaken for a leak. */
+  async sampleLevels(cluster: Cluster, signal: AbortSignal): Promise<void> {
+    const active = (): AgentLife[] => cluster.running.flatMap((one) => this.activeLifeOf(one) ?? [])
+    for (const { gauges } of active()) gauges?.clear()
+    await cluster.report(
+      GAUGES_MS_MAX,
+      signal,
+      active().map(({ agent }) => agent),
+    )
+    const haveAnswered = (): boolean => active().every(({ gauges }) => gauges?.size !== 0)
+    await cluster.until(haveAnswered, GAUGES_MS_MAX, signal)
+    const sampler = new ProcessSampler(() => cluster.pids, DEFAULT_TICKS_PER_SECOND)
+    sampler.start()
+    sampler.stop()
+    for (const { agent: member, process, gauges = [] } of active()) {
+      const values = Object.fromEntries(gauges)
+      for (const name of ['descriptors', 'threads'] as const) {
+        const level = sampler.usageOf(process)?.resources?.[name].max
+        if (typeof level === 'number') values[name] = level
+      }
+      this.#levels.push({ atS: this.nowS(), member, values })
+    }
   }
 
   nowS(): number {
@@ -90,6 +118,7 @@ export class TimelineLog {
       lives: lives.map((life) => this.#life(life)),
       reports: this.#reports.map((line) => this.#report(line)).sort((a, b) => a.atS - b.atS),
       traffic: traffic === undefined ? null : [...(this.#trafficLog?.samples ?? [])],
+      ...(this.#levels.length > 0 && { levels: [...this.#levels] }),
       isTruncated: this.#isTruncated || this.#trafficLog?.isTruncated === true,
     }
   }
@@ -124,7 +153,7 @@ export class TimelineLog {
     }
   }
 
-  #exit({ exit, condition }: MemberLife['process']): Life['exit'] {
+  #exit({ exit, condition, isOverdue }: MemberLife['process']): Life['exit'] {
     // The condition changes only when the process's last output has been read.
     const hasEnded = condition === 'killed' || condition === 'died' || condition === 'stopped'
     if (exit === undefined || !hasEnded) return null
@@ -133,6 +162,7 @@ export class TimelineLog {
       outcome: condition,
       code: exit.code ?? null,
       signal: exit.signal ?? null,
+      ...(isOverdue && { isOverdue }),
     }
   }
 

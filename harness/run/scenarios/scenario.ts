@@ -130,9 +130,9 @@ export interface Stage {
 
 /** The stage with the operations that only swimbench's own scenarios use. */
 export interface DrivenStage extends Stage {
-  /** Returns false, and sends nothing, if the member is down, has no updates, or has stopped reading its commands. */
+  /** Returns false, and sends nothing, if the member is down or paused, has no updates, or has stopped reading its commands. */
   publish(member: Member, payload: string): boolean
-  /** Makes the member call its library's API once. Returns false as `publish` does. */
+  /** Makes the member call its library's API once, also while it is leaving. Returns false as `publish` does. */
   exercise(member: Member, seed: number): boolean
   /** Adds one entry for each running member to the timeline's `levels`. */
   sampleLevels(): Promise<void>

@@ -54,7 +54,8 @@ type Context = StageParts & { readonly act: Act; readonly starter: MemberStarter
 export function stageOn(parts: StageParts, act: Act): DrivenStage {
   const { cluster, faults, timeline, protocol, random, endsAtNs, signal, note } = parts
   const context = { ...parts, act, starter: new MemberStarter(cluster, faults) }
-  const isUp = (member: Member): boolean => !signal.aborted && cluster.running.includes(member)
+  const readyOf = (member: Member) =>
+    signal.aborted ? undefined : timeline.activeLifeOf(member)?.ready
   return {
     get members() {
       return cluster.running
@@ -73,17 +74,12 @@ export function stageOn(parts: StageParts, act: Act): DrivenStage {
     ...startOperations(context),
     ...waitOperations(context),
     publish: (member, payload) =>
-      isUp(member) &&
-      (timeline.readyOf(member)?.updates ?? parts.program.updates) !== undefined &&
+      readyOf(member)?.updates !== undefined &&
+      cluster.running.includes(member) &&
       cluster.publish?.(member, payload) === true,
     exercise: (member, seed) =>
-      isUp(member) &&
-      timeline.readyOf(member)?.exercise === true &&
-      cluster.exercise?.(member, seed) === true,
-    sampleLevels: () =>
-      act(async () => {
-        await cluster.report(FLUSH_MS, signal)
-      }),
+      readyOf(member)?.exercise === true && cluster.exercise?.(member, seed) === true,
+    sampleLevels: () => act(() => timeline.sampleLevels(cluster, signal)),
     view: (member) => cluster.viewOf(member),
     timeline() {
       if (timeline.isDetailed) return { ...timeline.snapshot(), nowS: timeline.nowS() }

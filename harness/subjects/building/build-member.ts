@@ -24,6 +24,7 @@ export type BuiltMember = {
   readonly folder: string
   readonly version: string
   readonly checkout: string | undefined
+  readonly checks?: string
 }
 
 /** `versionOrPath` is the text after `@`, if any. A cached build needs neither the compiler nor the network. */
@@ -31,22 +32,32 @@ export async function buildMember(
   library: Library,
   versionOrPath: string | undefined,
   note: (text: string) => void,
+  wantsChecks = false,
 ): Promise<BuiltMember> {
   refuseOnWindows(`building ${library.name}`)
   const machine = thisMachine()
   const source = await resolveSource(library, versionOrPath, machine)
   const { version } = source
-  const folder = await cachePath(library, source)
+  const plainFolder = await cachePath(library, source)
+  const checkedFolder = `${plainFolder}-checked`
+  const checks = wantsChecks ? library.toolchain.checks : undefined
+  const obstacle = existsSync(checkedFolder) ? undefined : await checks?.problem?.(machine)
+  if (obstacle) note(`${library.name} runs without ${checks?.name}, because ${obstacle}.`)
+  const checked = checks !== undefined && !obstacle
+  const folder = checked ? checkedFolder : plainFolder
   const target = { library, version }
   const problem = await toolchainProblem(target, machine, existsSync(folder) ? 'run' : 'build')
   if (problem !== undefined) throw problem
   await cachedFolder(folder, async ({ output, scratch }) => {
     for (const [from, files] of memberFiles(library)) await copyFiles(from, scratch, files)
-    await withProgress(`${library.name} ${version}`, note, () =>
-      library.compile({ source, output, scratch, run: stepRunner(target, scratch) }),
+    await withProgress(
+      `${library.name} ${version}${checked ? ` with ${checks.name}` : ''}`,
+      note,
+      () => library.compile({ source, output, scratch, checked, run: stepRunner(target, scratch) }),
     )
   })
-  return { folder, version, checkout: source.from === 'checkout' ? source.folder : undefined }
+  const checkout = source.from === 'checkout' ? source.folder : undefined
+  return { folder, version, checkout, ...(checked && { checks: checks.name }) }
 }
 
 /** Whether the pinned version can be run, for `doctor`. Builds and downloads nothing. */

@@ -18,8 +18,32 @@ export const GO_ENVIRONMENT = {
   CGO_ENABLED: '0',
 }
 
+/** The flags and environment of `go build`. The race detector needs cgo. */
+export function goBuildOptions({ checked, scratch }: Build): {
+  flags: string[]
+  environment: Record<string, string>
+} {
+  return {
+    flags: checked ? ['-race'] : [],
+    environment: { ...GO_ENVIRONMENT, GOTMPDIR: scratch, ...(checked && { CGO_ENABLED: '1' }) },
+  }
+}
+
 export const go: Toolchain = {
   name: 'Go',
+  checks: {
+    name: "Go's race detector",
+    isForProcessesOnly: true,
+    async problem(machine) {
+      if (!['x64', 'arm64', 'ppc64', 's390x'].includes(process.arch))
+        return `it does not support ${process.arch}`
+      const [compiler, ...flags] =
+        (await machine.run('go', ['env', 'CC'], '/'))?.text.trim().split(' ') ?? []
+      const args = [...flags, '-fsyntax-only', '-include', 'stdlib.h', '-xc', '/dev/null']
+      if (!compiler || (await machine.run(compiler, args))?.code === 0) return undefined
+      return `it needs a C compiler (${compiler}) and the C library's headers`
+    },
+  },
   sharedFiles: ['contract.go'],
   // In the user's folder, Go would try to download the toolchain that its go.mod names.
   findVersion: async (machine) =>
@@ -78,7 +102,7 @@ export function goModule(
       return (await run('go', args, GO_ENVIRONMENT)).trim()
     },
     async compile(build) {
-      const { source, scratch, output, run } = build
+      const { source, output, run } = build
       const isLocked = source.from === 'release' && source.isPinned
       if (!isLocked)
         await dropPinnedVersions(
@@ -88,10 +112,12 @@ export function goModule(
         )
       const executable = join(output, module.replace(/.*\//, ''))
       const mode = isLocked ? '-mod=readonly' : '-mod=mod'
-      await run('go', ['build', mode, '-buildvcs=false', '-o', executable, '.'], {
-        ...GO_ENVIRONMENT,
-        GOTMPDIR: scratch,
-      })
+      const { flags, environment } = goBuildOptions(build)
+      await run(
+        'go',
+        ['build', ...flags, mode, '-buildvcs=false', '-o', executable, '.'],
+        environment,
+      )
     },
   }
 }

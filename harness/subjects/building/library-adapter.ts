@@ -21,9 +21,9 @@ export function libraryAdapter(
     isIn: library.isIn,
     findVersion: async (machine, at) => (await resolveSource(library, at, machine)).version,
     examine: (machine) => examineLibrary(library, machine),
-    async prepare({ at, note }) {
-      const { folder, version, checkout } = await buildMember(library, at, note)
-      return { ...(await launch(folder)), version, checkout }
+    async prepare({ at, note, checked }) {
+      const { folder, ...built } = await buildMember(library, at, note, checked)
+      return { ...(await launch(folder)), ...built }
     },
   }
 }

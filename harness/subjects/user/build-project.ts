@@ -2,6 +2,7 @@
 import { maskCommand, maskOutput } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { runStep } from '../building/build-step.ts'
+import { buildScript } from '../checked-build.ts'
 
 const LAST_LINES = 12
 
@@ -11,9 +12,15 @@ export async function buildProject(
   command: string,
   cwd: string,
   note: (text: string) => void,
+  checked?: boolean,
 ): Promise<void> {
   note(`Building ${name}: ${maskCommand(command)}`)
-  const { failure } = await runStep(`the build of ${name}`, 'sh', ['-c', command], { cwd })
+  const { failure } = await runStep(
+    `the build of ${name}`,
+    'sh',
+    ['-c', buildScript(command, checked)],
+    { cwd },
+  )
   if (failure === undefined) return
   const lastLines = maskOutput(failure).trim().split('\n').slice(-LAST_LINES).join('\n')
   throw new UserError(`${name} does not build\n${lastLines}`.trim(), {

@@ -88,7 +88,7 @@ function withBuild(adapter: Adapter, cwd: string): Adapter {
   return {
     ...adapter,
     async prepare(request) {
-      await buildProject(name, build, cwd, request.note)
+      await buildProject(name, build, cwd, request.note, request.checked)
       return (await adapter.prepare?.(request)) ?? { program: [] }
     },
   }

@@ -33,6 +33,7 @@ const RESULTS = {
     version: optionalText,
     checkout: optionalText,
     cwd: optionalText,
+    checks: optionalText,
     files: z.array(text).optional(),
   }),
   command: z

@@ -71,7 +71,7 @@ export class SimulatorClock {
       }
     } catch (error) {
       for (const waiter of this.#waiters) {
-        if (this.#process.crash === undefined) waiter.reject(error)
+        if (!this.#process.hasEnded) waiter.reject(error)
         else waiter.resolve(false)
       }
       this.#waiters.clear()

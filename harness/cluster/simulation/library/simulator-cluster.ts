@@ -7,6 +7,7 @@ import { refuse } from '../../../machine/option.ts'
 import { onAbort } from '../../../machine/wait.ts'
 import type { Conditions, Members } from '../../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../../network/virtual-network.ts'
+import type { Features } from '../../../subjects/adapter.ts'
 import type { MemberOverrides, MemberProgram } from '../../../subjects/implementation.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
 import { Incarnations } from '../../members/incarnations.ts'
@@ -19,12 +20,14 @@ import { spareBytes } from './memory.ts'
 import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
 import { SimulatorClock } from './simulator-clock.ts'
 import { SimulatorProcess } from './simulator-process.ts'
+import { stuckAfterS } from './stuck.ts'
 
 export type SimulatorOptions = {
   readonly simulator: SimulatorLaunch
   readonly program: Pick<MemberProgram, 'overridable'>
   readonly nodes: number
   readonly seed: number
+  readonly features?: Features | undefined
   /** Whether virtual time is limited to the speed of real time. */
   readonly isPaced?: boolean
   readonly signal: AbortSignal
@@ -54,7 +57,7 @@ export class SimulatorCluster implements Cluster {
   readonly #identities = new IdentityViews()
   readonly #incarnations = new Incarnations()
   #isFormed = false
-  #hasPublished = false
+  #published = 0
   #faultCount = 0
 
   private constructor(
@@ -72,7 +75,7 @@ export class SimulatorCluster implements Cluster {
     options: SimulatorOptions,
     observer: SimulationObserver,
   ): Promise<SimulatorCluster> {
-    const { simulator, nodes, seed, signal } = options
+    const { simulator, nodes, seed, features, signal } = options
     const { name, command, settings, own } = simulator
     const process = await SimulatorProcess.start(name, command, (event) => cluster.#take(event))
     const cluster: SimulatorCluster = new SimulatorCluster(options, observer, process)
@@ -82,8 +85,16 @@ export class SimulatorCluster implements Cluster {
     using _abort = onAbort(signal, () =>
       process.fail(interrupted('interrupted before anything was measured')),
     )
+    process.watch(() => stuckAfterS(nodes, simulator.inForce, cluster.#published), signal)
     try {
-      await process.send({ command: 'begin', seed, members, settings, own: valuesOf(own) })
+      await process.send({
+        command: 'begin',
+        seed,
+        members,
+        settings,
+        own: valuesOf(own),
+        features,
+      })
     } catch (error) {
       await cluster.stop()
       throw error
@@ -131,18 +142,24 @@ export class SimulatorCluster implements Cluster {
     return this.#clock.every(periodMs, tick)
   }
 
-  /** Members report only the length of their broadcast queue, which is zero in an idle cluster. */
+  /** The members of an idle cluster have nothing to report. */
   async report(): Promise<readonly string[]> {
-    if (this.#hasPublished) await this.#simulator.send({ command: 'report' })
+    if (this.#published > 0 || this.#options.features)
+      await this.#simulator.send({ command: 'report' })
     return []
   }
 
   publish(member: string, payload: string): boolean {
     const { simulator, nodes } = this.#options
-    const spare = !this.#hasPublished && { spareBytes: spareBytes(simulator.memoryBytes(nodes)) }
-    this.#hasPublished = true
+    const spare = this.#published === 0 && { spareBytes: spareBytes(simulator.memoryBytes(nodes)) }
+    this.#published += 1
     // An error can be ignored here, because the next command fails with the same error.
     this.#simulator.send({ command: 'publish', member, payload, ...spare }).catch(() => {})
+    return true
+  }
+
+  exercise(member: string, seed: number): boolean {
+    this.#simulator.send({ command: 'exercise', member, seed }).catch(() => {})
     return true
   }
 
@@ -162,7 +179,8 @@ export class SimulatorCluster implements Cluster {
     this.#hasLeft.add(member)
     this.views.forget(member, requestedAtNs)
     await this.#simulator.send({ command: 'leave', member })
-    await this.#until(() => process.exit !== undefined, LEAVE_MS_MAX)
+    await this.#until(() => process.exit !== undefined, LEAVE_MS_MAX, this.#options.signal)
+    process.isOverdue = process.exit === undefined && !this.#options.signal.aborted
     await this.kill(member)
     return requestedAtNs
   }

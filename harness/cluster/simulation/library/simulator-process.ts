@@ -8,6 +8,7 @@ import { UserError } from '../../../machine/errors.ts'
 import { jsonObject } from '../../../machine/json-object.ts'
 import { parseAgentLine } from '../../members/parse-agent-line.ts'
 import type { Crash } from '../simulated-process.ts'
+import { STUCK, StuckWatch } from './stuck.ts'
 
 export type Command = { readonly command: string } & Readonly<Record<string, unknown>>
 
@@ -21,6 +22,8 @@ export class SimulatorProcess implements AsyncDisposable {
   readonly #running: RunningCommand
   readonly #pending: PromiseWithResolvers<unknown>[] = []
   #failure: unknown
+  #watch: StuckWatch | undefined
+  #isAbandoned = false
 
   private constructor(name: string, running: RunningCommand, onEvent: (event: AgentEvent) => void) {
     this.#name = name
@@ -34,8 +37,27 @@ export class SimulatorProcess implements AsyncDisposable {
     [file = '', ...args]: readonly string[],
     onEvent: (event: AgentEvent) => void = () => {},
   ): Promise<SimulatorProcess> {
-    const running = await startCommand(file, args, { stdin: 'pipe', bound: true })
+    const running = await startCommand(file, args, {
+      stdin: 'pipe',
+      bound: true,
+      environment: { RUST_BACKTRACE: '1' },
+    })
     return new SimulatorProcess(name, running, onEvent)
+  }
+
+  /** It has crashed, was stuck, or did not answer after an interruption. The run can still be recorded. */
+  get hasEnded(): boolean {
+    return this.crash !== undefined || this.#isAbandoned
+  }
+
+  /** Ends the simulator if it makes no progress in `limitS` of CPU time, or stays busy after the signal. */
+  watch(limitS: () => number, signal: AbortSignal): void {
+    const isBusy = (): boolean => this.#pending.length > 0
+    this.#watch = new StuckWatch({ pid: this.#running.pid, limitS, signal, isBusy }, () => {
+      if (signal.aborted) this.#isAbandoned = true
+      else this.crash = { code: undefined, signal: 'SIGKILL', lastLines: [STUCK] }
+      this.fail(this.#error('was stopped'))
+    })
   }
 
   /** The pending reply to the most recent command; undefined if all commands have been answered. */
@@ -59,12 +81,13 @@ export class SimulatorProcess implements AsyncDisposable {
   /** After a crash of the library there is no member left to act on, so the command has no effect. */
   async send(command: Command): Promise<void> {
     await this.ask(command, EMPTY).catch((error: unknown) => {
-      if (this.crash === undefined) throw error
+      if (!this.hasEnded) throw error
     })
   }
 
   fail(error: unknown): void {
     this.#failure ??= error
+    this.#watch?.stop()
     this.#running.signal('SIGKILL')
     for (const reply of this.#pending.splice(0)) reply.reject(this.#failure)
   }
@@ -81,13 +104,16 @@ export class SimulatorProcess implements AsyncDisposable {
       if (line.includes('"event":')) {
         const parsed = parseAgentLine(line)
         if (!parsed.ok) throw this.#error(`printed an invalid event: ${parsed.problem}`)
+        this.#watch?.reached(parsed.event.timeNs)
         onEvent(parsed.event)
         continue
       }
       const reply = jsonObject(line)
       const problem = failed.safeParse(reply).data?.error.trim()
       if (problem !== undefined) throw this.#error(`failed: ${problem}`)
-      if (reply !== undefined) this.#pending.shift()?.resolve(reply)
+      if (reply === undefined) continue
+      this.#watch?.answered()
+      this.#pending.shift()?.resolve(reply)
     }
     const { code, signal } = await this.#running.exited
     const stderr = (await this.#running.lastWords()).trim()
