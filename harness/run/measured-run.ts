@@ -163,7 +163,14 @@ export class MeasuredRun {
   }
 
   /** Returns the observer that a new cluster needs, so that its output and events are recorded from the start. */
-  observe({ scenario, captures, phases, hosts, observer }: MeasuredRunParts): MembersObserver {
+  observe({
+    options,
+    scenario,
+    captures,
+    phases,
+    hosts,
+    observer,
+  }: MeasuredRunParts): MembersObserver {
     const { timeline } = this.measurement
     const note = (text: string) => observer?.note(text)
     timeline.isDetailed = scenario.scenario.needs?.includes('timeline') === true
@@ -171,7 +178,11 @@ export class MeasuredRun {
     return {
       note,
       report: (_process, line) => timeline.take(line),
-      line: (process, text, isEvent) => captures.event(process, text, isEvent),
+      // The random case publishes updates only as a load, and has no use for their receipts.
+      line: (process, text, isEvent) =>
+        options.features && !this.workload && /"event": ?"update"/.test(text)
+          ? undefined
+          : captures.event(process, text, isEvent),
       log: (process, text, stream) => {
         this.measurement.takeLog(process.addresses, text, stream)
         if (stream === 'stderr') void captures.event(process, text, false)

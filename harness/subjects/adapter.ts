@@ -74,7 +74,9 @@ export interface Traits {
   /** How it delivers application updates (--updates), and the largest payload that it can carry, if that is known. */
   readonly updates?: {
     readonly delivery: UpdateDelivery
-    readonly bytesMax?: number | ((settings: Pick<Member, 'protocol' | 'own'>) => number)
+    readonly bytesMax?:
+      | number
+      | ((settings: Pick<Member, 'protocol' | 'own' | 'features'>) => number)
     /** How long a state sync may take to repair a missed update, or 0 if nothing does. The default is 35 s. */
     readonly repairMs?: number | ((cluster: { protocol: ProtocolConfig; nodes: number }) => number)
   }

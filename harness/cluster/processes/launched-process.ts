@@ -405,7 +405,8 @@ export class LaunchedProcess {
 
   #takeError(code: string, text: string, fatal: boolean): void {
     const [agent = ''] = this.addresses
-    const message = this.#mask(text)
+    const lines = code === RACE_CODE ? text.split('\n') : [text]
+    const message = lines.map((line) => this.#mask(line)).join('\n')
     this.#takeDerived({ event: 'error', agent, timeNs: nowNs(), code, message, fatal })
   }
 

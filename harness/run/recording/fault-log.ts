@@ -1,6 +1,6 @@
 /** The injected faults of a run, timed by the cluster's clock. */
 import type { Fault, FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
-import type { FaultCounts } from '../../network/conditions/network-conditions.ts'
+import type { PacketCounts } from '../../network/conditions/network-conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
 
 export type NewFault = UntimedFault & {
@@ -16,7 +16,8 @@ type LoggedFault = NewFault & {
 export type EndFault = (atNs: number | undefined) => void
 
 const EXITS: readonly FaultKind[] = ['crash', 'died', 'leave']
-const COUNTERS: Readonly<Partial<Record<FaultKind, keyof FaultCounts>>> = {
+const COUNTERS: Readonly<Partial<Record<FaultKind, keyof PacketCounts>>> = {
+  damage: 'damaged',
   cut: 'cut',
   'interface-down': 'cut',
   loss: 'lost',
@@ -45,7 +46,8 @@ export class FaultLog {
       const counter = COUNTERS[fault.kind]
       if (counter === undefined) continue
       const counts = await disturbance.counts().catch(() => undefined)
-      if (counts !== undefined) fault.packets = counts[counter]
+      const packets = counts?.[counter]
+      if (packets !== undefined) fault.packets = packets
     }
   }
 

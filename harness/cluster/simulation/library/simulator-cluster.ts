@@ -34,7 +34,12 @@ export type SimulatorOptions = {
 }
 
 const count = z.number().int().nonnegative()
-const faultCounts = z.object({ cut: count, lost: count, held: count })
+const faultCounts = z.object({
+  cut: count,
+  lost: count,
+  held: count,
+  damaged: count.exactOptional(),
+})
 const trafficTotals = z.object({ members: z.array(memberTraffic) })
 const SEEDS_MAX = 3
 /** The start-up time of a compiled program. It also gives each process at an address its own start time. */
