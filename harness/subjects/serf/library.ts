@@ -8,5 +8,5 @@ export const library: Library = {
   pinned: 'v0.11.0',
   supported: 'v0.10.0 to v0.11.0',
   toolchainMin: '1.26',
-  files: ['member.go', 'go.mod', 'go.sum'],
+  files: ['member.go', 'features.go', 'exercise.go', 'go.mod', 'go.sum'],
 }

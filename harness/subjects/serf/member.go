@@ -3,7 +3,10 @@ package main
 
 import (
 	"log"
+	"net"
 	"strconv"
+	"sync"
+	"time"
 
 	"github.com/hashicorp/serf/serf"
 )
@@ -15,16 +18,78 @@ var states = map[serf.EventType]string{
 	serf.EventMemberReap:   "reaped",
 }
 
-func report(changes <-chan serf.Event) {
-	for change := range changes {
-		if update, isUpdate := change.(serf.UserEvent); isUpdate {
-			reportUpdate(update.Payload)
-		} else if state, isReported := states[change.EventType()]; isReported {
-			for _, member := range change.(serf.MemberEvent).Members {
-				reportPeer(member.Name, member.Addr, member.Port, state)
+var allQueues = []string{"event_queue", "query_queue", "intent_queue"}
+
+func report(changes <-chan serf.Event, reportMember func(serf.EventType, serf.Member), answer func(*serf.Query)) {
+	for next := range changes {
+		switch change := next.(type) {
+		case serf.UserEvent:
+			if features == nil || change.Name == "update" {
+				reportUpdate(change.Payload)
+			}
+		case *serf.Query:
+			if features != nil {
+				answer(change)
+			}
+		case serf.MemberEvent:
+			for _, member := range change.Members {
+				reportMember(change.Type, member)
 			}
 		}
 	}
+}
+
+func reportChange(kind serf.EventType, member serf.Member) {
+	if state, isReported := states[kind]; isReported {
+		reportPeer(member.Name, member.Addr, member.Port, state)
+	}
+}
+
+// Coalescing keeps only a member's last event, and drops it if its type repeats. An update may thus stand for a join,
+// and a quick restart at a new address shows only in Members.
+func coalescedReporter(cluster *serf.Serf) func(serf.EventType, serf.Member) {
+	var lock sync.Mutex
+	alive := map[string]serf.Member{}
+	go func() {
+		for range time.Tick(500 * time.Millisecond) {
+			members := cluster.Members()
+			lock.Lock()
+			for _, member := range members {
+				if old, isAlive := alive[member.Name]; isAlive && member.Status == serf.StatusAlive && addressOf(old) != addressOf(member) {
+					reportChange(serf.EventMemberFailed, old)
+					reportChange(serf.EventMemberJoin, member)
+					alive[member.Name] = member
+				}
+			}
+			lock.Unlock()
+		}
+	}()
+	return func(kind serf.EventType, member serf.Member) {
+		lock.Lock()
+		defer lock.Unlock()
+		if _, isAlive := alive[member.Name]; kind == serf.EventMemberUpdate && !isAlive {
+			kind = serf.EventMemberJoin
+		}
+		if kind == serf.EventMemberJoin {
+			alive[member.Name] = member
+		} else if kind != serf.EventMemberUpdate {
+			delete(alive, member.Name)
+		}
+		reportChange(kind, member)
+	}
+}
+
+func addressOf(member serf.Member) string {
+	return net.JoinHostPort(member.Addr.String(), strconv.Itoa(int(member.Port)))
+}
+
+func queuedIn(cluster *serf.Serf, queues []string) (total int) {
+	stats := cluster.Stats()
+	for _, queue := range queues {
+		count, _ := strconv.Atoi(stats[queue])
+		total += count
+	}
+	return total
 }
 
 func main() {
@@ -33,10 +98,22 @@ func main() {
 	config.MemberlistConfig = configFromFlags()
 	config.NodeName = *name
 	config.EventCh = changes
+	if features != nil {
+		applyFeatures(config)
+	}
+	api := &user{config: *config, packetBytesMax: broadcastBytesMax(config.MemberlistConfig)}
 	cluster, err := serf.Create(config)
 	check(err)
+	api.Serf = cluster
 
-	go report(changes)
+	leave, queues, reportMember := cluster.Leave, allQueues[:1], reportChange
+	if features != nil {
+		calls, leave, queues = api.calls(), api.leave, allQueues
+	}
+	if feature("coalesceMs") > 0 {
+		reportMember = coalescedReporter(cluster)
+	}
+	go report(changes, reportMember, api.answer)
 	go writeEvents("serf", "each", config.MemberlistConfig)
 	go joinOnce(func(seeds []string) (int, error) { return cluster.Join(seeds, true) })
 	go func() {
@@ -44,11 +121,8 @@ func main() {
 		<-cluster.ShutdownCh()
 		log.Fatal("Serf shut itself down")
 	}()
-	readCommands(cluster.Leave, publisher{
+	readCommands(leave, publisher{
 		publish: func(payload []byte) error { return cluster.UserEvent("update", payload, false) },
-		queued: func() int {
-			count, _ := strconv.Atoi(cluster.Stats()["event_queue"])
-			return count
-		},
+		queued:  func() int { return queuedIn(cluster, queues) },
 	})
 }

@@ -5,12 +5,19 @@ import { type BuiltInAdapter, builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { GO_MEMBER, JOIN_NOTE } from '../memberlist/go-member.ts'
 import { serfAgent } from './agent.ts'
+import { SERF_FEATURES } from './features.ts'
 import { serfGuarantees, USER_EVENTS } from './guarantees.ts'
 import { library } from './library.ts'
 
 const serfLibrary: BuiltInAdapter = {
   ...GO_MEMBER,
   ...libraryAdapter(library),
+  command(member) {
+    const data = member.features === undefined ? [] : ['--data', member.dataDir]
+    return GO_MEMBER.command({ ...member, program: [...member.program, ...data] })
+  },
+  features: SERF_FEATURES,
+  stopsItself: /Serf shut itself down/,
   // Leave waits up to 5 s for each of two broadcasts, and then 1 s.
   defaults: { leaveMs: 11_000 },
   notes: [
