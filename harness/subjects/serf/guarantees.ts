@@ -18,7 +18,7 @@ export const USER_EVENTS = {
 export function serfGuarantees(protocol: ProtocolConfig, features: Features = {}): Guarantees {
   const base = memberlistDeadlines(protocol)
   const { ReconnectInterval, TCPTimeout = 10_000, ReconnectTimeout, BroadcastTimeout } = features
-  const coalesceMs = Number(features.coalesceMs ?? 0)
+  const coalesceMs = Number(features['coalesceMs'] ?? 0)
   // Each attempt picks one failed member at random, and under overlapping faults some of them stay down.
   const reconnectMs =
     ReconnectInterval === undefined
