@@ -1,5 +1,9 @@
-/** The axes that several charts share: time along the run, and durations on a logarithmic scale. */
+/**
+ * The axes that several charts share, and their titles. Units appear in the tick labels where they vary (µs, ms, %), and
+ * otherwise in the title.
+ */
 import { type ChartOption, color, fn, type Json } from './chart.ts'
+import type { FunctionName } from './revive.ts'
 
 const NANOSECOND = 1e-9
 
@@ -16,6 +20,11 @@ export function log(seconds: number): number {
 /** Rounds to enough digits for a pixel on any screen. Full precision would make the report several times larger. */
 export function round(value: number): number {
   return Number(value.toPrecision(7))
+}
+
+/** Equal steps from 0 to `end`, including both, at which to sample a curve. */
+export function stepsUpTo(end: number, steps: number): number[] {
+  return Array.from({ length: steps + 1 }, (_, step) => (end * step) / steps)
 }
 
 export type LogRange = {
@@ -41,21 +50,8 @@ export function logRange(seconds: readonly number[]): LogRange {
 }
 
 /** An axis whose values are the `log` of durations. */
-export function logDurationAxis({ min, max, ticks }: LogRange): ChartOption {
-  return {
-    type: 'value',
-    min,
-    max,
-    ...axisStyle(),
-    axisTick: { show: false, customValues: ticks },
-    axisLabel: {
-      color: color('muted'),
-      customValues: ticks,
-      formatter: fn('log-duration-short'),
-      hideOverlap: true,
-    },
-    axisPointer: axisPointerOf('log-duration'),
-  }
+export function logDurationAxis(range: LogRange): ChartOption {
+  return tickedAxis(range, 'log-duration-short', 'log-duration')
 }
 
 /** Tick intervals for time axes, in seconds. */
@@ -78,23 +74,11 @@ function timeTicks(fromS: number, toS: number): number[] {
 
 /** Seconds from the start of the measured part. */
 export function timeAxis(fromS: number, toS: number): ChartOption {
-  const ticks = timeTicks(fromS, toS)
+  const range = { min: round(fromS), max: round(toS), ticks: timeTicks(fromS, toS) }
   return {
-    type: 'value',
-    min: round(fromS),
-    max: round(toS),
-    ...axisStyle(),
+    ...tickedAxis(range, 'duration-short', 'duration', { margin: 12 }),
     splitLine: { show: false },
     axisLine: { show: true, lineStyle: { color: color('grid') } },
-    axisTick: { show: false, customValues: ticks },
-    axisLabel: {
-      color: color('muted'),
-      customValues: ticks,
-      formatter: fn('duration-short'),
-      hideOverlap: true,
-      margin: 12,
-    },
-    axisPointer: axisPointerOf('duration'),
   }
 }
 
@@ -118,20 +102,8 @@ export function clockAxis(fromS: number, toS: number): ChartOption {
 /** A percentile axis scaled by the number of nines: 0 %, 90 %, 99 %, 99.9 % … */
 export function tailAxis(nines: number): ChartOption {
   const ticks = Array.from({ length: Math.floor(nines) + 1 }, (_, index) => index)
-  return {
-    type: 'value',
-    min: 0,
-    max: round(nines),
-    ...axisStyle(),
-    axisTick: { show: false, customValues: [...ticks, round(Math.log10(2))] },
-    axisLabel: {
-      color: color('muted'),
-      customValues: [...ticks, round(Math.log10(2))],
-      formatter: fn('tail-percent'),
-      hideOverlap: true,
-    },
-    axisPointer: axisPointerOf('tail-percent'),
-  }
+  const range = { min: 0, max: round(nines), ticks: [...ticks, round(Math.log10(2))] }
+  return tickedAxis(range, 'tail-percent', 'tail-percent')
 }
 
 /** An axis maximum for `value`: rounds it up to a multiple of half its power of ten. */
@@ -173,6 +145,33 @@ export function linearAxis(
   }
 }
 
+/** A linear axis whose ends follow the values, for differences that are small relative to them. */
+export function unanchoredAxis(format: Parameters<typeof linearAxis>[0]): ChartOption {
+  const { min: _, ...axis } = linearAxis(format)
+  return axis
+}
+
+/** From 0 to 100 %. */
+export function shareAxis(title: string): ChartOption {
+  return titled(title, { ...linearAxis('percent-short'), max: 1 })
+}
+
+/** From zero to beyond the largest of `values`. */
+export function bytesAxis(values: readonly number[]): ChartOption {
+  return { ...linearAxis('bytes-short'), ...byteTicks([0, ...values]) }
+}
+
+/** The title may be empty if the labels are names that speak for themselves, such as metrics. */
+export function categoryAxis(title: string, data: Json, options: ChartOption = {}): ChartOption {
+  const axis = { type: 'category', data, ...axisStyle(), splitLine: { show: false } }
+  return titled(title, { ...axis, ...options })
+}
+
+export function titled(name: string, axis: ChartOption): ChartOption {
+  const nameTextStyle = { color: color('muted') }
+  return { nameGap: 30, ...axis, name, nameLocation: 'middle', nameTextStyle }
+}
+
 export function axisStyle(): ChartOption {
   return {
     axisLine: { show: false },
@@ -183,9 +182,35 @@ export function axisStyle(): ChartOption {
   }
 }
 
-function axisPointerOf(format: 'duration' | 'log-duration' | 'tail-percent'): Json {
+/** An axis with ticks at the given positions. `short` formats their labels, and `exact` the label of the pointer. */
+function tickedAxis(
+  { min, max, ticks }: LogRange,
+  short: FunctionName,
+  exact: FunctionName,
+  labelOptions: ChartOption = {},
+): ChartOption {
+  const label = { color: color('muted'), formatter: fn(short), hideOverlap: true }
   return {
-    lineStyle: { color: color('muted') },
-    label: { color: color('background'), backgroundColor: color('ink'), formatter: fn(format) },
+    type: 'value',
+    min,
+    max,
+    ...axisStyle(),
+    axisTick: { show: false, customValues: ticks },
+    axisLabel: { ...label, customValues: ticks, ...labelOptions },
+    axisPointer: {
+      lineStyle: { color: color('muted') },
+      label: { color: color('background'), backgroundColor: color('ink'), formatter: fn(exact) },
+    },
   }
 }
+
+/** The formats of a unit on an axis and in a tooltip. */
+export const UNIT_FORMATS = {
+  seconds: { axis: 'duration-short', exact: 'duration' },
+  bytes: { axis: 'bytes-short', exact: 'bytes' },
+  share: { axis: 'percent-short', exact: 'percent' },
+  count: { axis: 'number', exact: 'number' },
+  number: { axis: 'number', exact: 'number' },
+  'per-second': { axis: 'number', exact: 'number' },
+  'bare-rtts': { axis: 'number', exact: 'number' },
+} as const

@@ -3,6 +3,7 @@
  * of functions and theme colours, and `revive.ts` resolves them.
  */
 import type { ColorName } from './palette.ts'
+import type { FunctionName } from './revive.ts'
 
 export type Json =
   | string
@@ -30,26 +31,6 @@ export type DataTable = {
   readonly rows: readonly (readonly string[])[]
 }
 
-/** The functions that `revive.ts` knows. */
-export type FunctionName =
-  | 'duration'
-  | 'duration-short'
-  | 'log-duration'
-  | 'log-duration-short'
-  | 'percent'
-  | 'percent-short'
-  | 'count'
-  | 'number'
-  | 'number-short'
-  | 'bytes'
-  | 'bytes-short'
-  | 'tail-percent'
-  | 'utc-time'
-  | 'utc-date-time'
-  | 'strip'
-  | 'cross'
-  | 'cell'
-
 /** A marker for a function. */
 export function fn(name: FunctionName): Json {
   return { $fn: name }
@@ -60,6 +41,14 @@ export function color(name: ColorName): Json {
   return { $color: name }
 }
 
+export const TOOLTIP: ChartOption = {
+  trigger: 'axis',
+  confine: true,
+  backgroundColor: color('background'),
+  borderColor: color('grid'),
+  textStyle: { color: color('ink'), fontSize: 12 },
+}
+
 /** Adds the defaults that all charts share. `grid.top` leaves room for one line of legend. */
 export function baseOption(option: ChartOption): ChartOption {
   return {
@@ -67,13 +56,7 @@ export function baseOption(option: ChartOption): ChartOption {
     backgroundColor: 'transparent',
     textStyle: { fontFamily: "system-ui, 'Segoe UI', Roboto, 'DejaVu Sans', sans-serif" },
     grid: { left: 4, right: 18, top: 40, bottom: 8, outerBoundsMode: 'same' },
-    tooltip: {
-      trigger: 'axis',
-      confine: true,
-      backgroundColor: color('background'),
-      borderColor: color('grid'),
-      textStyle: { color: color('ink'), fontSize: 12 },
-    },
+    tooltip: TOOLTIP,
     ...option,
   }
 }
@@ -100,4 +83,9 @@ export function legend(series: readonly ChartOption[]): ChartOption {
     textStyle: { color: color('muted'), fontSize: 12 },
     inactiveColor: color('grid'),
   }
+}
+
+/** A legend that only explains colours: it shows even a single name, and cannot hide a series. */
+export function keyLegend(names: readonly string[]): ChartOption {
+  return { ...legend(names.map((name) => ({ name }))), show: true, selectedMode: false }
 }

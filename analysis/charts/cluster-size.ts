@@ -3,11 +3,11 @@
 import { plural } from '../formatting/format.ts'
 import type { ClusterSizes } from '../metrics/views/cluster-sizes.ts'
 import type { Fault } from '../records/fault.ts'
-import { axisEnd, linearAxis, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, legend } from './chart.ts'
+import { axisEnd, linearAxis, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
 import type { ColorName } from './palette.ts'
+import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 
 type SizesInput = {
@@ -34,22 +34,11 @@ export function clusterSizeChart(
     sizeLine('median', 'first', extended, ({ median }) => median),
     sizeLine('smallest view', 'dead', extended, ({ least }) => least),
   ]
-  const range = { fromS: 0, toS: durationS }
   const view = sampled === undefined ? 'view' : `of ${plural(sampled, 'sampled view')}`
-  return {
-    id: 'cluster-size',
-    title: 'Cluster size reported by members',
+  return sizesChart(series, durationS, {
     summary: `The smallest ${view} had ${least} of ${plural(members.length, 'member')}, including the observer.${faultSummary(faults)}`,
-    heightPx: 260,
-    option: titledOption(
-      { x: 'Time', y: 'Members seen alive' },
-      {
-        legend: legend(series),
-        xAxis: timeAxis(0, durationS),
-        yAxis: sizeAxis(least, Math.max(members.length, most)),
-        series: [...series, ...faultMarks(faults, shortNames(members), range)],
-      },
-    ),
+    yAxis: sizeAxis(least, Math.max(members.length, most)),
+    marks: faultMarks(faults, shortNames(members), { fromS: 0, toS: durationS }),
     table: {
       columns: ['time', 'smallest view', 'median', 'largest view'],
       rows: sizes.map(({ atS, least, median, most }) => [
@@ -57,6 +46,31 @@ export function clusterSizeChart(
         ...[least, median, most].map(String),
       ]),
     },
+  })
+}
+
+type SizesContent = Pick<Chart, 'summary' | 'table'> & {
+  readonly yAxis: ChartOption
+  readonly marks?: readonly ChartOption[]
+}
+
+export function sizesChart(
+  series: readonly ChartOption[],
+  durationS: number,
+  { summary, yAxis, table, marks = [] }: SizesContent,
+): Chart {
+  return {
+    id: 'cluster-size',
+    title: 'Cluster size reported by members',
+    summary,
+    heightPx: 260,
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Time', timeAxis(0, durationS)),
+      yAxis: titled('Members seen alive', yAxis),
+      series: [...series, ...marks],
+    }),
+    table,
   }
 }
 
@@ -66,16 +80,11 @@ export function sizeLine<Size extends { readonly atS: number }>(
   sizes: readonly Size[],
   valueOfSize: (size: Size) => number,
 ): ChartOption {
-  return {
-    type: 'line',
-    name,
+  return lineSeries(name, hue, 'number', {
     step: 'end',
-    symbol: 'none',
     data: sizes.map((size) => [round(size.atS), round(valueOfSize(size))]),
     lineStyle: { color: color(hue), width: 1.5 },
-    itemStyle: { color: color(hue) },
-    tooltip: { valueFormatter: fn('number') },
-  }
+  })
 }
 
 export function sizeAxis(least: number, most: number): ChartOption {

@@ -3,10 +3,10 @@
 import { plural } from '../formatting/format.ts'
 import { changeIntervalText, changeText, isTooWide } from '../formatting/metric-text.ts'
 import type { MetricComparison } from '../records/comparison.ts'
-import { axisStyle, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn, type Json } from './chart.ts'
+import { categoryAxis, round, titled, unanchoredAxis } from './axes.ts'
+import { baseOption, type Chart, color, type Json } from './chart.ts'
 import { idOf } from './comparison-runs.ts'
+import { JOINED_DOTS, lineSeries } from './series.ts'
 
 /** Returns undefined if the runs are not paired, or if the change is not relative. */
 export function blocksChart(metric: MetricComparison): Chart | undefined {
@@ -14,13 +14,24 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
   if (blocks.length === 0 || scale !== 'ratio') return undefined
   const isWeighted = blocks.some(({ weight }) => weight !== undefined)
   const increasedBlocks = blocks.filter((block) => block.change > 0).length
-  const { min: _, ...unanchoredAxis } = linearAxis('percent-short')
+  const labels = blocks.map(({ block }) => String(block))
   const band: Json[] =
     interval === null || isTooWide(interval)
       ? []
       : [[{ yAxis: round(interval[0]) }, { yAxis: round(interval[1]) }]]
   const marginLines = [1 / (1 + margin) - 1, margin].map((end): Json => {
     return { yAxis: round(end), lineStyle: { color: color('muted'), type: 'dashed' } }
+  })
+  const series = lineSeries('change', 'first', 'percent', {
+    ...JOINED_DOTS,
+    data: blocks.map((block) => round(block.change)),
+    markArea: { silent: true, itemStyle: { color: color('first'), opacity: 0.15 }, data: band },
+    markLine: {
+      silent: true,
+      symbol: 'none',
+      label: { show: false },
+      data: [{ yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } }, ...marginLines],
+    },
   })
   return {
     id: `comparison-blocks-${idOf(metric.metric)}`,
@@ -30,46 +41,13 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
       `${changeText(metric, change)} (95 % interval: ${changeIntervalText(metric, interval)}). ` +
       'Dashed lines are the margin.',
     heightPx: 280,
-    option: titledOption(
-      { x: 'Block', y: 'Change from base' },
-      {
-        legend: { show: false },
-        grid: { left: 4, right: 18, top: 12, bottom: 8, outerBoundsMode: 'same' },
-        xAxis: {
-          type: 'category',
-          data: blocks.map(({ block }) => String(block)),
-          ...axisStyle(),
-          splitLine: { show: false },
-        },
-        yAxis: unanchoredAxis,
-        series: [
-          {
-            name: 'change',
-            type: 'line',
-            symbol: 'circle',
-            symbolSize: 8,
-            data: blocks.map((block) => round(block.change)),
-            lineStyle: { width: 1, opacity: 0.5 },
-            itemStyle: { color: color('first') },
-            tooltip: { valueFormatter: fn('percent') },
-            markArea: {
-              silent: true,
-              itemStyle: { color: color('first'), opacity: 0.15 },
-              data: band,
-            },
-            markLine: {
-              silent: true,
-              symbol: 'none',
-              label: { show: false },
-              data: [
-                { yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } },
-                ...marginLines,
-              ],
-            },
-          },
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: { show: false },
+      grid: { left: 4, right: 18, top: 12, bottom: 8, outerBoundsMode: 'same' },
+      xAxis: categoryAxis('Block', labels),
+      yAxis: titled('Change from base', unanchoredAxis('percent-short')),
+      series: [series],
+    }),
     table: {
       columns: ['block', 'change', ...(isWeighted ? ['weight'] : [])],
       rows: blocks.map((block) => [

@@ -2,9 +2,9 @@
 
 import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../records/comparison.ts'
-import { axisStyle, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
+import { categoryAxis, linearAxis, round, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, type Json } from './chart.ts'
+import { STRIPS, zeroLine } from './series.ts'
 
 const ROW_PX = 26
 /** Colour indexes for `stripRenderer`. */
@@ -36,6 +36,7 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
   const strips = rows.map(({ interval: [low, high], verdict }, row): Json => {
     return [row, clamp(low, extent), clamp(high, extent), STRIP_LOW, STRIP_HIGH, COLORS[verdict]]
   })
+  const titles = rows.map(({ title }) => title)
   const dots = rows.map(({ change }, row): Json => [clamp(change, extent), row])
   const truncatedCount = rows.filter(({ interval }) =>
     interval.some((end) => Math.abs(end) > extent),
@@ -47,58 +48,43 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
       `Candidate relative to base, with 95 % intervals. The shaded band is the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}.` +
       (truncatedCount === 0 ? '' : ' Bars that reach the edge are truncated.'),
     heightPx: rows.length * ROW_PX + 60,
-    option: titledOption(
-      { x: 'Change from base' },
-      {
-        legend: { show: false },
-        grid: { left: 4, right: 18, top: 8, bottom: 8, outerBoundsMode: 'same' },
-        tooltip: { show: false },
-        xAxis: changeAxis(extent),
-        yAxis: {
-          type: 'category',
-          inverse: true,
-          data: rows.map(({ title }) => title),
-          ...axisStyle(),
-          splitLine: { show: false },
-          axisLabel: {
-            color: color('ink'),
-            interval: 0,
-            width: 140,
-            overflow: 'break',
-            lineHeight: 14,
-          },
+    option: baseOption({
+      legend: { show: false },
+      grid: { left: 4, right: 18, top: 8, bottom: 8, outerBoundsMode: 'same' },
+      tooltip: { show: false },
+      xAxis: titled('Change from base', changeAxis(extent)),
+      yAxis: categoryAxis('', titles, {
+        inverse: true,
+        axisLabel: {
+          color: color('ink'),
+          interval: 0,
+          width: 140,
+          overflow: 'break',
+          lineHeight: 14,
         },
-        series: [
-          {
-            name: 'interval',
-            type: 'custom',
-            renderItem: fn('strip'),
-            data: strips,
-            encode: { x: [1, 2], y: 0 },
-            markArea: {
-              silent: true,
-              itemStyle: { color: color('grid'), opacity: 0.55 },
-              data: [[{ xAxis: round(1 / (1 + options.margin) - 1) }, { xAxis: options.margin }]],
-            },
-            markLine: {
-              silent: true,
-              symbol: 'none',
-              label: { show: false },
-              lineStyle: { color: color('muted'), type: 'solid' },
-              data: [{ xAxis: 0 }],
-            },
+      }),
+      series: [
+        {
+          name: 'interval',
+          ...STRIPS,
+          data: strips,
+          markArea: {
+            silent: true,
+            itemStyle: { color: color('grid'), opacity: 0.55 },
+            data: [[{ xAxis: round(1 / (1 + options.margin) - 1) }, { xAxis: options.margin }]],
           },
-          {
-            name: 'change',
-            type: 'scatter',
-            symbolSize: 9,
-            data: dots,
-            itemStyle: { color: color('ink') },
-            z: 5,
-          },
-        ],
-      },
-    ),
+          markLine: zeroLine('xAxis'),
+        },
+        {
+          name: 'change',
+          type: 'scatter',
+          symbolSize: 9,
+          data: dots,
+          itemStyle: { color: color('ink') },
+          z: 5,
+        },
+      ],
+    }),
     table: {
       columns: ['metric', 'change', '95 % interval', 'verdict'],
       rows: rows.map((metric) => [

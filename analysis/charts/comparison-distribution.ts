@@ -4,9 +4,10 @@ import type { Histogram } from 'hdr-histogram-js'
 import { formatDuration, plural } from '../formatting/format.ts'
 import type { RunHistogram } from '../metrics/comparison/shift-function.ts'
 import { mergeHistograms } from '../metrics/latency/rtt-histogram.ts'
-import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { log, logDurationAxis, logRange, round, shareAxis, stepsUpTo, titled } from './axes.ts'
+import { baseOption, type Chart, legend } from './chart.ts'
+import { tailOption } from './cumulative.ts'
+import { lineSeries } from './series.ts'
 
 /** RTT histograms of each side's runs. */
 export type RttHistograms = {
@@ -36,18 +37,13 @@ function mergedHistogram(runs: readonly RunHistogram[]): Histogram {
 }
 
 function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
-  const series = curves.map(({ name, hue, of }) =>
-    lineSeries(
-      name,
-      hue,
-      Array.from({ length: POINTS + 1 }, (_, step): Json => {
-        // The top 1 % is left to the tail chart, because it would stretch this axis until the curves are unreadable.
-        const share = (0.99 * step) / POINTS
-        return [log(valueAt(of, share)), round(share)]
-      }),
-      'percent',
-    ),
-  )
+  // The top 1 % is left to the tail chart, because it would stretch this axis until the curves are unreadable.
+  const shares = stepsUpTo(0.99, POINTS)
+  const series = curves.map(({ name, hue, of }) => {
+    const data = shares.map((share) => [log(valueAt(of, share)), round(share)])
+    return lineSeries(name, hue, 'percent', { data })
+  })
+  const endsS = curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 0.99)])
   const [base, candidate] = curves
   return {
     id: 'comparison-cumulative',
@@ -56,18 +52,13 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
       `${plural(base.of.totalCount, 'round trip')} of the base and ${plural(candidate.of.totalCount, 'round trip')} of the candidate, all runs together. ` +
       'The curve further left is faster, provided that machine load was the same.',
     heightPx: 280,
-    option: titledOption(
-      { x: 'RTT (log scale)', y: 'Cumulative share' },
-      {
-        legend: legend(series),
-        xAxis: logDurationAxis(
-          logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 0.99)])),
-        ),
-        yAxis: { ...linearAxis('percent-short'), max: 1 },
-        tooltip: { trigger: 'item', confine: true },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('RTT (log scale)', logDurationAxis(logRange(endsS))),
+      yAxis: shareAxis('Cumulative share'),
+      tooltip: { trigger: 'item', confine: true },
+      series,
+    }),
     table: quantileTable(curves),
   }
 }
@@ -76,52 +67,19 @@ function tailChart(curves: readonly [Curve, Curve]): Chart {
   const smallestCount = Math.min(...curves.map(({ of }) => of.totalCount))
   // The axis ends at the highest percentile that both sides have enough samples to resolve.
   const nines = Math.min(NINES_MAX, Math.max(1, Math.log10(smallestCount)))
-  const series = curves.map(({ name, hue, of }) =>
-    lineSeries(
-      name,
-      hue,
-      Array.from({ length: POINTS + 1 }, (_, step): Json => {
-        const position = (nines * step) / POINTS
-        return [round(position), log(valueAt(of, 1 - 10 ** -position))]
-      }),
-      'log-duration',
-    ),
-  )
+  const series = curves.map(({ name, hue, of }) => {
+    const data = stepsUpTo(nines, POINTS).map((at) => [round(at), log(valueAt(of, 1 - 10 ** -at))])
+    return lineSeries(name, hue, 'log-duration', { data })
+  })
+  const endsS = curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 1 - 10 ** -nines)])
   return {
     id: 'comparison-tail',
     title: 'Tail latency by percentile',
     summary:
       'Each step to the right is ten times rarer. The right end rests on a few samples and varies even between identical builds.',
     heightPx: 280,
-    option: titledOption(
-      { x: 'Percentile', y: 'RTT (log scale)' },
-      {
-        legend: legend(series),
-        xAxis: tailAxis(nines),
-        yAxis: logDurationAxis(
-          logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 1 - 10 ** -nines)])),
-        ),
-        series,
-      },
-    ),
+    option: tailOption(series, nines, endsS),
     table: quantileTable(curves),
-  }
-}
-
-function lineSeries(
-  name: string,
-  hue: Curve['hue'],
-  data: Json,
-  format: 'percent' | 'log-duration',
-): ChartOption {
-  return {
-    name,
-    type: 'line',
-    symbol: 'none',
-    data,
-    lineStyle: { width: 2 },
-    itemStyle: { color: color(hue) },
-    tooltip: { valueFormatter: fn(format) },
   }
 }
 

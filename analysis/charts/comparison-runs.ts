@@ -4,30 +4,13 @@ import { plural } from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
 import { valueReader } from '../metrics/comparison/compare-metric.ts'
 import type { CompareOptions, MetricComparison, RunValues, Side } from '../records/comparison.ts'
-import { axisStyle, byteTicks, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { axisStyle, byteTicks, round, titled, UNIT_FORMATS, unanchoredAxis } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, legend } from './chart.ts'
+import { JOINED_DOTS, lineSeries } from './series.ts'
 
 export type Sides = { readonly base: Side; readonly candidate: Side }
 
 type Point = { readonly run: RunValues; readonly position: number; readonly value: number }
-type Format = 'duration-short' | 'bytes-short' | 'percent-short' | 'number'
-
-const FORMATS: Readonly<Record<MetricComparison['unit'], Format>> = {
-  seconds: 'duration-short',
-  bytes: 'bytes-short',
-  share: 'percent-short',
-  count: 'number',
-  'per-second': 'number',
-  number: 'number',
-  'bare-rtts': 'number',
-}
-const TOOLTIPS: Readonly<Record<Format, 'duration' | 'bytes' | 'percent' | 'number'>> = {
-  'duration-short': 'duration',
-  'bytes-short': 'bytes',
-  'percent-short': 'percent',
-  number: 'number',
-}
 
 /** Returns undefined if no run has the metric, or if it is zero in all of them. */
 export function runsChart(
@@ -37,18 +20,27 @@ export function runsChart(
 ): Chart | undefined {
   const positions = positionsOf(sides)
   const read = valueReader(metric, options)
-  const sidePoints = (side: Side) => pointsOf(side, read, positions)
-  const [base, candidate] = [sidePoints(sides.base), sidePoints(sides.candidate)]
-  const allPoints = [...base, ...candidate].sort((one, other) => one.position - other.position)
+  const byPosition = (one: Point, other: Point): number => one.position - other.position
+  const pointsOf = ({ runs }: Side): Point[] =>
+    runs
+      .flatMap((run) => {
+        const value = read(run)
+        return value !== null ? [{ run, value, position: positions.get(run) ?? 0 }] : []
+      })
+      .sort(byPosition)
+  const [base, candidate] = [pointsOf(sides.base), pointsOf(sides.candidate)]
+  const allPoints = [...base, ...candidate].sort(byPosition)
   const values = allPoints.map(({ value }) => value)
   if (values.every((value) => value === 0)) return undefined
-  const format = FORMATS[metric.unit]
+  const { axis, exact } = UNIT_FORMATS[metric.unit]
+  const dots = (points: readonly Point[]): ChartOption => ({
+    ...JOINED_DOTS,
+    data: points.map(({ position, value }) => [position, round(value)]),
+  })
   const series = [
-    pointSeries('base', base, 'second', TOOLTIPS[format]),
-    pointSeries('candidate', candidate, 'first', TOOLTIPS[format]),
+    lineSeries('base', 'second', exact, dots(base)),
+    lineSeries('candidate', 'first', exact, dots(candidate)),
   ]
-  // The axis does not start at zero, because the differences are small relative to the values.
-  const { min: _, ...unanchoredAxis } = linearAxis(format)
   return {
     id: `comparison-runs-${idOf(metric.metric)}`,
     title: `${metric.title} by run`,
@@ -59,29 +51,26 @@ export function runsChart(
         ? 'Runs are in measurement order. When both sides move together, the cause is the machine.'
         : 'The measurement order is unknown, so runs are shown side by side.'),
     heightPx: 280,
-    option: titledOption(
-      { x: 'Run', y: metric.title },
-      {
-        legend: legend(series),
-        xAxis: {
-          type: 'value',
-          min: 0,
-          max: Math.max(1, ...allPoints.map(({ position }) => position)) + 1,
-          minInterval: 1,
-          ...axisStyle(),
-          splitLine: { show: false },
-          axisLine: { show: true, lineStyle: { color: color('grid') } },
-          axisLabel: { show: false },
-        },
-        yAxis: {
-          ...unanchoredAxis,
-          scale: true,
-          ...(metric.unit === 'bytes' && byteTicks(values)),
-        },
-        tooltip: { trigger: 'item', confine: true },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Run', {
+        type: 'value',
+        min: 0,
+        max: Math.max(1, ...allPoints.map(({ position }) => position)) + 1,
+        minInterval: 1,
+        ...axisStyle(),
+        splitLine: { show: false },
+        axisLine: { show: true, lineStyle: { color: color('grid') } },
+        axisLabel: { show: false },
+      }),
+      yAxis: titled(metric.title, {
+        ...unanchoredAxis(axis),
+        scale: true,
+        ...(metric.unit === 'bytes' && byteTicks(values)),
+      }),
+      tooltip: { trigger: 'item', confine: true },
+      series,
+    }),
     table: {
       columns: ['run', 'side', 'block', metric.title],
       rows: allPoints.map(({ run, value }) => [
@@ -109,37 +98,6 @@ function positionsOf({ base, candidate }: Sides): ReadonlyMap<RunValues, number>
 
 function hasStartTimes({ base, candidate }: Sides): boolean {
   return [...base.runs, ...candidate.runs].every(({ startedAt }) => startedAt !== null)
-}
-
-function pointsOf(
-  side: Side,
-  read: (run: RunValues) => number | null,
-  positions: ReadonlyMap<RunValues, number>,
-): Point[] {
-  return side.runs.flatMap((run) => {
-    const value = read(run)
-    return value !== null ? [{ run, value, position: positions.get(run) ?? 0 }] : []
-  })
-}
-
-function pointSeries(
-  name: string,
-  points: readonly Point[],
-  hue: 'first' | 'second',
-  format: 'duration' | 'bytes' | 'percent' | 'number',
-): ChartOption {
-  return {
-    name,
-    type: 'line',
-    symbol: 'circle',
-    symbolSize: 8,
-    data: points
-      .toSorted((one, other) => one.position - other.position)
-      .map(({ position, value }): Json => [position, round(value)]),
-    lineStyle: { width: 1, opacity: 0.5 },
-    itemStyle: { color: color(hue) },
-    tooltip: { valueFormatter: fn(format) },
-  }
 }
 
 /** Converts a metric id, which may come from external data, into a safe element id and file name. */

@@ -3,9 +3,9 @@
 import { formatDuration } from '../formatting/format.ts'
 import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
 import type { ShiftFunction, ShiftPoint } from '../metrics/comparison/shift-function.ts'
-import { axisStyle, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { categoryAxis, round, titled, unanchoredAxis } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, legend } from './chart.ts'
+import { boundSeries, lineSeries, zeroLine } from './series.ts'
 
 const RELATIVE = { scale: 'ratio', unit: 'seconds' } as const
 
@@ -21,25 +21,14 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
   const series: ChartOption[] = [
     bandEdge(points, 0, extent),
     bandEdge(points, 1, extent),
-    {
-      name: 'change',
-      type: 'line',
+    lineSeries('change', 'first', 'percent', {
       symbol: 'circle',
       symbolSize: 6,
       data: points.map(({ change }) => round(change)),
-      lineStyle: { width: 2 },
-      itemStyle: { color: color('first') },
-      tooltip: { valueFormatter: fn('percent') },
-      markLine: {
-        silent: true,
-        symbol: 'none',
-        label: { show: false },
-        lineStyle: { color: color('muted'), type: 'solid' },
-        data: [{ yAxis: 0 }],
-      },
-    },
+      markLine: zeroLine('yAxis'),
+    }),
   ]
-  const { min: _, ...unanchoredAxis } = linearAxis('percent-short')
+  const labels = points.map(({ quantile }) => nameOf(quantile))
   return [
     {
       id: 'comparison-shift',
@@ -50,21 +39,12 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
           : 'Too few runs for bands. ') +
         `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isTruncated ? ' Bands that reach the edge are truncated.' : ''}`,
       heightPx: 280,
-      option: titledOption(
-        { x: 'Percentile', y: 'Change in RTT' },
-        {
-          legend: legend(hasBands ? series.slice(1) : series.slice(2)),
-          xAxis: {
-            type: 'category',
-            boundaryGap: false,
-            data: points.map(({ quantile }) => nameOf(quantile)),
-            ...axisStyle(),
-            splitLine: { show: false },
-          },
-          yAxis: { ...unanchoredAxis, scale: true },
-          series: hasBands ? series : series.slice(2),
-        },
-      ),
+      option: baseOption({
+        legend: legend(hasBands ? series.slice(1) : series.slice(2)),
+        xAxis: categoryAxis('Percentile', labels, { boundaryGap: false }),
+        yAxis: titled('Change in RTT', { ...unanchoredAxis('percent-short'), scale: true }),
+        series: hasBands ? series : series.slice(2),
+      }),
       table: {
         columns: ['quantile', 'base', 'candidate', 'change', '95 % band'],
         rows: points.map(({ quantile, baseS, candidateS, change, changeBand }) => [
@@ -81,18 +61,10 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
 
 /** A dashed line through the lower (0) or upper (1) ends of the confidence bands. */
 function bandEdge(points: readonly ShiftPoint[], end: 0 | 1, extent: number): ChartOption {
-  return {
-    name: '95 % band',
-    type: 'line',
-    symbol: 'none',
-    data: points.map(
-      ({ changeBand }): Json =>
-        changeBand === null ? null : round(Math.max(-extent, Math.min(extent, changeBand[end]))),
-    ),
-    lineStyle: { width: 1, type: 'dashed' },
-    itemStyle: { color: color('faint') },
-    tooltip: { valueFormatter: fn('percent') },
-  }
+  const data = points.map(({ changeBand }) =>
+    changeBand === null ? null : round(Math.max(-extent, Math.min(extent, changeBand[end]))),
+  )
+  return boundSeries('95 % band', 'percent', data)
 }
 
 /** Wide enough for every change and most bands. One very wide band in the tail must not flatten the others. */

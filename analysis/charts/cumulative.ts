@@ -3,18 +3,22 @@
  * not missing: they count among all probes, so the curve ends below 100 % when there were any.
  */
 
-import {
-  formatDuration,
-  formatDurationShort,
-  formatInterval,
-  formatPercent,
-} from '../formatting/format.ts'
+import { formatDuration, formatInterval, formatPercent } from '../formatting/format.ts'
 import { quantileInterval } from '../metrics/latency/quantile-interval.ts'
 import type { Ranked } from '../metrics/latency/ranked.ts'
-import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import {
+  log,
+  logDurationAxis,
+  logRange,
+  round,
+  shareAxis,
+  stepsUpTo,
+  tailAxis,
+  titled,
+} from './axes.ts'
+import { baseOption, type Chart, type ChartOption, type Json, legend } from './chart.ts'
 import type { DistributionInput } from './distribution.ts'
+import { boundSeries, lineSeries } from './series.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 const CURVE_POINTS = 300
@@ -31,10 +35,9 @@ export function cumulativeChart(input: DistributionInput): Chart {
     data.push([log(rtts.at(rank)), round(rank / totalProbes)])
   }
   const ends = [rtts.at(1), rtts.at(count)]
-  const timeout = timeoutMark(ends, probeTimeoutS, {
-    axis: 'xAxis',
-    text: `probe timeout ${formatDurationShort(probeTimeoutS)}`,
-  })
+  const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
+  const step = points < CURVE_POINTS ? 'end' : false
+  const series = lineSeries('answered within', 'first', 'percent', { step, data, ...mark })
   return {
     id: 'rtt-cumulative',
     title: 'Cumulative distribution',
@@ -45,27 +48,12 @@ export function cumulativeChart(input: DistributionInput): Chart {
         ? 'Every probe was answered.'
         : `The curve ends at ${formatPercent(count / totalProbes)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
     heightPx: 280,
-    option: titledOption(
-      { x: 'RTT (log scale)', y: 'Share of probes' },
-      {
-        legend: { show: false },
-        xAxis: logDurationAxis(timeout.range),
-        yAxis: { ...linearAxis('percent-short'), max: 1 },
-        series: [
-          {
-            name: 'answered within',
-            type: 'line',
-            step: points < CURVE_POINTS ? 'end' : false,
-            symbol: 'none',
-            data,
-            lineStyle: { width: 2 },
-            itemStyle: { color: color('first') },
-            tooltip: { valueFormatter: fn('percent') },
-            ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
-          },
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: { show: false },
+      xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
+      yAxis: shareAxis('Share of probes'),
+      series: [series],
+    }),
     table: quantileTable(rtts),
   }
 }
@@ -75,12 +63,10 @@ export function tailChart({ rtts }: DistributionInput): Chart {
   const { count } = rtts
   // The axis ends at the highest percentile that the samples can resolve.
   const nines = Math.max(1, Math.log10(count))
-  const steps = 120
   const curve: Json[] = []
   const lower: Json[] = []
   const upper: Json[] = []
-  for (let step = 0; step <= steps; step += 1) {
-    const position = (nines * step) / steps
+  for (const position of stepsUpTo(nines, 120)) {
     const q = 1 - 10 ** -position
     curve.push([round(position), log(rtts.quantile(q))])
     const ranks = q > 0 && q < 1 ? quantileInterval(count, q) : undefined
@@ -88,27 +74,10 @@ export function tailChart({ rtts }: DistributionInput): Chart {
     lower.push([round(position), log(rtts.at(ranks.lower))])
     upper.push([round(position), log(rtts.at(ranks.upper))])
   }
-  const boundSeries = (data: Json[]): ChartOption => ({
-    name: '95 % interval',
-    type: 'line',
-    symbol: 'none',
-    data,
-    lineStyle: { width: 1, type: 'dashed' },
-    itemStyle: { color: color('faint') },
-    tooltip: { valueFormatter: fn('log-duration') },
-  })
-  const series: ChartOption[] = [
-    boundSeries(lower),
-    boundSeries(upper),
-    {
-      name: 'RTT',
-      type: 'line',
-      symbol: 'none',
-      data: curve,
-      lineStyle: { width: 2 },
-      itemStyle: { color: color('first') },
-      tooltip: { valueFormatter: fn('log-duration') },
-    },
+  const series = [
+    boundSeries('95 % interval', 'log-duration', lower),
+    boundSeries('95 % interval', 'log-duration', upper),
+    lineSeries('RTT', 'first', 'log-duration', { data: curve }),
   ]
   return {
     id: 'rtt-tail',
@@ -117,17 +86,19 @@ export function tailChart({ rtts }: DistributionInput): Chart {
       `The highest RTT is ${formatDuration(rtts.at(count))}. Each step to the right is ten times rarer; ` +
       'where the dashed lines end, there are too few samples for a 95 % interval.',
     heightPx: 280,
-    option: titledOption(
-      { x: 'Percentile', y: 'RTT (log scale)' },
-      {
-        legend: legend(series),
-        xAxis: tailAxis(nines),
-        yAxis: logDurationAxis(logRange([rtts.at(1), rtts.at(count)])),
-        series,
-      },
-    ),
+    option: tailOption(series, nines, [rtts.at(1), rtts.at(count)]),
     table: quantileTable(rtts),
   }
+}
+
+/** `endsS` are the RTTs that the vertical axis must include. */
+export function tailOption(series: ChartOption[], nines: number, endsS: number[]): ChartOption {
+  return baseOption({
+    legend: legend(series),
+    xAxis: titled('Percentile', tailAxis(nines)),
+    yAxis: titled('RTT (log scale)', logDurationAxis(logRange(endsS))),
+    series,
+  })
 }
 
 function quantileTable(rtts: Ranked): Chart['table'] {

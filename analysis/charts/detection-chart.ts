@@ -3,11 +3,13 @@
 import { formatDuration, formatPercent, plural } from '../formatting/format.ts'
 import { checkDetection } from '../metrics/detection/agreement.ts'
 import type { Detection, RunRecord } from '../records/run-record.ts'
-import { axisEnd, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { axisEnd, linearAxis, round, shareAxis, stepsUpTo, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, fn, type Json, legend } from './chart.ts'
+import type { ColorName } from './palette.ts'
+import { lineSeries } from './series.ts'
 
 const THEORY_POINTS = 120
+const STAGES = ['firstSuspectS', 'firstDeadS', 'allDeadS'] as const
 
 /** Undefined for a record without crashes. */
 export function detectionChart(
@@ -16,80 +18,54 @@ export function detectionChart(
   const crashes = record.detection
   if (crashes.length === 0) return undefined
   const check = checkDetection(record)
-  const times = (key: 'firstSuspectS' | 'firstDeadS' | 'allDeadS') =>
+  const times = (key: (typeof STAGES)[number]) =>
     crashes.flatMap((crash) => crash[key] ?? []).sort((a, b) => a - b)
   const firstSuspicionTimes = times('firstSuspectS')
-  const firstDetectionTimes = times('firstDeadS')
-  const fullDetectionTimes = times('allDeadS')
-  const longestS = axisEnd(
-    Math.max(
-      check?.theory.firstSuspectS ?? 0,
-      ...[firstSuspicionTimes, firstDetectionTimes, fullDetectionTimes].map(
-        (times) => times.at(-1) ?? 0,
-      ),
-    ) * 1.05,
-  )
+  const lastTimes = STAGES.map((key) => times(key).at(-1) ?? 0)
+  const longestS = axisEnd(Math.max(check?.theory.firstSuspectS ?? 0, ...lastTimes) * 1.05)
 
-  const stepSeries = (
-    name: string,
-    hue: 'suspect' | 'second' | 'dead',
-    values: number[],
-  ): ChartOption => ({
-    name,
-    type: 'line',
-    step: 'end',
-    symbol: 'none',
-    data: [
-      [0, 0],
-      ...values.map((value, index): Json => [round(value), round((index + 1) / crashes.length)]),
-      [round(longestS), round(values.length / crashes.length)],
-    ],
-    lineStyle: { width: 2 },
-    itemStyle: { color: color(hue) },
-    tooltip: { valueFormatter: fn('percent') },
-  })
+  const stepSeries = (name: string, hue: ColorName, values: number[]): ChartOption =>
+    lineSeries(name, hue, 'percent', {
+      step: 'end',
+      data: [
+        [0, 0],
+        ...values.map((value, index): Json => [round(value), round((index + 1) / crashes.length)]),
+        [round(longestS), round(values.length / crashes.length)],
+      ],
+    })
   const series: ChartOption[] = [
     // A flat line would imply that there were no suspicions, but the implementation may just not report them.
     ...(firstSuspicionTimes.length === 0
       ? []
       : [stepSeries('first suspicion', 'suspect', firstSuspicionTimes)]),
-    stepSeries('first detection', 'second', firstDetectionTimes),
-    stepSeries('full detection', 'dead', fullDetectionTimes),
+    stepSeries('first detection', 'second', times('firstDeadS')),
+    stepSeries('full detection', 'dead', times('allDeadS')),
   ]
   if (check !== undefined) {
     const { theory } = check
-    series.push({
-      name: 'first suspicion, expected',
-      type: 'line',
-      symbol: 'none',
-      data: Array.from({ length: THEORY_POINTS + 1 }, (_, index): Json => {
-        const atS = (longestS * index) / THEORY_POINTS
-        return [round(atS), round(theory.firstSuspectWithin(atS))]
-      }),
-      lineStyle: { width: 1.5, type: 'dashed' },
-      itemStyle: { color: color('first') },
-      tooltip: { valueFormatter: fn('percent') },
-    })
+    const data = stepsUpTo(longestS, THEORY_POINTS).map((atS) => [
+      round(atS),
+      round(theory.firstSuspectWithin(atS)),
+    ])
+    const lineStyle = { width: 1.5, type: 'dashed' }
+    series.push(lineSeries('first suspicion, expected', 'first', 'percent', { data, lineStyle }))
   }
   return {
     id: 'detection',
     title: 'Time to detection',
     summary: `Share of ${plural(crashes.length, 'crash', 'crashes')} detected within a given time. ${agreementText(check)}`,
     heightPx: 320,
-    option: titledOption(
-      { x: 'Time since the crash', y: 'Share of crashes' },
-      {
-        legend: legend(series),
-        xAxis: {
-          ...linearAxis('duration-short'),
-          max: longestS,
-          splitLine: { show: false },
-          axisPointer: { label: { formatter: fn('duration') } },
-        },
-        yAxis: { ...linearAxis('percent-short'), max: 1 },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Time since the crash', {
+        ...linearAxis('duration-short'),
+        max: longestS,
+        splitLine: { show: false },
+        axisPointer: { label: { formatter: fn('duration') } },
+      }),
+      yAxis: shareAxis('Share of crashes'),
+      series,
+    }),
     table: crashTable(crashes),
   }
 }
@@ -117,7 +93,7 @@ export function agreementText(check: ReturnType<typeof checkDetection>): string 
 const SHARES = [0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1]
 
 function shareTable(crashes: readonly Detection[]): Chart['table'] {
-  const columns = (['firstSuspectS', 'firstDeadS', 'allDeadS'] as const).map((key) =>
+  const columns = STAGES.map((key) =>
     crashes.map((crash) => crash[key] ?? Number.POSITIVE_INFINITY).sort((a, b) => a - b),
   )
   return {
@@ -142,9 +118,7 @@ function crashTable(crashes: readonly Detection[]): Chart['table'] {
     rows: crashes.map((crash) => [
       crash.member,
       formatDuration(crash.goneAtS),
-      formatDuration(crash.firstSuspectS),
-      formatDuration(crash.firstDeadS),
-      formatDuration(crash.allDeadS),
+      ...STAGES.map((key) => formatDuration(crash[key])),
       `${crash.detectedBy} of ${crash.survivors} (${formatPercent(crash.survivors === 0 ? null : crash.detectedBy / crash.survivors)})`,
     ]),
   }

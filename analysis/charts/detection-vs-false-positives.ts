@@ -8,10 +8,8 @@ import { labelOf } from '../metrics/comparison/metrics.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
 import { axisEnd, axisStyle, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
-import type { ColorName } from './palette.ts'
+import { hueAt } from './palette.ts'
 
-/** One colour per side, assigned in order. No implementation gets special treatment. */
-export const HUES: readonly ColorName[] = ['first', 'second', 'third', 'suspect', 'dead', 'left']
 const SYMBOLS = ['circle', 'diamond', 'triangle', 'rect', 'roundRect', 'pin']
 
 type PlotPoint = {
@@ -30,11 +28,8 @@ export function detectionVsFalsePositivesChart(
   if (plotted.length === 0) return undefined
   const bySide = [...Map.groupBy(plotted, ({ point }) => point.side)]
   const ends = plotted.flatMap(({ falsePositives: { low, at, high } }) => [low || at / 4, high])
-  const [minExponent, maxExponent] = [Math.min(...ends), Math.max(...ends)].map(Math.log10) as [
-    number,
-    number,
-  ]
-  const min = 10 ** Math.floor(minExponent)
+  const min = 10 ** Math.floor(Math.log10(Math.min(...ends)))
+  const max = 10 ** Math.ceil(Math.log10(Math.max(...ends)))
   const series = bySide.flatMap(([side, sidePoints], index) =>
     seriesOf(side, sidePoints, index, min),
   )
@@ -45,29 +40,14 @@ export function detectionVsFalsePositivesChart(
     title: 'Detection time and false positives',
     summary: `Lower left is better. Full detection time runs from a crash until every survivor has declared the member dead. Bars are 95 % intervals over runs${zeroRateCount === 0 ? '' : '; a dot at the bottom had no false positives, and its bar shows the upper bound'}.`,
     heightPx: 420,
-    option: baseOption({
-      grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
-      legend: legend(series.filter(({ type }) => type === 'scatter')),
-      tooltip: { show: false },
-      xAxis: {
-        ...linearAxis('duration-short'),
-        max: round(axisEnd(longestS)),
-        name: labelOf('detection.all.mean'),
-        nameLocation: 'middle',
-        nameGap: 26,
-      },
-      yAxis: {
-        ...axisStyle(),
-        type: 'log',
-        min,
-        max: 10 ** Math.ceil(maxExponent),
-        name: `${labelOf('falsePositives.healthyDeaths')} per 1,000 member-hours`,
-        nameLocation: 'end',
-        nameTextStyle: { align: 'left', color: color('muted') },
-        axisLabel: { color: color('muted'), formatter: fn(min < 1 ? 'number' : 'count') },
-      },
+    option: tradeOffOption(
       series,
-    }),
+      { name: labelOf('detection.all.mean'), max: round(axisEnd(longestS)) },
+      {
+        ...rateAxis(min, max, min < 1 ? 'number' : 'count'),
+        name: `${labelOf('falsePositives.healthyDeaths')} per 1,000 member-hours`,
+      },
+    ),
     table: {
       columns: ['', 'crashes', 'missed', 'full detection', '95 %', 'healthy declared dead', '95 %'],
       rows: plotted.map(({ point, delay, falsePositives, isUnseen }) => [
@@ -81,6 +61,31 @@ export function detectionVsFalsePositivesChart(
       ]),
     },
   }
+}
+
+/** Detection time along `xAxis`, and its cost along `yAxis`. The legend names the series of dots. */
+export function tradeOffOption(
+  series: ChartOption[],
+  xAxis: ChartOption,
+  yAxis: ChartOption,
+): ChartOption {
+  return baseOption({
+    grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
+    legend: legend(series.filter(({ type }) => type === 'scatter')),
+    tooltip: { show: false },
+    xAxis: { ...linearAxis('duration-short'), ...xAxis, nameLocation: 'middle', nameGap: 26 },
+    yAxis: {
+      ...yAxis,
+      nameLocation: 'end',
+      nameTextStyle: { align: 'left', color: color('muted') },
+    },
+    series,
+  })
+}
+
+export function rateAxis(min: number, max: number, format: 'number' | 'count'): ChartOption {
+  const axisLabel = { color: color('muted'), formatter: fn(format) }
+  return { ...axisStyle(), type: 'log', min, max, axisLabel }
 }
 
 function plotPointOf(point: MeasuredPoint): PlotPoint[] {
@@ -101,7 +106,7 @@ function plotPointOf(point: MeasuredPoint): PlotPoint[] {
 
 /** Draws one side's points with their error bars, joined by a thin line in order of detection time. */
 function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, min: number) {
-  const hue = HUES[index % HUES.length] ?? 'first'
+  const hue = hueAt(index)
   const inOrder = plotted.toSorted((one, other) => one.delay.at - other.delay.at)
   // A point without false positives is drawn at the bottom.
   const heightOf = ({ falsePositives, isUnseen }: PlotPoint) =>

@@ -1,17 +1,11 @@
 /** How the RTTs are distributed: a histogram on a logarithmic axis, with the probe timeout marked. */
 
-import {
-  formatCount,
-  formatDuration,
-  formatDurationShort,
-  formatPercent,
-  plural,
-} from '../formatting/format.ts'
+import { formatCount, formatDuration, formatPercent, plural } from '../formatting/format.ts'
 import { logBins } from '../metrics/latency/log-bins.ts'
 import type { Ranked } from '../metrics/latency/ranked.ts'
-import { linearAxis, log, logDurationAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn, type Json } from './chart.ts'
+import { linearAxis, log, logDurationAxis, round, titled } from './axes.ts'
+import { baseOption, type Chart, color, type Json } from './chart.ts'
+import { lineSeries } from './series.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = {
@@ -27,15 +21,19 @@ export function distributionChart(input: DistributionInput): Chart {
   const { rtts, probeTimeoutS } = input
   const bins = logBins(rtts)
   const ends = [(bins[0] as { fromS: number }).fromS, (bins.at(-1) as { toS: number }).toS]
-  const timeout = timeoutMark(ends, probeTimeoutS, {
-    axis: 'xAxis',
-    text: `probe timeout ${formatDurationShort(probeTimeoutS)}`,
-  })
+  const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
   const steps: Json[] = [[log(ends[0] as number), 0]]
   steps.push(...bins.map((bin): Json => [log(bin.fromS), round(bin.count)]))
   steps.push([log(ends[1] as number), 0])
   const mode = bins.reduce((best, bin) => (bin.count > best.count ? bin : best))
   const middle = `${formatDuration(rtts.quantile(0.25))} and ${formatDuration(rtts.quantile(0.75))}`
+  const series = lineSeries('probes', 'first', 'count', {
+    step: 'end',
+    data: steps,
+    lineStyle: { width: 1.5 },
+    areaStyle: { color: color('first'), opacity: 0.25 },
+    ...mark,
+  })
   return {
     id: 'rtt-distribution',
     title: 'RTT distribution',
@@ -44,28 +42,12 @@ export function distributionChart(input: DistributionInput): Chart {
       `${formatDuration(mode.fromS)} to ${formatDuration(mode.toS)}. ` +
       withoutRttText(input),
     heightPx: 280,
-    option: titledOption(
-      { x: 'RTT (log scale)', y: 'Probes' },
-      {
-        legend: { show: false },
-        xAxis: logDurationAxis(timeout.range),
-        yAxis: { ...linearAxis('count'), minInterval: 1 },
-        series: [
-          {
-            name: 'probes',
-            type: 'line',
-            step: 'end',
-            symbol: 'none',
-            data: steps,
-            lineStyle: { width: 1.5 },
-            itemStyle: { color: color('first') },
-            areaStyle: { color: color('first'), opacity: 0.25 },
-            tooltip: { valueFormatter: fn('count') },
-            ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
-          },
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: { show: false },
+      xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
+      yAxis: titled('Probes', { ...linearAxis('count'), minInterval: 1 }),
+      series: [series],
+    }),
     table: {
       columns: ['from', 'to', 'probes', 'share'],
       rows: bins

@@ -22,9 +22,10 @@ import {
 } from '../metrics/field/standings.ts'
 import type { Field, Variant } from '../records/field.ts'
 import { axisEnd, axisStyle, round } from './axes.ts'
-import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
+import { baseOption, type Chart, color, type Json } from './chart.ts'
 import { type ColorName, LIGHT } from './palette.ts'
 import { renderSvg, TITLE_PX } from './render-svg.ts'
+import { STRIPS } from './series.ts'
 
 const BAR_PX = 11
 const ROW_GAP_PX = 5
@@ -99,9 +100,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
         })),
       },
       {
-        type: 'custom',
-        renderItem: fn('strip'),
-        encode: { x: [1, 2], y: 0 },
+        ...STRIPS,
         z: 3,
         data: bars.map(({ row, of }) => {
           const ends = [of.interval?.[0] ?? of.value, Math.min(upperBoundOf(of), max)]

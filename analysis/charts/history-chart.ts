@@ -4,57 +4,32 @@ import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
 import type { History, HistoryPoint, HistorySeries } from '../metrics/history/history.ts'
 import { clampOutliers } from '../metrics/history/strays.ts'
-import type { Quantity } from '../records/quantity.ts'
-import { axisStyle, byteTicks, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import {
-  type Chart,
-  type ChartOption,
-  color,
-  type FunctionName,
-  fn,
-  type Json,
-  legend,
-} from './chart.ts'
-
-type Format = { readonly axis: FunctionName; readonly exact: FunctionName }
-
-const FORMATS: Readonly<Record<Quantity['unit'], Format>> = {
-  seconds: { axis: 'duration-short', exact: 'duration' },
-  bytes: { axis: 'bytes-short', exact: 'bytes' },
-  share: { axis: 'percent-short', exact: 'percent' },
-  count: { axis: 'number', exact: 'number' },
-  number: { axis: 'number', exact: 'number' },
-  'per-second': { axis: 'number', exact: 'number' },
-}
+import { axisStyle, byteTicks, categoryAxis, round, titled, UNIT_FORMATS } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { idOf } from './comparison-runs.ts'
+import { lineSeries } from './series.ts'
 
 export function historyChart(history: History, series: HistorySeries): Chart {
   const { points } = history
   // Plain samples have one run per point, so the median line already shows every run.
   const dots = history.order === 'given' ? [] : [runSeries(series)]
   const curves = [...dots, medianSeries(points, series), outlierSeries(series), levelSeries(series)]
+  const labels = points.map(({ label }) => label)
   const nonEmptySeries = curves.filter((curve) => (curve['data'] as readonly Json[]).length > 0)
   return {
     id: chartIdOf(series),
     title: series.title === series.id ? series.id : `${series.title} (${series.id})`,
     summary: summarize(history, series),
     heightPx: 320,
-    option: titledOption(
-      { x: history.order === 'commits' ? 'Commit' : 'Run', y: series.title },
-      {
-        legend: legend(nonEmptySeries),
-        xAxis: {
-          type: 'category',
-          data: points.map(({ label }) => label),
-          ...axisStyle(),
-          splitLine: { show: false },
-          axisLine: { show: true, lineStyle: { color: color('grid') } },
-          axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
-        },
-        yAxis: valueAxis(series),
-        series: nonEmptySeries,
-      },
-    ),
+    option: baseOption({
+      legend: legend(nonEmptySeries),
+      xAxis: categoryAxis(history.order === 'commits' ? 'Commit' : 'Run', labels, {
+        axisLine: { show: true, lineStyle: { color: color('grid') } },
+        axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
+      }),
+      yAxis: titled(series.title, valueAxis(series)),
+      series: nonEmptySeries,
+    }),
     table: pointTable(history, series),
   }
 }
@@ -78,9 +53,7 @@ function medianSeries(
   points: readonly HistoryPoint[],
   { spreads, strays: outliers, unit }: HistorySeries,
 ): ChartOption {
-  return {
-    name: 'median',
-    type: 'line',
+  return lineSeries('median', 'first', UNIT_FORMATS[unit].exact, {
     data: spreads.flatMap((spread, index): Json[] => {
       if (spread.median === null || outliers.includes(index)) return []
       const value: Json = [index, round(spread.median)]
@@ -90,9 +63,7 @@ function medianSeries(
     symbol: 'circle',
     symbolSize: 6,
     lineStyle: { width: 1.5 },
-    itemStyle: { color: color('first') },
-    tooltip: { valueFormatter: fn(FORMATS[unit].exact) },
-  }
+  })
 }
 
 /** Outliers are drawn at the edge and labelled with their value. Drawn to scale, they would flatten the chart. */
@@ -174,11 +145,7 @@ function valueAxis({ unit, spreads, strays: outliers }: HistorySeries): ChartOpt
     type: 'value',
     scale: true,
     ...axisStyle(),
-    axisLabel: {
-      color: color('muted'),
-      formatter: fn(FORMATS[unit].axis),
-      hideOverlap: true,
-    },
+    axisLabel: { color: color('muted'), formatter: fn(UNIT_FORMATS[unit].axis), hideOverlap: true },
     ...(unit === 'bytes' && values.length > 0 ? byteTicks(values) : {}),
   }
 }
@@ -222,5 +189,5 @@ function pointTable({ order, points }: History, series: HistorySeries): Chart['t
 
 /** Converts a series id, which may come from external data, into a safe element id and file name. */
 export function chartIdOf({ id }: HistorySeries): string {
-  return `history-${id.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`
+  return `history-${idOf(id)}`
 }

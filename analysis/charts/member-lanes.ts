@@ -3,9 +3,9 @@ import type { Diagnosis } from '../diagnosis/diagnose.ts'
 import { durationOf } from '../diagnosis/history/episodes.ts'
 import { burstsOf, spanOf } from '../diagnosis/history/events.ts'
 import type { Span } from '../diagnosis/model/event.ts'
-import { axisStyle, clockAxis, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn, legend } from './chart.ts'
+import { categoryAxis, clockAxis, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, color, legend } from './chart.ts'
+import { stripSeries } from './series.ts'
 
 /** `paint` indexes the colours of the strip renderer; `low` and `high` are shares of the lane's height. */
 const LAYERS = [
@@ -70,25 +70,20 @@ export function memberLanesChart(
       [...symptoms, ...sharedSymptoms].flatMap((events) => burstsOf(events, stepS)).map(spanOf),
     ].map((spans) => mergeSpans(spans, stepS))
   })
-  const series = LAYERS.map(({ name, tone, paint, low, high }, layer) => ({
-    name,
-    type: 'custom',
-    renderItem: fn('strip'),
-    encode: { x: [1, 2], y: 0 },
-    itemStyle: { color: color(tone) },
-    clip: true,
-    silent: true,
-    data: lanes.flatMap((lane, row) =>
+  const series = LAYERS.map(({ name, tone, paint, low, high }, layer) => {
+    const data = lanes.flatMap((lane, row) =>
       (lane[layer] ?? []).map((span) => {
         const endS = Math.max(span.toS, span.fromS + stepS)
         return [row, roundToMs(span.fromS), roundToMs(endS), low, high, paint]
       }),
-    ),
-  }))
+    )
+    return stripSeries(name, tone, { data, clip: true, silent: true })
+  })
+  const labels = laneMembers.map(({ label }) => label)
   const rows = lanes.flatMap((lane, row) =>
     LAYERS.flatMap(({ name }, layer) =>
       (layer === 0 ? [] : (lane[layer] ?? [])).map((span) => [
-        laneMembers[row]?.label ?? '',
+        labels[row] ?? '',
         name,
         timeText(span.fromS),
         timeText(span.toS),
@@ -100,23 +95,19 @@ export function memberLanesChart(
     title: 'Member states',
     summary: `${clock === 'relative' ? 'Time since the start of the run' : `From ${timeText(fromS)}`}. A lane shows the worst state that a peer reported. Marks below it are the symptoms attributed to that member.`,
     heightPx: 108 + laneMembers.length * LANE_PX,
-    option: titledOption(
-      { x: clock === 'relative' ? 'Time' : 'Time (UTC)', y: 'Member' },
-      {
-        legend: { ...legend(series), selectedMode: false },
-        tooltip: { show: false },
-        xAxis: (clock === 'relative' ? timeAxis : clockAxis)(fromS, toS + stepS),
-        yAxis: {
-          type: 'category',
-          data: laneMembers.map(({ label }) => label),
-          inverse: true,
-          ...axisStyle(),
-          splitLine: { show: false },
-          axisLabel: { color: color('muted'), interval: 0, width: 200, overflow: 'truncate' },
-        },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: { ...legend(series), selectedMode: false },
+      tooltip: { show: false },
+      xAxis:
+        clock === 'relative'
+          ? titled('Time', timeAxis(fromS, toS + stepS))
+          : titled('Time (UTC)', clockAxis(fromS, toS + stepS)),
+      yAxis: categoryAxis('Member', labels, {
+        inverse: true,
+        axisLabel: { color: color('muted'), interval: 0, width: 200, overflow: 'truncate' },
+      }),
+      series,
+    }),
     table: { columns: ['member', 'state', 'from', 'to'], rows: rows.slice(0, TABLE_ROWS_MAX) },
   }
 }

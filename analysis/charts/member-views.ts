@@ -10,9 +10,9 @@ import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/vie
 import { viewIntervals } from '../metrics/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
-import { axisStyle, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { categoryAxis, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, type Json, keyLegend } from './chart.ts'
+import { stripSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 import { statePeriodsTable } from './state-periods-table.ts'
 
@@ -50,43 +50,32 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
   const presentStatuses = VIEW_STATUSES.filter((_, status) =>
     strips.some((strip) => strip.steps.some((step) => (step.counts[status] as number) > 0)),
   )
+  const labels = strips.map((strip) => strip.name)
+  const legendNames = [...presentStatuses, ...(outages.length > 0 ? [DOWN] : [])]
   const rowPx = Math.min(30, Math.max(14, 320 / strips.length))
   return {
     id: 'member-views',
     title: 'Members’ views over time',
     summary: summarize(counts, outages),
     heightPx: Math.round(84 + strips.length * rowPx),
-    option: titledOption(
-      { x: 'Time', y: 'Member' },
-      {
-        legend: {
-          ...legend(
-            [...presentStatuses, ...(outages.length > 0 ? [DOWN] : [])].map((name) => ({ name })),
-          ),
-          show: true,
-          selectedMode: false,
-        },
-        tooltip: { show: false },
-        xAxis: timeAxis(0, durationS),
-        yAxis: {
-          type: 'category',
-          data: strips.map((strip) => strip.name),
-          inverse: true,
-          ...axisStyle(),
-          splitLine: { show: false },
-          axisLabel: { color: color('muted'), interval: 0, fontSize: rowPx < 16 ? 10 : 12 },
-        },
-        series: [
-          ...VIEW_STATUSES.map((name, status) => stripSeries(name, status, strips)),
-          outageSeries(strips, outages, durationS),
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: keyLegend(legendNames),
+      tooltip: { show: false },
+      xAxis: titled('Time', timeAxis(0, durationS)),
+      yAxis: categoryAxis('Member', labels, {
+        inverse: true,
+        axisLabel: { color: color('muted'), interval: 0, fontSize: rowPx < 16 ? 10 : 12 },
+      }),
+      series: [
+        ...VIEW_STATUSES.map((name, status) => statusSeries(name, status, strips)),
+        outageSeries(strips, outages, durationS),
+      ],
+    }),
     table: statePeriodsTable(counts),
   }
 }
 
-function stripSeries(
+function statusSeries(
   name: (typeof VIEW_STATUSES)[number],
   status: number,
   strips: readonly Strip[],
@@ -113,16 +102,7 @@ function stripSeries(
   const data = parts.map(
     ({ row, fromS, toS, low, high }): Json => [row, round(fromS), round(toS), low, high, status],
   )
-  return {
-    name,
-    type: 'custom',
-    renderItem: fn('strip'),
-    encode: { x: [1, 2], y: 0 },
-    itemStyle: { color: color(name) },
-    clip: true,
-    silent: true,
-    data,
-  }
+  return stripSeries(name, name, { data, clip: true, silent: true })
 }
 
 /** When a member was really down, as a thin line under its strip. */
@@ -137,16 +117,7 @@ function outageSeries(
     const end = Math.min(toS, durationS)
     return row === undefined ? [] : [[row, round(fromS), end, -0.16, -0.02, 4]]
   })
-  return {
-    name: DOWN,
-    type: 'custom',
-    renderItem: fn('strip'),
-    encode: { x: [1, 2], y: 0 },
-    itemStyle: { color: color('ink') },
-    clip: true,
-    silent: true,
-    data,
-  }
+  return stripSeries(DOWN, 'ink', { data, clip: true, silent: true })
 }
 
 /** Returns the individual strips in address order, then one strip that combines all other members. */

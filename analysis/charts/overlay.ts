@@ -6,9 +6,20 @@ import type { Samples } from '../metrics/latency/samples.ts'
 import { summarizeSamples } from '../metrics/latency/summarize-latency.ts'
 import { rangeOf, rttBuckets, rttsOf } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
-import { linearAxis, log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import {
+  log,
+  logDurationAxis,
+  logRange,
+  round,
+  shareAxis,
+  stepsUpTo,
+  timeAxis,
+  titled,
+} from './axes.ts'
+import { baseOption, type Chart, type ChartOption, type Json, legend } from './chart.ts'
+import { HUES, hueAt } from './palette.ts'
+import type { FunctionName } from './revive.ts'
+import { lineSeries } from './series.ts'
 
 export type Measured = {
   readonly name: string
@@ -16,7 +27,6 @@ export type Measured = {
   readonly durationS: number
 }
 
-const HUES = ['first', 'second', 'third', 'suspect', 'dead', 'left'] as const
 /** Line styles distinguish measurements once the colours repeat. */
 const DASHES = ['solid', 'dashed', 'dotted'] as const
 const CURVE_POINTS = 200
@@ -38,27 +48,24 @@ type RankedMeasurement = Measured & { readonly samples: Samples; readonly rtts: 
 
 function cumulativeOverlay(measurements: readonly RankedMeasurement[]): Chart {
   const series = measurements.map(({ name, rtts }, index) => {
-    const data = Array.from({ length: CURVE_POINTS + 1 }, (_, point): Json => {
-      const share = point / CURVE_POINTS
-      return [log(rtts.quantile(share)), round(share)]
-    })
-    return { ...curve(name, index, data), tooltip: { valueFormatter: fn('percent') } }
+    const data = stepsUpTo(1, CURVE_POINTS).map((share) => [
+      log(rtts.quantile(share)),
+      round(share),
+    ])
+    return curve(name, index, 'percent', data)
   })
   const ends = measurements.flatMap(({ samples }) => [samples.minS, samples.maxS])
   return {
-    ...heightAndTable(measurements, series),
+    ...heightAndTable(measurements),
     id: 'cumulative-together',
     title: 'RTT distribution by input',
     summary: `Cumulative share of round trips at or below each RTT. ${fastestText(measurements)}`,
-    option: titledOption(
-      { x: 'RTT (log scale)', y: 'Cumulative share' },
-      {
-        legend: legendOf(series),
-        xAxis: logDurationAxis(logRange(ends)),
-        yAxis: { ...linearAxis('percent-short'), max: 1 },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legendOf(series),
+      xAxis: titled('RTT (log scale)', logDurationAxis(logRange(ends))),
+      yAxis: shareAxis('Cumulative share'),
+      series,
+    }),
   }
 }
 
@@ -73,37 +80,26 @@ function medianOverlay(measurements: readonly RankedMeasurement[]): Chart {
     const data = (buckets[index] ?? []).map((bucket): Json => {
       return [round((bucket.fromS + bucket.toS) / 2), log(bucket.p50S)]
     })
-    return { ...curve(name, index, data), tooltip: { valueFormatter: fn('log-duration') } }
+    return curve(name, index, 'log-duration', data)
   })
+  const mediansS = buckets.flat().map(({ p50S }) => p50S)
   return {
-    ...heightAndTable(measurements, series),
+    ...heightAndTable(measurements),
     id: 'medians-together',
     title: 'Median RTT over time by input',
     summary: `The median RTT per ${formatDuration((toS - fromS) / BUCKETS)}. Time is relative to the start of each measurement.`,
-    option: titledOption(
-      { x: 'Time', y: 'Median RTT (log scale)' },
-      {
-        legend: legendOf(series),
-        xAxis: timeAxis(fromS, toS),
-        yAxis: logDurationAxis(logRange(buckets.flat().map(({ p50S }) => p50S))),
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legendOf(series),
+      xAxis: titled('Time', timeAxis(fromS, toS)),
+      yAxis: titled('Median RTT (log scale)', logDurationAxis(logRange(mediansS))),
+      series,
+    }),
   }
 }
 
-function curve(name: string, index: number, data: readonly Json[]): ChartOption {
-  return {
-    name,
-    type: 'line',
-    symbol: 'none',
-    data,
-    lineStyle: {
-      width: 2,
-      type: DASHES[Math.floor(index / HUES.length) % DASHES.length] ?? 'solid',
-    },
-    itemStyle: { color: color(HUES[index % HUES.length] ?? 'first') },
-  }
+function curve(name: string, index: number, format: FunctionName, data: Json): ChartOption {
+  const type = DASHES[Math.floor(index / HUES.length) % DASHES.length] ?? 'solid'
+  return lineSeries(name, hueAt(index), format, { data, lineStyle: { width: 2, type } })
 }
 
 function legendOf(series: readonly ChartOption[]): ChartOption {
@@ -113,21 +109,14 @@ function legendOf(series: readonly ChartOption[]): ChartOption {
 /** The height allows a legend line for each name. */
 function heightAndTable(
   measurements: readonly RankedMeasurement[],
-  series: readonly ChartOption[],
-) {
+): Pick<Chart, 'heightPx' | 'table'> {
+  const rows = measurements.map(({ name, samples }) => {
+    const { count, p50, p90, p99, max, jitter } = summarizeSamples([samples])
+    return [name, formatCount(count), ...[p50, p90, p99, max, jitter].map(formatDuration)]
+  })
   return {
-    heightPx: 300 + 14 * Math.min(series.length, NAMES_MAX),
-    table: summaryTable(measurements),
-  }
-}
-
-function summaryTable(measurements: readonly RankedMeasurement[]): Chart['table'] {
-  return {
-    columns: ['', 'RTTs', 'p50', 'p90', 'p99', 'max', 'jitter'],
-    rows: measurements.map(({ name, samples }) => {
-      const { count, p50, p90, p99, max, jitter } = summarizeSamples([samples])
-      return [name, formatCount(count), ...[p50, p90, p99, max, jitter].map(formatDuration)]
-    }),
+    heightPx: 300 + 14 * Math.min(measurements.length, NAMES_MAX),
+    table: { columns: ['', 'RTTs', 'p50', 'p90', 'p99', 'max', 'jitter'], rows },
   }
 }
 

@@ -23,6 +23,13 @@ export type Palette = {
 
 export type ColorName = keyof Palette
 
+/** One colour per side, assigned in order. No implementation gets special treatment. */
+export const HUES: readonly ColorName[] = ['first', 'second', 'third', 'suspect', 'dead', 'left']
+
+export function hueAt(index: number): ColorName {
+  return HUES[index % HUES.length] ?? 'first'
+}
+
 export const LIGHT: Palette = {
   background: '#ffffff',
   ink: '#1d2329',

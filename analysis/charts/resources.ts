@@ -3,9 +3,9 @@
 import { formatBytes, formatPercent, plural } from '../formatting/format.ts'
 import { processOf } from '../metrics/process-of.ts'
 import type { AgentRecord } from '../records/run-record.ts'
-import { axisStyle, byteTicks, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { bytesAxis, categoryAxis, linearAxis, round, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, legend } from './chart.ts'
+import { panelBars } from './series.ts'
 import { shortNames } from './short-names.ts'
 
 type Process = {
@@ -20,46 +20,14 @@ export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefine
   const cpu = processes.flatMap(({ cpuCores }) => cpuCores ?? [])
   const rss = processes.flatMap(({ rssBytes }) => rssBytes ?? [])
   if (cpu.length === 0 && rss.length === 0) return undefined
-  const names = ['CPU, share of a core', 'memory (resident)']
-  const bars = (
-    index: number,
-    hue: 'first' | 'third',
-    values: readonly (number | null)[],
-  ): ChartOption => ({
-    name: names[index] as string,
-    type: 'bar',
-    xAxisIndex: index,
-    yAxisIndex: index,
+  const names = processes.map(({ name }) => name)
+  const bars = (key: 'cpuCores' | 'rssBytes'): ChartOption => ({
     barMaxWidth: 36,
-    data: values.map((value) => (value === null ? null : round(value))),
-    itemStyle: { color: color(hue) },
-    tooltip: { valueFormatter: fn(index === 0 ? 'percent' : 'bytes') },
-  })
-  const category = (index: number): Json => ({
-    type: 'category',
-    gridIndex: index,
-    data: processes.map(({ name }) => name),
-    ...axisStyle(),
-    splitLine: { show: false },
-  })
-  const grid = (top: number): Json => ({
-    left: 4,
-    right: 18,
-    top,
-    height: 120,
-    outerBoundsMode: 'same',
+    data: processes.map(({ [key]: value }) => (value === null ? null : round(value))),
   })
   const series = [
-    bars(
-      0,
-      'first',
-      processes.map((process) => process.cpuCores),
-    ),
-    bars(
-      1,
-      'third',
-      processes.map((process) => process.rssBytes),
-    ),
+    panelBars(0, 'CPU, share of a core', 'percent', bars('cpuCores')),
+    panelBars(1, 'memory (resident)', 'bytes', bars('rssBytes')),
   ]
   return {
     id: 'resources',
@@ -68,19 +36,22 @@ export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefine
       `${plural(processes.length, 'process', 'processes')} for ${plural(agents.length, 'agent')}. ` +
       `CPU ${extent(cpu, formatPercent)} of a core, memory ${extent(rss, formatBytes)} per process.`,
     heightPx: 366,
-    option: titledOption(
-      { x: ['', 'Process'], y: ['CPU (of a core)', 'Memory (RSS)'] },
-      {
-        legend: legend(series),
-        grid: [grid(40), grid(196)],
-        xAxis: [category(0), category(1)],
-        yAxis: [
-          { ...linearAxis('percent-short'), gridIndex: 0, splitNumber: 3 },
-          { ...linearAxis('bytes-short'), gridIndex: 1, ...byteTicks([0, ...rss]) },
-        ],
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      grid: [40, 196].map((top) => ({
+        left: 4,
+        right: 18,
+        top,
+        height: 120,
+        outerBoundsMode: 'same',
+      })),
+      xAxis: ['', 'Process'].map((title, gridIndex) => categoryAxis(title, names, { gridIndex })),
+      yAxis: [
+        titled('CPU (of a core)', { ...linearAxis('percent-short'), gridIndex: 0, splitNumber: 3 }),
+        titled('Memory (RSS)', { ...bytesAxis(rss), gridIndex: 1 }),
+      ],
+      series,
+    }),
     table: {
       columns: ['process', 'CPU, share of a core', 'memory'],
       rows: processes.map(({ name, cpuCores, rssBytes }) => [

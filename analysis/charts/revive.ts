@@ -24,50 +24,37 @@ export function reviveOption(node: unknown, palette: Readonly<Record<string, str
   return copy
 }
 
+const FORMATS = {
+  duration: formatDuration,
+  'duration-short': formatDurationShort,
+  'log-duration': (value) => formatDuration(10 ** value),
+  'log-duration-short': (value) => formatDurationShort(10 ** value),
+  percent: formatPercent,
+  'percent-short': (value) => `${Number((100 * value).toPrecision(3))} %`,
+  count: formatCount,
+  number: formatNumber,
+  'number-short': (value) => formatNumber(value).replace(/(\.\d*[1-9])0+$|\.0+$/, '$1'),
+  bytes: formatBytes,
+  'bytes-short': (value) => formatBytes(value).replace(/\.0+ /, ' '),
+  // 1 → 90 %, 2 → 99 %, 3 → 99.9 %: the axis counts nines.
+  'tail-percent': (nines) => `${Number((100 - 100 * 10 ** -nines).toPrecision(6))} %`,
+  'utc-time': (atS) => new Date(atS * 1000).toISOString().slice(11, 19),
+  'utc-date-time': (atS) => new Date(atS * 1000).toISOString().slice(5, 16).replace('T', ' '),
+} satisfies Record<string, (value: number) => string>
+
+/** The functions that a chart can refer to. */
+export type FunctionName = keyof typeof FORMATS | 'strip' | 'cross' | 'cell'
+
 function chartFunction(name: string, palette: Readonly<Record<string, string>>): unknown {
+  if (name === 'strip') return stripRenderer(palette)
+  if (name === 'cell') return cellRenderer(palette)
+  if (name === 'cross') return drawCross
+  if (!Object.hasOwn(FORMATS, name)) throw new Error(`unknown chart function ${name}`)
+  const format = FORMATS[name as keyof typeof FORMATS]
   // echarts passes a number, an object that holds it, or (for "no value") undefined, "-" or NaN.
-  const formatterOf = (format: (value: number) => string) => (argument: unknown) => {
+  return (argument: unknown) => {
     const value = (argument as { value?: unknown } | undefined)?.value ?? argument
     return typeof value === 'number' && !Number.isNaN(value) ? format(value) : ABSENT
-  }
-  switch (name) {
-    case 'duration':
-      return formatterOf(formatDuration)
-    case 'duration-short':
-      return formatterOf(formatDurationShort)
-    case 'log-duration':
-      return formatterOf((value) => formatDuration(10 ** value))
-    case 'log-duration-short':
-      return formatterOf((value) => formatDurationShort(10 ** value))
-    case 'percent':
-      return formatterOf(formatPercent)
-    case 'percent-short':
-      return formatterOf((value) => `${Number((100 * value).toPrecision(3))} %`)
-    case 'count':
-      return formatterOf(formatCount)
-    case 'number':
-      return formatterOf(formatNumber)
-    case 'number-short':
-      return formatterOf((value) => formatNumber(value).replace(/(\.\d*[1-9])0+$|\.0+$/, '$1'))
-    case 'bytes':
-      return formatterOf(formatBytes)
-    case 'bytes-short':
-      return formatterOf((value) => formatBytes(value).replace(/\.0+ /, ' '))
-    case 'tail-percent':
-      // 1 → 90 %, 2 → 99 %, 3 → 99.9 %: the axis counts nines.
-      return formatterOf((nines) => `${Number((100 - 100 * 10 ** -nines).toPrecision(6))} %`)
-    case 'utc-time':
-      return formatterOf((atS) => new Date(atS * 1000).toISOString().slice(11, 19))
-    case 'utc-date-time':
-      return formatterOf((atS) => new Date(atS * 1000).toISOString().slice(5, 16).replace('T', ' '))
-    case 'strip':
-      return stripRenderer(palette)
-    case 'cross':
-      return drawCross
-    case 'cell':
-      return cellRenderer(palette)
-    default:
-      throw new Error(`unknown chart function ${name}`)
   }
 }
 

@@ -3,11 +3,11 @@
 import { formatCount, formatDuration, formatDurationShort } from '../formatting/format.ts'
 import { rollingJitter } from '../metrics/latency/rolling-jitter.ts'
 import { rangeOf } from '../metrics/latency/time-buckets.ts'
-import { log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn } from './chart.ts'
+import { log, logDurationAxis, logRange, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
 import type { TimeChartInput } from './rtt-over-time.ts'
+import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 
 const STEPS = 200
@@ -27,32 +27,23 @@ export function rollingJitterChart({ probes, durationS, faults }: TimeChartInput
     values.length === 0
       ? 'Too few samples to compute jitter.'
       : `Between ${formatDuration(Math.min(...values))} and ${formatDuration(Math.max(...values))}.`
+  const series = lineSeries('jitter', 'first', 'log-duration', {
+    symbol: points.length === 1 ? 'circle' : 'none',
+    data: points.map((point) => [round(point.atS), log(point.jitterS)]),
+    lineStyle: { width: 1.5 },
+  })
   return {
     id: 'rolling-jitter',
     title: 'Rolling jitter',
     summary: `Standard deviation of RTT over a sliding window of ${window}. ${extent}${faultSummary(faults)}`,
     heightPx: 280,
-    option: titledOption(
-      { x: 'Time', y: 'Jitter (log scale)' },
-      {
-        legend: { show: false },
-        grid: { left: 4, right: 18, top: 24, bottom: 8, outerBoundsMode: 'same' },
-        xAxis: timeAxis(range.fromS, range.toS),
-        yAxis: logDurationAxis(logRange(values)),
-        series: [
-          {
-            name: 'jitter',
-            type: 'line',
-            symbol: points.length === 1 ? 'circle' : 'none',
-            data: points.map((point) => [round(point.atS), log(point.jitterS)]),
-            lineStyle: { width: 1.5 },
-            itemStyle: { color: color('first') },
-            tooltip: { valueFormatter: fn('log-duration') },
-          },
-          ...faultMarks(faults, shortNames(probes.addresses), range),
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: { show: false },
+      grid: { left: 4, right: 18, top: 24, bottom: 8, outerBoundsMode: 'same' },
+      xAxis: titled('Time', timeAxis(range.fromS, range.toS)),
+      yAxis: titled('Jitter (log scale)', logDurationAxis(logRange(values))),
+      series: [series, ...faultMarks(faults, shortNames(probes.addresses), range)],
+    }),
     table: {
       columns: ['window end', 'samples', 'jitter'],
       rows: points

@@ -14,11 +14,11 @@ import {
 } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord, SlowCycle } from '../records/run-record.ts'
-import { log, logDurationAxis, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { log, logDurationAxis, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
 import { DOT_STYLE, dotsOf, ringsOf } from './probe-dots.ts'
+import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
@@ -55,12 +55,9 @@ export function rttOverTime(input: TimeChartInput): Chart {
     ...buckets.flatMap((bucket) => [bucket.p50S, bucket.maxS]),
     ...[...plottedSamples.rows, ...relayed.rows].map((row) => probes.answerS[row] as number),
   ]
-  const timeout = timeoutMark(samplesS, probeTimeoutS, {
-    axis: 'yAxis',
-    text: `probe timeout ${formatDurationShort(probeTimeoutS)}`,
-  })
+  const { range: rttRange, ...mark } = timeoutMark(samplesS, probeTimeoutS, 'yAxis')
 
-  const dotOf = dotsOf(probes, timeout.range.max)
+  const dotOf = dotsOf(probes, rttRange.max)
   const curves: ChartOption[] = [
     {
       name: showsAllSamples ? 'one probe' : 'highest samples',
@@ -68,7 +65,7 @@ export function rttOverTime(input: TimeChartInput): Chart {
       data: plottedSamples.rows.map(dotOf),
       symbolSize: showsAllSamples && plottedSamples.rows.length < 400 ? 5 : 4,
       itemStyle: { color: color('faint') },
-      ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
+      ...mark,
     },
     curve('p50', 'first', 2, buckets, (bucket) => bucket.p50S),
   ]
@@ -107,19 +104,16 @@ export function rttOverTime(input: TimeChartInput): Chart {
       withoutRttText(relayed, timedOutProbes) +
       faultSummary(faults),
     heightPx: 340,
-    option: titledOption(
-      { x: 'Time', y: 'RTT (log scale)' },
-      {
-        legend: legend(nonEmptySeries),
-        xAxis: timeAxis(range.fromS, range.toS),
-        yAxis: logDurationAxis(timeout.range),
-        series: [
-          ...(showsAllSamples ? [] : bandOf(buckets)),
-          ...nonEmptySeries,
-          ...faultMarks(faults, shortNames(probes.addresses), range),
-        ],
-      },
-    ),
+    option: baseOption({
+      legend: legend(nonEmptySeries),
+      xAxis: titled('Time', timeAxis(range.fromS, range.toS)),
+      yAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
+      series: [
+        ...(showsAllSamples ? [] : bandOf(buckets)),
+        ...nonEmptySeries,
+        ...faultMarks(faults, shortNames(probes.addresses), range),
+      ],
+    }),
     table: bucketTable(buckets),
   }
 }
@@ -156,17 +150,13 @@ function curve(
   const data = buckets
     .filter((bucket) => Number.isFinite(value(bucket)))
     .map((bucket): Json => [round((bucket.fromS + bucket.toS) / 2), log(value(bucket))])
-  return {
-    name,
-    type: 'line',
+  return lineSeries(name, hue, 'log-duration', {
     data,
     symbol: data.length === 1 ? 'circle' : 'none',
     lineStyle: { width },
-    itemStyle: { color: color(hue) },
     // Let pointer events reach the dots under the line.
     silent: true,
-    tooltip: { valueFormatter: fn('log-duration') },
-  }
+  })
 }
 
 function summarize(

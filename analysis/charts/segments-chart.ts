@@ -12,9 +12,8 @@ import {
   sumOfMedians,
 } from '../metrics/latency/segments.ts'
 import type { Distribution, RunRecord, Segments } from '../records/run-record.ts'
-import { axisStyle, linearAxis, log, logDurationAxis, logRange, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
+import { categoryAxis, linearAxis, log, logDurationAxis, logRange, round, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, fn, type Json, TOOLTIP } from './chart.ts'
 import { segmentTable } from './segment-table.ts'
 
 const HUES = { prober: 'first', peer: 'second' } as const
@@ -47,39 +46,30 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
   const grid = (top: number, height: number): Json => {
     return { left: NAMES_PX, right: VALUE_LABEL_PX, top, height, outerBoundsMode: 'none' }
   }
-  const categoryAxis = (gridIndex: number, data: readonly string[]): Json => {
-    return { type: 'category', gridIndex, data, inverse: true, ...axisStyle(), splitLine: HIDDEN }
-  }
+  const labels = SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`)
+  const sumAxis = { ...linearAxis('duration-short'), max: round(sumS), splitNumber: 3 }
+  const valuesS = SEGMENT_NAMES.flatMap((name) =>
+    pointsOf(segments.parts[name]).map((p) => p.valueS),
+  )
   return {
     id: 'segments',
     title: 'RTT segments: p50, p90 and p99',
     summary: summaryOf(segments, sumS, p50),
     heightPx: ROWS_TOP_PX + rowsPx + 50,
-    option: titledOption(
-      { x: ['Cumulative duration', 'Duration (log scale)'] },
-      {
-        legend: HIDDEN,
-        tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
-        grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
-        xAxis: [
-          {
-            ...linearAxis('duration-short'),
-            max: round(sumS),
-            splitNumber: 3,
-            gridIndex: 0,
-          },
-          { ...logDurationAxis(rangeOf(segments)), gridIndex: 1 },
-        ],
-        yAxis: [
-          categoryAxis(0, [`medians: ${formatDuration(sumS)}`]),
-          categoryAxis(
-            1,
-            SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`),
-          ),
-        ],
-        series: [...stackOf(segments, sumS), ...SEGMENT_NAMES.map(rowOf(segments))],
-      },
-    ),
+    option: baseOption({
+      legend: HIDDEN,
+      tooltip: { ...TOOLTIP, trigger: 'item' },
+      grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
+      xAxis: [
+        titled('Cumulative duration', { ...sumAxis, gridIndex: 0 }),
+        titled('Duration (log scale)', { ...logDurationAxis(logRange(valuesS)), gridIndex: 1 }),
+      ],
+      yAxis: [
+        categoryAxis('', [`medians: ${formatDuration(sumS)}`], { gridIndex: 0, inverse: true }),
+        categoryAxis('', labels, { gridIndex: 1, inverse: true }),
+      ],
+      series: [...stackOf(segments, sumS), ...SEGMENT_NAMES.map(rowOf(segments))],
+    }),
     table: segmentTable(segments),
   }
 }
@@ -153,8 +143,4 @@ function pointsOf(part: Distribution) {
     const valueS = part[percentile]
     return valueS === null ? [] : [{ valueS, ...look }]
   })
-}
-
-function rangeOf({ parts }: Segments) {
-  return logRange(SEGMENT_NAMES.flatMap((name) => pointsOf(parts[name]).map((p) => p.valueS)))
 }

@@ -1,9 +1,8 @@
 /** The bytes that a whole cluster sent over time, by transport protocol. */
 import { formatBytes } from '../formatting/format.ts'
 import type { TrafficSample } from '../records/timeline.ts'
-import { byteTicks, linearAxis, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn, legend } from './chart.ts'
+import { bytesAxis, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, color, fn, legend } from './chart.ts'
 
 const LINES = [
   ['udp', 'first'],
@@ -28,15 +27,12 @@ export function sentTrafficChart(samples: readonly TrafficSample[], durationS: n
     title: 'Traffic',
     summary: 'Bytes sent by all members, including IP headers and packets that a fault dropped.',
     heightPx: 260,
-    option: titledOption(
-      { x: 'Time', y: 'Bytes per second' },
-      {
-        legend: legend(series),
-        xAxis: timeAxis(0, durationS),
-        yAxis: { ...linearAxis('bytes-short'), ...byteTicks([0, ...rates]) },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Time', timeAxis(0, durationS)),
+      yAxis: titled('Bytes per second', bytesAxis(rates)),
+      series,
+    }),
     table: {
       columns: ['time', 'UDP per second', 'TCP per second'],
       rows: intervals.map(([toS, group]) => [

@@ -4,11 +4,10 @@ import { formatNumber, formatPercent, plural } from '../formatting/format.ts'
 import { changesOf } from '../metrics/views/cluster-sizes.ts'
 import { type SizesOverRuns, sizesOverRuns } from '../metrics/views/sizes-over-runs.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { linearAxis, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, fn, legend } from './chart.ts'
-import { axisStart, sizeAxis, sizeLine } from './cluster-size.ts'
-import { HUES } from './detection-vs-false-positives.ts'
+import { linearAxis, round } from './axes.ts'
+import { type Chart, fn } from './chart.ts'
+import { axisStart, sizeAxis, sizeLine, sizesChart } from './cluster-size.ts'
+import { HUES, hueAt } from './palette.ts'
 
 /** More lines than this could not be distinguished by colour. */
 const LINES_MAX = HUES.length
@@ -48,7 +47,7 @@ function singlePointChart({ point, nodes, sizes, lowest }: PointSizes): Chart {
     sizeLine('smallest view', 'second', sizes, ({ least }) => least),
     sizeLine('minimum of all runs', 'dead', sizes, (size) => size.lowest),
   ]
-  return chartOf(series, sizes, {
+  return sizesChart(series, endOf(sizes), {
     summary: `Means over ${runs}. The smallest view in any run had ${lowest} of ${plural(nodes, 'member')}, including the observer.`,
     yAxis: sizeAxis(lowest, Math.ceil(Math.max(nodes, ...sizes.map(({ most }) => most)))),
     table: {
@@ -68,13 +67,12 @@ function multiPointChart(entries: readonly PointSizes[], points: number): Chart 
     (size: SizesOverRuns) =>
       size.least / nodes
   const series = entries.map((entry, index) => ({
-    ...sizeLine(entry.point.name, HUES[index] ?? 'first', entry.sizes, shareOf(entry)),
+    ...sizeLine(entry.point.name, hueAt(index), entry.sizes, shareOf(entry)),
     tooltip: { valueFormatter: fn('percent') },
   }))
   const lowest = Math.min(...entries.flatMap((entry) => entry.sizes.map(shareOf(entry))))
   const omittedCount = points - entries.length
-  const [longest] = entries.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
-  return chartOf(series, longest?.sizes ?? [], {
+  return sizesChart(series, Math.max(...entries.map(({ sizes }) => endOf(sizes))), {
     summary: `Smallest cluster size that any member reports, averaged over runs.${omittedCount === 0 ? '' : ` Not shown: ${plural(omittedCount, 'configuration')} with less disagreement.`}`,
     yAxis: { ...linearAxis('percent'), min: round(axisStart(lowest, 1)), max: 1 },
     table: {
@@ -86,29 +84,6 @@ function multiPointChart(entries: readonly PointSizes[], points: number): Chart 
       ]),
     },
   })
-}
-
-function chartOf(
-  series: readonly ChartOption[],
-  sizes: readonly SizesOverRuns[],
-  { summary, yAxis, table }: Pick<Chart, 'summary' | 'table'> & { readonly yAxis: ChartOption },
-): Chart {
-  return {
-    id: 'cluster-size',
-    title: 'Cluster size reported by members',
-    summary,
-    heightPx: 260,
-    option: titledOption(
-      { x: 'Time', y: 'Members seen alive' },
-      {
-        legend: legend(series),
-        xAxis: timeAxis(0, endOf(sizes)),
-        yAxis,
-        series: [...series],
-      },
-    ),
-    table,
-  }
 }
 
 function endOf(sizes: readonly SizesOverRuns[]): number {

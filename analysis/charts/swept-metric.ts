@@ -3,10 +3,9 @@
 import type { RunsFigure, RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { axisEnd, axisStyle, byteTicks, linearAxis, round } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
-import { HUES } from './detection-vs-false-positives.ts'
+import { axisEnd, byteTicks, categoryAxis, linearAxis, round, titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { hueAt } from './palette.ts'
 
 const AXES = {
   seconds: 'duration-short',
@@ -40,7 +39,7 @@ export function sweptMetricChart(
   const lines = [...Map.groupBy(measured, ({ point }) => lineOf(point))]
   const xIndexOf = (point: MeasuredPoint) => values.indexOf(point.settings[flag] ?? '')
   const series = lines.flatMap(([line, linePoints], index): ChartOption[] => {
-    const itemStyle = { color: color(HUES[index % HUES.length] ?? 'first') }
+    const itemStyle = { color: color(hueAt(index)) }
     const inOrder = linePoints.toSorted((one, other) => xIndexOf(one.point) - xIndexOf(other.point))
     return [
       {
@@ -72,15 +71,12 @@ export function sweptMetricChart(
     title: `${name.charAt(0).toUpperCase()}${name.slice(1)}, by ${flag}`,
     summary: 'Means over runs, with 95 % intervals.',
     heightPx: 260,
-    option: titledOption(
-      { x: flag, y: short },
-      {
-        legend: legend(series.filter(({ type }) => type === 'line')),
-        xAxis: { type: 'category', data: values, ...axisStyle(), splitLine: { show: false } },
-        yAxis: { ...linearAxis(AXES[unit]), ...range },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series.filter(({ type }) => type === 'line')),
+      xAxis: categoryAxis(flag, values),
+      yAxis: titled(short, { ...linearAxis(AXES[unit]), ...range }),
+      series,
+    }),
     table: {
       columns: [flag, '', 'mean', '95 %'],
       rows: measured.map(({ point, figure }) => {

@@ -3,10 +3,18 @@ import { formatDuration, plural } from '../formatting/format.ts'
 import { printableStrings } from '../formatting/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
 import type { BusiestMoment } from '../records/syscall-report.ts'
-import { axisStyle, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { categoryAxis, round, timeAxis, titled } from './axes.ts'
+import {
+  baseOption,
+  type Chart,
+  type ChartOption,
+  fn,
+  type Json,
+  keyLegend,
+  TOOLTIP,
+} from './chart.ts'
 import type { ColorName } from './palette.ts'
+import { stripSeries } from './series.ts'
 
 const ROW_PX = 44
 
@@ -46,26 +54,13 @@ export function syscallTimeline(untrustedInterval: BusiestMoment | null): Chart 
     title: 'System calls in the busiest interval',
     summary: summaryOf(interval),
     heightPx: 108 + threads.length * ROW_PX,
-    option: titledOption(
-      { x: 'Time since the start of the interval', y: 'Thread' },
-      {
-        legend: {
-          ...legend(styles.map(({ label }) => ({ name: label }))),
-          show: true,
-          selectedMode: false,
-        },
-        tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
-        xAxis: timeAxis(0, interval.lengthS),
-        yAxis: {
-          type: 'category',
-          data: threads,
-          inverse: true,
-          ...axisStyle(),
-          splitLine: { show: false },
-        },
-        series: styles.map((style) => seriesOf(style, interval)),
-      },
-    ),
+    option: baseOption({
+      legend: keyLegend(styles.map(({ label }) => label)),
+      tooltip: { ...TOOLTIP, trigger: 'item' },
+      xAxis: titled('Time since the start of the interval', timeAxis(0, interval.lengthS)),
+      yAxis: categoryAxis('Thread', threads, { inverse: true }),
+      series: styles.map((style) => seriesOf(style, interval)),
+    }),
     table: {
       columns: ['time', 'thread', 'call', 'message', 'duration'],
       rows: interval.bars.map((bar) => [
@@ -104,17 +99,13 @@ function seriesOf(
         value: [thread, fromS, toS, low, high, status, round(durationS)],
       }
     })
-  return {
-    name: label,
-    type: 'custom',
-    renderItem: fn('strip'),
+  return stripSeries(label, hue, {
     dimensions: ['thread', 'from', 'to', 'low', 'high', 'color', 'duration'],
     encode: { x: [1, 2], y: 0, tooltip: [6] },
     tooltip: { valueFormatter: fn('duration') },
-    itemStyle: { color: color(hue) },
     clip: true,
     data,
-  }
+  })
 }
 
 function summaryOf({ atS, lengthS, calls, left, threads }: BusiestMoment): string {

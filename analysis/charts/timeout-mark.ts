@@ -1,11 +1,13 @@
 /** The probe timeout as a line on a logarithmic axis of durations. */
+
+import { formatDurationShort } from '../formatting/format.ts'
 import { type LogRange, log, logRange } from './axes.ts'
 import { type ChartOption, color } from './chart.ts'
 
 /** The axis is extended by at most this many decades to include the timeout. */
 const STRETCH_DECADES = 1.2
 
-export type TimeoutMark = { readonly range: LogRange; readonly markLine: ChartOption | undefined }
+export type TimeoutMark = { readonly range: LogRange; readonly markLine?: ChartOption }
 
 /**
  * `axis` is the duration axis. A timeout near the data is drawn at its value. A distant one would squeeze the data into
@@ -14,10 +16,11 @@ export type TimeoutMark = { readonly range: LogRange; readonly markLine: ChartOp
 export function timeoutMark(
   samplesS: readonly number[],
   timeoutS: number | undefined,
-  { axis, text }: { axis: 'xAxis' | 'yAxis'; text: string },
+  axis: 'xAxis' | 'yAxis',
 ): TimeoutMark {
   const range = logRange(samplesS)
-  if (timeoutS === undefined) return { range, markLine: undefined }
+  if (timeoutS === undefined) return { range }
+  const text = `probe timeout ${formatDurationShort(timeoutS)}`
   const isNearData = log(timeoutS) <= range.max + STRETCH_DECADES
   const axisRange = isNearData ? logRange([...samplesS, timeoutS]) : range
   const at = Math.min(axisRange.max, Math.max(axisRange.min, log(timeoutS)))

@@ -8,8 +8,9 @@ import {
 } from '../formatting/format.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import type { Wish } from '../searches/advising/wish.ts'
-import { axisEnd, axisStyle, byteTicks, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { axisEnd, bytesAxis, round } from './axes.ts'
+import { type Chart, type ChartOption, color, type Json } from './chart.ts'
+import { rateAxis, tradeOffOption } from './detection-vs-false-positives.ts'
 
 type Dot = {
   readonly tried: TriedSettings
@@ -36,16 +37,12 @@ const COSTS: readonly Cost[] = [
     of: ({ judged: { deaths } }) =>
       deaths && { cost: deaths.mean || deaths.interval[1], isBound: deaths.count === 0 },
     format: formatNumber,
-    axis: (costs) => ({
-      ...axisStyle(),
-      type: 'log',
-      min: 10 ** Math.floor(Math.log10(Math.min(...costs) / 2)),
-      max: 10 ** Math.ceil(Math.log10(Math.max(...costs) * 2)),
-      axisLabel: {
-        color: color('muted'),
-        formatter: fn(Math.min(...costs) < 2 ? 'number' : 'count'),
-      },
-    }),
+    axis: (costs) =>
+      rateAxis(
+        10 ** Math.floor(Math.log10(Math.min(...costs) / 2)),
+        10 ** Math.ceil(Math.log10(Math.max(...costs) * 2)),
+        Math.min(...costs) < 2 ? 'number' : 'count',
+      ),
   },
   {
     id: 'detection-and-traffic',
@@ -55,7 +52,7 @@ const COSTS: readonly Cost[] = [
     of: ({ metrics: { bytesPerSecond: cost } }) =>
       cost === null ? undefined : { cost, isBound: false },
     format: formatBytes,
-    axis: (costs) => ({ ...linearAxis('bytes-short'), ...byteTicks([0, ...costs]) }),
+    axis: bytesAxis,
   },
 ]
 
@@ -76,20 +73,11 @@ function chartOf(
   { advised }: LibraryAdvice,
   { withinS }: Wish,
 ): Chart {
+  const others = dots.filter(({ tried }) => tried !== advised)
   const groups = [
     ['recommended', 'first', 'circle', dots.filter(({ tried }) => tried === advised)],
-    [
-      'defaults',
-      'second',
-      'diamond',
-      dots.filter(({ tried }) => tried !== advised && tried.isDefault),
-    ],
-    [
-      'others',
-      'muted',
-      'circle',
-      dots.filter(({ tried }) => tried !== advised && !tried.isDefault),
-    ],
+    ['defaults', 'second', 'diamond', others.filter(({ tried }) => tried.isDefault)],
+    ['others', 'muted', 'circle', others.filter(({ tried }) => !tried.isDefault)],
   ] as const
   const longestS = axisEnd(1.1 * Math.max(withinS, ...dots.map(({ seconds }) => seconds)))
   const series = groups
@@ -136,25 +124,11 @@ function chartOf(
     title,
     summary,
     heightPx: 380,
-    option: baseOption({
-      grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
-      legend: legend(series),
-      tooltip: { show: false },
-      xAxis: {
-        ...linearAxis('duration-short'),
-        max: round(longestS),
-        name: 'full detection time, p95',
-        nameLocation: 'middle',
-        nameGap: 26,
-      },
-      yAxis: {
-        ...axis(dots.map(({ cost }) => cost)),
-        name,
-        nameLocation: 'end',
-        nameTextStyle: { align: 'left', color: color('muted') },
-      },
-      series: [...series, goal],
-    }),
+    option: tradeOffOption(
+      [...series, goal],
+      { name: 'full detection time, p95', max: round(longestS) },
+      { ...axis(dots.map(({ cost }) => cost)), name },
+    ),
     table: {
       columns: ['', 'full detection time, p95', name],
       rows: dots.map(({ tried, seconds, cost, isBound }) => [

@@ -2,12 +2,22 @@
 import { formatDuration, formatPercent } from '../formatting/format.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { axisEnd, linearAxis, log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, type FunctionName, fn, legend } from './chart.ts'
-import { HUES } from './detection-vs-false-positives.ts'
+import {
+  axisEnd,
+  linearAxis,
+  log,
+  logDurationAxis,
+  logRange,
+  round,
+  shareAxis,
+  timeAxis,
+  titled,
+} from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
-import type { ColorName } from './palette.ts'
+import { type ColorName, hueAt } from './palette.ts'
+import type { FunctionName } from './revive.ts'
+import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 
 /** One line per run. Undefined if nothing was delivered. */
@@ -22,22 +32,19 @@ export function reachChart(
     const data = points.map(({ afterS, share }) => [log(afterS), round(share)])
     const ends =
       data.length === 0 ? [] : [[data[0]?.[0] ?? 0, 0], ...data, [range.max, data.at(-1)?.[1] ?? 0]]
-    return line(name, HUES[index % HUES.length] ?? 'first', ends, 'percent')
+    return line(name, hueAt(index), ends, 'percent')
   })
   return {
     id: 'update-reach',
     title: 'Share of members reached',
     summary: `Averaged over the updates of ${runs.length > 1 ? 'the first run of each configuration' : 'one run'}. A line that ends below 100 % shows missed deliveries.`,
     heightPx: 280,
-    option: titledOption(
-      { x: 'Time since publication', y: 'Members reached' },
-      {
-        legend: legend(series),
-        xAxis: logDurationAxis(range),
-        yAxis: { ...linearAxis('percent-short'), max: 1 },
-        series,
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Time since publication', logDurationAxis(range)),
+      yAxis: shareAxis('Members reached'),
+      series,
+    }),
     table: {
       columns: ['', 'after', 'reached'],
       rows: rows.map(({ name, afterS, share }) => [
@@ -74,15 +81,12 @@ export function updatesOverTime({
     title,
     summary: `By time of publication.${faultSummary(faults)}`,
     heightPx: 260,
-    option: titledOption(
-      { x: 'Time', y },
-      {
-        legend: legend(series),
-        xAxis: timeAxis(0, durationS),
-        yAxis,
-        series: [...series, ...marks],
-      },
-    ),
+    option: baseOption({
+      legend: legend(series),
+      xAxis: titled('Time', timeAxis(0, durationS)),
+      yAxis: titled(y, yAxis),
+      series: [...series, ...marks],
+    }),
     table: {
       columns: ['time', 'mean', 'slowest', 'missed'],
       rows: slices.map(({ atS, meanS, maxS, missed }) => [
@@ -98,6 +102,7 @@ export function updatesOverTime({
   const timesS = slices.flatMap(({ meanS, maxS }) =>
     meanS === null || maxS === null ? [] : [meanS, maxS],
   )
+  const missedShares = slices.map(({ atS, missed }) => [round(atS), round(missed)])
   const mostMissed = Math.max(0, ...slices.map(({ missed }) => missed))
   const latency = chart(
     'update-latency',
@@ -114,32 +119,11 @@ export function updatesOverTime({
     'Missed deliveries over the run',
     'Missed',
     { ...linearAxis('percent-short'), max: round(axisEnd(mostMissed)) },
-    [
-      line(
-        'missed',
-        'dead',
-        slices.map(({ atS, missed }) => [round(atS), round(missed)]),
-        'percent',
-      ),
-    ],
+    [line('missed', 'dead', missedShares, 'percent')],
   )
   return [...(timesS.length > 0 ? [latency] : []), ...(mostMissed > 0 ? [misses] : [])]
 }
 
-function line(
-  name: string,
-  hue: ColorName,
-  data: (number | null)[][],
-  format: FunctionName,
-): ChartOption {
-  const style = { color: color(hue) }
-  return {
-    type: 'line',
-    name,
-    data,
-    symbol: 'none',
-    lineStyle: { ...style, width: 1.5 },
-    itemStyle: style,
-    tooltip: { valueFormatter: fn(format) },
-  }
+function line(name: string, hue: ColorName, data: Json, format: FunctionName): ChartOption {
+  return lineSeries(name, hue, format, { data, lineStyle: { color: color(hue), width: 1.5 } })
 }

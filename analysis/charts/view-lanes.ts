@@ -10,10 +10,10 @@ import {
 import { VIEW_STATUSES } from '../metrics/views/view-counts.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { Timeline } from '../records/timeline.ts'
-import { axisStyle, round, timeAxis } from './axes.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, color, fn, legend } from './chart.ts'
+import { categoryAxis, round, timeAxis, titled } from './axes.ts'
+import { baseOption, type Chart, color, legend } from './chart.ts'
 import { faultMarks } from './fault-marks.ts'
+import { stripSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
 
 type Span = { readonly status: Status; readonly fromS: number; readonly toS: number }
@@ -51,41 +51,30 @@ export function viewLanesChart(
     }))
     .filter((lane) => lane.isWrong || lane.spans.length > 0)
     .slice(0, LANES_MAX)
-  const series = VIEW_STATUSES.map((name, colorIndex) => ({
-    name,
-    type: 'custom',
-    renderItem: fn('strip'),
-    encode: { x: [1, 2], y: 0 },
-    itemStyle: { color: color(name) },
-    silent: true,
-    data: lanes.flatMap(({ spans }, row) =>
+  const series = VIEW_STATUSES.map((name, colorIndex) => {
+    const data = lanes.flatMap(({ spans }, row) =>
       spans
         .filter(({ status }) => status === name)
         .map((span) => [row, round(span.fromS), round(span.toS), 0, 1, colorIndex]),
-    ),
-  }))
+    )
+    return stripSeries(name, name, { data, silent: true })
+  })
+  const labels = lanes.map(({ name }) => name)
   return {
     id: 'view-lanes',
     title: 'What each member reported',
     summary: `Dashed lines and shading mark faults. A lane is empty while its observer is down or does not know the peer.${violatingViews.length > 0 ? ' ✗ marks the views that violated the expectation.' : ''}`,
     heightPx: 100 + lanes.length * 20,
-    option: titledOption(
-      { x: 'Time', y: 'View' },
-      {
-        legend: { ...legend(series), selectedMode: false },
-        xAxis: timeAxis(0, toS),
-        yAxis: {
-          ...axisStyle(),
-          type: 'category',
-          data: lanes.map(({ name }) => name),
-          inverse: true,
-          splitLine: { show: false },
-          axisLabel: { color: color('muted'), interval: 0 },
-        },
-        tooltip: { show: false },
-        series: [...series, ...faultMarks(markedFaults, shortName, { fromS: 0, toS })],
-      },
-    ),
+    option: baseOption({
+      legend: { ...legend(series), selectedMode: false },
+      xAxis: titled('Time', timeAxis(0, toS)),
+      yAxis: categoryAxis('View', labels, {
+        inverse: true,
+        axisLabel: { color: color('muted'), interval: 0 },
+      }),
+      tooltip: { show: false },
+      series: [...series, ...faultMarks(markedFaults, shortName, { fromS: 0, toS })],
+    }),
     table: {
       columns: ['view', 'last state'],
       rows: lanes.map(({ name, spans }) => [name, spans.at(-1)?.status ?? 'unknown']),

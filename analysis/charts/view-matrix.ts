@@ -5,8 +5,8 @@
 
 import { formatCount } from '../formatting/format.ts'
 import type { MemberStatus } from '../records/run-record.ts'
-import { titledOption } from './axis-titles.ts'
-import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titled } from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
 import { CELL_MARKS, type CellMark } from './revive.ts'
 import { shortNames } from './short-names.ts'
@@ -96,30 +96,27 @@ export function viewMatrix({ members, views }: Standing): Chart {
     title: 'Membership views',
     summary: 'Rows are observers, columns are peers. Click a member or a marked cell.',
     heightPx: Math.round(HEAD_PX + rowPx * members.length),
-    option: titledOption(
-      { x: 'Peer', y: 'Observer' },
-      {
-        legend: legend(series),
-        grid: {
-          left: 4,
-          right: 4,
-          top: 54,
-          bottom: 4,
-          outerBoundsMode: 'same',
-          show: true,
-          borderWidth: 0,
-          backgroundColor: color('alive'),
-        },
-        tooltip: { trigger: 'item', formatter: '{b}' },
-        xAxis: {
-          ...axis,
-          position: 'top',
-          axisLabel: { ...axis.axisLabel, rotate: members.length > HORIZONTAL_LABELS_MAX ? 45 : 0 },
-        },
-        yAxis: { ...axis, inverse: true },
-        series: [...series, { ...cells('', 'background', blankCells), silent: true }],
+    option: baseOption({
+      legend: legend(series),
+      grid: {
+        left: 4,
+        right: 4,
+        top: 54,
+        bottom: 4,
+        outerBoundsMode: 'same',
+        show: true,
+        borderWidth: 0,
+        backgroundColor: color('alive'),
       },
-    ),
+      tooltip: { trigger: 'item', formatter: '{b}' },
+      xAxis: titled('Peer', {
+        ...axis,
+        position: 'top',
+        axisLabel: { ...axis.axisLabel, rotate: members.length > HORIZONTAL_LABELS_MAX ? 45 : 0 },
+      }),
+      yAxis: titled('Observer', { ...axis, inverse: true }),
+      series: [...series, { ...cells('', 'background', blankCells), silent: true }],
+    }),
     table: {
       columns: ['member', 'state', 'observers'],
       rows: [

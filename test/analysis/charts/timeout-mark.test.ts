@@ -4,7 +4,7 @@ import { log } from '../../../analysis/charts/axes.ts'
 import { timeoutMark } from '../../../analysis/charts/timeout-mark.ts'
 
 const mark = (samplesS: number[], timeoutS: number | undefined) =>
-  timeoutMark(samplesS, timeoutS, { axis: 'xAxis', text: 'probe timeout' })
+  timeoutMark(samplesS, timeoutS, 'xAxis')
 
 type Line = { label: { formatter: string }; data: [{ xAxis: number }] }
 
@@ -13,14 +13,14 @@ describe('the mark of the probe timeout', () => {
     const { range, markLine } = mark([1e-3, 0.1], 0.5)
     assert.ok(range.max >= log(0.5))
     assert.deepEqual((markLine as Line).data, [{ xAxis: log(0.5) }])
-    assert.equal((markLine as Line).label.formatter, 'probe timeout')
+    assert.equal((markLine as Line).label.formatter, 'probe timeout 500 ms')
   })
 
   test('points out of the axis when it is far away', () => {
     const { range, markLine } = mark([1e-4, 2e-4], 0.5)
     assert.ok(range.max < log(0.01))
     assert.deepEqual((markLine as Line).data, [{ xAxis: range.max }])
-    assert.equal((markLine as Line).label.formatter, 'probe timeout →')
+    assert.equal((markLine as Line).label.formatter, 'probe timeout 500 ms →')
   })
 
   test('is omitted if the timeout is unknown', () => {

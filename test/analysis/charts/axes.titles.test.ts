@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { titledOption } from '../../../analysis/charts/axis-titles.ts'
 import type { Chart, ChartOption } from '../../../analysis/charts/chart.ts'
 import {
   allCharts,
@@ -38,10 +37,10 @@ function axesOf(option: ChartOption): ChartOption[] {
 
 describe('axis titles', () => {
   test('are assigned to panels in order', () => {
-    const option = titledOption({ x: ['a', 'b'], y: 'c' }, { xAxis: [{}, {}], yAxis: {} })
+    const [resources] = CHARTS['run']().filter(({ id }) => id === 'resources')
     assert.deepEqual(
-      axesOf(option).map((axis) => axis['name']),
-      ['a', 'b', 'c'],
+      axesOf(resources.option).map((axis) => axis['name']),
+      ['', 'Process', 'CPU (of a core)', 'Memory (RSS)'],
     )
   })
 
