@@ -18,7 +18,7 @@ export function parseCommand(line: string): ParsedCommand {
     )
   }
   if (typeof value !== 'object' || value === null) return problem('a command must be a JSON object')
-  const { command, agent, metadata, payload } = value as Record<string, unknown>
+  const { command, agent, metadata, payload, seed } = value as Record<string, unknown>
   if (agent !== undefined && typeof agent !== 'string') return problem('agent must be an address')
   const agentField = agent === undefined ? {} : { agent }
   switch (command) {
@@ -38,8 +38,13 @@ export function parseCommand(line: string): ParsedCommand {
         return problem(`publish needs payload, a string of at most ${METADATA_BYTES_MAX} bytes`)
       }
       return { ok: true, command: { command, payload, ...agentField } }
+    case 'exercise':
+      if (typeof seed !== 'number' || seed !== seed >>> 0) {
+        return problem('exercise needs seed, a whole number from 0 to 4294967295')
+      }
+      return { ok: true, command: { command, seed, ...agentField } }
     default: {
-      const commandNames = 'leave, shutdown, set-metadata, publish, report'
+      const commandNames = 'leave, shutdown, set-metadata, publish, exercise, report'
       return problem(`unknown command ${JSON.stringify(command)}; use one of ${commandNames}`)
     }
   }

@@ -33,6 +33,7 @@ import { isTelemetryWanted } from '../telemetry/environment.ts'
 import { NO_TELEMETRY, openTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
 import { formatAddress } from '../wire/address.ts'
 import { parseCommand } from './commands.ts'
+import { exerciseMetadata } from './exercise.ts'
 import { Notices } from './notices.ts'
 
 /** Time for the final export, enough to retry a throttled request. The harness waits five seconds. */
@@ -136,6 +137,13 @@ export class TelemetryThread {
         if (command.agent === undefined) this.leave()
         else this.#withAgent(command.agent, (agent) => this.#send({ kind: 'leave', agent }))
         return
+      case 'exercise':
+        this.#execute({
+          ...command,
+          command: 'set-metadata',
+          metadata: exerciseMetadata(command.seed),
+        })
+        return
       case 'publish':
       case 'set-metadata': {
         const metadata = command.command === 'publish' ? command.payload : command.metadata
@@ -190,6 +198,7 @@ export class TelemetryThread {
         transport: message.transport,
         rttMethod: RTT_METHOD,
         updates: 'latest',
+        exercise: true,
       })
     }
     if (message.fallback !== undefined) {

@@ -8,6 +8,7 @@ import type { Guarantees } from '../../analysis/conformance/guarantees.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
 import type { Traits } from './adapter.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
+import { FEATURES, featuresOfBuild } from './own-features.ts'
 import { swimDetection } from './swim-detection.ts'
 import { swimGuarantees } from './swim-guarantees.ts'
 import { swimbenchDecoder } from './swimbench-decoder.ts'
@@ -22,6 +23,8 @@ const TRAITS: Traits = {
   updates: { delivery: 'latest', bytesMax: METADATA_BYTES_MAX },
   predictDetection: swimDetection,
   guarantees: ownGuarantees,
+  features: FEATURES,
+  stopsItself: /\bgave up (?:joining|after [\d.]+ s): no seed answered/,
 }
 
 export function ownGuarantees(protocol: ProtocolConfig): Guarantees {
@@ -59,6 +62,9 @@ export function ownAgent(
 ): MemberProgram {
   return {
     ...TRAITS,
+    ...(build !== undefined && {
+      features: featuresOfBuild(typeof build === 'string' ? build : undefined),
+    }),
     name: 'swimbench',
     isOurs: true,
     // An agent's identity is its address: with another name or advertise address it would be another member.

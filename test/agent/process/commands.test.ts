@@ -25,6 +25,7 @@ test('an invalid command is rejected with the reason', () => {
     ['null', /JSON object/],
     ['{"command":"explode"}', /"explode".*leave, shutdown/],
     ['{"command":"leave","agent":7}', /agent must be/],
+    ['{"command":"exercise","seed":-1}', /needs seed/],
     ['{"command":"publish"}', /needs payload/],
     [JSON.stringify({ command: 'publish', payload: 'x'.repeat(513) }), /at most 512/],
     ['{"command":"set-metadata"}', /needs metadata/],

@@ -3,6 +3,7 @@
  * as the virtual switch. The same seed gives the same run.
  */
 
+import { exerciseMetadata } from '../../../../agent/process/exercise.ts'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import type { Input } from '../../../../agent/protocol/input.ts'
 import { LIMITS } from '../../../../agent/protocol/limits.ts'
@@ -141,7 +142,11 @@ export class SimulatedCluster implements Cluster {
 
   publish(member: string, metadata: string): boolean {
     this.tell(member, { kind: 'set-metadata', metadata })
-    return true
+    return this.#member(member).isRunning
+  }
+
+  exercise(member: string, seed: number): boolean {
+    return this.publish(member, exerciseMetadata(seed))
   }
 
   async kill(member: string): Promise<number> {

@@ -166,6 +166,7 @@ export class SimulatedMember {
       implementation: implementation(),
       transport: 'simulated',
       updates: 'latest',
+      exercise: true,
     })
   }
 

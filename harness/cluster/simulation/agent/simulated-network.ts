@@ -5,8 +5,8 @@ import { refuse } from '../../../machine/option.ts'
 import type { Conditions, Protocol } from '../../../network/conditions/conditions.ts'
 import { type Inbox, InFlight } from '../../../network/conditions/in-flight.ts'
 import {
-  type FaultCounts,
   NetworkConditions,
+  type PacketCounts,
   type PacketHeader,
 } from '../../../network/conditions/network-conditions.ts'
 import { type Fate, Link, unqueuedFate } from '../../../network/conditions/packet-fate.ts'
@@ -62,7 +62,7 @@ export class SimulatedNetwork {
     this.#conditions.end(id, nowMs)
   }
 
-  counts(id: number): FaultCounts {
+  counts(id: number): PacketCounts {
     return this.#conditions.counts(id)
   }
 
@@ -88,15 +88,16 @@ export class SimulatedNetwork {
 
   send(from: SimulatedMember, packet: Packet, nowMs: number): void {
     const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
-    if (!fate.arrives || (this.isKeeping && this.#hold(from, packet))) return
+    if (!fate.arrives || this.#isDamaged(fate, from, packet.to, 'udp')) return
+    if (this.isKeeping && this.#hold(from, packet)) return
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
 
   /** Sends over TCP, which retransmits a lost packet. It fails if the path is cut or the receiver is not running. */
   stream(from: SimulatedMember, address: string, packet: Packet | undefined, nowMs: number): void {
-    const fail = (reason: string, afterMs: number) => {
-      const input = { kind: 'exchange-failure', from: address, reason } as const
-      this.#add({ to: from, input, sizeBytes: 0 }, nowMs + afterMs)
+    const fail = (reason: string, afterMs: number, to = from, peer = address) => {
+      const input = { kind: 'exchange-failure', from: peer, reason } as const
+      this.#add({ to, input, sizeBytes: 0 }, nowMs + afterMs)
     }
     if (packet?.to.isRunning !== true) {
       fail(REFUSED, 2 * LOCAL_NETWORK.delayMs)
@@ -107,7 +108,11 @@ export class SimulatedNetwork {
     const isCut = [outbound, inbound].some((fate) => !fate.arrives && fate.because === 'cut')
     if (isCut || this.#stalls(from, packet.to) || this.#stalls(packet.to, from))
       fail('deadline', STREAM_DEADLINE_MS)
-    else this.#add(packet, outbound.arrives ? outbound.atMs : nowMs + RETRANSMIT_MS)
+    else if (!outbound.arrives) this.#add(packet, nowMs + RETRANSMIT_MS)
+    else if (!this.#isDamaged(outbound, from, packet.to, 'tcp')) this.#add(packet, outbound.atMs)
+    // The member that opened the stream sees it fail.
+    else if (packet.input.kind === 'exchange-request') fail('closed', outbound.atMs - nowMs)
+    else fail('wrong-key', outbound.atMs - nowMs, packet.to, from.address)
   }
 
   deliver(to: SimulatedMember, input: Input, atMs: number): void {
@@ -132,7 +137,7 @@ export class SimulatedNetwork {
 
   /**
    * Returns the arrival time of the last of a series of TCP segments, including retransmissions. Each member in `path`
-   * sends one segment to the next. Undefined if the connection times out first.
+   * sends one segment to the next. Undefined if one is damaged, or the connection times out first.
    */
   segmentsMs(path: readonly SimulatedMember[], nowMs: number): number | undefined {
     let atMs = nowMs
@@ -146,6 +151,7 @@ export class SimulatedNetwork {
         if (nowMs + STREAM_DEADLINE_MS < atMs) return undefined
         fate = this.#fate(from, to, 0, atMs, 'tcp')
       }
+      if (this.#isDamaged(fate, from, to, 'tcp')) return undefined
       atMs = fate.atMs
     }
     return atMs
@@ -181,6 +187,13 @@ export class SimulatedNetwork {
     return arrivalMs && this.#plainArrivalMs(to, from, arrivalMs)
   }
 
+  /** Counts a damaged packet. It fails authentication, so its receiver's protocol never gets it. */
+  #isDamaged(fate: Fate, from: SimulatedMember, to: SimulatedMember, protocol: Protocol): boolean {
+    if (!fate.arrives || fate.damageSeed === undefined) return false
+    this.#conditions.countDamage(headerOf(from, to, protocol))
+    return true
+  }
+
   /** Returns whether the datagram is held. */
   #hold(from: SimulatedMember, packet: Packet): boolean {
     const release = (atMs: number) =>
@@ -201,11 +214,12 @@ export class SimulatedNetwork {
     return fate?.arrives && fate.copies === 1 && !fate.isHeldBack ? fate.atMs : undefined
   }
 
-  /** Undefined if the packet would be queued, behind other packets or at the receiver. */
+  /** Undefined if the packet could be damaged, or would be queued behind other packets or at the receiver. */
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
     const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
-    if (isWaiting || this.isKeeping || !this.#readsAtOnce(to)) return undefined
+    if (isWaiting || conditions.damage > 0 || this.isKeeping || !this.#readsAtOnce(to))
+      return undefined
     return unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
   }
 
