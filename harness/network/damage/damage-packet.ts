@@ -1,18 +1,25 @@
 /** Damages the payload of an IPv4 packet, and repairs its lengths and checksums so that the receiver's kernel accepts it. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { claimsMemory, fitStream, mutatePayload } from './memberlist.ts'
+import { oneOf } from './mutations.ts'
 
 const MTU = 1500
 const [TCP, UDP] = [6, 17]
 const [MORE_FRAGMENTS, FRAGMENT_OFFSET, FIN] = [0x2000, 0x1fff, 0x01]
 /** A mutation is drawn again if it changes nothing, does not fit, or claims too much memory. */
 const ATTEMPTS = 32
+/** Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others. */
+const BYTE_SHARES = [0, 0, 0.3, 0.3, 1]
 
 /**
  * Returns a damaged copy, or undefined if the packet has no payload to damage. A TCP segment keeps its length, and so
  * its sequence numbers, or is cut and ends the stream. Of a fragmented datagram, only the first fragment is changed.
  */
-export function damagePacket(packet: Buffer, seed: number): Buffer | undefined {
+export function damagePacket(
+  packet: Buffer,
+  seed: number,
+  networkSeed: number,
+): Buffer | undefined {
   const [protocol, fragment] = [packet[9], packet.readUInt16BE(6)]
   const transport = 4 * (packet.readUInt8(0) & 15)
   const isFragment = (fragment & MORE_FRAGMENTS) !== 0
@@ -22,9 +29,10 @@ export function damagePacket(packet: Buffer, seed: number): Buffer | undefined {
   const payload = packet.subarray(start)
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
+  const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed, 0))
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    let changed = mutatePayload(payload, random)
-    if (random() < 0.25) changed = mutatePayload(changed, random)
+    let changed = mutatePayload(payload, random, byteShare)
+    if (random() < 0.25) changed = mutatePayload(changed, random, byteShare)
     if (protocol === TCP && changed.length !== payload.length) {
       const fitted = random() < 0.9 ? fitStream(changed, payload) : undefined
       changed = fitted ?? changed.subarray(0, payload.length)

@@ -14,8 +14,8 @@ type Layer = {
   readonly wrap: (parts: readonly Uint8Array[]) => Uint8Array
 }
 
-/** The share of mutations that hit a layer itself instead of its contents. */
-const OUTSIDE = 0.06
+/** The share of byte-level mutations that hit a layer itself instead of its contents. */
+const OUTSIDE = 0.15
 const UNPACKED_BYTES_MAX = 65_535
 /** A receiver may really allocate a size in this range. It refuses a larger one, or panics, without using memory. */
 const [HARMFUL_MIN, HARMFUL_MAX] = [2 ** 17, 2 ** 48]
@@ -24,12 +24,14 @@ const COMPRESSED = Buffer.from('\x09\x82\xa4Algo\x00\xa3Buf', 'latin1')
 const COMPRESSED_SHORT = Buffer.from('\x09\x81\xa3Buf', 'latin1')
 const [CLEAR, END, CODE_MAX] = [256, 257, 4095]
 
-export function mutatePayload(bytes: Uint8Array, random: Random): Uint8Array {
+/** `byteShare` is the share of MessagePack messages that are mutated by byte instead of by value. */
+export function mutatePayload(bytes: Uint8Array, random: Random, byteShare: number): Uint8Array {
   const layer = unwrap(bytes)
-  if (layer === undefined) return mutateMessage(bytes, random)
-  if (random() < OUTSIDE) return mutateBytes(bytes, random)
+  if (layer === undefined) return mutateMessage(bytes, random, byteShare)
+  if (random() < OUTSIDE * byteShare) return mutateBytes(bytes, random)
   const at = below(layer.parts.length, random)
-  return layer.wrap(layer.parts.with(at, mutatePayload(layer.parts[at] as Uint8Array, random)))
+  const part = mutatePayload(layer.parts[at] as Uint8Array, random, byteShare)
+  return layer.wrap(layer.parts.with(at, part))
 }
 
 /**

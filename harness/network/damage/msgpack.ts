@@ -58,8 +58,8 @@ export function mapOffset(bytes: Uint8Array): number | undefined {
   return [1, 2].find(isMapAt)
 }
 
-/** Mutates a message of type bytes and maps, mostly by value. Any other message is mutated by byte. */
-export function mutateMessage(bytes: Uint8Array, random: Random): Uint8Array {
+/** Mutates a message of type bytes and maps by value, except for `byteShare` of them. Others are mutated by byte. */
+export function mutateMessage(bytes: Uint8Array, random: Random, byteShare = 0.3): Uint8Array {
   const maps: { readonly start: number; readonly map: Value }[] = []
   for (let start = mapOffset(bytes) ?? bytes.length; ; ) {
     const map = readValue(bytes.subarray(start))
@@ -67,7 +67,7 @@ export function mutateMessage(bytes: Uint8Array, random: Random): Uint8Array {
     maps.push({ start, map })
     start += map.whole.length
   }
-  if (maps.length === 0 || random() < 0.3) return mutateBytes(bytes, random)
+  if (maps.length === 0 || random() < byteShare) return mutateBytes(bytes, random)
   const { start, map } = oneOf(maps, random)
   const rest = bytes.subarray(start + map.whole.length)
   return Buffer.concat([bytes.subarray(0, start), mutateValue(map, random), rest])

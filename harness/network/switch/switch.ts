@@ -125,6 +125,7 @@ export class Switch {
   hasSeenLinkLocalTtl = false
   readonly #ring: PacketRing
   readonly #clock: SwitchClock
+  readonly #seed: number
   readonly #log: PacketLog | undefined
   readonly #tunnel: Tunnel | undefined
   readonly #batch: SendBatch
@@ -143,6 +144,7 @@ export class Switch {
   constructor({ ring, clock, seed, log, tunnel }: SwitchOptions) {
     this.#ring = ring
     this.#clock = clock
+    this.#seed = seed
     this.#log = log
     this.#tunnel = tunnel
     this.#batch = new SendBatch(ring.fd)
@@ -348,7 +350,7 @@ export class Switch {
     const header = { from: from.address, to: to.address, protocol, sizeBytes }
     if (fate.arrives && fate.damageSeed !== undefined) {
       const { damageSeed, ...intact } = fate
-      const damaged = damagePacket(this.#ring.packet, damageSeed)
+      const damaged = damagePacket(this.#ring.packet, damageSeed, this.#seed)
       if (damaged === undefined) fate = intact
       else {
         // The batch may still refer to this packet, for another receiver of a broadcast.

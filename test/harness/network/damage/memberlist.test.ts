@@ -30,7 +30,7 @@ function pushPull(stateLength: string, state = ''): Buffer {
 
 function mutants(bytes: Uint8Array): Uint8Array[] {
   const random = seededRandom(1, 0)
-  return Array.from({ length: 2000 }, () => mutatePayload(bytes, random))
+  return Array.from({ length: 2000 }, () => mutatePayload(bytes, random, 0.3))
 }
 
 test('most damage goes inside the label, checksum, compound message and compression', () => {

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { damagePacket } from '../../../../harness/network/damage/damage-packet.ts'
+
+const [TCP, UDP] = [6, 17]
+const STARTS = ['', '0681a14101', '0881a14102', '0701', '0982a4416c676f00a3427566', '0c', 'f400']
+
+function packetOf(protocol: number, payload: Uint8Array): Buffer {
+  const headers = Buffer.alloc(protocol === TCP ? 40 : 28)
+  headers[0] = 0x45
+  headers[9] = protocol
+  if (protocol === TCP) headers[32] = 0x50
+  return Buffer.concat([headers, payload])
+}
+
+test('any payload is changed within the MTU, repeatably, and a shorter segment ends its stream', () => {
+  const payloads = fc
+    .tuple(
+      fc.constantFrom(...STARTS),
+      fc.uint8Array({ minLength: 1, maxLength: 1448, size: 'max' }),
+    )
+    .map(([start, rest]) => Buffer.concat([Buffer.from(start, 'hex'), rest]))
+  fc.assert(
+    fc.property(fc.constantFrom(TCP, UDP), payloads, fc.nat(), (protocol, payload, seed) => {
+      const packet = packetOf(protocol, payload)
+      const damaged = damagePacket(packet, seed, seed)
+      assert.ok(damaged !== undefined && damaged.length <= 1500)
+      assert.deepEqual(damaged, damagePacket(packet, seed, seed))
+      assert.notDeepEqual(damaged.subarray(packet.length - payload.length), payload)
+      if (protocol === UDP) return
+      assert.ok(damaged.length <= packet.length)
+      assert.equal(damaged[33], damaged.length < packet.length ? 1 : 0)
+    }),
+    { seed: 1, numRuns: 200 },
+  )
+})
+
+test('a segment without a payload and a later fragment are left alone', () => {
+  assert.equal(damagePacket(packetOf(TCP, Buffer.alloc(0)), 1, 1), undefined)
+  const fragment = packetOf(UDP, Buffer.alloc(100))
+  fragment[7] = 185
+  assert.equal(damagePacket(fragment, 1, 1), undefined)
+})
