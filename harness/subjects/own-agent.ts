@@ -1,20 +1,42 @@
 /** Our own agent, of this build or another one. */
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, extname, join } from 'node:path'
 import { agentEntry } from '../../agent/entry.ts'
 import { agentNodeFlags } from '../../agent/process/node-flags.ts'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { METADATA_BYTES_MAX } from '../../agent/protocol/message.ts'
-import { EVERY_SETTING, PRESETS, type PresetName } from '../../agent/protocol/presets.ts'
+import { EVERY_SETTING, PRESETS, type PresetName, reapMsMin } from '../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../analysis/conformance/guarantees.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
-import type { Traits } from './adapter.ts'
+import type { Features, Traits } from './adapter.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
-import { FEATURES, featuresOfBuild } from './own-features.ts'
 import { swimDetection } from './swim-detection.ts'
 import { swimGuarantees } from './swim-guarantees.ts'
 import { swimbenchDecoder } from './swimbench-decoder.ts'
 
 const DAY_MS = 86_400_000
 const ALL_SETTINGS = Object.keys(EVERY_SETTING) as Setting[]
+
+/** The settings that `check --case random` varies. `withFeatures` applies them. */
+export const FEATURES = {
+  relayCount: [null, null, 1, 5],
+  localHealthMax: [null, 0, 1, 2],
+  suspicionStretch: [null, null, 3],
+  buddy: [null, null, false],
+  nack: [null, null, false],
+  retransmitFactor: [null, null, 2, 12],
+  gossipFanout: [null, null, 1, 8],
+  reapMs: [null, null, 1600, 5000],
+  datagramBytesMax: [null, null, 640, 9000],
+  joinTimeoutMs: [null, null, null, 5000],
+  leaveMs: [null, null, 0, 200],
+  contextOnWire: [null, true],
+  tcpPing: [null, true],
+  trustClosedPort: [null, null, null, true],
+  pauseGraceMs: [null, null, null, 1000],
+  witnessCount: [null, null, null, 1, 4],
+  isolationMs: [2000],
+} as const satisfies { [Name in keyof ProtocolConfig]?: readonly (ProtocolConfig[Name] | null)[] }
 
 const TRAITS: Traits = {
   notes: [
@@ -110,4 +132,25 @@ function agentFlags(member: MemberOptions): string[] {
     ...(member.realtime === true ? ['--realtime'] : []),
     ...(member.reportMs === undefined ? [] : ['--report-ms', String(member.reportMs)]),
   ]
+}
+
+/** A build refuses settings that it does not know, so it gets the optional ones only if its presets name them. */
+function featuresOfBuild(entry = ''): NonNullable<Traits['features']> {
+  const presets = join(dirname(entry), 'protocol', `presets${extname(entry)}`)
+  const source = entry !== '' && existsSync(presets) ? readFileSync(presets, 'utf8') : ''
+  const isKnown = (name: string) => name in PRESETS.default || source.includes(`${name}:`)
+  return Object.fromEntries(Object.entries(FEATURES).filter(([name]) => isKnown(name)))
+}
+
+/** Applies drawn features, together with the settings that they depend on. */
+export function withFeatures(protocol: ProtocolConfig, features: Features): ProtocolConfig {
+  const drawn: ProtocolConfig = { ...protocol, ...features }
+  const { trustClosedPort, pauseGraceMs, witnessCount, isolationMs, probeIntervalMs } = drawn
+  const config = {
+    ...drawn,
+    ...(Boolean(trustClosedPort || pauseGraceMs) && { tcpPing: true }),
+    nack: drawn.nack || Boolean(trustClosedPort || witnessCount),
+    ...(isolationMs !== undefined && { isolationMs: Math.max(isolationMs, probeIntervalMs) }),
+  }
+  return { ...config, reapMs: Math.max(config.reapMs, reapMsMin(config)) }
 }

@@ -6,8 +6,7 @@ import { agentEntry } from '../../../agent/entry.ts'
 import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { ownAgent } from '../../../harness/subjects/own-agent.ts'
-import { FEATURES, withFeatures } from '../../../harness/subjects/own-features.ts'
+import { FEATURES, ownAgent, withFeatures } from '../../../harness/subjects/own-agent.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const FAST = { probeIntervalMs: 200, probeTimeoutMs: 100, suspicionMs: 800, gossipIntervalMs: 50 }
