@@ -22,9 +22,7 @@ import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.
  * The number of packets that one fault has dropped (`cut`, `lost`), stored for later delivery (`held`) or `damaged`. A
  * dropped or damaged packet is counted for every fault that could have caused that.
  */
-export type FaultCounts = { cut: number; lost: number; held: number }
-/** A library's simulator may not know `damage`. */
-export type PacketCounts = FaultCounts & { damaged?: number }
+export type PacketCounts = { cut: number; lost: number; held: number; damaged?: number }
 
 /** The fields by which conditions select a packet. */
 export type PacketHeader = {
