@@ -39,7 +39,15 @@ export function mutatePayload(bytes: Uint8Array, random: Random, byteShare: numb
  * accepts compression whatever its own setting, and ignores the padding that follows.
  */
 export function fitStream(changed: Uint8Array, original: Uint8Array): Uint8Array | undefined {
-  if (mapOffset(original) !== 1 || (original[0] as number) > TYPES.error) return undefined
+  const layer = unwrap(original)
+  if (layer !== undefined && (original[0] === TYPES.checked || original[0] === TYPES.labelled)) {
+    // dskit sends datagrams over TCP. Their padding must be inside the checksum.
+    const inner = changed[0] === original[0] ? unwrap(changed)?.parts[0] : undefined
+    const fitted = inner && fitStream(inner, layer.parts[0] as Uint8Array)
+    return fitted && layer.wrap([fitted])
+  }
+  const isMessage = mapOffset(original) === 1 && (original[0] as number) <= TYPES.error
+  if (layer === undefined && !isMessage) return undefined
   const packed = changed[0] === TYPES.compressed ? changed : compress([changed])
   const short = Buffer.concat([COMPRESSED_SHORT, packed.subarray(COMPRESSED.length)])
   const fitting = [packed, short, changed].find(({ length }) => length <= original.length)

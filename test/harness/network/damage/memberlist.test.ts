@@ -62,6 +62,14 @@ test('a stream message that grew is compressed and padded to its old size', () =
   assert.equal(fitStream(hex('01'), Buffer.from('another protocol')), undefined)
 })
 
+test('a datagram on TCP is padded inside its checksum', () => {
+  const checked = (inner: Buffer) =>
+    Buffer.concat([hex(`0c${crc32(inner).toString(16).padStart(8, '0')}`), inner])
+  const fitted = fitStream(checked(COMPRESSED_ACK), checked(ALIVE))
+  assert.equal(fitted?.length, 5 + ALIVE.length)
+  assert.deepEqual(readMemberlistDatagram(fitted), { messages: [{ kind: 'ack', sequence: 99 }] })
+})
+
 test('compression round-trips at every code width, and across a full table', () => {
   const random = seededRandom(2, 0)
   const room = Buffer.concat([pushPull('00')], 30_000)
