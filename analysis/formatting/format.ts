@@ -84,3 +84,9 @@ export function formatInterval(interval: readonly [number, number] | null | unde
 export function plural(count: number, singular: string, pluralForm = `${singular}s`): string {
   return `${formatCount(count)} ${count === 1 ? singular : pluralForm}`
 }
+
+/** Lists the first `max` items, and counts the others: `a, b and 3 more`. */
+export function firstFew(items: readonly string[], max: number): string {
+  const listed = items.slice(0, max).join(', ')
+  return items.length > max ? `${listed} and ${items.length - max} more` : listed
+}

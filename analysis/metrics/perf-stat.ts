@@ -73,29 +73,17 @@ export function perfRows(report: CounterReport, updates?: number): PerfRow[] {
 /** Only ratios whose counters both have values. */
 export function perfRatios({ counters }: Pick<CounterReport, 'counters'>): PerfRatio[] {
   const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
-  const ratio = (one: string, other: string) => {
+  const ratio = (label: string, one: string, other: string, format: (ratio: number) => string) => {
     const [numerator, denominator] = [value(one), value(other)]
-    return numerator === null || denominator === null || denominator === 0
-      ? undefined
-      : numerator / denominator
+    return numerator === null || !denominator
+      ? []
+      : [{ label, value: format(numerator / denominator) }]
   }
-  const instructions = ratio('instructions', 'cycles')
-  const branchMisses = ratio('branch-misses', 'branches')
-  const cacheMisses = ratio('cache-misses', 'cache-references')
-  const cyclesPerMs = ratio('cycles', 'task-clock')
   return [
-    ...(instructions === undefined
-      ? []
-      : [{ label: 'instructions per CPU cycle', value: formatNumber(instructions) }]),
-    ...(cyclesPerMs === undefined
-      ? []
-      : [{ label: 'clock', value: `${formatNumber(cyclesPerMs / 1e6)} GHz` }]),
-    ...(branchMisses === undefined
-      ? []
-      : [{ label: 'branches mispredicted', value: formatPercent(branchMisses) }]),
-    ...(cacheMisses === undefined
-      ? []
-      : [{ label: 'cache references missed', value: formatPercent(cacheMisses) }]),
+    ...ratio('instructions per CPU cycle', 'instructions', 'cycles', formatNumber),
+    ...ratio('clock', 'cycles', 'task-clock', (perMs) => `${formatNumber(perMs / 1e6)} GHz`),
+    ...ratio('branches mispredicted', 'branch-misses', 'branches', formatPercent),
+    ...ratio('cache references missed', 'cache-misses', 'cache-references', formatPercent),
   ]
 }
 

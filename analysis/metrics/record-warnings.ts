@@ -101,18 +101,19 @@ function shortOfCpu(record: RecordWithoutWarnings): Warning[] {
 }
 
 /** False if convergence is unknown, and for simulated members, which know each other from the start. */
-export function hasNotConverged({
-  convergenceS,
-  outcome,
-  world,
-  falsePositives,
-}: RecordWithoutWarnings): boolean {
+export function hasNotConverged(record: RecordWithoutWarnings): boolean {
+  const { convergenceS, outcome, world, falsePositives } = record
   if (falsePositives.deaths === null) return false
   return convergenceS === null && outcome === 'complete' && world !== 'simulated'
 }
 
 /** Returns the warning if the condition holds, and otherwise an empty list. */
-export function when(holds: boolean, code: string, message: string, advice: string): Warning[] {
+export function when(
+  holds: boolean,
+  code: string,
+  message: string,
+  advice: string | null,
+): Warning[] {
   return holds ? [{ code, message, advice }] : []
 }
 

@@ -49,7 +49,7 @@ const PROGRAMS: Readonly<Record<string, { readonly title: string; readonly note?
 /** Below this suspicion timeout the report warns, because an ordinary runtime or VM pause can last almost as long. */
 const SHORT_SUSPICION_S = 3
 /** The factor by which to increase the runs of an inconclusive result. Four times as many halve the interval. */
-const MORE_RUNS = 4
+export const MORE_RUNS = 4
 
 export type AdviceReport = {
   readonly verdict: Verdict

@@ -22,17 +22,18 @@ import {
 } from '../searches/advising/search.ts'
 import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { caveatsPart, rangeText } from './advice-library.ts'
+import { type AdviceReport, caveatsPart, MORE_RUNS, rangeText } from './advice-library.ts'
 import {
   type Block,
   type Cell,
-  type Document,
   part,
   presentOf,
   type ReportWarning,
   type Table,
   type Tone,
+  tableOf,
   textOf,
+  type Verdict,
   warningsOf,
 } from './document.ts'
 
@@ -48,9 +49,6 @@ const COLUMN_LEGEND =
 
 const SLOW_MEMBERS =
   'Slow members are a common cause of false positives. To include them, add --scenario crash-and-starve'
-
-/** Four times as many runs halve the width of a confidence interval. */
-const MORE_RUNS = 4
 
 type TriedPoint = Tried<MeasuredPoint>
 
@@ -71,7 +69,7 @@ export function adviceOf(
     readonly planned?: number | undefined
     readonly args?: readonly string[]
   },
-): { readonly verdict: Document['verdict']; readonly blocks: readonly (Block | undefined)[] } {
+): AdviceReport {
   const tried = points.map((point) => triedOf(point, goal))
   const best = advised(tried)
   const promising = tried.find(
@@ -119,7 +117,7 @@ function verdictOf(
   tried: number,
   goal: Wish,
   isInterrupted: boolean,
-): Document['verdict'] {
+): Verdict {
   const { withinS, deathsPerDay } = goal
   const inTime = `${100 * (1 - LATE_MAX)} % of crashes are fully detected within ${formatDurationShort(withinS)}`
   const deathRate = `with fewer than ${plural(deathsPerDay, 'healthy member')} declared dead per day`
@@ -133,12 +131,12 @@ function verdictOf(
       text: `No configuration was shown to meet the targets (${tried} tried): ${inTime}, ${deathRate}`,
     }
   }
-  const { name } = best.point
+  const detects = `With ${best.point.name}, ${inTime}`
   return best.standing === 'good'
-    ? { tone: 'good', text: `With ${name}, ${inTime}, ${deathRate}` }
+    ? { tone: 'good', text: `${detects}, ${deathRate}` }
     : {
         tone: 'attention',
-        text: `With ${name}, ${inTime}; more runs are needed to bound the false positive rate`,
+        text: `${detects}; more runs are needed to bound the false positive rate`,
       }
 }
 
@@ -167,36 +165,31 @@ function notSignificantWarning(
   }
 }
 
-function triedTable(tried: readonly TriedPoint[]): Table {
-  const column = (name: string, rank: number, holds: 'text' | 'number' = 'number') => {
-    return { name, holds, rank }
-  }
-  return {
-    kind: 'table',
-    label: 'Configurations in the order tried',
-    columns: [
-      column('configuration', 0, 'text'),
-      column('suspicion', 0, 'text'),
-      column('result', 0, 'text'),
-      ...[column('late', 1), column('95 % CI', 4, 'text')],
-      column('healthy dead/day', 1, 'text'),
-      ...[column('messages/s', 3), column('sent/s', 2)],
-    ],
-    rows: tried.map(({ point, judged, standing }): Cell[] => {
-      const { late, deaths } = judged
-      const { messages, bytes } = point.figures
-      return [
-        ...settingCells(point),
-        RESULT_LABELS[standing],
-        ...(late
-          ? [formatPercent(late.mean), rangeText(late.interval, formatPercent)]
-          : [ABSENT, ABSENT]),
-        rangeText(deaths?.interval),
-        messages ? figureText(messages).mean : ABSENT,
-        bytes ? figureText(bytes).mean : ABSENT,
-      ]
-    }),
-  }
+function triedTable(tried: readonly TriedPoint[]): Table | undefined {
+  const rows = tried.map(({ point, judged: { late, deaths }, standing }): Cell[] => {
+    const { messages, bytes } = point.figures
+    return [
+      ...settingCells(point),
+      RESULT_LABELS[standing],
+      formatPercent(late?.mean),
+      rangeText(late?.interval, formatPercent),
+      rangeText(deaths?.interval),
+      messages ? figureText(messages).mean : ABSENT,
+      bytes ? figureText(bytes).mean : ABSENT,
+    ]
+  })
+  const columns = [
+    'configuration',
+    'suspicion',
+    'result',
+    'late',
+    '95 % CI',
+    'healthy dead/day',
+    'messages/s',
+    'sent/s',
+  ]
+  const look = { texts: [0, 1, 2, 4, 5], ranks: [0, 0, 0, 1, 4, 1, 3, 2] }
+  return tableOf('Configurations in the order tried', { columns, rows }, look)
 }
 
 /**

@@ -211,6 +211,23 @@ export function asideOf(text: string): Block | undefined {
   return text === '' ? undefined : { kind: 'text', text: { text, look: 'quiet' } }
 }
 
+/** A headline number that is not highlighted. */
+export function numberOf(label: string, value: string, note = ''): HeadlineNumber {
+  return { label, value, note, alarming: false }
+}
+
+export function listOf(items: readonly (string | ListItem)[]): Block | undefined {
+  if (items.length === 0) return undefined
+  return {
+    kind: 'list',
+    items: items.map((one) => (typeof one === 'string' ? { text: one } : one)),
+  }
+}
+
+export function linksOf(links: readonly Link[]): Block | undefined {
+  return links.length === 0 ? undefined : { kind: 'links', links }
+}
+
 export function warningsOf(warnings: readonly ReportWarning[]): Block | undefined {
   return warnings.length === 0 ? undefined : { kind: 'warnings', warnings }
 }
@@ -242,12 +259,13 @@ export type TableLook = {
   /** The rank of each column. Missing ranks are 0. */
   readonly ranks?: readonly number[]
   readonly rowsShort?: number
+  readonly isSortable?: boolean
 }
 
 /** Builds a table block from plain cells. Returns undefined if there are no rows. */
 export function tableOf(label: string, data: Cells, look: TableLook = {}): Table | undefined {
   if (data.rows.length === 0) return undefined
-  const { texts = [0], ranks = [], rowsShort } = look
+  const { texts = [0], ranks = [], ...rest } = look
   return {
     kind: 'table',
     label,
@@ -257,7 +275,7 @@ export function tableOf(label: string, data: Cells, look: TableLook = {}): Table
       rank: ranks[index] ?? 0,
     })),
     rows: data.rows,
-    ...(rowsShort !== undefined && { rowsShort }),
+    ...rest,
   }
 }
 
@@ -294,8 +312,6 @@ export function allCharts(blocks: readonly Block[]): Chart[] {
 
 /** Adds links to the document's files. */
 export function withFiles(document: Document, links: readonly Link[]): Document {
-  const files = part('detail', 'files', 'Files', [
-    links.length === 0 ? undefined : { kind: 'links', links },
-  ])
+  const files = part('detail', 'files', 'Files', [linksOf(links)])
   return { ...document, blocks: presentOf([...document.blocks, files]) }
 }

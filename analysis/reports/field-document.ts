@@ -36,6 +36,7 @@ import {
   type Block,
   chartsOf,
   type Document,
+  listOf,
   part,
   presentOf,
   type ReportWarning,
@@ -143,10 +144,6 @@ function groupTitle(field: Field, { variant, nodes }: Group): string {
   return `${variantTitle(field, variant)}, ${nodes} members`
 }
 
-function listOf(texts: readonly string[]): Block | undefined {
-  return texts.length === 0 ? undefined : { kind: 'list', items: texts.map((text) => ({ text })) }
-}
-
 /** Warnings about missing or failed runs, an older file format, and tuned settings that missed their target. */
 function coverageWarnings(field: Field): ReportWarning[] {
   const { runs, plannedRuns, wholeRounds, unavailable, design } = field
@@ -195,16 +192,11 @@ function metricTable(
     standings(field, group, metrics[0] ?? DETECTION).flatMap(({ entry }) => {
       const estimates = metrics.map((metric) => estimateOf(field, entry, group, metric))
       if (!estimates.some(Boolean)) return []
-      return [
-        [
-          entry.name,
-          String(group.nodes),
-          ...metrics.map((one, index) =>
-            estimateText(estimates[index], one, field.design.timeoutS),
-          ),
-          estimates.map((estimate) => estimate?.runs.length ?? 0).join('/'),
-        ],
-      ]
+      const texts = metrics.map((one, at) =>
+        estimateText(estimates[at], one, field.design.timeoutS),
+      )
+      const runs = estimates.map((estimate) => estimate?.runs.length ?? 0).join('/')
+      return [[entry.name, String(group.nodes), ...texts, runs]]
     }),
   )
   const titles = metrics.map(({ title, unit }) => `${title} (${unit})`)
@@ -329,13 +321,11 @@ function adapterBlocks(field: Field, entry: Entry): Block[] {
     ...notes,
     ...[...byReason].map(([reason, cases]) => `Not guaranteed (${cases.join(', ')}): ${reason}`),
   ]
-  return [
-    {
-      kind: 'text',
-      text: [{ text: name, look: 'strong' }, ` ${version ?? versionOf(field, entry)}`],
-    },
-    { kind: 'list', items: lines.map((text) => ({ text })) },
-  ]
+  const heading = [
+    { text: name, look: 'strong' },
+    ` ${version ?? versionOf(field, entry)}`,
+  ] as const
+  return presentOf([{ kind: 'text', text: heading }, listOf(lines)])
 }
 
 function problemList({ runs, design }: Field): Block | undefined {
@@ -343,9 +333,7 @@ function problemList({ runs, design }: Field): Block | undefined {
     const { name, variant, kind, nodes = design.nodes, round, problem } = run
     if (problem === undefined) return []
     const partialNote = hasValues(run) ? ' (its earlier phases count)' : ''
-    return {
-      text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}${partialNote}: ${problem}`,
-    }
+    return `${name}, ${variant}, ${nodes} members, ${kind} run ${round}${partialNote}: ${problem}`
   })
-  return items.length === 0 ? undefined : { kind: 'list', items }
+  return listOf(items)
 }

@@ -26,14 +26,8 @@ type Latencies = {
 }
 
 /** Returns undefined without RTTs. Indirect acks get a column if there were any. */
-export function latencyTable({
-  rtt,
-  relayed,
-  lag,
-  bareRtt,
-  durationS,
-  slowest,
-}: Latencies): Table | undefined {
+export function latencyTable(latencies: Latencies): Table | undefined {
+  const { rtt, relayed, lag, bareRtt, durationS, slowest } = latencies
   if (rtt === null || rtt.count === 0) return undefined
   const extraColumns = [
     { name: 'indirect acks', of: relayed?.count === 0 ? null : relayed, rank: 2 },
@@ -47,8 +41,19 @@ export function latencyTable({
     interval,
     ...extraColumns.map(({ of }) => cell(of)),
   ]
-  const roughValue = (name: PercentileName): number | null =>
-    rtt[name] === null ? roughPercentile(rtt, name, slowest) : null
+  const percentileRow = (name: PercentileName): Cell[] => {
+    const cell = (of: Distribution) => formatDuration(of[name])
+    if (rtt[name] !== null)
+      return row(PERCENTILE_LABELS[name], formatInterval(rtt.intervals[name]), cell)
+    const rough = roughPercentile(rtt, name, slowest)
+    const text =
+      rough === null
+        ? missingPercentile(name, rtt.count, durationS)
+        : `rough; ${missingPercentile(name, rtt.count, undefined)}`
+    return row(PERCENTILE_LABELS[name], { text, look: 'quiet' }, (of) =>
+      of === rtt && rough !== null ? `~${formatDuration(rough)}` : cell(of),
+    )
+  }
   const durationRow = (label: string, key: Key) => row(label, '', (of) => formatDuration(of[key]))
   return {
     kind: 'table',
@@ -62,32 +67,11 @@ export function latencyTable({
     rows: [
       row('samples', '', ({ count }) => formatCount(count)),
       durationRow('min', 'min'),
-      ...PERCENTILE_NAMES.map((name) =>
-        row(
-          PERCENTILE_LABELS[name],
-          intervalCell(rtt, name, roughValue(name) !== null, durationS),
-          (of) =>
-            of === rtt && roughValue(name) !== null
-              ? `~${formatDuration(roughValue(name))}`
-              : formatDuration(of[name]),
-        ),
-      ),
+      ...PERCENTILE_NAMES.map(percentileRow),
       durationRow('max', 'max'),
       durationRow('mean', 'mean'),
       durationRow('jitter', 'jitter'),
       durationRow('successive diff.', 'meanSuccessiveDifference'),
     ],
   }
-}
-
-function intervalCell(
-  rtt: Distribution,
-  name: PercentileName,
-  isRough: boolean,
-  durationS?: number,
-): Cell {
-  if (rtt[name] !== null) return formatInterval(rtt.intervals[name])
-  if (isRough)
-    return { text: `rough; ${missingPercentile(name, rtt.count, undefined)}`, look: 'quiet' }
-  return { text: missingPercentile(name, rtt.count, durationS), look: 'quiet' }
 }

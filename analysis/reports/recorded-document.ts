@@ -96,10 +96,7 @@ function section<Entry extends Dated | StoredResult<Dated>>(
     ('startedAt' in one ? one : one.record).startedAt
   const sorted = entries.toSorted((a, b) => dateOf(b).localeCompare(dateOf(a)))
   const rows = sorted.map(row)
-  const commands: Block | undefined = resumeCommand && {
-    kind: 'code',
-    lines: sorted.map(resumeCommand),
-  }
+  const commands = resumeCommand && ({ kind: 'code', lines: sorted.map(resumeCommand) } as const)
   const label = `${noun.charAt(0).toUpperCase()}${noun.slice(1)}s`
   const columns = [{ name: noun, ...text, rank: 0 }, ...otherColumns]
   const table: Table = { kind: 'table', label, columns, rows, isSortable: true }

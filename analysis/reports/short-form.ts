@@ -1,5 +1,5 @@
 /** Reduces a document to its main results, so that it fits on one terminal screen. */
-import { type Block, type Document, type Link, presentOf } from './document.ts'
+import { type Block, type Document, type Link, linksOf, presentOf } from './document.ts'
 
 /** The summary of a document, with a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
@@ -9,9 +9,7 @@ export function shortForm(document: Document, links: readonly Link[] = []): Docu
     about: [],
     blocks: presentOf<Block>([
       ...blocks.flatMap(shortened),
-      links.length === 0
-        ? undefined
-        : { kind: 'links', links: links.filter((link, index) => index === 0 || link.isInSummary) },
+      linksOf(links.filter((link, index) => index === 0 || link.isInSummary)),
     ]),
   }
 }

@@ -51,9 +51,10 @@ import {
   tableOf,
   textOf,
   unlessChartFails,
+  type Verdict,
   warningsOf,
 } from './document.ts'
-import { repeatText } from './simulation-text.ts'
+import { repeatText } from './run/run-verdict.ts'
 
 /** If a configuration name is longer than this (usually a command line), the name column may be truncated. */
 const NAME_MAX = 40
@@ -78,16 +79,7 @@ const BY_PRIORITY_UNDER_LOAD: readonly RunsFigureName[] = [
  */
 const SIMULATED_TRAFFIC_RANK = 1.5
 
-/** A sweep that searched for a library's settings (`simulate SUBJECT --advise`). */
-type SearchedSweep = {
-  readonly id: string
-  readonly points: readonly SurveyPoint[]
-  readonly wish: Wish
-  readonly search: SearchState
-}
-
-/** The report of a sweep. */
-export function surveyDocument(sweep: {
+type Sweep = {
   readonly command: 'simulate' | 'compare'
   readonly id: string
   readonly points: readonly SurveyPoint[]
@@ -102,22 +94,25 @@ export function surveyDocument(sweep: {
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   readonly invalidRuns?: InvalidRuns
-}): Document {
+}
+
+/** The report of a sweep. */
+export function surveyDocument(sweep: Sweep): Document {
   const points = measuredPoints(sweep.points)
   const records = points.flatMap((point) => point.records)
   const invalid = invalidWarnings(sweep)
   if (records[0] === undefined) {
-    const noValidRun = {
+    const noValidRun: Verdict = {
       tone: 'attention',
       word: 'Inconclusive',
       text: 'No run was valid.',
-    } as const
+    }
     const verdict = withFailures(noValidRun, sweep.points) ?? noValidRun
     const blocks = presentOf([warningsOf(invalid)])
     return { command: sweep.command, title: 'no valid runs', verdict, about: [sweep.id], blocks }
   }
   if (sweep.wish && sweep.search)
-    return libraryAdviceDocument({ ...sweep, wish: sweep.wish, search: sweep.search }, records)
+    return libraryAdviceDocument(sweep, sweep.wish, sweep.search, records)
   const { config, seed, environment, world } = records[0]
   // The title lists only the settings that all runs share. Settings that differ appear in the configuration names.
   const isSameInAllRuns = (settingOf: (record: RunRecord) => unknown) =>
@@ -166,8 +161,11 @@ export function surveyDocument(sweep: {
   }
 }
 
+/** The report of a sweep that searched for a library's settings (`simulate SUBJECT --advise`). */
 function libraryAdviceDocument(
-  { id, points, wish, search }: SearchedSweep,
+  { id, points }: Sweep,
+  wish: Wish,
+  search: SearchState,
   records: readonly RunRecord[],
 ): Document {
   const [first] = records as [RunRecord]
@@ -217,12 +215,7 @@ function metricBlocks(points: readonly MeasuredPoint[], planned: number): (Block
 }
 
 /** Warns about invalid runs, and names the configurations that have no valid run and so appear in no table. */
-function invalidWarnings({
-  id,
-  points,
-  skipped = [],
-  invalidRuns,
-}: Parameters<typeof surveyDocument>[0]): Warning[] {
+function invalidWarnings({ id, points, skipped = [], invalidRuns }: Sweep): Warning[] {
   const counts = invalidRunWarnings(invalidRuns)
   const missing = points
     .filter(({ side, records }) => !records[0] && !skipped.some((one) => one.side === side))
@@ -235,10 +228,7 @@ function invalidWarnings({
   ]
 }
 
-function interruptionWarning(
-  runs: number,
-  { planned, command, id }: Parameters<typeof surveyDocument>[0],
-): Block | undefined {
+function interruptionWarning(runs: number, { planned, command, id }: Sweep): Block | undefined {
   if (planned === undefined || planned <= runs) return undefined
   const message = `interrupted: ${runs} of ${plural(planned, 'run')} are finished. To continue: swimbench ${command} --resume ${id}`
   return warningsOf([{ message, advice: null }])
@@ -358,31 +348,23 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
  */
 function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block | undefined)[] {
   const flags = isSwept ? new Set(points.flatMap(({ settings }) => Object.keys(settings))) : []
-  return [
-    unlessChartFails(() =>
-      chartsOf(
-        [
-          points.length > 1
-            ? detectionVsFalsePositivesChart(points)
-            : detectionOverRuns(points.flatMap(({ records }) => records)),
-          sweepSizesChart(points),
-          reachChart(
-            points.flatMap(({ name, records: [first] }) =>
-              first?.updates ? { name, updates: first.updates } : [],
-            ),
-          ),
-        ],
-        [],
+  const overview = () => [
+    points.length > 1
+      ? detectionVsFalsePositivesChart(points)
+      : detectionOverRuns(points.flatMap(({ records }) => records)),
+    sweepSizesChart(points),
+    reachChart(
+      points.flatMap(({ name, records: [first] }) =>
+        first?.updates ? { name, updates: first.updates } : [],
       ),
     ),
+  ]
+  const byFlag = (flag: string) => METRIC_NAMES.map((name) => sweptMetricChart(points, flag, name))
+  return [
+    unlessChartFails(() => chartsOf(overview(), [])),
     ...[...flags].map((flag) =>
       part('detail', `by-${flag}`, `By ${flag}`, [
-        unlessChartFails(() =>
-          chartsOf(
-            METRIC_NAMES.map((name) => sweptMetricChart(points, flag, name)),
-            [],
-          ),
-        ),
+        unlessChartFails(() => chartsOf(byFlag(flag), [])),
       ]),
     ),
   ]

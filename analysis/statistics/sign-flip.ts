@@ -3,6 +3,7 @@
  * to have either sign. The p-value is the fraction of all sign assignments whose sum is at least as far from zero as the
  * observed sum. The test assumes no distribution. Source: R. A. Fisher, *The Design of Experiments* (1935), §21.
  */
+import { sumSimple } from 'simple-statistics'
 import { seededRandom } from './seeded-random.ts'
 
 /** Up to this many differences, all 2^n assignments are enumerated. */
@@ -22,7 +23,7 @@ export type SignFlip = {
 /** Returns undefined if there are no differences. */
 export function signFlipTest(differences: readonly number[], seed: number): SignFlip | undefined {
   if (differences.length === 0) return undefined
-  const observed = Math.abs(sumOf(differences))
+  const observed = Math.abs(sumSimple(differences))
   const size = differences.reduce((sum, each) => sum + Math.abs(each), 0)
   const isExtreme = (sum: number) => Math.abs(sum) >= observed - ROUNDING * size
   return differences.length <= EXACT_MAX
@@ -43,7 +44,7 @@ export function leastSignFlipP(count: number): number {
 function exactShare(differences: readonly number[], isExtreme: (sum: number) => boolean): number {
   const assignments = 2 ** (differences.length - 1)
   const signed = [...differences]
-  let sum = sumOf(signed)
+  let sum = sumSimple(signed)
   let extreme = 0
   for (let assignment = 1; ; assignment += 1) {
     if (isExtreme(sum)) extreme += 1
@@ -74,8 +75,4 @@ function sampledShare(
     if (isExtreme(sum)) extreme += 1
   }
   return extreme / (SAMPLES + 1)
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0)
 }

@@ -3,7 +3,7 @@
  * and one to those after it; a smaller residual makes the position more likely. The single most likely position is often
  * off by a few. The median of the five most likely consecutive positions is exact nearly as often, and less often far off.
  */
-import { mean } from 'simple-statistics'
+import { mean, sumNthPowerDeviations, sumSimple } from 'simple-statistics'
 
 export type StepPlace = {
   /** The index of the first value after the step. */
@@ -22,7 +22,7 @@ export function locateStep(values: readonly number[], start: number, end: number
   const indexAt = (offset: number) => start + 1 + offset
   const likeliest = argmax(
     likelihoods.map((_, middle) =>
-      sumOf(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
+      sumSimple(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
     ),
   )
   const from = Math.max(0, likeliest - HALF_WINDOW)
@@ -34,7 +34,7 @@ export function locateStep(values: readonly number[], start: number, end: number
 
 /** The first position at which the cumulative likelihood reaches `share` of the total. */
 function quantileOf(likelihoods: readonly number[], share: number): number {
-  const rank = share * sumOf(likelihoods)
+  const rank = share * sumSimple(likelihoods)
   let below = 0
   return likelihoods.findIndex((each) => {
     below += each
@@ -44,10 +44,6 @@ function quantileOf(likelihoods: readonly number[], share: number): number {
 
 function argmax(values: readonly number[]): number {
   return values.indexOf(Math.max(...values))
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0)
 }
 
 /**
@@ -65,7 +61,7 @@ function likelihoodsOf(values: readonly number[]): number[] {
 /** The residual sum of squares for each position, with each value measured from the mean of its side of the step. */
 function residualSquares(values: readonly number[]): number[] {
   const middle = mean([...values])
-  const totalSquares = values.reduce((sum, value) => sum + (value - middle) ** 2, 0)
+  const totalSquares = sumNthPowerDeviations(values, 2)
   let left = 0
   return values.slice(1).map((_, before) => {
     left += (values[before] ?? middle) - middle

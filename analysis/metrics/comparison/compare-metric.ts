@@ -124,14 +124,8 @@ function blocksOf(
   return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
     const [before, after] = [blockMean(pair.base), blockMean(pair.candidate)]
     if (before === undefined || after === undefined) return []
-    return [
-      {
-        block: pair.block,
-        base: before,
-        candidate: after,
-        runs: [...pair.base, ...pair.candidate],
-      },
-    ]
+    const runs = [...pair.base, ...pair.candidate]
+    return [{ block: pair.block, base: before, candidate: after, runs }]
   })
 }
 

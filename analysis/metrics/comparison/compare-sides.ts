@@ -39,7 +39,9 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
   const effects = quantitiesOf(base, candidate, options).map((quantity) =>
     effectOf(quantity, base, candidate, options),
   )
-  const primary = options.primary.flatMap((id) => effects.filter((each) => isForMetric(each, id)))
+  const primary = options.primary.flatMap((id) =>
+    effects.filter(({ quantity }) => quantity.id === id),
+  )
   const exploratory = effects.filter((each) => !primary.includes(each))
   const metrics = [
     ...judgeEffects(primary, 'primary', options),
@@ -69,10 +71,6 @@ export function countsForVerdict(
   if (verdict !== 'inconclusive' || !bounded?.includes(metric)) return true
   const sign = better === 'lower' ? 1 : -1
   return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
-}
-
-function isForMetric({ quantity }: MetricEffect, id: string): boolean {
-  return quantity.id === id
 }
 
 /**
@@ -165,8 +163,6 @@ function missingValuesReason(baseRuns: number, candidateRuns: number): string {
 }
 
 function worstVerdict(metrics: readonly MetricComparison[]): Verdict {
-  const worstPresent = VERDICTS_BY_SEVERITY.find((verdict) =>
-    metrics.some((metric) => metric.verdict === verdict),
-  )
-  return worstPresent ?? 'inconclusive'
+  const verdicts = metrics.map(({ verdict }) => verdict)
+  return VERDICTS_BY_SEVERITY.find((one) => verdicts.includes(one)) ?? 'inconclusive'
 }

@@ -1,7 +1,7 @@
 /** The warnings about a comparison, each with advice. */
 
 import { linearRegression, mean } from 'simple-statistics'
-import { formatDuration, formatPercent, plural } from '../../formatting/format.ts'
+import { firstFew, formatDuration, formatPercent, plural } from '../../formatting/format.ts'
 import type {
   Circumstances,
   CompareOptions,
@@ -28,8 +28,13 @@ const RULES: readonly Rule[] = [
   ({ base, candidate }) => methodWarnings([base, candidate]),
   tooFewRuns,
   notAllBlocks,
-  circumstanceWarnings,
-  timeWarnings,
+  differingConditions,
+  dirtyTrees,
+  notInterleaved,
+  (input) => primaryOf(input).flatMap((one) => [...drift(input, one), ...effectDrift(one)]),
+  bareRttMoved,
+  bareRttDiffers,
+  withoutBareRtt,
   unpairedRuns,
   unbalancedOrder,
   missingValues,
@@ -161,7 +166,7 @@ function outliers(input: ComparisonInput): Warning[] {
     return when(
       outlying.length > 0,
       'outliers',
-      `${metric.title} of ${plural(outlying.length, 'run')} is an outlier (${runIdsText(outlying)}); no run was excluded`,
+      `${metric.title} is an outlier in ${plural(outlying.length, 'run')} (${runIdsText(outlying)}); no run was excluded`,
       'If machine load was the cause, measure again on a quiet machine.',
     )
   })
@@ -181,26 +186,11 @@ function normalized({ options, metrics }: ComparisonInput): Warning[] {
 
 type Value = Circumstances[string]
 
-const MACHINE_KEYS: readonly string[] = [
-  'host',
-  'cpuModel',
-  'cores',
-  'memoryGiB',
-  'platform',
-  'arch',
-]
-
-function circumstanceWarnings({ base, candidate, options }: ComparisonInput): Warning[] {
-  const isInterleaved = options.design === 'interleaved'
-  return [
-    ...differingConditions(base, candidate, isInterleaved),
-    // In a measurement, the uncommitted changes are what the user asked to measure.
-    ...(isInterleaved ? [] : [base, candidate].flatMap(dirtyTrees)),
-  ]
-}
+const MACHINE_KEYS = ['host', 'cpuModel', 'cores', 'memoryGiB', 'platform', 'arch']
 
 /** Warns about conditions that differ between the sides or within one side, since either can distort the result. */
-function differingConditions(base: Side, candidate: Side, isInterleaved: boolean): Warning[] {
+function differingConditions({ base, candidate, options }: ComparisonInput): Warning[] {
+  const isInterleaved = options.design === 'interleaved'
   const keys = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ circumstances }) =>
       Object.keys(circumstances ?? {}),
@@ -235,14 +225,18 @@ function kebabCase(key: string): string {
     .toLowerCase()
 }
 
-function dirtyTrees({ label, runs }: Side): Warning[] {
-  const dirty = runs.filter((run) => run.dirty === true)
-  return when(
-    dirty.length > 0,
-    'dirty-tree',
-    `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${runIdsText(dirty)})`,
-    'Commit first, so that the result can be reproduced.',
-  )
+function dirtyTrees({ base, candidate, options }: ComparisonInput): Warning[] {
+  // In a measurement, the uncommitted changes are what the user asked to measure.
+  if (options.design === 'interleaved') return []
+  return [base, candidate].flatMap(({ label, runs }) => {
+    const dirty = runs.filter((run) => run.dirty === true)
+    return when(
+      dirty.length > 0,
+      'dirty-tree',
+      `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${runIdsText(dirty)})`,
+      'Commit first, so that the result can be reproduced.',
+    )
+  })
 }
 
 /**
@@ -250,20 +244,6 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
  * raise a warning.
  */
 const P_MAX = 0.01
-
-/** Warns if the machine's performance, or the difference between the builds, changed during the comparison. */
-function timeWarnings(input: ComparisonInput): Warning[] {
-  return [
-    ...notInterleaved(input),
-    ...primaryOf(input).flatMap((metric) => [
-      ...drift(input, metric),
-      ...effectDrift(input, metric),
-    ]),
-    ...bareRttMoved(input),
-    ...bareRttDiffers(input),
-    ...withoutBareRtt(input),
-  ]
-}
 
 function notInterleaved({ options }: ComparisonInput): Warning[] {
   return when(
@@ -298,7 +278,7 @@ function drift({ base, candidate, options }: ComparisonInput, metric: MetricComp
   })
 }
 
-function effectDrift(_: ComparisonInput, { title, blocks, scale }: MetricComparison): Warning[] {
+function effectDrift({ title, blocks, scale }: MetricComparison): Warning[] {
   const changes = blocks.map(({ change }) => (scale === 'ratio' ? Math.log1p(change) : change))
   const trend = trendOf(changes)
   return when(
@@ -375,6 +355,6 @@ function primaryOf({ metrics }: ComparisonInput): readonly MetricComparison[] {
 
 /** Lists the ids of the first three runs, and the number of others. */
 function runIdsText(runs: readonly RunValues[]): string {
-  const ids = runs.slice(0, 3).map(({ id }) => id)
-  return runs.length > 3 ? `${ids.join(', ')} and ${runs.length - 3} more` : ids.join(', ')
+  const ids = runs.map(({ id }) => id)
+  return firstFew(ids, 3)
 }

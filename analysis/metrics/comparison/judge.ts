@@ -12,13 +12,9 @@
  */
 
 import { formatPercent } from '../../formatting/format.ts'
-import type {
-  CompareOptions,
-  Comparison,
-  MetricComparison,
-  Verdict,
-} from '../../records/comparison.ts'
+import type { CompareOptions, Comparison, Verdict } from '../../records/comparison.ts'
 import type { Effect } from '../../statistics/effect.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
 import { leastSignFlipP } from '../../statistics/sign-flip.ts'
 import { METRICS } from './metrics.ts'
 
@@ -48,12 +44,16 @@ export type Judgement = {
 export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {
   const { count, estimate, interval } = effect
   const { margin, alpha } = criteria
-  if (count < BLOCKS_MIN) {
-    return undecided(effect, criteria, `only ${count} of the ${BLOCKS_MIN} runs needed per side`)
-  }
-  if (interval === null || p === null) {
-    return undecided(effect, criteria, 'the number of probes behind these rates is unknown')
-  }
+  const decided = (verdict: Verdict): Judgement => ({ verdict, reason: null, blocksToDecide: null })
+  const undecided = (reason: string): Judgement => ({
+    verdict: 'inconclusive',
+    reason,
+    blocksToDecide: blocksToDecide(effect, criteria),
+  })
+  if (count < BLOCKS_MIN)
+    return undecided(`only ${count} of the ${BLOCKS_MIN} runs needed per side`)
+  if (interval === null || p === null)
+    return undecided('the number of probes behind these rates is unknown')
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
   const reachesMargin = Math.abs(estimate) >= margin
@@ -63,26 +63,9 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
   }
   if (-margin <= low && high <= margin) return decided('equivalent')
   if (!excludesZero)
-    return undecided(
-      effect,
-      criteria,
-      'the interval includes both zero and changes beyond the margin',
-    )
-  if (!reachesMargin)
-    return undecided(effect, criteria, 'there is a change, but it may be smaller than the margin')
-  return undecided(
-    effect,
-    criteria,
-    'the change is not significant with this many metrics and blocks',
-  )
-}
-
-function decided(verdict: Verdict): Judgement {
-  return { verdict, reason: null, blocksToDecide: null }
-}
-
-function undecided(effect: Effect, criteria: Criteria, reason: string): Judgement {
-  return { verdict: 'inconclusive', reason, blocksToDecide: blocksToDecide(effect, criteria) }
+    return undecided('the interval includes both zero and changes beyond the margin')
+  if (!reachesMargin) return undecided('there is a change, but it may be smaller than the margin')
+  return undecided('the change is not significant with this many metrics and blocks')
 }
 
 /**
@@ -102,13 +85,7 @@ function blocksToDecide(effect: Effect, { margin, alpha, tests }: Criteria): num
     return effect.reachOf(blocks) <= allowedError
   }
   if (!suffices(BLOCKS_MAX)) return null
-  let [low, high] = [BLOCKS_MIN, BLOCKS_MAX]
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2)
-    if (suffices(middle)) high = middle
-    else low = middle + 1
-  }
-  return Math.max(low, effect.count + 1)
+  return Math.max(firstWhere(BLOCKS_MIN, BLOCKS_MAX, suffices), effect.count + 1)
 }
 
 const PRIMARY_MAX = 3
@@ -119,19 +96,13 @@ const PRIMARY_MAX = 3
  */
 export function noiseFloors(aa: Comparison): ReadonlyMap<string, number> {
   return new Map(
-    aa.metrics.flatMap((metric): [string, number][] => {
-      const floor = noiseFloorOf(metric)
-      return floor === undefined ? [] : [[metric.metric, floor]]
+    aa.metrics.flatMap(({ metric, test, scale, interval, base, candidate, blocks }) => {
+      const count = test === 'welch' ? Math.min(base.runs, candidate.runs) : blocks.length
+      if (scale !== 'ratio' || interval === null || count < BLOCKS_MIN) return []
+      const largestLogChange = Math.max(...interval.map((end) => Math.abs(Math.log1p(end))))
+      return [[metric, Math.expm1(largestLogChange)] as const]
     }),
   )
-}
-
-function noiseFloorOf(metric: MetricComparison): number | undefined {
-  const { scale, interval, base, candidate, blocks } = metric
-  const count = metric.test === 'welch' ? Math.min(base.runs, candidate.runs) : blocks.length
-  if (scale !== 'ratio' || interval === null || count < BLOCKS_MIN) return undefined
-  const largestLogChange = Math.max(...interval.map((end) => Math.abs(Math.log1p(end))))
-  return Math.expm1(largestLogChange)
 }
 
 /** An error message if the options are invalid, otherwise undefined. */

@@ -126,21 +126,18 @@ function pointsOf(
 ): ShiftPoint[] {
   return quantiles.map((quantile, order) => {
     const [baseS, candidateS] = [before[order] ?? 0, after[order] ?? 0]
-    const resampledPairs = resampled.map(([b, c]) => [b[order] ?? 0, c[order] ?? 0] as const)
+    const bandOf = (change: (base: number, candidate: number) => number): ShiftPoint['band'] => {
+      const values = resampled.map(([b, c]) => change(b[order] ?? 0, c[order] ?? 0))
+      return values.length === 0 ? null : [quantileOf(values, tail), quantileOf(values, 1 - tail)]
+    }
     return {
       quantile,
       baseS,
       candidateS,
       differenceS: candidateS - baseS,
-      band: bandOf(
-        resampledPairs.map(([b, c]) => c - b),
-        tail,
-      ),
+      band: bandOf((base, candidate) => candidate - base),
       change: candidateS / baseS - 1,
-      changeBand: bandOf(
-        resampledPairs.map(([b, c]) => c / b - 1),
-        tail,
-      ),
+      changeBand: bandOf((base, candidate) => candidate / base - 1),
     }
   })
 }
@@ -152,13 +149,8 @@ function pointsOf(
 function pairedBlocks([base, candidate]: Sides): Sides | undefined {
   const candidateByBlock = new Map(candidate.map((run) => [run.block, run]))
   const baseByBlock = new Map(base.map((run) => [run.block, run]))
-  if (
-    baseByBlock.has(undefined) ||
-    baseByBlock.size < base.length ||
-    candidateByBlock.size < candidate.length
-  ) {
-    return undefined
-  }
+  const hasRepeats = baseByBlock.size < base.length || candidateByBlock.size < candidate.length
+  if (baseByBlock.has(undefined) || hasRepeats) return undefined
   const pairedRuns = base.filter(({ block }) => candidateByBlock.has(block))
   if (pairedRuns.length === 0) return undefined
   return [pairedRuns, pairedRuns.flatMap(({ block }) => candidateByBlock.get(block) ?? [])]
@@ -170,11 +162,6 @@ function draw(count: number, random: () => number): number[] {
 
 function pick(runs: readonly CumulativeCounts[], indexes: readonly number[]): CumulativeCounts[] {
   return indexes.flatMap((runIndex) => runs[runIndex] ?? [])
-}
-
-function bandOf(values: readonly number[], tail: number): readonly [number, number] | null {
-  if (values.length === 0) return null
-  return [quantileOf([...values], tail), quantileOf([...values], 1 - tail)]
 }
 
 /**

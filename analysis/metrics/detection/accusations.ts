@@ -10,8 +10,7 @@
  */
 import type { Accusation, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
-import { IncarnationHistory } from './incarnation-history.ts'
-import { InferredIncarnations } from './inferred-incarnations.ts'
+import { IncarnationHistory, InferredIncarnations } from './incarnations.ts'
 import { excuses, type Outage } from './outages.ts'
 
 /** All accusations are counted, but only this many are listed. */

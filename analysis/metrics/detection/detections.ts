@@ -110,9 +110,12 @@ export function detectionOf(
     ({ agent, deadS }) =>
       deadS !== undefined || staysUp(outages, agent, crash.fromS, Math.min(crash.toS, endS)),
   )
-  const deaths = survivors.flatMap(({ deadS }) => (deadS === undefined ? [] : [deadS]))
-  const suspicions = survivors.flatMap(({ suspectS }) => (suspectS === undefined ? [] : [suspectS]))
+  const deaths = survivors.flatMap(({ deadS }) => deadS ?? [])
+  const suspicions = survivors.flatMap(({ suspectS }) => suspectS ?? [])
   const restarted = Number.isFinite(crash.toS)
+  const stayers = observations.filter(({ agent }) =>
+    staysUp(outages, agent, crash.fromS, crash.toS),
+  )
   return {
     member: crash.member,
     goneAtS: crash.fromS,
@@ -122,13 +125,7 @@ export function detectionOf(
     survivors: survivors.length,
     detectedBy: deaths.length,
     backAtS: restarted ? crash.toS : null,
-    rejoinedAtS: restarted
-      ? rejoinedAt(
-          crash,
-          observations.filter(({ agent }) => staysUp(outages, agent, crash.fromS, crash.toS)),
-          changes,
-        )
-      : null,
+    rejoinedAtS: restarted ? rejoinedAt(crash, stayers, changes) : null,
   }
 }
 

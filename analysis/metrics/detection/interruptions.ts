@@ -28,13 +28,12 @@ export function interruptionsOf(record: RunRecord): InterruptionSummary | undefi
   const lengthOf = ({ goneAtS, backAtS }: Interruption) =>
     backAtS === null ? [] : [backAtS - goneAtS]
   const dead = interruptions.filter(({ firstDeadS }) => firstDeadS !== null)
-  const ended = interruptions.filter(({ backAtS }) => backAtS !== null)
   const fatalLengthsS = dead.flatMap(lengthOf).sort((a, b) => a - b)
   return {
     kind: first.kind,
     members: new Set(interruptions.map(({ member }) => member)).size,
     count: interruptions.length,
-    lengthsS: ended.flatMap(lengthOf).sort((a, b) => a - b),
+    lengthsS: interruptions.flatMap(lengthOf).sort((a, b) => a - b),
     dead: dead.length,
     isDeadKnown: reportedStates(record).failures,
     shortestDeadS: fatalLengthsS[0],

@@ -15,15 +15,10 @@ export type LossTheory = {
 }
 
 /** Returns undefined unless the only harmful fault was uniform packet loss that lasted until the end of the run. */
-export function lossTheory({
-  faults,
-  probes,
-  implementation,
-  durationS,
-  config,
-}: Pick<RunRecord, 'faults' | 'probes' | 'implementation' | 'durationS' | 'config'>):
-  | LossTheory
-  | undefined {
+export function lossTheory(
+  record: Pick<RunRecord, 'faults' | 'probes' | 'implementation' | 'durationS' | 'config'>,
+): LossTheory | undefined {
+  const { faults, probes, implementation, durationS, config } = record
   const [loss, ...otherFaults] = faults.filter(({ kind }) => !HARMLESS.has(kind))
   const { relayCount, tcpPing } = implementation.settings
   // The model covers UDP only.

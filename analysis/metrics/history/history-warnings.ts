@@ -4,6 +4,7 @@ import { plural } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
 import type { Warning } from '../../records/run-record.ts'
 import { methodWarnings } from '../comparison/measurement-methods.ts'
+import { when } from '../record-warnings.ts'
 import type { History, HistoryRun, HistorySeries } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 import { POINTS_MIN } from './steps.ts'
@@ -33,57 +34,48 @@ export function historyWarnings(input: HistoryInput): Warning[] {
 
 function fewPoints({ order, series }: HistoryInput): Warning[] {
   const shortSeries = series.filter(({ considered }) => considered < POINTS_MIN)
-  if (shortSeries.length === 0) return []
   const counts = [...new Set(shortSeries.map(({ considered }) => considered))]
   const countsText =
     counts.length === 1
       ? `there ${counts[0] === 1 ? 'is' : 'are'} ${counts[0]}`
       : shortSeries.map(({ id, considered }) => `${id} has ${considered}`).join(', ')
-  return [
-    {
-      code: 'too-few-for-change-points',
-      message: `change points need ${POINTS_MIN} ${order === 'given' ? 'runs' : 'clean commits'}; ${countsText}`,
-      advice: order === 'given' ? null : 'To compare two commits, use `swimbench compare`.',
-    },
-  ]
+  return when(
+    shortSeries.length > 0,
+    'too-few-for-change-points',
+    `change points need ${POINTS_MIN} ${order === 'given' ? 'runs' : 'clean commits'}; ${countsText}`,
+    order === 'given' ? null : 'To compare two commits, use `swimbench compare`.',
+  )
 }
 
 function offLine({ offLine: runs }: HistoryInput): Warning[] {
-  if (runs.length === 0) return []
   const shas = [...new Set(runs.map(({ commit }) => commit?.sha.slice(0, 8) ?? 'no commit'))]
   const shasText = shas.slice(0, NAMED_MAX).join(', ') + (shas.length > NAMED_MAX ? ', …' : '')
-  return [
-    {
-      code: 'off-line',
-      message: `${plural(runs.length, 'run')} left out: not in the first-parent history of HEAD (${shasText})`,
-      advice: null,
-    },
-  ]
+  return when(
+    runs.length > 0,
+    'off-line',
+    `${plural(runs.length, 'run')} left out: not in the first-parent history of HEAD (${shasText})`,
+    null,
+  )
 }
 
 function byTime({ order, points }: HistoryInput): Warning[] {
-  if (order !== 'time' || points.length < 2) return []
-  return [
-    {
-      code: 'ordered-by-time',
-      message:
-        'these commits are not in a repository here, so they are ordered by their first measurement',
-      advice: 'Run history in their repository to get commit order.',
-    },
-  ]
+  return when(
+    order === 'time' && points.length >= 2,
+    'ordered-by-time',
+    'these commits are not in a repository here, so they are ordered by their first measurement',
+    'Run history in their repository to get commit order.',
+  )
 }
 
 function dirty({ points }: HistoryInput): Warning[] {
   const count = points.filter(({ point }) => point.dirty).length
-  if (count === 0) return []
   const [are, has] = count === 1 ? ['is', 'has'] : ['are', 'have']
-  return [
-    {
-      code: 'dirty-runs',
-      message: `${plural(count, 'point')} marked + ${has} uncommitted changes and ${are} ignored for change points`,
-      advice: null,
-    },
-  ]
+  return when(
+    count > 0,
+    'dirty-runs',
+    `${plural(count, 'point')} marked + ${has} uncommitted changes and ${are} ignored for change points`,
+    null,
+  )
 }
 
 /** Reports outliers. The advice is about the newest outlier, because it may be the start of a lasting change. */
@@ -118,16 +110,14 @@ function strays({ order, points, series }: HistoryInput): Warning[] {
 function singleRuns({ order, points }: HistoryInput): Warning[] {
   const clean = points.filter(({ point }) => !point.dirty)
   const singleRunCount = clean.filter(({ runs }) => runs.length === 1).length
-  if (order === 'given' || singleRunCount === 0 || singleRunCount * 2 < clean.length) return []
   const subjectText =
     singleRunCount === clean.length
       ? 'every commit has'
       : `${singleRunCount} of ${clean.length} commits have`
-  return [
-    {
-      code: 'single-runs',
-      message: `${subjectText} a single run, which says nothing about the spread between runs`,
-      advice: 'Measure each commit several times, over different hours if you can.',
-    },
-  ]
+  return when(
+    order !== 'given' && singleRunCount > 0 && singleRunCount * 2 >= clean.length,
+    'single-runs',
+    `${subjectText} a single run, which says nothing about the spread between runs`,
+    'Measure each commit several times, over different hours if you can.',
+  )
 }

@@ -50,13 +50,8 @@ export function summarizeSamples(perAgent: readonly Samples[]): Distribution {
 }
 
 function byPercentile<T>(of: (q: number) => T): Record<PercentileName, T> {
-  return {
-    p50: of(PERCENTILES.p50),
-    p90: of(PERCENTILES.p90),
-    p95: of(PERCENTILES.p95),
-    p99: of(PERCENTILES.p99),
-    p999: of(PERCENTILES.p999),
-  }
+  const entries = PERCENTILE_NAMES.map((name) => [name, of(PERCENTILES[name])])
+  return Object.fromEntries(entries)
 }
 
 function intervalOf(ranked: Ranked, q: number): [number, number] | null {

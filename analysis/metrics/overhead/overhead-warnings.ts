@@ -3,6 +3,7 @@
 import { formatCount, plural } from '../../formatting/format.ts'
 import type { Warning } from '../../records/run-record.ts'
 import { samplesNeeded } from '../latency/quantile-interval.ts'
+import { when } from '../record-warnings.ts'
 import { type ArmCost, ROUNDS_MIN } from './arms.ts'
 
 /** With fewer rounds, intervals are wide even where runs hardly differ. */
@@ -29,16 +30,14 @@ function fewRounds(costs: readonly ArmCost[]): Warning[] {
 function missingP99(costs: readonly ArmCost[]): Warning[] {
   const runs = costs.flatMap((cost) => cost.runs)
   const runsWithoutP99 = runs.filter(({ rttP99S }) => rttP99S === null)
-  if (runsWithoutP99.length === 0) return []
   const fewest = Math.min(...runsWithoutP99.map(({ probes }) => probes))
   const needed = formatCount(samplesNeeded(0.99))
-  return [
-    {
-      code: 'no-p99',
-      message: `${runsWithoutP99.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, and the smallest run had ${formatCount(fewest)}`,
-      advice: 'Use a longer --duration or a shorter --probe-interval.',
-    },
-  ]
+  return when(
+    runsWithoutP99.length > 0,
+    'no-p99',
+    `${runsWithoutP99.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, and the smallest run had ${formatCount(fewest)}`,
+    'Use a longer --duration or a shorter --probe-interval.',
+  )
 }
 
 /** A probe that timed out has no RTT, which makes the slower arm look better than it is. */
@@ -48,12 +47,10 @@ function timedOut(costs: readonly ArmCost[]): Warning[] {
     const probes = runs.reduce((sum, run) => sum + run.probes, 0)
     return lost === 0 ? [] : [`${name}: ${formatCount(lost)} of ${formatCount(probes)}`]
   })
-  if (lossy.length === 0) return []
-  return [
-    {
-      code: 'probes-timed-out',
-      message: `probes timed out and have no RTT (${lossy.join('; ')})`,
-      advice: 'This makes the percentiles too low. Raise --probe-timeout.',
-    },
-  ]
+  return when(
+    lossy.length > 0,
+    'probes-timed-out',
+    `probes timed out and have no RTT (${lossy.join('; ')})`,
+    'This makes the percentiles too low. Raise --probe-timeout.',
+  )
 }

@@ -36,27 +36,19 @@ export function viewIntervals(
   const viewEndingOutages = outages
     .filter(({ kind }) => kind !== 'pause')
     .sort((a, b) => a.fromS - b.fromS)
-  let next = 0
   for (const change of changes.toSorted((a, b) => a.atS - b.atS)) {
-    for (
-      let end = viewEndingOutages[next];
-      end !== undefined && end.fromS <= change.atS;
-      end = viewEndingOutages[next]
-    ) {
-      forget(end.member, end.fromS)
-      next += 1
+    while ((viewEndingOutages[0]?.fromS ?? Number.POSITIVE_INFINITY) <= change.atS) {
+      const { member, fromS } = viewEndingOutages.shift() as Outage
+      forget(member, fromS)
     }
-    let views = currentViews.get(change.agent)
-    if (views === undefined) {
-      views = new Map()
-      currentViews.set(change.agent, views)
-    }
+    const views = currentViews.get(change.agent) ?? new Map<string, ViewChange>()
+    currentViews.set(change.agent, views)
     const previous = views.get(change.member)
     if (previous !== undefined && previous.status === change.status) continue
     if (previous !== undefined) close(previous, Math.min(change.atS, endS))
     views.set(change.member, change)
   }
-  for (const end of viewEndingOutages.slice(next)) forget(end.member, end.fromS)
+  for (const end of viewEndingOutages) forget(end.member, end.fromS)
   for (const agent of [...currentViews.keys()]) forget(agent, endS)
   return intervals.sort((a, b) => a.fromS - b.fromS)
 }

@@ -17,37 +17,13 @@ export function captureDocument(
   record: CaptureRecord,
   profiles: readonly Profile[] = [],
 ): Document {
-  const targetName = targetLabel(record.target)
-  switch (record.kind) {
-    case 'syscalls':
-      return { ...syscallDocument(findingsOf(record)), ...earlyEndVerdict(record) }
-    case 'perf-stat':
-      return documentOf(
-        record,
-        `Counters for ${targetName}`,
-        perfStatBlocks(record.perfStat, record.updates),
-      )
-    case 'flamegraph':
-      return documentOf(
-        record,
-        `Profile of ${targetName}`,
-        profileBlocks(record.profile, profiles, record.updates, record.durationS),
-      )
-    // Only the conclusion is shown, because clinic's own HTML page has the details.
-    case 'clinic':
-      return documentOf(
-        record,
-        `clinic ${record.clinic.view} for ${targetName}`,
-        clinicBlocks(record.clinic.conclusion),
-      )
-  }
-}
-
-function documentOf(record: CaptureRecord, title: string, blocks: Document['blocks']): Document {
+  if (record.kind === 'syscalls')
+    return { ...syscallDocument(findingsOf(record)), ...earlyEndVerdict(record) }
   const { id, kind, tool, target, durationS, cost, warnings } = record
+  const { title, blocks } = contentOf(record, profiles)
   return {
     command: kind,
-    title,
+    title: `${title} ${targetLabel(target)}`,
     ...earlyEndVerdict(record),
     about: [
       id,
@@ -59,6 +35,24 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
     ],
     blocks: presentOf([...blocks, costPart(cost), warningsOf(warnings)]),
   }
+}
+
+/** The title is followed by the name of the target. */
+function contentOf(
+  record: Exclude<CaptureRecord, { kind: 'syscalls' }>,
+  profiles: readonly Profile[],
+): Pick<Document, 'title' | 'blocks'> {
+  const { kind, updates, durationS } = record
+  if (kind === 'perf-stat')
+    return { title: 'Counters for', blocks: perfStatBlocks(record.perfStat, updates) }
+  if (kind === 'flamegraph')
+    return {
+      title: 'Profile of',
+      blocks: profileBlocks(record.profile, profiles, updates, durationS),
+    }
+  // Only the conclusion is shown, because clinic's own HTML page has the details.
+  const { view, conclusion } = record.clinic
+  return { title: `clinic ${view} for`, blocks: clinicBlocks(conclusion) }
 }
 
 /** A headline for a capture that was cut short or during which a member exited. A complete capture has none. */

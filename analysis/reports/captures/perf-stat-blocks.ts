@@ -17,7 +17,7 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
-import { updateLoadText } from './update-load.ts'
+import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of threads listed in a terminal. */
 const THREADS_SHORT = 12
@@ -71,13 +71,8 @@ export function perfStatBlocks(report: CounterReport, updates?: CaptureRecord['u
 }
 
 function counterTable(report: CounterReport, updates: number | undefined): Block | undefined {
-  const columns = [
-    '',
-    'total',
-    'per second',
-    updates === undefined ? 'per probe cycle' : 'per update',
-    '',
-  ]
+  const per = updates === undefined ? 'per probe cycle' : 'per update'
+  const columns = ['', 'total', 'per second', per, '']
   const rows = perfRows(report, updates).map(
     ({ label, total, perSecond, perCycle, perUpdate, note }): Cell[] => [
       ...[label, total, perSecond, perUpdate ?? perCycle],

@@ -1,4 +1,5 @@
 /** Reports where a profile's time was spent, by thread, layer and function. */
+
 import { formatCount, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -12,6 +13,7 @@ import {
   type Part,
   part,
   presentOf,
+  tableOf,
   textOf,
   warningsOf,
 } from '../document.ts'
@@ -28,7 +30,7 @@ import {
   WORDS,
 } from '../flamegraph/wording.ts'
 import { headlineOf, isChance, shownSamples } from './profile-headline.ts'
-import { updateLoadText } from './update-load.ts'
+import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
@@ -105,25 +107,16 @@ function viewPart(view: ProfileView, updates: number): Part | undefined {
   ])
 }
 
-function threadTable(view: ProfileView): Block {
+function threadTable(view: ProfileView): Block | undefined {
   const { sample, busy } = WORDS[view.kind]
-  return {
-    kind: 'table',
-    label: 'Threads',
-    columns: [
-      { name: 'thread', holds: 'text', rank: 0 },
-      { name: `${sample}s`, holds: 'number', rank: 2 },
-      { name: busy, holds: 'number', rank: 0 },
-      { name: 'waiting', holds: 'number', rank: 1 },
-    ],
-    rows: view.threads.map((thread) => [
-      threadLabel(thread),
-      formatCount(thread.samples),
-      sampledAmount(view, thread.busy, thread.busySamples ?? thread.samples),
-      sampledAmount(view, thread.waiting, thread.samples),
-    ]),
-    rowsShort: 5,
-  }
+  const columns = ['thread', `${sample}s`, busy, 'waiting']
+  const rows = view.threads.map((thread) => [
+    threadLabel(thread),
+    formatCount(thread.samples),
+    sampledAmount(view, thread.busy, thread.busySamples ?? thread.samples),
+    sampledAmount(view, thread.waiting, thread.samples),
+  ])
+  return tableOf('Threads', { columns, rows }, { ranks: [0, 2, 0, 1], rowsShort: 5 })
 }
 
 function functionTable(view: ProfileView, updates: number): Block {

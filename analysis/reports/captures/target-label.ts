@@ -1,5 +1,5 @@
-/** Names the inspected process in titles, with the load that it was under if swimbench generated it. */
-import { formatDurationShort } from '../../formatting/format.ts'
+/** Describes the inspected process, and the load that it was under if swimbench generated it. */
+import { formatBytes, formatDurationShort, plural } from '../../formatting/format.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 
 export function targetLabel({ address, pid, cluster }: CaptureRecord['target']): string {
@@ -18,4 +18,10 @@ export function targetLabel({ address, pid, cluster }: CaptureRecord['target']):
       ? `, ${kind} interval ${formatDurationShort(intervalMs / 1000)}`
       : ''
   return `${member} (${nodes} ${isBuiltIn ? 'agents' : 'members'}${rate})`
+}
+
+/** The updates that were published. Empty for a capture without --updates. */
+export function updateLoadText(updates: CaptureRecord['updates']): string {
+  if (updates === undefined) return ''
+  return `the cluster published ${plural(updates.published, 'update')} of ${formatBytes(updates.bytes)}. Figures per update are for one member, and include its failure detection`
 }

@@ -11,6 +11,7 @@ import {
   asideOf,
   chartsOf,
   type Document,
+  linksOf,
   type Part,
   part,
   presentOf,
@@ -67,6 +68,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
 export function comparisonDocument(findings: ComparisonFindings, noise = ''): Document {
   const { comparison, about, facts, segments, syscalls, captures } = findings
   const { base, candidate } = about
+  const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
   const summary = storedComparisonDocument(comparison, noise)
   return {
     ...summary,
@@ -78,16 +80,8 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
       unlessChartFails(() => runsPart(findings)),
       unlessChartFails(() => distributionsPart(findings)),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
-      syscalls &&
-        part(
-          'detail',
-          'system-calls',
-          'System calls',
-          diffBlocks(syscalls.diff, syscalls.names, syscalls.tools),
-        ),
-      part('detail', 'captures', 'Traces and profiles', [
-        captures.length === 0 ? undefined : { kind: 'links', links: captures },
-      ]),
+      part('detail', 'system-calls', 'System calls', syscallBlocks),
+      part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
     ]),
   }
 }

@@ -20,6 +20,7 @@ import {
   type Document,
   type Fact,
   type ListItem,
+  listOf,
   part,
   presentOf,
   type Styled,
@@ -64,7 +65,7 @@ export function historyDocument(untrustedHistory: History): Document {
     verdict: verdictOf(history),
     about: [commonText(history)],
     blocks: presentOf<Block>([
-      steps.length === 0 ? undefined : { kind: 'list', items: steps },
+      listOf(steps),
       asideOf(negligibleChangesText(history)),
       factsBlock(series.filter((one) => !isChartable(one))),
       ...series
@@ -82,12 +83,7 @@ export function historyDocument(untrustedHistory: History): Document {
             { kind: 'facts', facts: factsOf(circumstances) },
           ]),
       part('detail', 'others', 'Excluded runs with other settings', [
-        excludedGroups.length === 0
-          ? undefined
-          : {
-              kind: 'list',
-              items: excludedGroups.slice(0, EXCLUDED_GROUPS_MAX).map(excludedGroupItem),
-            },
+        listOf(excludedGroups.slice(0, EXCLUDED_GROUPS_MAX).map(excludedGroupItem)),
         asideOf(moreExcludedText(excludedGroups.length - EXCLUDED_GROUPS_MAX)),
       ]),
     ]),

@@ -1,6 +1,6 @@
 /** The wording of a history report, shared by all output formats. */
 
-import { plural } from '../../formatting/format.ts'
+import { firstFew, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type {
@@ -91,9 +91,7 @@ export function differenceText({ differences }: OtherGroup): string {
     const text = `${name} ${circumstanceText(key, there)}`
     return here === null ? text : `${text} instead of ${circumstanceText(key, here)}`
   })
-  const omitted = texts.length - DIFFERENCES_NAMED
-  const listed = texts.slice(0, DIFFERENCES_NAMED).join(', ')
-  return omitted > 0 ? `${listed} and ${omitted} more` : listed
+  return firstFew(texts, DIFFERENCES_NAMED)
 }
 
 /** Summarizes the most important settings that the runs share. */

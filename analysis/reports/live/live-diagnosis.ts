@@ -1,11 +1,12 @@
 /** The diagnosis of a running cluster, beside the faults that were injected into it. */
+
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { diagnoseStory } from '../../diagnosis/recorded/diagnose-story.ts'
 import { plural } from '../../formatting/format.ts'
 import { describeIncident } from '../diagnosis/describe-incident.ts'
 import { injectedFaultsPart } from '../diagnosis/finding-blocks.ts'
 import { timeText } from '../diagnosis/time-text.ts'
-import { asideOf, type Block, part, textOf } from '../document.ts'
+import { asideOf, type Block, listOf, part, textOf } from '../document.ts'
 import type { LiveState } from './live-state.ts'
 
 const INCIDENTS_MAX = 5
@@ -33,7 +34,7 @@ export function diagnosisParts(state: LiveState): (Block | undefined)[] {
   const hidden = incidents.length - items.length
   return [
     part('answer', 'diagnosis', 'Diagnosis', [
-      items.length === 0 ? textOf('no findings so far') : { kind: 'list', items },
+      listOf(items) ?? textOf('no findings so far'),
       hidden === 0 ? undefined : asideOf(`${plural(hidden, 'earlier incident')} not shown.`),
     ]),
     injectedFaultsPart(state.faults.toReversed()),

@@ -2,6 +2,7 @@
  * The live page's document: the current membership views and their diagnosis, in the same words and charts as the final
  * report.
  */
+
 import { clusterSizeChart } from '../../charts/cluster-size.ts'
 import { rttOverTime } from '../../charts/rtt-over-time.ts'
 import { shortNames } from '../../charts/short-names.ts'
@@ -9,6 +10,7 @@ import { updatesOverTime } from '../../charts/update-charts.ts'
 import { viewMatrix } from '../../charts/view-matrix.ts'
 import {
   ABSENT,
+  firstFew,
   formatCount,
   formatDuration,
   formatPercent,
@@ -26,16 +28,17 @@ import {
   chartsOf,
   type Document,
   type HeadlineNumber,
+  numberOf,
   part,
   presentOf,
   type Table,
   tableOf,
+  type Verdict,
 } from '../document.ts'
 import { thresholdTable } from '../run/threshold-table.ts'
 import { diagnosisParts } from './live-diagnosis.ts'
-import { stateEventsOf } from './live-events.ts'
+import { activeSuspicionRows, stateEventsOf } from './live-events.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
-import { activeSuspicionRows } from './live-suspicions.ts'
 
 /** The largest cluster for which the matrix of membership views is drawn. A larger matrix would be unreadable. */
 const MATRIX_MAX = 200
@@ -115,7 +118,7 @@ function actualStatesOf({ members, faults, durationS }: LiveState): string[] {
 function verdictOf(
   { members, views, isPartial }: LiveState,
   actualStates: readonly string[],
-): NonNullable<Document['verdict']> {
+): Verdict {
   const healthy = [...members.keys()].filter((member) => actualStates[member] === 'running')
   const misjudged = new Set<number>()
   let hasAllViews = true
@@ -133,34 +136,26 @@ function verdictOf(
     const qualifier = healthy.length === members.length ? '' : ' healthy'
     return { tone: 'good', text: `All ${healthy.length}${qualifier} members see each other alive.` }
   }
-  const names = misjudgedMembers.slice(0, 3).map((peer) => members[peer]?.address ?? '')
-  const more = misjudgedMembers.length - names.length
-  const nameList = more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
+  const names = misjudgedMembers.map((peer) => members[peer]?.address ?? '')
+  const nameList = firstFew(names, 3)
   return { tone: 'attention', text: `Running, but not seen as alive by every member: ${nameList}.` }
 }
 
 function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
   const running = members.filter(({ isRunning }) => isRunning).length
-  const dead = members.filter((_, peer) => {
-    return members.some(
-      ({ isRunning }, observer) => isRunning && views[observer]?.[peer] === 'dead',
-    )
-  }).length
-  const plain = { note: '', alarming: false }
-  const rtt = { label: 'RTT p50', ...plain, value: formatDuration(rttP50S) }
+  const dead = members.filter((_, peer) =>
+    members.some(({ isRunning }, observer) => isRunning && views[observer]?.[peer] === 'dead'),
+  ).length
   return [
-    { label: 'Members', ...plain, value: formatCount(running), note: `of ${members.length}` },
-    ...(rttP50S === null ? [] : [rtt]),
-    { label: 'Suspicions', ...plain, value: formatCount(suspicions), note: 'active now' },
-    { label: 'Declared dead', ...plain, value: formatCount(dead), note: 'by at least one member' },
+    numberOf('Members', formatCount(running), `of ${members.length}`),
+    ...(rttP50S === null ? [] : [numberOf('RTT p50', formatDuration(rttP50S))]),
+    numberOf('Suspicions', formatCount(suspicions), 'active now'),
+    numberOf('Declared dead', formatCount(dead), 'by at least one member'),
   ]
 }
 
 /** Missing deliveries may still arrive and the run is not over, so only the other problems change the headline. */
-function withUpdates(
-  verdict: NonNullable<Document['verdict']>,
-  updates: Updates | undefined,
-): NonNullable<Document['verdict']> {
+function withUpdates(verdict: Verdict, updates: Updates | undefined): Verdict {
   const problems = (updates ? updateProblems({ updates }) : []).flatMap(({ kind, summary }) =>
     kind === 'missed' || kind === 'unjudged' ? [] : `${asSentence(summary)}.`,
   )
@@ -172,12 +167,7 @@ function updateNumbers(updates: Updates | undefined): HeadlineNumber[] {
   if (updates === undefined) return []
   const { rate, published, latency, missed, verdict } = updates
   return [
-    {
-      label: 'Updates published',
-      value: formatCount(published),
-      note: rateText(rate),
-      alarming: false,
-    },
+    numberOf('Updates published', formatCount(published), rateText(rate)),
     {
       label: 'Update latency p50',
       value: formatDuration(latency.rough.p50),
@@ -196,13 +186,12 @@ function updateNumbers(updates: Updates | undefined): HeadlineNumber[] {
 /** The detection times of recent crashes, newest first. */
 function crashesOf({ detection, members }: LiveState): Table | undefined {
   const shortName = shortNames(members.map(({ address }) => address))
-  const after = (seconds: number | null) => (seconds === null ? ABSENT : formatDuration(seconds))
   const rows = detection
     .toReversed()
     .slice(0, DETECTIONS_MAX)
     .map(({ member, firstSuspectS, firstDeadS, allDeadS }): Cell[] => [
       { text: shortName(member), leadsTo: evidencePath(member) },
-      ...[firstSuspectS, firstDeadS, allDeadS].map(after),
+      ...[firstSuspectS, firstDeadS, allDeadS].map(formatDuration),
     ])
   const columns = ['crashed', 'suspected after', 'dead after', 'full detection']
   return tableOf('Crash detection times', { columns, rows })
@@ -228,15 +217,14 @@ function eventList(state: LiveState, notes: readonly LiveNote[]): Block {
 /** Counts how many peers see each member in each state. Members that the fewest peers see as alive come first. */
 function countsOf(state: LiveState, actualStates: readonly string[]): Table | undefined {
   const { members, views } = state
-  const tallies = members.map(() => ({ alive: 0, suspect: 0, dead: 0, left: 0, reaped: 0 }))
-  for (const observer of runningOf(state)) {
-    for (const [peer, tally] of tallies.entries()) {
+  const running = runningOf(state)
+  const rows = members.map(({ address }, peer) => {
+    const tally = { alive: 0, suspect: 0, dead: 0, left: 0, reaped: 0 }
+    for (const observer of running) {
       const status = views[observer]?.[peer]
       if (observer !== peer && status) tally[status] += 1
     }
-  }
-  const rows = members.map(({ address }, peer) => {
-    const { alive, suspect, dead, left, reaped } = tallies[peer] as (typeof tallies)[number]
+    const { alive, suspect, dead, left, reaped } = tally
     const counts = [alive, suspect, dead, left + reaped]
     return { address, condition: actualStates[peer] ?? '', counts, alive }
   })

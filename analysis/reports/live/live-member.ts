@@ -58,14 +58,8 @@ export function evidenceDocument(
   }
 }
 
-function resourceFacts({
-  cpuCores,
-  rssBytes,
-  rtt,
-  probes,
-  messages,
-  localHealthMax,
-}: AgentRecord): Fact[] {
+function resourceFacts(agent: AgentRecord): Fact[] {
+  const { cpuCores, rssBytes, rtt, probes, messages, localHealthMax } = agent
   const sent = Object.values(messages?.sent ?? {})
   const total = (field: 'count' | 'bytes') => sent.reduce((sum, one) => sum + one[field], 0)
   const facts: readonly (readonly [string, string | null | undefined])[] = [

@@ -2,14 +2,16 @@
  * Renders a document as self-contained HTML. Each kind of block looks the same in every report, and the `html` tag
  * escapes untrusted text.
  */
+
+import type { Chart } from '../../charts/chart.ts'
+import { plural } from '../../formatting/format.ts'
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
+import { asSentence, type ReportWarning, tableOf } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
-import { chartFigures } from './html-charts.ts'
 import { graphHtml } from './html-graph.ts'
 import { tableHtml } from './html-table.ts'
 import { relative, textHtml } from './html-text.ts'
 import { timelinesHtml } from './html-timelines.ts'
-import { warningsHtml } from './html-warnings.ts'
 
 /** The contents of the `<body>` element. */
 export function documentHtml(document: Document): Html {
@@ -124,4 +126,30 @@ function noteHtml(note: string): Html[] {
     .map((piece, index) =>
       index % 2 === 1 ? html`<span class="flag">${piece}</span>` : html`${piece}`,
     )
+}
+
+/** Charts in HTML, each with a caption and a collapsible table of its data. The page's script draws them. */
+function chartFigures(charts: readonly Chart[]): Html {
+  const [first] = charts
+  if (first !== undefined && charts.length === 1) return figure(first)
+  return html`<div class="figures">${charts.map(figure)}</div>`
+}
+
+function figure({ id, title, summary, heightPx, table }: Chart): Html {
+  const asTable = tableOf(title, table)
+  return html`<figure id="${id}">
+<figcaption><h3>${title}</h3><p>${unbroken(summary)}</p></figcaption>
+<div class="plot" data-chart="${id}" style="height:${heightPx}px" role="img" aria-label="${`${title}. ${summary}`}"></div>
+${asTable === undefined ? undefined : html`<details><summary>Show as a table</summary>${tableHtml(asTable)}</details>`}
+</figure>`
+}
+
+/** Warnings, each with its advice. `framed` renders a section with a heading. `within` renders a list inside another section. */
+function warningsHtml(warnings: readonly ReportWarning[], where: 'framed' | 'within'): Html {
+  const items = html`<ul>${warnings.map(
+    ({ message, advice }) =>
+      html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${advice}</p>`}</li>`,
+  )}</ul>`
+  if (where === 'within') return html`<div class="warnings">${items}</div>`
+  return html`<section class="warnings" aria-labelledby="warnings-title"><h2 id="warnings-title">${plural(warnings.length, 'warning')}</h2>${items}</section>`
 }

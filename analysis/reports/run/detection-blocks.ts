@@ -1,4 +1,5 @@
 /** The tables of detected crashes and of false positives. */
+
 import { agreementText } from '../../charts/detection-chart.ts'
 import {
   formatCount,
@@ -9,7 +10,7 @@ import {
 import { checkDetection } from '../../metrics/detection/agreement.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
+import { type Block, type Cell, part, type Table, tableOf, textOf } from '../document.ts'
 
 const FALSE_POSITIVES_MAX = 200
 
@@ -19,26 +20,23 @@ export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
   const reported = reportedStates(record)
   const delayCell = (afterS: number | null, isReported = reported.membership): Cell =>
     afterS !== null ? formatDuration(afterS) : isReported ? never : 'unknown'
-  const table: Table = {
-    kind: 'table',
-    label: 'Crashes',
-    columns: [
-      { name: 'crashed', holds: 'text', rank: 0 },
-      { name: 'at', holds: 'number', rank: 1 },
-      { name: 'first suspicion', holds: 'number', rank: 2 },
-      { name: 'first detection', holds: 'number', rank: 0 },
-      { name: 'full detection', holds: 'number', rank: 0 },
-      { name: 'detected by', holds: 'number', rank: 3 },
-    ],
-    rows: record.detection.map((crash) => [
-      crash.member,
-      formatDurationShort(crash.goneAtS),
-      delayCell(crash.firstSuspectS, reported.suspicions),
-      delayCell(crash.firstDeadS),
-      delayCell(crash.allDeadS),
-      reported.membership ? `${crash.detectedBy} of ${crash.survivors}` : 'unknown',
-    ]),
-  }
+  const columns = [
+    'crashed',
+    'at',
+    'first suspicion',
+    'first detection',
+    'full detection',
+    'detected by',
+  ]
+  const rows = record.detection.map((crash) => [
+    crash.member,
+    formatDurationShort(crash.goneAtS),
+    delayCell(crash.firstSuspectS, reported.suspicions),
+    delayCell(crash.firstDeadS),
+    delayCell(crash.allDeadS),
+    reported.membership ? `${crash.detectedBy} of ${crash.survivors}` : 'unknown',
+  ])
+  const table = tableOf('Crashes', { columns, rows }, { ranks: [0, 1, 2, 0, 0, 3] })
   return [textOf(agreementText(checkDetection(record)).replace(/\.$/, '')), table]
 }
 

@@ -1,9 +1,10 @@
 /** The "Hosts" section of a multi-host run: resource use per host, and RTT and false positives between hosts. */
+
 import { formatBytes, formatCount, formatDuration, formatPercent } from '../../formatting/format.ts'
 import { rttBetweenHosts } from '../../metrics/latency/rtt-between-hosts.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
-import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
+import { type Block, type Cell, part, type Table, tableOf, textOf } from '../document.ts'
 
 /** A matrix of more hosts would be unreadable. */
 const MATRIX_HOSTS_MAX = 16
@@ -20,10 +21,16 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
   const hostNames = hosts.map(({ name }) => name)
   const rtts = probes && rttBetweenHosts(probes, hostOf)
   const byHostPair = Map.groupBy(accusations, ({ by, member }) => `${hostOf(by)} ${hostOf(member)}`)
-  const matrixPart = (id: string, label: string, corner: string, cell: CellOf) =>
-    hosts.length > MATRIX_HOSTS_MAX
-      ? undefined
-      : part('detail', id, label, [matrixOf(hostNames, label, corner, cell)])
+  const matrixPart = (id: string, label: string, corner: string, cell: CellOf) => {
+    if (hosts.length > MATRIX_HOSTS_MAX) return undefined
+    const rows = hostNames.map((from) => [from, ...hostNames.map((to) => cell(from, to))])
+    return part('detail', id, label, [tableOf(label, { columns: [corner, ...hostNames], rows })])
+  }
+  const rttCell: CellOf = (from, to) => formatDuration(rtts?.get(from)?.get(to)?.p50)
+  const accusationCell: CellOf = (from, to) => {
+    const count = byHostPair.get(`${from} ${to}`)?.length ?? 0
+    return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
+  }
   const boundS = Math.max(...hosts.map(({ clockBoundS }) => clockBoundS))
   return part('detail', 'hosts', 'Hosts', [
     hostTable(
@@ -33,11 +40,8 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
     textOf(
       `timestamps from different hosts agree within ${formatDuration(boundS)}; each RTT is measured on a single clock`,
     ),
-    rtts !== undefined && rtts.size > 0
-      ? matrixPart('host-round-trips', 'RTT p50 between hosts', 'from \\ to', (from, to) => {
-          const p50 = rtts.get(from)?.get(to)?.p50
-          return typeof p50 === 'number' ? formatDuration(p50) : '–'
-        })
+    rtts?.size
+      ? matrixPart('host-round-trips', 'RTT p50 between hosts', 'from \\ to', rttCell)
       : undefined,
     accusations.length === 0
       ? undefined
@@ -45,10 +49,7 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
           'host-accusations',
           'False positives by host',
           'reporter \\ suspect',
-          (from, to) => {
-            const count = byHostPair.get(`${from} ${to}`)?.length ?? 0
-            return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
-          },
+          accusationCell,
         ),
   ])
 }
@@ -96,16 +97,4 @@ function hostTable(
 function sumOf(values: readonly (number | null)[]): number | null {
   const presentValues = values.filter((value) => value !== null)
   return presentValues.length === 0 ? null : presentValues.reduce((sum, value) => sum + value, 0)
-}
-
-function matrixOf(hosts: readonly string[], label: string, corner: string, cell: CellOf): Table {
-  return {
-    kind: 'table',
-    label,
-    columns: [
-      { name: corner, holds: 'text', rank: 0 },
-      ...hosts.map((name) => ({ name, holds: 'number' as const, rank: 0 })),
-    ],
-    rows: hosts.map((from) => [from, ...hosts.map((to) => cell(from, to))]),
-  }
 }

@@ -4,6 +4,7 @@ import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { Healings } from '../../metrics/detection/healings.ts'
 import type { InterruptionSummary } from '../../metrics/detection/interruptions.ts'
 import type { HeadlineNumber } from '../document.ts'
+import { numberOf } from '../document.ts'
 
 const PAST_PARTICIPLES = { pause: 'paused', cut: 'cut off' } as const
 
@@ -23,24 +24,14 @@ export function interruptionSentences(summary: InterruptionSummary): string[] {
 
 export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumber[] {
   const { kind, members, count, dead, shortestDeadS, firstDeadS } = summary
+  const deaths = summary.isDeadKnown ? `${formatCount(dead)} of ${formatCount(count)}` : 'unknown'
+  const delay =
+    kind === 'pause'
+      ? `shortest pause that caused it: ${formatDuration(shortestDeadS)}`
+      : `after ${formatDuration(firstDeadS?.mean)}`
   return [
-    {
-      label: kind === 'cut' ? 'Cut off' : 'Paused',
-      value: plural(members, 'member'),
-      note: lengthText(summary),
-      alarming: false,
-    },
-    {
-      label: 'Declared dead',
-      value: summary.isDeadKnown ? `${formatCount(dead)} of ${formatCount(count)}` : 'unknown',
-      note:
-        shortestDeadS === undefined
-          ? ''
-          : kind === 'pause'
-            ? `shortest pause that caused it: ${formatDuration(shortestDeadS)}`
-            : `after ${formatDuration(firstDeadS?.mean)}`,
-      alarming: false,
-    },
+    numberOf(kind === 'cut' ? 'Cut off' : 'Paused', plural(members, 'member'), lengthText(summary)),
+    numberOf('Declared dead', deaths, shortestDeadS === undefined ? '' : delay),
   ]
 }
 
@@ -52,15 +43,11 @@ export function healingSentence({ agreedAfterS, never }: Healings): string {
 
 export function healingNumber({ agreedAfterS, never }: Healings): HeadlineNumber {
   const interval = agreedAfterS?.interval?.map(formatDuration).join(' … ')
+  const spread = interval ? `95 % CI ${interval}` : ''
   return {
     label: 'Reconverged after',
     value: agreedAfterS === undefined ? 'never' : formatDuration(agreedAfterS.mean),
-    note:
-      never > 0
-        ? `no reconvergence after ${plural(never, 'fault')}`
-        : interval
-          ? `95 % CI ${interval}`
-          : '',
+    note: never > 0 ? `no reconvergence after ${plural(never, 'fault')}` : spread,
     alarming: never > 0,
   }
 }

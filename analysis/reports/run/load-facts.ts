@@ -75,12 +75,8 @@ function messageFacts(messages: Messages): Fact[] {
   ]
 }
 
-function spansText({
-  spans,
-  received,
-  dropped,
-  eventsDropped,
-}: NonNullable<RunRecord['telemetry']>): string {
+function spansText(telemetry: NonNullable<RunRecord['telemetry']>): string {
+  const { spans, received, dropped, eventsDropped } = telemetry
   return `${plural(spans, 'span')}, ${formatCount(received)} received, ${formatCount(dropped + eventsDropped)} dropped`
 }
 

@@ -1,7 +1,8 @@
 /** Reports the packet observer's statistics: ping response times and the dissemination time of membership updates. */
+
 import { formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type Part, part, type Table } from '../document.ts'
+import { type Part, part, tableOf } from '../document.ts'
 
 /** Describes the ping response time. Empty without packet statistics (`witnessed`). */
 export function answerTimeText({ witnessed }: RunRecord): string {
@@ -24,21 +25,11 @@ const UPDATE_KINDS = [
 export function disseminationPart({ witnessed }: RunRecord): Part | undefined {
   if (witnessed === null) return undefined
   const observed = UPDATE_KINDS.filter(([status]) => witnessed.newsAge[status].count > 0)
-  if (observed.length === 0) return undefined
-  const table: Table = {
-    kind: 'table',
-    label: TITLE,
-    columns: [
-      { name: 'update', holds: 'text', rank: 0 },
-      { name: 'deliveries', holds: 'number', rank: 2 },
-      { name: 'p50', holds: 'number', rank: 0 },
-      { name: 'p90', holds: 'number', rank: 1 },
-      { name: 'max', holds: 'number', rank: 0 },
-    ],
-    rows: observed.map(([status, name]) => {
-      const { count, p50, p90, max } = witnessed.newsAge[status]
-      return [name, formatCount(count), ...[p50, p90, max].map((age) => formatDuration(age))]
-    }),
-  }
+  const columns = ['update', 'deliveries', 'p50', 'p90', 'max']
+  const rows = observed.map(([status, name]) => {
+    const { count, p50, p90, max } = witnessed.newsAge[status]
+    return [name, formatCount(count), ...[p50, p90, max].map(formatDuration)]
+  })
+  const table = tableOf(TITLE, { columns, rows }, { ranks: [0, 2, 0, 1, 0] })
   return part('detail', 'news-age', TITLE, [table])
 }

@@ -12,6 +12,7 @@ import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/su
 import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
+import { numberOf } from '../document.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
 const SOURCES: Readonly<Record<RttSource, string>> = {
@@ -28,19 +29,19 @@ const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"]
 export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt } = record
   if (rtt === null)
-    return [row('RTT', 'unknown', record.rttWithheld ?? 'not reported by the members')]
+    return [numberOf('RTT', 'unknown', record.rttWithheld ?? 'not reported by the members')]
   const countsRequests =
     record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null
   const sampleNote = countsRequests ? 'requests that got a reply' : 'probes acknowledged directly'
-  const samples = row('Samples (n)', formatCount(rtt.count), sampleNote)
+  const samples = numberOf('Samples (n)', formatCount(rtt.count), sampleNote)
   if (rtt.count === 0) return [samples]
   return [
     samples,
-    row('RTT min', formatDuration(rtt.min)),
-    row('RTT mean', formatDuration(rtt.mean)),
+    numberOf('RTT min', formatDuration(rtt.min)),
+    numberOf('RTT mean', formatDuration(rtt.mean)),
     ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
-    row('RTT max', formatDuration(rtt.max)),
-    row('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT'),
+    numberOf('RTT max', formatDuration(rtt.max)),
+    numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT'),
     ...sourceNumbers(record),
   ]
 }
@@ -65,18 +66,18 @@ export function networkNumbers(record: RunRecord): HeadlineNumber[] {
   const addedS = 2 * network.held.p50S
   if (flawOf(record, 'path-changed'))
     return [
-      row('Network adds', formatDuration(addedS), 'in the virtual switch, after it took over'),
+      numberOf('Network adds', formatDuration(addedS), 'in the virtual switch, after it took over'),
     ]
   // The estimate is the median over all packets, so it can exceed the RTT: replies arrive while the switch is still
   // awake, and can pass much faster than other packets. In that case, show the delay per packet instead.
   if (rtt?.p50 && addedS >= rtt.p50) {
     const perPacket = formatDuration(network.held.p50S)
     return [
-      row('Network adds', 'most', `of the RTT: ${perPacket} per packet in the virtual switch`),
+      numberOf('Network adds', 'most', `of the RTT: ${perPacket} per packet in the virtual switch`),
     ]
   }
   const medianNote = rtt?.p50 ? `, of a median RTT of ${formatDuration(rtt.p50)}` : ''
-  return [row('Network adds', formatDuration(addedS), `in the virtual switch${medianNote}`)]
+  return [numberOf('Network adds', formatDuration(addedS), `in the virtual switch${medianNote}`)]
 }
 
 function percentile(record: RunRecord, rtt: Distribution, name: PercentileName): HeadlineNumber {
@@ -86,12 +87,12 @@ function percentile(record: RunRecord, rtt: Distribution, name: PercentileName):
       roughPercentile(rtt, name, record.slowest),
       moreSamplesAdvice(record, rtt.count, name),
     ]
-    if (rough === null) return row(label, ABSENT, remedy)
-    return row(label, `~${formatDuration(rough)}`, `rough; ${remedy}`)
+    if (rough === null) return numberOf(label, ABSENT, remedy)
+    return numberOf(label, `~${formatDuration(rough)}`, `rough; ${remedy}`)
   }
   const interval = rtt.intervals[name]
   const note = interval === null ? '' : `95 % CI ${formatInterval(interval)}`
-  return row(label, formatDuration(rtt[name]), note)
+  return numberOf(label, formatDuration(rtt[name]), note)
 }
 
 function moreSamplesAdvice(record: RunRecord, count: number, name: PercentileName): string {
@@ -110,9 +111,5 @@ function moreSamplesAdvice(record: RunRecord, count: number, name: PercentileNam
 }
 
 function method(label: string, value: string, note: string): HeadlineNumber {
-  return { ...row(label, value, note), isMethod: true }
-}
-
-function row(label: string, value: string, note = ''): HeadlineNumber {
-  return { label, value, note, alarming: false }
+  return { ...numberOf(label, value, note), isMethod: true }
 }

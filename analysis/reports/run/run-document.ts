@@ -10,6 +10,7 @@ import {
   chartsOf,
   type Document,
   type Link,
+  linksOf,
   part,
   presentOf,
   textOf,
@@ -17,24 +18,21 @@ import {
   warningsOf,
 } from '../document.ts'
 import { latencyTable } from '../latency-table.ts'
-import { errorsPart } from '../run-errors.ts'
-import { repeatText } from '../simulation-text.ts'
 import { syscallBlocks } from '../syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
-import { counterPart } from './counter-part.ts'
 import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
+import { counterPart, errorsPart } from './member-parts.ts'
 import { answerTimeText, disseminationPart } from './packet-statistics.ts'
-import { probeText } from './probe-text.ts'
+import { probeText, segmentBlocks } from './rtt-blocks.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
-import { subjectOf, verdictOf } from './run-verdict.ts'
-import { segmentBlocks } from './segment-blocks.ts'
+import { repeatText, subjectOf, verdictOf } from './run-verdict.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { trafficTable } from './traffic.ts'
@@ -117,7 +115,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     part('reference', 'configuration', 'Configuration', [
       { kind: 'facts', facts: configFacts(record) },
     ]),
-    links.length === 0 ? undefined : part('detail', 'files', 'Files', [{ kind: 'links', links }]),
+    part('detail', 'files', 'Files', [linksOf(links)]),
   ]
   return {
     command: 'run',

@@ -70,13 +70,8 @@ function commitText(commit: RunRecord['commit']): string {
   return `${commit.sha.slice(0, 12)}${ref}${commit.dirty ? ', with uncommitted changes' : ''}`
 }
 
-function measuredText({
-  spans,
-  contextOnWire,
-  realtime,
-  tool,
-  rttSource,
-}: RunRecord['measuredUnder']): string {
+function measuredText(measuredUnder: RunRecord['measuredUnder']): string {
+  const { spans, contextOnWire, realtime, tool, rttSource } = measuredUnder
   const context = contextOnWire ? ', trace context propagated' : ''
   const priority = realtime ? ', real-time priority' : ''
   const source = rttSource === undefined ? '' : `, RTT source: ${rttSource}`

@@ -15,6 +15,7 @@ import { lossTheory } from '../../metrics/detection/loss-theory.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
+import { numberOf } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'
 
 const METRIC_GROUPS = ['falsePositives', 'rtt', 'cpu'] as const
@@ -30,16 +31,15 @@ export function groupNumbers(record: RunRecord, groups: readonly MetricGroup[]):
 
 /** Without faults and updates, members only probe each other, so their CPU use is the protocol's idle cost. */
 function cpuNumber({ cpu, faults, updates }: RunRecord): HeadlineNumber {
-  return {
-    label: faults.length === 0 && !updates ? 'Idle CPU' : 'CPU',
-    value: formatPercent(cpu.perAgent),
-    note: 'of one core, per member',
-    alarming: false,
-  }
+  return numberOf(
+    faults.length === 0 && !updates ? 'Idle CPU' : 'CPU',
+    formatPercent(cpu.perAgent),
+    'of one core, per member',
+  )
 }
 
 export function unknownNumber(label: string): HeadlineNumber {
-  return { label, value: 'unknown', note: 'not reported by the members', alarming: false }
+  return numberOf(label, 'unknown', 'not reported by the members')
 }
 
 function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
@@ -89,21 +89,14 @@ export function otherNumbers(
       alarming: timedOut !== null && timedOut > 0 && record.faults.length === 0,
     },
     ...(convergenceS === null && world === 'simulated' ? [] : [convergenceNumber(record)]),
-    {
-      label: 'Messages',
-      value: messages === null ? ABSENT : `${formatNumber(messages.sentPerMemberPerSecond)} /s`,
-      note:
-        messages === null
-          ? ''
-          : `${formatBytes(messages.bytesPerMemberPerSecond)}/s of payload per member`,
-      alarming: false,
-    },
-    {
-      label: 'Memory',
-      value: formatBytes(memory.rssBytesPerAgent),
-      note: 'resident, per agent',
-      alarming: false,
-    },
+    messages === null
+      ? numberOf('Messages', ABSENT)
+      : numberOf(
+          'Messages',
+          `${formatNumber(messages.sentPerMemberPerSecond)} /s`,
+          `${formatBytes(messages.bytesPerMemberPerSecond)}/s of payload per member`,
+        ),
+    numberOf('Memory', formatBytes(memory.rssBytesPerAgent), 'resident, per agent'),
   ]
 }
 

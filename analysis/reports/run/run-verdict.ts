@@ -9,11 +9,10 @@ import { flawOf } from '../../metrics/flaws/assess-run.ts'
 import { treatmentOf } from '../../metrics/flaws/treatments.ts'
 import { standingFlaws } from '../../metrics/flaws/use-of-run.ts'
 import { exitsOf, lastLinesOf } from '../../metrics/member-exits.ts'
-import { rateText } from '../../metrics/updates.ts'
+import { rateText, updateProblems } from '../../metrics/updates.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
-import { updateClauses } from './update-blocks.ts'
 
 export function verdictOf(record: RunRecord): Verdict {
   const exits = exitsOf(record)
@@ -35,7 +34,9 @@ export function verdictOf(record: RunRecord): Verdict {
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
 
   // Claim a good result only for states that the implementation reports.
-  const goodNews = [...updateClauses(record).good]
+  const goodNews: string[] = []
+  if (record.updates && updateProblems(record).length === 0)
+    goodNews.push('every update reached every running member')
   if (detection.length > 0 && detection.every(({ allDeadS }) => allDeadS !== null)) {
     goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
   }
@@ -65,21 +66,14 @@ export function verdictOf(record: RunRecord): Verdict {
 }
 
 /** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */
-export function subjectOf({
-  config,
-  durationS,
-  implementation,
-  world,
-  updates,
-}: RunRecord): string {
+export function subjectOf(record: RunRecord): string {
+  const { config, durationS, implementation, world, updates } = record
   const { name, version } = implementation
+  const simulated = world === 'simulated' ? 'simulated ' : ''
   const agents =
     name === 'swimbench'
-      ? plural(
-          config.nodes,
-          world === 'simulated' ? 'simulated swimbench agent' : 'swimbench agent',
-        )
-      : `${plural(config.nodes, world === 'simulated' ? 'simulated member' : 'member')} of ${name}${version === null ? '' : ` ${version}`}`
+      ? plural(config.nodes, `${simulated}swimbench agent`)
+      : `${plural(config.nodes, `${simulated}member`)} of ${name}${version === null ? '' : ` ${version}`}`
   const preset = config.preset === null ? '' : `, preset ${config.preset}`
   const load = updates === undefined ? '' : `${rateText(updates.rate)}, `
   return `${agents}, ${config.scenario}, ${load}${formatDurationShort(durationS)}${preset}`
@@ -87,4 +81,10 @@ export function subjectOf({
 
 function allCrashesText(crashes: number): string {
   return crashes === 1 ? 'the crash was' : crashes === 2 ? 'both crashes' : `all ${crashes} crashes`
+}
+
+/** A suffix for the seed that says whether it reproduces the run. Empty unless a library was simulated. */
+export function repeatText({ simulation }: Pick<RunRecord, 'simulation'>): string {
+  if (simulation === undefined) return ''
+  return simulation.isRepeatable ? ' (a seed repeats a run)' : ' (a seed does not repeat a run)'
 }

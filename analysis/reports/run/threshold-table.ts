@@ -5,6 +5,7 @@ import { metricText } from '../../formatting/metric-text.ts'
 import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
+import { tableOf } from '../document.ts'
 
 /**
  * Returns undefined if the run has no thresholds. While the run is in progress (`isOver` is false), a threshold without
@@ -14,27 +15,12 @@ export function thresholdTable(
   { thresholds }: Pick<RunRecord, 'thresholds'>,
   isOver = true,
 ): Table | undefined {
-  if (thresholds.length === 0) return undefined
-  return {
-    kind: 'table',
-    label: 'Thresholds',
-    columns: ['threshold', 'value', '', 'metric'].map((name) => ({
-      name,
-      holds: 'text',
-      rank: Number(name === 'metric'),
-    })),
-    rows: thresholds.map((threshold): Cell[] => {
-      const title = METRICS.find(({ id }) => id === threshold.metric)?.title ?? threshold.metric
-      if (threshold.value === null && !isOver) return [threshold.text, ABSENT, 'open', title]
-      const status: Cell = threshold.isMet
-        ? { text: '✓ met', tone: 'good' }
-        : { text: '✗ missed', tone: 'bad' }
-      return [
-        threshold.text,
-        threshold.reason ?? metricText(threshold.unit, threshold.value),
-        status,
-        title,
-      ]
-    }),
-  }
+  const rows = thresholds.map(({ text, metric, value, unit, reason, isMet }): Cell[] => {
+    const title = METRICS.find(({ id }) => id === metric)?.title ?? metric
+    if (value === null && !isOver) return [text, ABSENT, 'open', title]
+    const status: Cell = isMet ? { text: '✓ met', tone: 'good' } : { text: '✗ missed', tone: 'bad' }
+    return [text, reason ?? metricText(unit, value), status, title]
+  })
+  const columns = ['threshold', 'value', '', 'metric']
+  return tableOf('Thresholds', { columns, rows }, { texts: [0, 1, 2, 3], ranks: [0, 0, 0, 1] })
 }

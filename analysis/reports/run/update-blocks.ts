@@ -1,4 +1,5 @@
-/** The updates of a run in its report: clauses of the verdict, headline numbers, and a section with charts. */
+/** The updates of a run in its report: headline numbers, and a section with charts. */
+
 import { reachChart, updatesOverTime } from '../../charts/update-charts.ts'
 import {
   formatBytes,
@@ -8,26 +9,16 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { rateText, updateProblems, whyUnknown } from '../../metrics/updates.ts'
+import { rateText, whyUnknown } from '../../metrics/updates.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Updates } from '../../records/updates.ts'
-import { chartsOf, type HeadlineNumber, type Part, part, textOf } from '../document.ts'
-
-/** The good news about updates in a verdict. Their problems come from `assessRun`. */
-export function updateClauses(record: RunRecord): { good: string[] } {
-  const isGood = record.updates !== undefined && updateProblems(record).length === 0
-  return { good: isGood ? ['every update reached every running member'] : [] }
-}
+import { chartsOf, type HeadlineNumber, numberOf, type Part, part, textOf } from '../document.ts'
 
 export function updateNumbers({ updates }: RunRecord): HeadlineNumber[] {
   if (updates === undefined) return []
   const { missed, incomplete, published, bytes, cpuPerUpdate, bytesPerUpdate } = updates
-  const cost = (label: string, value: string): HeadlineNumber => ({
-    label,
-    value,
-    note: 'whole cluster, with failure detection',
-    alarming: false,
-  })
+  const cost = (label: string, value: string): HeadlineNumber =>
+    numberOf(label, value, 'whole cluster, with failure detection')
   return [
     percentileNumber('Update latency p50', updates, 'latency'),
     percentileNumber('All members p50', updates, 'full'),
@@ -53,20 +44,11 @@ function percentileNumber(
     rough.p99 === null
       ? `no p99: ${why('p99')}`
       : `p99 ${p99 === null ? 'roughly ' : ''}${formatDuration(rough.p99)}`
-  if (rough.p50 === null)
-    return {
-      label,
-      value: missing > 0 ? 'never' : 'unknown',
-      note: why('p50') ?? '',
-      alarming: true,
-    }
+  const noValue = missing > 0 ? 'never' : 'unknown'
+  if (rough.p50 === null) return { label, value: noValue, note: why('p50') ?? '', alarming: true }
   const note = p50 === null ? `rough: ${why('p50')}` : tail
-  return {
-    label,
-    value: formatDuration(rough.p50),
-    note,
-    alarming: updates.verdict === 'saturated',
-  }
+  const alarming = updates.verdict === 'saturated'
+  return { label, value: formatDuration(rough.p50), note, alarming }
 }
 
 export function updatesPart(record: RunRecord): Part | undefined {

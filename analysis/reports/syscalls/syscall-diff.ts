@@ -29,6 +29,8 @@ const ROWS_SHORT = 16
 /** The tools that made the two captures. Durations from different tools are not comparable. */
 export type DiffTools = { readonly a: string | null; readonly b: string | null }
 
+type DiffNames = { readonly a: string; readonly b: string }
+
 const COUNT_WORDS: Readonly<Record<DiffVerdict, string>> = {
   more: 'more',
   less: 'fewer',
@@ -46,7 +48,7 @@ const TIME_WORDS: Readonly<Record<TimeVerdict, string>> = {
 /** The report comparing two traces. `names` are the display names of A and B. */
 export function syscallDiffDocument(
   diff: SyscallDiff,
-  names: { readonly a: string; readonly b: string },
+  names: DiffNames,
   tools: DiffTools,
 ): Document {
   return {
@@ -57,11 +59,7 @@ export function syscallDiffDocument(
   }
 }
 
-export function diffBlocks(
-  diff: SyscallDiff,
-  names: { readonly a: string; readonly b: string },
-  tools: DiffTools,
-): Block[] {
+export function diffBlocks(diff: SyscallDiff, names: DiffNames, tools: DiffTools): Block[] {
   const facts = [
     ['A', names.a],
     ['B', names.b],
@@ -113,22 +111,17 @@ export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   const totals =
     `A has ${formatNumber(calls.a)} calls and ${formatDuration(workS.a)} of active time per ${per}; ` +
     `B has ${formatNumber(calls.b)} and ${formatDuration(workS.b)} (${unit(units.a)} and ${unit(units.b)})`
-  const roundTrip =
-    rtt === null
-      ? []
-      : [
-          `RTT p50 from system calls: ${formatDuration(rtt.a)} in A, ${formatDuration(rtt.b)} in B${verdictText(rtt)}`,
-        ]
-  const toolText =
-    tools.a === tools.b
-      ? []
-      : [
-          `A was written by ${tools.a ?? 'an unknown tool'} and B by ${tools.b ?? 'an unknown tool'}: counts can be compared, times cannot`,
-        ]
+  const texts = [totals]
+  if (rtt !== null)
+    texts.push(
+      `RTT p50 from system calls: ${formatDuration(rtt.a)} in A, ${formatDuration(rtt.b)} in B${verdictText(rtt)}`,
+    )
+  if (tools.a !== tools.b)
+    texts.push(
+      `A was written by ${tools.a ?? 'an unknown tool'} and B by ${tools.b ?? 'an unknown tool'}: counts can be compared, times cannot`,
+    )
   return [
-    totals,
-    ...roundTrip,
-    ...toolText,
+    ...texts,
     'With one capture per side, a difference may be run-to-run variation. Use swimbench compare to compare builds',
   ]
 }

@@ -59,12 +59,9 @@ export function syscallDocument(findings: SyscallFindings): Document {
 export function syscallBlocks(findings: SyscallFindings): Block[] {
   const { report, warnings, facts } = findings
   const numbers = syscallNumbers(findings)
-  const [headline, otherNumbers] = [
-    numbers.slice(0, HEADLINE_NUMBERS),
-    numbers.slice(HEADLINE_NUMBERS),
-  ]
+  const otherNumbers = numbers.slice(HEADLINE_NUMBERS)
   return presentOf<Block>([
-    { kind: 'numbers', numbers: headline },
+    { kind: 'numbers', numbers: numbers.slice(0, HEADLINE_NUMBERS) },
     callPart(findings),
     warningsOf(warnings),
     part('detail', 'calls-besides', 'Other metrics', [

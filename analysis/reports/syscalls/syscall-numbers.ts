@@ -1,4 +1,5 @@
 /** The headline numbers of a system call capture. */
+
 import {
   formatCount,
   formatDuration,
@@ -12,58 +13,49 @@ import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { HeadlineNumber } from '../document.ts'
+import { numberOf, presentOf } from '../document.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
 export function syscallNumbers({ report, cost, tool, updates }: SyscallFindings): HeadlineNumber[] {
   const { protocol, inferred, wakeUpsPerDatagram, receives, callsPerSecond, calls } = report
-  const numbers: (HeadlineNumber | undefined)[] = [
-    {
-      label: 'System calls',
-      value: formatCount(calls),
-      note: callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`,
-      alarming: false,
-    },
+  return presentOf([
+    numberOf(
+      'System calls',
+      formatCount(calls),
+      callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`,
+    ),
     updates === undefined
       ? perCycleNumber(report)
-      : {
-          label: 'Calls per update',
-          value: formatNumber(calls / updates),
-          note: `${plural(Math.round(updates), 'update')} in the cluster; includes failure detection`,
-          alarming: false,
-        },
+      : numberOf(
+          'Calls per update',
+          formatNumber(calls / updates),
+          `${plural(Math.round(updates), 'update')} in the cluster; includes failure detection`,
+        ),
     ...(protocol === null || protocol.cycles.pings === 0 ? [] : cycleNumbers(protocol)),
     inferred === null ? undefined : medianNumber('RTT p50, inferred', inferred.rtt),
     wakeUpsPerDatagram === null
       ? undefined
-      : {
-          label: 'Wake-ups per datagram',
-          value: formatNumber(wakeUpsPerDatagram),
-          note: 'on receiving threads',
-          alarming: false,
-        },
+      : numberOf('Wake-ups per datagram', formatNumber(wakeUpsPerDatagram), 'on receiving threads'),
     receives.calls === 0
       ? undefined
-      : {
-          label: 'Empty receives',
-          value: formatPercent(receives.nothing / receives.calls),
-          note: `${formatCount(receives.nothing)} of ${formatCount(receives.calls)}`,
-          alarming: false,
-        },
+      : numberOf(
+          'Empty receives',
+          formatPercent(receives.nothing / receives.calls),
+          `${formatCount(receives.nothing)} of ${formatCount(receives.calls)}`,
+        ),
     overheadNumber('RTT while traced', cost?.rttP50S, tool, formatDuration),
     overheadNumber('CPU while traced', cost?.cpuCores, tool, formatPercent),
-  ]
-  return numbers.filter((number) => number !== undefined)
+  ])
 }
 
 function perCycleNumber(report: SyscallReport): HeadlineNumber | undefined {
   const { count, source } = cyclesOf(report)
   if (!count || source === null) return undefined
-  return {
-    label: 'Calls per probe cycle',
-    value: formatNumber(report.calls / count),
-    note: `${plural(count, 'cycle')}, ${CYCLE_SOURCE_WORDS[source]}`,
-    alarming: false,
-  }
+  return numberOf(
+    'Calls per probe cycle',
+    formatNumber(report.calls / count),
+    `${plural(count, 'cycle')}, ${CYCLE_SOURCE_WORDS[source]}`,
+  )
 }
 
 function cycleNumbers({
@@ -72,20 +64,14 @@ function cycleNumbers({
   return [
     medianNumber('Active time per cycle, p50', cycles.work),
     medianNumber('RTT p50 from system calls', cycles.rtt),
-    {
-      label: 'Calls from ping to ack',
-      value: formatNumber(cycles.callsPerCycle),
-      note: 'mean of acked cycles',
-      alarming: false,
-    },
+    numberOf('Calls from ping to ack', formatNumber(cycles.callsPerCycle), 'mean of acked cycles'),
     cycles.reported === null
       ? undefined
-      : {
-          label: 'RTT p50 reported by the agent',
-          value: formatDuration(cycles.reported.agentP50S),
-          note: `${formatCount(cycles.reported.joined)} cycles; ${formatDuration(cycles.reported.boundaryP50S)} from system calls`,
-          alarming: false,
-        },
+      : numberOf(
+          'RTT p50 reported by the agent',
+          formatDuration(cycles.reported.agentP50S),
+          `${formatCount(cycles.reported.joined)} cycles; ${formatDuration(cycles.reported.boundaryP50S)} from system calls`,
+        ),
   ]
 }
 
@@ -94,7 +80,7 @@ function medianNumber(label: string, { p50S, intervals, count }: CallTiming): He
     p50S === null
       ? `needs ${samplesNeeded(0.5)} samples, has ${formatCount(count)}`
       : `95 % CI: ${formatInterval(intervals.p50)}`
-  return { label, value: formatDuration(p50S), note, alarming: false }
+  return numberOf(label, formatDuration(p50S), note)
 }
 
 /**

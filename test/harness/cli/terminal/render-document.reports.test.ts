@@ -204,7 +204,7 @@ base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
              base  candidate   change  95 % interval    verdict     p-value
   RTT p50  124 µs     148 µs  +18.7 %  +14.0 … +23.7 %  regression  0.002
 
-  ! RTT p50 of 1 run is an outlier (base-7); no run was excluded
+  ! RTT p50 is an outlier in 1 run (base-7); no run was excluded
     → If machine load was the cause, measure again on a quiet machine.
 
 Exploratory metrics

@@ -1,7 +1,8 @@
-/** The counters and gauges that the members reported about themselves. */
-import { formatNumber } from '../../formatting/format.ts'
+/** The parts of a run's report with what the members reported about themselves: counters, gauges and errors. */
+
+import { formatCount, formatNumber, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { asideOf, type Part, part, tableOf } from '../document.ts'
+import { asideOf, type Block, listOf, type Part, part, tableOf } from '../document.ts'
 
 export function counterPart({ counters, updates }: RunRecord): Part | undefined {
   if (counters === undefined) return undefined
@@ -29,6 +30,27 @@ export function counterPart({ counters, updates }: RunRecord): Part | undefined 
       isUnknown
         ? 'Some were reported too rarely to cover the measured time. Report them every second, or in answer to {"command": "report"}.'
         : '',
+    ),
+  ])
+}
+
+const ERRORS_MAX = 5
+
+/** The most frequent warnings and errors. */
+export function errorsPart({ errors = [], errorsCut }: RunRecord): Block | undefined {
+  const logged = errors.filter(({ level }) => level !== 'unknown')
+  const items = logged.slice(0, ERRORS_MAX).map(({ count, members, example }) => ({
+    text: { text: example, look: 'code' } as const,
+    notes: [`${plural(count, 'time')}, first by ${members[0]}`],
+  }))
+  const more = logged.length - items.length
+  return part('detail', 'errors', "Members' errors and warnings", [
+    listOf(items),
+    asideOf(more === 0 ? '' : `record.json has ${formatCount(more)} more.`),
+    asideOf(
+      errorsCut === undefined
+        ? ''
+        : `Members flooded their logs, so ${plural(errorsCut, 'line')} were cut, and these counts are too low.`,
     ),
   ])
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { RunRecord } from '../../../../analysis/records/run-record.ts'
-import { segmentBlocks } from '../../../../analysis/reports/run/segment-blocks.ts'
+import { segmentBlocks } from '../../../../analysis/reports/run/rtt-blocks.ts'
 import { columnsByRank, rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
