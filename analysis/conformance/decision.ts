@@ -50,7 +50,9 @@ export function decideCheck(check: CheckResult): CheckDecision {
     outcome: interrupted && outcome !== 'failed' ? 'inconclusive' : outcome,
     exitCode: EXIT_CODES[interrupted ? 'interrupted' : outcome],
     text: sentences.flat().join('. '),
-    quote: lastLinesOf((first ? exit : unexplainedExit(check))?.exits ?? []),
+    quote:
+      first?.random?.failures[0]?.quote ??
+      lastLinesOf((first ? exit : unexplainedExit(check))?.exits ?? []),
     failed: failed.map(({ name }) => name),
     undecided: undecided.map(({ name }) => name),
   }
@@ -95,7 +97,12 @@ function failureText(
   exit: RunFailure | undefined,
   baseName = '',
 ): string {
-  const [{ name, observed, against }] = failed as [CaseResult]
+  const [{ name, observed, against, random }] = failed as [CaseResult]
+  const found = random?.failures[0]?.found
+  if (found !== undefined) {
+    const onBase = against && ` (${baseName}: ${against.base.failed} of ${against.base.runs})`
+    return `${against ? 'New failure' : 'Failure'} in ${found.failed} of ${plural(found.runs, 'run')}${onBase ?? ''}: ${observed}`
+  }
   const cause = exit === undefined ? observed : exitText(exit)
   if (against !== undefined)
     return `New failure in ${namesOf(failed)}: ${cause} (${name} ${attributionText(against, baseName)})`

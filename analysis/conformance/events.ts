@@ -28,7 +28,7 @@ export function allEvents(faults: readonly Fault[], reports: readonly StateRepor
 export function keyEvents(
   faults: readonly Fault[],
   reports: readonly StateReport[],
-  { atS, pairs = [] }: Verdict,
+  { atS, pairs = [] }: Pick<Verdict, 'atS' | 'pairs'>,
 ): CaseEvent[] {
   const lastBeforeViolation = (events: CaseEvent[], count: number) =>
     events.filter((event) => event.atS <= atS).slice(-count)

@@ -1,4 +1,5 @@
 /** The expectations that a case can state. Its scenario marks the period of each in the run's record, by name. */
+import { released } from './levels.ts'
 import type { Limits } from './limits.ts'
 import {
   admits,
@@ -32,6 +33,7 @@ export const EXPECTATIONS = {
   'reported-as-dead': { judge: reportedAsDead, reason: 'wrong-state' },
   'reported-as-left': { judge: reportedAsLeft, reason: 'wrong-state' },
   forgotten: { judge: forgotten, reason: 'leak' },
+  released: { judge: released, reason: 'leak' },
   quiet: { judge: quiet, reason: 'flood' },
   responsive: { judge: responsive, reason: 'unresponsive' },
   admits: { judge: admits, reason: 'unresponsive' },

@@ -19,6 +19,9 @@ export const CASE_NAMES = [
 
 export type CaseName = (typeof CASE_NAMES)[number]
 
+/** The case that draws its faults. It runs only when it is named, and no implementation is exempt from it. */
+export const RANDOM = 'random'
+
 /** No case has more members running at once. Guarantees apply to clusters up to this size. */
 export const CASE_MEMBERS = 5
 

@@ -79,7 +79,7 @@ export function bystanderRemoved(history: History, fromS = 0): Finding | undefin
   }
 }
 
-function flood({ traffic }: History, { floodPacketsPerS }: Limits): Finding | undefined {
+export function flood({ traffic }: History, { floodPacketsPerS }: Limits): Finding | undefined {
   const floodedS = new Map<string, number>()
   for (const { member, fromS, toS, udp, tcp } of traffic ?? []) {
     const rate = (udp.packets + tcp.packets) / (toS - fromS)

@@ -29,6 +29,8 @@ export function judgeCase(
   if (outcome === 'interrupted') return INTERRUPTED
   const broken = flawOf(record, 'instrument-failed')
   if (broken !== undefined) return inconclusive('incomplete', broken.detail)
+  const [reported] = reportedViolations(record)
+  if (reported !== undefined && !record.exits?.length) return withoutQuote(reported)
   const judgement =
     timeline === undefined
       ? neverStarted(record)
@@ -45,6 +47,27 @@ export function judgeCase(
 
 export function inconclusive(reason: Reason, observed: string): Judgement {
   return { result: 'inconclusive', reason, observed, ...NO_VIOLATION }
+}
+
+/** A failure, with the member's own words. */
+export type Failure = Judgement & { readonly signature: string; readonly quote: readonly string[] }
+
+export function withoutQuote({ quote: _, ...judgement }: Failure): Judgement {
+  return judgement
+}
+
+/** The data races and broken API contracts that members have reported. No exemption covers them. */
+export function reportedViolations({ violations = [], faults }: RunRecord): Failure[] {
+  return violations.map(({ kind, signature, lines, atS }) => ({
+    ...NO_VIOLATION,
+    result: 'failed',
+    reason: kind,
+    expected: kind === 'race' ? 'no data race' : 'every API call keeps its documented contract',
+    observed: kind === 'race' ? signature : (lines[0] ?? signature),
+    signature: `${kind}: ${signature}`,
+    events: keyEvents(faults, [], { atS }),
+    quote: kind === 'race' ? lines : [],
+  }))
 }
 
 /** Returns the reason why a violated expectation does not fail its case, or undefined if no exemption applies. */
@@ -94,7 +117,7 @@ function judgeHistory(
   )
 }
 
-function violation(record: RunRecord, finding: Finding, exemption?: string): Judgement {
+export function violation(record: RunRecord, finding: Finding, exemption?: string): Judgement {
   const { reason, expected, observed, pairs = [] } = finding
   const exit = reason === 'exited' && record.timeline ? record.exits?.[0] : undefined
   return {

@@ -5,8 +5,9 @@ import { invalidRuns } from '../records/cpu-delay.ts'
 import { runFailure } from '../records/failures.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'
 import { EXPECTATIONS } from './expectations.ts'
-import { CASE_NAMES } from './guarantees.ts'
+import { CASE_NAMES, RANDOM } from './guarantees.ts'
 import { limits } from './limits.ts'
+import { schedule } from './random/schedule.ts'
 
 export const RESULTS = [
   'passed',
@@ -28,7 +29,9 @@ const violations = Object.values(EXPECTATIONS).map(({ reason }) => reason)
 const outcome = z.object({
   result: z.enum(RESULTS),
   /** Null if it passed. */
-  reason: z.enum([...violations, 'exited', ...UNDECIDED_REASONS]).nullable(),
+  reason: z
+    .enum([...violations, 'exited', 'race', 'violation', 'new-error', ...UNDECIDED_REASONS])
+    .nullable(),
   /** Of a violation: the part that stays the same when it repeats. */
   signature: text.optional(),
 })
@@ -62,8 +65,44 @@ const attribution = z.object({
   base: failures,
 })
 
+/** One signature that the random case has found. */
+const randomFailure = judgement.extend({
+  signature: text,
+  /** The member's own words: a crash report, the two accesses of a race, or a logged line. */
+  quote: z.array(text).readonly(),
+  /** The commit's runs, apart from those that shrank a schedule. */
+  found: failures,
+  against: attribution.optional(),
+  /** The content of `file`. */
+  schedule,
+  isShrunk: z.boolean(),
+  file: text,
+  /** The name of a run that shows it, in the check's subfolder `random`; and the path of that run's page. */
+  run: text.nullable(),
+  timeline: text.nullable(),
+  /** Shell commands. */
+  repeat: text,
+  bisect: text.optional(),
+})
+
+const runsByName = z.record(text, z.number())
+const random = z.object({
+  runs: z.number(),
+  /** The schedules that were drawn and started, and those of them that were judged in full. */
+  schedules: z.number(),
+  judged: z.number(),
+  /** How many schedules had each kind of step, judged `views`, or set each feature. */
+  exercised: runsByName,
+  features: runsByName,
+  /** The run-time checks that the members were built with. */
+  checks: text.nullable(),
+  /** Worst first. */
+  failures: z.array(randomFailure).readonly(),
+})
+
+const caseName = z.enum([...CASE_NAMES, RANDOM])
 const caseResult = judgement.extend({
-  name: z.enum(CASE_NAMES),
+  name: caseName,
   summary: text,
   /**
    * On real processes, the first run gives the result, and a failure is then repeated. Simulated runs have a `seed`
@@ -82,9 +121,11 @@ const caseResult = judgement.extend({
   approximations: z.array(text).readonly().optional(),
   /** Only with `--against`, if the case failed or was fixed. */
   against: attribution.optional(),
+  /** Only in the random case, whose `runs` are empty. */
+  random: random.optional(),
 })
 
-const caseNames = z.array(z.enum(CASE_NAMES)).readonly()
+const caseNames = z.array(caseName).readonly()
 const decision = z.object({
   /** `unproven`: nothing fails the check, but no case passed or a doubt remains. */
   outcome: z.enum(['passed', 'unproven', 'inconclusive', 'failed']),
@@ -138,6 +179,7 @@ export type Judgement = Readonly<z.infer<typeof judgement>>
 export type Reason = NonNullable<Judgement['reason']>
 export type CaseEvent = Judgement['events'][number]
 export type CaseResult = Readonly<z.infer<typeof caseResult>>
+export type RandomFailure = Readonly<z.infer<typeof randomFailure>>
 export type CheckDecision = Readonly<z.infer<typeof decision>>
 export type CheckResult = Readonly<z.infer<typeof checkResult>>
 

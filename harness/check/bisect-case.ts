@@ -3,7 +3,8 @@
  * with more while it is unclear which end it is like. The ends then get more runs too.
  */
 import { join } from 'node:path'
-import type { CaseName } from '../../analysis/conformance/guarantees.ts'
+import type { CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
+import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
 import type { Judgement } from '../../analysis/conformance/result.ts'
 import { DEFAULT_MARGIN } from '../../analysis/metrics/comparison/judge.ts'
 import type { Bisection, BisectionCommit, CaseRuns } from '../../analysis/records/bisection.ts'
@@ -34,9 +35,12 @@ import { writeStored } from '../records/store/json-files.ts'
 import { BISECTION_FILE } from '../records/store/recorded-folders.ts'
 import { repeatCase } from './check.ts'
 import type { CasePlan } from './plan.ts'
+import { findSchedule, repeatSchedule } from './random/bisect-schedule.ts'
+import type { RandomSide } from './random/runner.ts'
 
 export type CommitPlan = Omit<CasePlan, 'resultsDir' | 'tracesDir'> & {
   readonly build: Build
+  readonly side: RandomSide
 }
 
 export type CaseBisectRequest = Context &
@@ -45,7 +49,9 @@ export type CaseBisectRequest = Context &
     readonly good: string
     readonly bad: string
     readonly repositoryFolder: string
-    readonly name: CaseName
+    readonly name: CaseName | typeof RANDOM
+    /** Only for the random case. Without a schedule, it first searches BAD for one. */
+    readonly random?: { readonly schedule: Schedule | undefined; readonly budgetMs: number }
     /** The most runs per commit. */
     readonly runs: number
     /** Builds the commit. Throws `UnmeasurableError` if the commit is at fault. */
@@ -94,6 +100,21 @@ export async function bisectCase(
     plans.set(revision.checkout, plan)
     return plan
   }
+  const folders = { resultsDir: folder, tracesDir: join(request.tracesDir, bisection.id) }
+  const schedule =
+    request.random &&
+    (await findSchedule(
+      request.random,
+      { ...goodPlan, ...folders },
+      () => planFor(revisionOf(range.bad)),
+      request,
+    ))
+  if (request.random && schedule === undefined) {
+    const reason = `The random case found no failure that ${range.bad.name} has and ${range.good.name} lacks. A longer --budget may find one.`
+    if (!request.signal.aborted) Object.assign(bisection, { outcome: 'undecided', reason })
+    await writeStored(folder, BISECTION_FILE, bisection)
+    return { result: bisection, folder }
+  }
   const judged = new Map<string, readonly Judgement[]>()
   const repeat: Repeat = async (commit, count) => {
     const { sha } = commit
@@ -103,13 +124,12 @@ export async function bisectCase(
     // Commits that shared their seeds would repeat each other's luck, and their runs would not be independent.
     const seed = seedOf(run.seed, Number.parseInt(sha.slice(0, 6), 16))
     const resultsDir = join(folder, sha.slice(0, 12))
-    const tracesDir = join(request.tracesDir, bisection.id, sha.slice(0, 12))
+    const tracesDir = join(folders.tracesDir, sha.slice(0, 12))
+    const seeded = { ...plan, run: { ...plan.run, seed }, resultsDir, tracesDir }
     request.observer.note(`Running ${name} ${count} times at ${sha.slice(0, 8)}.`)
-    const judgements = await repeatCase(
-      name,
-      count,
-      { ...plan, run: { ...plan.run, seed }, resultsDir, tracesDir },
-      request,
+    const judgements = await (schedule
+      ? repeatSchedule(schedule, earlier, count, seeded, request)
+      : repeatCase(name as CaseName, count, seeded, request)
     ).catch((error) => {
       // Both ends have started on this machine, so another commit that does not start is at fault.
       if (!(error instanceof UserError) || Object.values(ends).includes(sha)) throw error
@@ -123,7 +143,7 @@ export async function bisectCase(
     trees,
     build: async (revision: Revision) => (await planFor(revision)).build,
     measure: ({ revision: { checkout: sha, subject } }: Build) =>
-      judgeCommit({ sha, subject }, bisection, repeat, request.signal),
+      judgeCommit({ sha, subject }, bisection, repeat, request.signal, schedule?.signature),
   }
   await searchCommits(bisection, folder, judge, request)
   return { result: bisection, folder }
@@ -138,6 +158,7 @@ async function judgeCommit(
   bisection: Bisection,
   repeat: Repeat,
   signal: AbortSignal,
+  sought: string | undefined,
 ): Promise<StepResult> {
   const { looks, steps } = bisection
   const [endsStep] = steps
@@ -160,7 +181,8 @@ async function judgeCommit(
       judged.push(conclusive)
     }
     const [ofCommit = [], ofGood = [], ofBad = []] = judged
-    const signatures = (endsStep && bisection.signatures) ?? signaturesOfEnds(ofGood, ofBad)
+    const signatures =
+      (endsStep && bisection.signatures) ?? (sought ? [sought] : signaturesOfEnds(ofGood, ofBad))
     bisection.signatures = signatures
     if (!isStored) {
       search.good = countCaseRuns(ofGood, signatures)

@@ -5,7 +5,7 @@
 
 import { join, relative } from 'node:path'
 import { decideCheck } from '../../analysis/conformance/decision.ts'
-import type { CaseName } from '../../analysis/conformance/guarantees.ts'
+import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED, inconclusive, judgeCase } from '../../analysis/conformance/judge.ts'
 import {
   type CaseResult,
@@ -21,7 +21,6 @@ import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
 import { withFiles } from '../../analysis/reports/document.ts'
 import { type Context, type Plan, runPlan } from '../experiment/engine.ts'
-import { clusterExecutor, type Executor, simulationExecutor } from '../experiment/executors.ts'
 import type { StepView } from '../experiment/progress.ts'
 import { pinConditions, readAttempt } from '../experiment/storage.ts'
 import type { Attempt, TrialResult } from '../experiment/trial.ts'
@@ -36,7 +35,8 @@ import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
 import { BASE_PREFIX, basePlanOf, nextRepeats, sideTrials } from './against.ts'
 import { CASES } from './cases/registry.ts'
-import { type CasePlan, type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
+import { type CasePlan, type CaseTrial, type CheckPlan, executorFor, trialsOf } from './plan.ts'
+import { performRandomCase, type RandomPlan, unfinishedRandomCase } from './random/random-case.ts'
 import { type CaseRun, type Finished, representativeRun, summarize } from './summary.ts'
 import { caseScenario } from './trial.ts'
 
@@ -46,9 +46,13 @@ type TrialResults = readonly TrialResult<CaseTrial>[]
 
 /**
  * Saves `check.json` after each run, or each simulated case. Throws if the program or the virtual network cannot be
- * started at all.
+ * started at all. `openRandom` adds the random case, whose build may replace that of the others, and so comes last.
  */
-export async function performCheck(plan: CheckPlan, context: Context): Promise<WrittenCheck> {
+export async function performCheck(
+  plan: CheckPlan,
+  context: Context,
+  openRandom?: () => Promise<RandomPlan>,
+): Promise<WrittenCheck> {
   const { cases, limits, notGuaranteed, attempts, simulation, resumed, against } = plan
   if (simulation === undefined) requireLinux('check without --simulate')
   const { program, simulator: _, ...settings } = plan.run
@@ -75,22 +79,23 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   const seeds = simulation && { runs: simulation.runs }
   await pinConditions(folder, { programs, settings: { ...pinnedSettings, ...seeds } }, context)
   const finished: Finished = { commit: new Map(), base: new Map() }
+  let random =
+    openRandom &&
+    (resumedCheck?.cases.find(({ name }) => name === RANDOM) ?? unfinishedRandomCase(plan.command))
   const resultSoFar = (): CheckResult => ({
-    ...summarize(plan, finished, folder),
+    ...summarize(plan, finished, folder, random),
     startedAt: resumedCheck?.startedAt ?? startedAt.toISOString(),
     durationS: (resumedCheck?.durationS ?? 0) + (Date.now() - startedAt.getTime()) / 1000,
   })
   const save = (): Promise<void> => writeStored(folder, CHECK_FILE, resultSoFar())
   if (resumedCheck === undefined) await save()
-  const count = plural(cases.length, 'case')
-  const announcement = simulation
-    ? `Simulating ${count} with ${plural(simulation.runs, 'seed')} each, from`
-    : `Running ${count} with seed`
-  observer.note(
-    `${announcement} ${settings.seed}. Deadlines: detection ${formatDurationShort(limits.detectionS)}, repair ${formatDurationShort(limits.repairS)}.`,
-  )
   const folders = { resultsDir: folder, tracesDir: traces }
-  await runCases({ ...plan, ...folders }, finished, save, context).catch(async (error: unknown) => {
+  const runAll = async (): Promise<void> => {
+    if (cases.length > 0) await runCases({ ...plan, ...folders }, finished, save, context)
+    if (openRandom && random?.reason === 'interrupted' && !context.signal.aborted)
+      random = await performRandomCase(await openRandom(), { ...plan, ...folders }, context)
+  }
+  await runAll().catch(async (error: unknown) => {
     // If a run left a record, the folder is kept, because the error message refers to that record.
     if (resumedCheck === undefined && (await runFolders(folder)).length === 0)
       await removeFolder(folder)
@@ -99,9 +104,11 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   })
   // Rendering blocks the event loop, so it waits until no cluster is running.
   const judgedResult = resultSoFar()
-  const pages = judgedResult.cases.map((one) =>
-    withTimeline(one, representativeRun(one.name, plan, finished), folder, traces),
-  )
+  const pages = judgedResult.cases.map(async (one): Promise<CaseResult> => {
+    if (one.name === RANDOM) return await withFailurePages(one, folders)
+    const run = one.reason && representativeRun(one.name, plan, finished)?.record?.id
+    return { ...one, timeline: await writeTimeline(one, run, folders) }
+  })
   const { runs } = simulation ? { runs: [] } : await listRuns(folder)
   const exits = runs
     .filter(({ record }) => !record.id.startsWith(BASE_PREFIX))
@@ -132,6 +139,14 @@ async function runCases(
   context: Context,
 ): Promise<void> {
   const { observer } = context
+  const { simulation, limits } = check
+  const count = plural(check.cases.length, 'case')
+  const announcement = simulation
+    ? `Simulating ${count} with ${plural(simulation.runs, 'seed')} each, from`
+    : `Running ${count} with seed`
+  observer.note(
+    `${announcement} ${check.run.seed}. Deadlines: detection ${formatDurationShort(limits.detectionS)}, repair ${formatDurationShort(limits.repairS)}.`,
+  )
   const base = basePlanOf(check)
   using scenarios = new DisposableStack()
   await using executor = context.executor ?? (await executorFor(check))
@@ -225,10 +240,6 @@ export async function repeatCase(
   return judgements
 }
 
-async function executorFor({ simulation, jobs }: CasePlan): Promise<Executor> {
-  return simulation ? await simulationExecutor() : clusterExecutor(jobs)
-}
-
 function commonPlanOf(check: CasePlan): Omit<Plan<CaseTrial>, 'groups' | 'finished'> {
   let hasAnyStarted = false
   return {
@@ -267,21 +278,47 @@ function judge(attempt: Attempt | undefined, name: CaseName, plan: CasePlan): Ju
   return attempt?.error ? inconclusive('incomplete', attempt.error.message) : INTERRUPTED
 }
 
-async function withTimeline(
+type Folders = Pick<CasePlan, 'resultsDir' | 'tracesDir'>
+
+async function withFailurePages(result: CaseResult, parents: Folders): Promise<CaseResult> {
+  const { random } = result
+  if (random === undefined) return result
+  const folders = {
+    resultsDir: join(parents.resultsDir, RANDOM),
+    tracesDir: join(parents.tracesDir, RANDOM),
+  }
+  const pages = random.failures.map(async (failure, index) => {
+    const shown = {
+      ...result,
+      ...failure,
+      against: failure.against,
+      random: { ...random, failures: [failure] },
+    }
+    return {
+      ...failure,
+      timeline: await writeTimeline(shown, failure.run, folders, `timeline-${index + 1}.html`),
+    }
+  })
+  const failures = await Promise.all(pages)
+  return { ...result, timeline: failures[0]?.timeline ?? null, random: { ...random, failures } }
+}
+
+/** Returns the path of the page, or null if the run has no record. */
+async function writeTimeline(
   result: CaseResult,
-  run: CaseRun | undefined,
-  results: string,
-  traces: string,
-): Promise<CaseResult> {
-  const record = result.reason && run?.record && (await readAttempt(results, run.record.id))
-  if (!record) return result
+  run: string | null | undefined,
+  { resultsDir: results, tracesDir: traces }: Folders,
+  name = 'timeline.html',
+): Promise<string | null> {
+  const record = run ? await readAttempt(results, run) : undefined
+  if (!record) return null
   const folder = join(results, record.id)
-  const timeline = join(folder, 'timeline.html')
+  const timeline = join(folder, name)
   const output = relative(folder, join(traces, record.id, 'events.jsonl'))
   const files = [
     ...(record.world === 'simulated' ? [] : [{ label: "Members' output", path: output }]),
     { label: 'Run record', path: 'record.json' },
   ]
   await writeResultPage(timeline, () => withFiles(timelineDocument(result, record), files))
-  return { ...result, timeline }
+  return timeline
 }

@@ -6,7 +6,12 @@ import {
 } from '../../analysis/conformance/guarantees.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { CheckResult } from '../../analysis/conformance/result.ts'
-import type { Jobs } from '../experiment/executors.ts'
+import {
+  clusterExecutor,
+  type Executor,
+  type Jobs,
+  simulationExecutor,
+} from '../experiment/executors.ts'
 import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { Fingerprint } from '../subjects/fingerprint.ts'
@@ -91,4 +96,11 @@ export function trialsOf(
     label: name,
     options: { ...options, seed: seedOf(run.seed, index) },
   }))
+}
+
+export async function executorFor({
+  simulation,
+  jobs,
+}: Pick<CasePlan, 'simulation' | 'jobs'>): Promise<Executor> {
+  return simulation ? await simulationExecutor() : clusterExecutor(jobs)
 }

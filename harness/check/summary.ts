@@ -43,9 +43,10 @@ export function summarize(
   plan: CheckPlan,
   finished: Finished,
   folder: string,
+  random?: CaseResult,
 ): Omit<CheckResult, 'startedAt' | 'durationS'> {
   const { command, limits, run, simulation, attempts, against } = plan
-  const cases = plan.cases.map((name) => caseResult(name, plan, finished, folder))
+  const cases = plan.cases.map((name) => ({ ...caseResult(name, plan, finished, folder), name }))
   const allRuns = [...finished.commit.values()].flat()
   const [reportedImplementation] = allRuns.flatMap(({ record }) => record?.implementation ?? [])
   const plannedRuns = simulation?.runs ?? attempts
@@ -59,18 +60,19 @@ export function summarize(
     id: basename(folder),
     interrupted:
       isUnsettled ||
+      random?.reason === 'interrupted' ||
       cases.some(
         ({ result, reason, runs }) =>
           reason === 'interrupted' || (result === 'failed' && runs.length < plannedRuns),
       ),
     implementation: {
       name: reportedImplementation?.name ?? run.program.name,
-      version: reportedImplementation?.version ?? null,
+      version: reportedImplementation?.version ?? run.program.version ?? null,
     },
     command,
     seed: run.seed,
     limits,
-    cases,
+    cases: random ? [...cases, random] : cases,
     ...(simulation && {
       simulation: {
         runs: plannedRuns,

@@ -33,7 +33,7 @@ export interface Case {
 }
 
 /** Thrown when an expectation or invariant is violated. It ends the scenario, whose next steps would be meaningless. */
-class Violation extends Error {
+export class Violation extends Error {
   /** Undefined if an invariant was broken. */
   readonly expectation: ExpectationName | undefined
 
@@ -50,11 +50,18 @@ export class Trial {
   /** The members that the case chose for its faults. */
   readonly victims = new Set<Member>()
   readonly #marks: Mark[] = []
+  readonly #isBroken: (history: History, limits: Limits) => unknown
   #networkFaults: End[] = []
 
-  constructor(stage: Stage, limits: Limits) {
+  /** Every wait ends with a violation as soon as `isBroken` returns a truthy value. */
+  constructor(
+    stage: Stage,
+    limits: Limits,
+    isBroken: (history: History, limits: Limits) => unknown = brokenInvariant,
+  ) {
     this.stage = stage
     this.limits = limits
+    this.#isBroken = isBroken
   }
 
   history(): History {
@@ -72,7 +79,7 @@ export class Trial {
     const [member] = this.stage.pick(candidates, 1)
     if (member === undefined) throw new Violation()
     this.victims.add(member)
-    this.#mark(MARKS.affected, [member])
+    this.mark(MARKS.affected, [member])
     return member
   }
 
@@ -82,7 +89,7 @@ export class Trial {
 
   /** Marks every member as affected by the fault, because a victim's wrong view can now spread to all by gossip. */
   affectAll(): void {
-    this.#mark(MARKS.affected, this.stage.members)
+    this.mark(MARKS.affected, this.stage.members)
   }
 
   /** Injects network faults that last until `heal`. */
@@ -106,7 +113,7 @@ export class Trial {
 
   /** Waits until the expectation is decided, and throws if it is violated. Returns the seconds that it took to be met. */
   async expect(name: ExpectationName, ...members: readonly Member[]): Promise<number> {
-    const fromS = this.#mark(name, members)
+    const fromS = this.mark(name, members)
     return this.#endExpectation(name, await this.#waitForVerdict(name, members, fromS)) - fromS
   }
 
@@ -117,7 +124,7 @@ export class Trial {
     members: readonly Member[] = [],
     action?: () => Promise<void>,
   ): Promise<void> {
-    const fromS = this.#mark(name, members)
+    const fromS = this.mark(name, members)
     await action?.()
     this.#endExpectation(
       name,
@@ -138,6 +145,12 @@ export class Trial {
     while (this.#checkedHistory().endS < untilS) await this.stage.wait(POLL_MS)
   }
 
+  /** Checks the invariants until `work` is done. */
+  async watch(work: Promise<unknown>): Promise<void> {
+    const done = work.then(() => true)
+    while (!(await Promise.race([done, this.stage.wait(POLL_MS)]))) this.#checkedHistory()
+  }
+
   /** Polls until the expectation is violated, or until it is met and `untilS` has been reached. */
   async #waitForVerdict(
     name: ExpectationName,
@@ -155,7 +168,7 @@ export class Trial {
   }
 
   #endExpectation(name: ExpectationName, { state, atS }: Verdict): number {
-    this.#mark(MARKS.end, [])
+    this.mark(MARKS.end)
     if (state === 'violated') throw new Violation(name)
     return atS
   }
@@ -163,11 +176,12 @@ export class Trial {
   /** Returns the history so far. Throws if it is truncated or breaks an invariant. */
   #checkedHistory(): History {
     const history = this.history()
-    if (history.isTruncated || brokenInvariant(history, this.limits)) throw new Violation()
+    if (history.isTruncated || this.#isBroken(history, this.limits)) throw new Violation()
     return history
   }
 
-  #mark(name: string, members: readonly Member[]): number {
+  /** Returns the time of the mark. */
+  mark(name: string, members: readonly Member[] = []): number {
     this.stage.mark(name, members)
     const atS = this.history().endS
     this.#marks.push({ name, atS, members: [...members] })
@@ -217,7 +231,7 @@ export function caseScenario(
  * Checks that no member hangs. A hung member is as silent as a healthy member with nothing to report, so this kills a
  * member of the largest connected group and expects its peers to report the crash.
  */
-async function expectResponsive(trial: Trial): Promise<void> {
+export async function expectResponsive(trial: Trial): Promise<void> {
   const views = trial.views()
   const peersOf = (member: string) => views.peersOf(member, trial.stage.members)
   const candidates = trial.membersExcept(...trial.victims)

@@ -1,8 +1,7 @@
 /** `bisect --case`: its options, and how each commit is opened for the case. */
-import { CASE_MEMBERS, type CaseName } from '../../analysis/conformance/guarantees.ts'
+import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { CaseBisectRequest, CommitPlan } from '../check/bisect-case.ts'
-import type { SimulatedSubject } from '../cluster/simulation/library/simulated-subject.ts'
 import type { Context } from '../experiment/engine.ts'
 import {
   flagName,
@@ -15,7 +14,13 @@ import {
 } from '../machine/option.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
-import { caseName, checkOptions, expectationsOf, refuseImpossibleGuarantees } from './check.ts'
+import {
+  caseAmong,
+  checkOptions,
+  expectationsOf,
+  NAMED_CASES,
+  refuseImpossibleGuarantees,
+} from './check.ts'
 import type { MeasurementHandle } from './measurement.ts'
 import { methodOptions, projectFrom } from './options/interleaved.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
@@ -28,9 +33,18 @@ const { detectionTime, repairTime, toleratedPause, retention, warmup, seed, jobs
 
 /** The options that `bisect` has only for a case. */
 export const caseOptions = {
-  case: caseName('Find the commit at which this conformance case starts or stops failing.', {
-    placeholder: '<case>',
-  }),
+  case: caseAmong(NAMED_CASES)(
+    'Find the commit at which this conformance case starts or stops failing. random first searches BAD for a failure that GOOD lacks.',
+    { placeholder: '<case>' },
+  ),
+  schedule: {
+    ...checkOptions.schedule,
+    summary: 'Follow the failure of a schedule that the random case has stored.',
+  },
+  budget: {
+    ...checkOptions.budget,
+    summary: 'With --case random: the longest search for a failure (default: 3m).',
+  },
   simulate: toggle('With --case: run the case on virtual time. For memberlist and foca.'),
   runs: integer(
     `With --case: the most runs per commit (default: ${RUNS.real}, or ${RUNS.simulated} with --simulate). A rare failure needs more.`,
@@ -68,7 +82,12 @@ export async function performCaseBisect(
     )
   const given = readOptions(allOptions, owner.input)
   const { case: _, ...commonOptions } = given
-  const name = given.case as CaseName
+  const name = given.case ?? RANDOM
+  if (name !== RANDOM && (given.schedule ?? given.budget) !== undefined)
+    refuse(`--schedule and --budget do not apply to --case ${name}`, 'They are for --case random.')
+  const random = name === RANDOM ? await import('./random-case.ts') : undefined
+  const schedule =
+    given.schedule === undefined ? undefined : await random?.readSchedule(given.schedule)
   refuseImpossibleGuarantees(commonOptions)
   if (given.simulate && given.jobs !== undefined) refuse('--jobs does not apply to --simulate')
   const { seed, jobs, out } = withDefaults(allOptions, given)
@@ -83,6 +102,7 @@ export async function performCaseBisect(
     name,
     runs: given.runs ?? RUNS[given.simulate ? 'simulated' : 'real'],
     resumed: owner.resumed?.folder,
+    ...(random && { random: { schedule, budgetMs: given.budget ?? random.BUDGET_MS } }),
     planFor: (revision) =>
       planFor(range.repositoryFolder, revision, name, { ...commonOptions, seed, jobs }, context),
   })
@@ -91,39 +111,35 @@ export async function performCaseBisect(
 async function planFor(
   folder: string,
   revision: Revision,
-  name: CaseName,
+  name: CaseName | typeof RANDOM,
   given: Omit<Given<typeof allOptions>, 'case'> &
     Pick<CommitPlan, 'jobs'> & { readonly seed: number },
   context: Context,
 ): Promise<CommitPlan> {
-  const { buildSide } = await import('../measurements/building/side.ts')
-  const { openSubject } = await import('../subjects/subject.ts')
-  const { openSimulated } = await import('../cluster/simulation/library/simulated-subject.ts')
+  const { buildCommit } = await import('./check-base.ts')
   const { simulationOf } = await import('../check/plan.ts')
-  const settings = settingsRequest(given)
-  let simulated: SimulatedSubject | undefined
-  const open: typeof openSubject = async (spec = 'swimbench', request = {}) => {
-    if (!given.simulate) return await openSubject(spec, request)
-    simulated = await openSimulated(spec, { ...request, own: {}, nodes: CASE_MEMBERS })
-    return simulated
+  const { randomSettings, randomSide } = await import('./random-case.ts')
+  const requested = settingsRequest(given)
+  const settings = {
+    ...(name === RANDOM ? randomSettings(requested) : requested),
+    simulate: given.simulate,
   }
-  const built = await buildSide(
-    folder,
-    revision,
-    { ...context, project: projectFrom(given), open },
-    settings,
-  )
-  if (given.simulate && simulated === undefined)
-    refuse('other commits of the built-in agent cannot be simulated', 'Leave out --simulate.')
-  const simulation = simulated && simulationOf({ ...simulated.run.simulator, notes: [] }, 1)
-  const unmodelled = simulation?.unmodelled[name]
+  const building = { ...context, project: projectFrom(given) }
+  const { build, subject, run } = await buildCommit(folder, revision, settings, building)
+  const simulation = run.simulator && simulationOf({ ...run.simulator, notes: [] }, 1)
+  const unmodelled = name === RANDOM ? undefined : simulation?.unmodelled[name]
   if (unmodelled !== undefined)
     refuse(`${name} cannot be simulated. ${unmodelled}`, 'Leave out --simulate.')
-  const subject = built.subject ?? (await openSubject('swimbench', settings))
   // The user asked about this case, so it is judged even if the subject is exempt from it.
-  const { warmupMs, ...expectations } = expectationsOf({ ...given, guaranteed: [name] }, subject)
-  const { preset, protocol } = subject
-  const { program } = built
-  const run = { ...simulated?.run, preset, protocol, program, seed: given.seed, warmupMs }
-  return { ...expectations, run, simulation, jobs: given.jobs, build: built }
+  const guaranteed = name === RANDOM ? [] : [name]
+  const { warmupMs, ...expectations } = expectationsOf({ ...given, guaranteed }, subject)
+  const side = randomSide(run, subject, (one) => expectationsOf(given, one), given.warmup)
+  return {
+    ...expectations,
+    run: { ...run, seed: given.seed, warmupMs },
+    simulation,
+    jobs: given.jobs,
+    build,
+    side,
+  }
 }

@@ -84,13 +84,14 @@ export async function performBisect(
   const [good, bad] = stored ? [stored.good.sha, stored.bad.sha] : ends
   if (good === undefined || bad === undefined)
     refuse('bisect needs two commits, GOOD and BAD', 'Example: swimbench bisect v1.2 HEAD')
-  if (resumeFrom && callerInput['case'] !== undefined && owner.resumed?.input['case'] === undefined)
+  const hasCase = (input: Input = {}): boolean => (input['case'] ?? input['schedule']) !== undefined
+  if (resumeFrom && hasCase(callerInput) && !hasCase(owner.resumed?.input))
     refuse('the bisection of a metric cannot be resumed with --case', 'Leave out --resume.')
   const [, , repositoryFolder = '.'] = owner.args
   if (repositoryFolder !== '.' && 'build' in owner.input)
     owner.pin({ start: owner.input['start'] ?? repositoryFolder })
   const range = { good, bad, repositoryFolder: resolve(repositoryFolder) }
-  if ('case' in owner.input) return await performCaseBisect(range, owner, session)
+  if (hasCase(owner.input)) return await performCaseBisect(range, owner, session)
   const caseOption = Object.keys(caseOptions).find((name) => name in owner.input)
   if (caseOption !== undefined)
     refuse(`--${flagName(caseOption)} needs --case`, 'swimbench check --list shows the cases.')

@@ -1,4 +1,4 @@
-/** Builds the commit that `check --against` names, as the same subject as the one that is checked. */
+/** Builds a commit for conformance cases: the one that `check --against` names, or one that `bisect` visits. */
 import { basename, dirname } from 'node:path'
 import { CASE_MEMBERS } from '../../analysis/conformance/guarantees.ts'
 import type { CheckPlan } from '../check/plan.ts'
@@ -9,7 +9,7 @@ import {
 import type { Context } from '../experiment/engine.ts'
 import { refuse } from '../machine/option.ts'
 import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
-import { repositoryAt, resolveRevision } from '../measurements/building/revision.ts'
+import { type Revision, repositoryAt, resolveRevision } from '../measurements/building/revision.ts'
 import { type Build, buildSide } from '../measurements/building/side.ts'
 import { ADAPTER_FILE, isFolder } from '../subjects/project-folder.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
@@ -20,49 +20,61 @@ export type OpenedBase = {
   readonly sha: string
   /** Why the commit cannot be run. `built` is then undefined. */
   readonly problem?: string
-  readonly built?: {
-    readonly build: Build
-    readonly subject: Subject
-    readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'>
+  readonly built?: BuiltCommit
+}
+
+export type BuiltCommit = {
+  readonly build: Build
+  readonly subject: Subject
+  readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'>
+}
+
+export async function buildCommit(
+  folder: string,
+  revision: Revision,
+  { simulate, ...settings }: SettingsRequest & { readonly simulate?: boolean | undefined },
+  building: Parameters<typeof buildSide>[2],
+): Promise<BuiltCommit> {
+  let simulated: SimulatedSubject | undefined
+  const open: typeof openSubject = async (subject = 'swimbench', request = {}) => {
+    simulated = await openSimulated(subject, { ...request, own: {}, nodes: CASE_MEMBERS })
+    return simulated
   }
+  const build = await buildSide(
+    folder,
+    revision,
+    { ...building, ...(simulate && { open }) },
+    settings,
+  )
+  if (simulate && simulated === undefined) refuseSimulatedAgent()
+  const subject = build.subject ?? (await openSubject('swimbench', settings))
+  const { preset, protocol } = subject
+  return { build, subject, run: { ...simulated?.run, preset, protocol, program: build.program } }
+}
+
+function refuseSimulatedAgent(): never {
+  refuse('other commits of the built-in agent cannot be simulated', 'Leave out --simulate.')
 }
 
 export async function openBase(
   spec: string | undefined,
   ref: string,
-  { simulate, ...settings }: SettingsRequest & { readonly simulate: boolean },
+  settings: Parameters<typeof buildCommit>[2],
   context: Context,
 ): Promise<OpenedBase> {
   const repository = await repositoryAt(folderOf(spec))
   const revision = await resolveRevision(repository, ref)
   const commit = { name: ref, sha: revision.commit.sha }
   const isOurs = spec === undefined || spec === 'swimbench'
-  if (simulate && isOurs)
-    refuse('other commits of the built-in agent cannot be simulated', 'Leave out --simulate.')
-  let simulated: SimulatedSubject | undefined
-  const open: typeof openSubject = async (subject = 'swimbench', request = {}) => {
-    simulated = await openSimulated(subject, { ...request, own: {}, nodes: CASE_MEMBERS })
-    return simulated
-  }
-  const building = {
-    ...context,
-    ...(!isOurs && { project: { start: spec } }),
-    ...(simulate && { open }),
-  }
+  if (settings.simulate && isOurs) refuseSimulatedAgent()
   try {
-    const build = await buildSide('.', revision, building, settings)
+    const building = { ...context, ...(!isOurs && { project: { start: spec } }) }
+    const built = await buildCommit('.', revision, settings, building)
     // If both sides ran one program, every new failure would count as known.
-    const shared = sharedFile(build, repository)
+    const shared = sharedFile(built.build, repository)
     if (shared !== undefined)
       return { ...commit, problem: `it would run ${shared} instead of its own program` }
-    const subject = build.subject ?? (await openSubject('swimbench', settings))
-    const run = {
-      ...simulated?.run,
-      preset: subject.preset,
-      protocol: subject.protocol,
-      program: build.program,
-    }
-    return { ...commit, built: { build, subject, run } }
+    return { ...commit, built }
   } catch (error) {
     if (!(error instanceof UnmeasurableError) || context.signal.aborted) throw error
     return { ...commit, problem: error.message }

@@ -1,12 +1,13 @@
 /** `check`: its options, and the function behind both the command and the library. */
 import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { CASE_MEMBERS, CASE_NAMES, type CaseName } from '../../analysis/conformance/guarantees.ts'
+import { CASE_MEMBERS, CASE_NAMES, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import { limitsOf, type StatedGuarantees } from '../../analysis/conformance/limits.ts'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
 import type { CheckPlan } from '../check/plan.ts'
+import type { RandomPlan } from '../check/random/random-case.ts'
 import { closest } from '../machine/closest.ts'
 import { maskCommand } from '../machine/credentials.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
@@ -32,9 +33,10 @@ import { directOptions } from '../run/run-options.ts'
 import type { Adapter } from '../subjects/adapter.ts'
 import { leaveSignalOf } from '../subjects/from-adapter.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
+import type { SettingsRequest } from '../subjects/settings.ts'
 import type { Subject } from '../subjects/subject.ts'
 import { swimGuarantees } from '../subjects/swim-guarantees.ts'
-import type { OpenedBase } from './check-base.ts'
+import type { BuiltCommit, OpenedBase } from './check-base.ts'
 import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { jobs, out } from './options/common.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
@@ -44,6 +46,9 @@ import { openMeasured } from './subject.ts'
 
 const GUARANTEE = { group: 'guarantee' }
 const SEEDS = 20
+const NOT_REPEATED = 'case budget schedule seed jobs attempts simulate runs junit out resume'.split(
+  ' ',
+)
 const SYNC_INTERVAL_MS = 10_000
 const SWIM_EXEMPTIONS = {
   'udp-blocked': 'SWIM does not require a TCP fallback. --guaranteed udp-blocked requires it.',
@@ -55,24 +60,38 @@ const NO_LEAVE_EXEMPTION = {
   'graceful-leave': "The adapter has no graceful leave (leave: 'none').",
 }
 
-export const caseName = optionType((quoted): CaseName => {
-  const text = quoted.replace(/^(["'])(.*)\1$/, '$2')
-  const name = CASE_NAMES.find((one) => one === text)
-  if (name !== undefined) return name
-  const partialMatches = CASE_NAMES.filter((one) => text.length > 2 && one.includes(text))
-  const closestName = partialMatches.join(' or ') || closest(text, CASE_NAMES)
-  return refuse(
-    `unknown case ${JSON.stringify(text)}`,
-    closestName ? `Did you mean ${closestName}?` : `Cases: ${CASE_NAMES.join(', ')}.`,
-  )
-})
+const ALL = 'all'
+export const NAMED_CASES = [...CASE_NAMES, RANDOM] as const
 
-function cases(summary: string, details = {}): Option<CaseName[]> {
-  return repeatable(caseName(summary, { placeholder: '<case>', ...details }), /\s*,\s*/)
+export function caseAmong<Name extends string>(names: readonly Name[]) {
+  return optionType((quoted): Name => {
+    const text = quoted.replace(/^(["'])(.*)\1$/, '$2')
+    const name = names.find((one) => one === text)
+    if (name !== undefined) return name
+    const partialMatches = names.filter((one) => text.length > 2 && one.includes(text))
+    const closestName = partialMatches.join(' or ') || closest(text, names)
+    return refuse(
+      `unknown case ${JSON.stringify(text)}`,
+      closestName ? `Did you mean ${closestName}?` : `Cases: ${names.join(', ')}.`,
+    )
+  })
+}
+
+function cases<Name extends string>(
+  names: readonly Name[],
+  summary: string,
+  details = {},
+): Option<Name[]> {
+  return repeatable(caseAmong(names)(summary, { placeholder: '<case>', ...details }), /\s*,\s*/)
 }
 
 export const checkOptions = {
-  case: cases('Run only this case. Repeatable.'),
+  case: cases(
+    [...NAMED_CASES, ALL],
+    'Run only this case. Repeatable. The default is all, which is every case but random.',
+  ),
+  budget: duration('The longest time to spend on the random case, without builds (default: 3m).'),
+  schedule: text('Repeat a schedule that the random case has stored.', { placeholder: '<file>' }),
   against: text(
     'Fail only for failures that this commit does not have. Its deadlines and exemptions apply.',
     { placeholder: '<commit>' },
@@ -87,7 +106,10 @@ export const checkOptions = {
   simulate: toggle(
     'Run each case on virtual time with many seeds, instead of on real processes. For memberlist, foca and the built-in agent.',
   ),
-  runs: integer(`With --simulate: seeds per case (default: ${SEEDS}).`, { min: 1, max: 10_000 }),
+  runs: integer(`With --simulate: seeds per case (default: ${SEEDS}). With --schedule: its runs.`, {
+    min: 1,
+    max: 10_000,
+  }),
   junit: text('Write the results as JUnit XML.', { placeholder: '<file>' }),
   resume: text('Continue an interrupted check: its id, or `latest`.', { placeholder: '<id>' }),
   out,
@@ -102,8 +124,9 @@ export const checkOptions = {
     GUARANTEE,
   ),
   warmup: duration('Time that a new cluster needs before the first fault.', GUARANTEE),
-  guaranteed: cases('Require a case that is exempt by default. Repeatable.', GUARANTEE),
+  guaranteed: cases(CASE_NAMES, 'Require a case that is exempt by default. Repeatable.', GUARANTEE),
   notGuaranteed: cases(
+    CASE_NAMES,
     'Exempt a case that the design does not promise to pass. Repeatable.',
     GUARANTEE,
   ),
@@ -134,25 +157,42 @@ export async function performCheck(
   const given = readOptions(checkOptions, input)
   const { junit, seed, jobs, attempts, out } = withDefaults(checkOptions, given)
   owner.pin({ seed })
-  if (CASE_NAMES.some((name) => name === spec)) {
+  if (NAMED_CASES.some((name) => name === spec)) {
     refuse(`${spec} is a case, not an implementation`, `Did you mean --case ${spec}?`)
   }
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
   const context = { ...(await session.experimentContext()), owner }
-  const settings = { ...settingsRequest(given), simulate: given.simulate === true }
-  const base =
-    given.against === undefined
-      ? undefined
-      : await (await import('./check-base.ts')).openBase(spec, given.against, settings, context)
-  const { subject, simulation } = await openSubjectToCheck(spec, given, session)
-  // The subject's build may have replaced a file that the base runs.
-  await base?.built?.build.confirm?.()
+  const named = given.case ?? (given.schedule === undefined ? [ALL] : [])
+  const cases = CASE_NAMES.filter((name) => named.includes(name) || named.includes(ALL))
+  const hasRandom = named.includes(RANDOM) || given.schedule !== undefined
+  const random = hasRandom ? await import('./random-case.ts') : undefined
+  const schedule =
+    given.schedule === undefined ? undefined : await random?.readSchedule(given.schedule)
+  const open = async (isRandom: boolean) => {
+    const settings =
+      (isRandom && random?.randomSettings(settingsRequest(given))) || settingsRequest(given)
+    const base =
+      given.against === undefined
+        ? undefined
+        : await (await import('./check-base.ts')).openBase(
+            spec,
+            given.against,
+            { ...settings, simulate: given.simulate },
+            context,
+          )
+    const opened = await openSubjectToCheck(spec, given, settings, session)
+    // The subject's build may have replaced a file that the base runs.
+    await base?.built?.build.confirm?.()
+    return { ...opened, base }
+  }
+  const first = await open(cases.length === 0)
+  const { subject, simulation, base } = first
   if (base !== undefined) owner.pin({ against: base.sha })
   const { warmupMs, ...expectations } = expectationsOf(given, subject)
   const realProcessSpec = spec && simulation ? pinnedSpec(spec, subject.program) : spec
   const plan = {
-    cases: CASE_NAMES.filter((name) => given.case?.includes(name) ?? true),
+    cases,
     ...expectations,
     attempts,
     jobs,
@@ -164,7 +204,25 @@ export async function performCheck(
     ...(base && againstPlan(base, given, expectations, seed)),
   }
   const suite = await import('../check/check.ts')
-  const written = await suite.performCheck(plan, context)
+  const openRandom =
+    random &&
+    (async (): Promise<RandomPlan> => {
+      const { subject: own, base: other } = cases.length === 0 ? first : await open(true)
+      const judge = other?.built?.subject ?? own
+      const sideOf = ({ run }: Pick<BuiltCommit, 'run'>) =>
+        random.randomSide(run, judge, (one) => expectationsOf(given, one), given.warmup)
+      const commit = sideOf(own)
+      if (schedule) random.refuseImpossibleSchedule(schedule, commit)
+      return {
+        commit,
+        base: other?.built && sideOf(other.built),
+        seed,
+        budgetMs: given.budget ?? random.BUDGET_MS,
+        replay: schedule && { schedule, runs: given.runs ?? random.replaysOf(schedule) },
+        commands: randomCommands(spec, input, given),
+      }
+    })
+  const written = await suite.performCheck(plan, context, openRandom)
   if (junit !== undefined)
     await writeWhole(dirname(junit), basename(junit), junitXml(written.result))
   return written
@@ -206,20 +264,21 @@ export function expectationsOf(
 async function openSubjectToCheck(
   spec: string | undefined,
   given: GivenOptions,
+  settings: SettingsRequest,
   session: Session,
 ): Promise<Pick<CheckPlan, 'simulation'> & { readonly subject: CheckedSubject }> {
   const note = (text: string): void => session.note(text)
-  if (!given.simulate) return { subject: await openMeasured(spec, given, note) }
+  if (!given.simulate) return { subject: await openMeasured(spec, given, note, settings) }
   const { simulationOf } = await import('../check/plan.ts')
   const runs = given.runs ?? SEEDS
   if (spec === undefined || spec === 'swimbench') {
-    const agent = await openMeasured(spec, given, note)
+    const agent = await openMeasured(spec, given, note, settings)
     const run = { ...agent.run, isSimulated: true }
     return { subject: { ...agent, run }, simulation: simulationOf(undefined, runs) }
   }
   const { openSimulated } = await import('../cluster/simulation/library/simulated-subject.ts')
   const subject = await openSimulated(spec, {
-    ...settingsRequest(given),
+    ...settings,
     nodes: CASE_MEMBERS,
     note,
   })
@@ -237,26 +296,42 @@ async function openSubjectToCheck(
  * need.
  */
 function suiteCommand(spec: string | undefined, input: Input): string {
-  const {
-    case: _,
-    seed,
-    jobs,
-    attempts,
-    simulate,
-    runs,
-    junit,
-    out,
-    resume,
-    ...repeatedOptions
-  } = input
-  return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, repeatedOptions)]
-    .flat()
-    .map((word) => shellWord(maskCommand(word)))
+  return commandLine(['check', spec], input, NOT_REPEATED)
+}
+
+function randomCommands(
+  spec: string | undefined,
+  input: Input,
+  { against, simulate }: GivenOptions,
+): RandomPlan['commands'] {
+  const omitted = [...NOT_REPEATED.filter((name) => !simulate || name !== 'simulate'), 'against']
+  const start = spec === '.' || spec === undefined ? [] : ['--start', spec]
+  const unknownToBisect = ['guaranteed', 'notGuaranteed']
+  return {
+    check: commandLine(['check', spec], input, omitted),
+    bisect:
+      against &&
+      commandLine(['bisect', against, 'HEAD', ...start], input, [...omitted, ...unknownToBisect]),
+  }
+}
+
+function commandLine(
+  words: readonly (string | undefined)[],
+  input: Input,
+  omitted: readonly string[],
+): string {
+  const repeated = Object.entries(input).filter(([name]) => !omitted.includes(name))
+  return ['swimbench', ...words, ...flagWords(checkOptions, Object.fromEntries(repeated))]
+    .flatMap((word) => (word === undefined ? [] : shellWord(maskCommand(word))))
     .join(' ')
 }
 
 function refuseContradictions(given: GivenOptions): void {
-  if (given.runs !== undefined && !given.simulate) {
+  const hasRandom = given.case?.includes(RANDOM) === true || given.schedule !== undefined
+  if (given.budget !== undefined && !hasRandom)
+    refuse('--budget needs --case random', 'The other cases run until they are decided.')
+  if (given.budget === 0) refuse('--budget must be above zero')
+  if (given.runs !== undefined && !given.simulate && given.schedule === undefined) {
     refuse('--runs needs --simulate', 'On real processes, --attempts repeats a failing case.')
   }
   for (const name of ['attempts', 'jobs'] as const) {

@@ -12,7 +12,6 @@ type Settings = Partial<
   Values<typeof protocolOptions> &
     Pick<RunOptions, 'transport' | 'realtime' | 'nodes'> & {
       readonly set: readonly string[] | undefined
-      readonly checked: boolean | undefined
     }
 >
 
@@ -24,6 +23,7 @@ export async function openMeasured(
   spec: string | undefined,
   values: Settings,
   note: (text: string) => void,
+  settings = settingsRequest(values),
 ): Promise<MeasuredSubject> {
   if (spec !== undefined && parseDuration(spec).ok) {
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
@@ -32,12 +32,7 @@ export async function openMeasured(
   const validatedSubject = await checkOwnSettings(spec, values, note)
   const own = validatedSubject?.run.simulator.own
   const subject = {
-    ...(await openSubject(spec, {
-      ...settingsRequest(values),
-      own,
-      note,
-      checked: values.checked,
-    })),
+    ...(await openSubject(spec, { ...settings, own, note })),
     ...(validatedSubject && {
       protocol: validatedSubject.protocol,
       guarantees: validatedSubject.guarantees,

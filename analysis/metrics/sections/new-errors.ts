@@ -1,6 +1,5 @@
 /** Finds the errors that more of the candidate's runs log. Errors under faults are ordinary, so only a difference counts. */
 import type { MemberError } from '../../records/member-errors.ts'
-import type { RunRecord } from '../../records/run-record.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 import type { Stage } from './checks.ts'
 import type { Blocks } from './judge-metrics.ts'
@@ -16,10 +15,11 @@ export type Excess = {
 }
 
 export type NewError = Excess & Pick<MemberError, 'signature'>
-type Stages = ReadonlyMap<Stage, Blocks>
+type Logged = { readonly errors?: readonly MemberError[] }
+type Stages<Run = Logged> = ReadonlyMap<Stage, Readonly<Record<keyof Blocks, readonly Run[]>>>
 
 /** Tests each stage and all stages together, because an event may need a crash or a load, or be rare everywhere. */
-export function excessOf(stages: Stages, hasEvent: (record: RunRecord) => boolean): Excess {
+export function excessOf<Run>(stages: Stages<Run>, hasEvent: (record: Run) => boolean): Excess {
   const counts = [...stages].map(([stage, { base, candidate }]) => ({
     stage,
     base: base.filter(hasEvent).length,

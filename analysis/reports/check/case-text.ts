@@ -1,5 +1,4 @@
 /** The wording of a case's result, shared by progress lines, reports and JUnit. */
-import type { CaseName } from '../../conformance/guarantees.ts'
 import type { CaseEvent, CaseResult, Reason, Result } from '../../conformance/result.ts'
 import { plural } from '../../formatting/format.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
@@ -12,7 +11,7 @@ export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly to
   'not-simulated': { mark: '·', tone: 'attention' },
 }
 
-const ADVICE: Partial<Record<Reason | `${CaseName} ${Reason}`, string>> = {
+const ADVICE: Partial<Record<Reason | `${CaseResult['name']} ${Reason}`, string>> = {
   'graceful-leave wrong-state':
     'If the protocol has no separate state for a leave, pass --not-guaranteed graceful-leave.',
   'cut-link false-positive':
@@ -40,7 +39,7 @@ export function resultText(
     const preposition = result === 'failed' || result === 'passed' ? '' : ' on'
     return `${result}${preposition} ${count} of ${plural(runs.length, 'seed')}`
   }
-  if (result !== 'failed') return result
+  if (result !== 'failed' || runs.length === 0) return result
   return `failed ${count} of ${runs.filter((run) => run.result !== 'inconclusive').length}`
 }
 

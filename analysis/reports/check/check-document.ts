@@ -2,7 +2,7 @@
 
 import { attributionText, decisionOf, standingOf } from '../../conformance/decision.ts'
 import type { CaseResult, CheckResult } from '../../conformance/result.ts'
-import { formatDurationShort } from '../../formatting/format.ts'
+import { formatDurationShort, plural } from '../../formatting/format.ts'
 import { invalidRunWarnings } from '../../metrics/invalid-runs.ts'
 import {
   asideOf,
@@ -16,6 +16,7 @@ import {
   warningsOf,
 } from '../document.ts'
 import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
+import { commandBlocks, coverageFacts, failureFacts } from './random-text.ts'
 
 const TONES = {
   passed: 'good',
@@ -44,9 +45,12 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
   })
   const detailsOf = (isFailing: boolean) =>
     ordered
-      .filter(({ result, reason }) => result !== 'passed' && reason !== 'interrupted')
+      .filter(
+        ({ result, reason, random }) => random || (result !== 'passed' && reason !== 'interrupted'),
+      )
       .filter(({ name }) => failed.includes(name) === isFailing)
-      .map((one) => casePart(one, against?.name, linkTo))
+      .flatMap((one) => (one.random ? randomParts : casePart)(one, against?.name, linkTo))
+  const hasFixedCases = cases.some(({ random }) => random === undefined)
   const passed = casesWith('passed').map(({ name, observed }) => [name, observed] as const)
   return {
     command: 'check',
@@ -60,11 +64,13 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     ],
     blocks: presentOf([
       ...detailsOf(true),
-      tableOf(
-        'Cases',
-        { columns: ['case', 'result', simulation ? 'simulated time' : 'time'], rows },
-        { texts: [0, 1] },
-      ),
+      hasFixedCases
+        ? tableOf(
+            'Cases',
+            { columns: ['case', 'result', simulation ? 'simulated time' : 'time'], rows },
+            { texts: [0, 1] },
+          )
+        : undefined,
       ...detailsOf(false),
       part(
         'detail',
@@ -77,13 +83,15 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         ...invalidRunWarnings(check.invalidRuns),
         ...approximatePasses(cases),
       ]),
-      simulation && asideOf(seedText(simulation.isRepeatable)),
+      simulation && hasFixedCases ? asideOf(seedText(simulation.isRepeatable)) : undefined,
       part('detail', 'model', 'Simulation model', [
         textOf(simulation?.notes.join(' ').replace(/\.$/, '')),
       ]),
-      asideOf(
-        `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${failed.length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
-      ),
+      hasFixedCases
+        ? asideOf(
+            `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${failed.length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
+          )
+        : undefined,
     ]),
   }
 }
@@ -142,4 +150,41 @@ function casePart(
       : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
     result === 'not-guaranteed' ? undefined : repeatBlock(caseResult),
   ])
+}
+
+/** A part for each signature, and one for the coverage. */
+function randomParts(
+  caseResult: CaseResult,
+  baseName: string | undefined,
+  linkTo: (path: string) => string,
+): (Block | undefined)[] {
+  const { random, result } = caseResult
+  if (random === undefined) return []
+  const failures = random.failures.map((failure, index) => {
+    const { against, found, timeline } = failure
+    const title =
+      against && baseName
+        ? `${against.status}, ${attributionText(against, baseName)}`
+        : `failed ${found.failed} of ${plural(found.runs, 'run')}`
+    return part(
+      against?.status === 'known' ? 'detail' : 'answer',
+      `failure-${index + 1}`,
+      `Failure ${index + 1}: ${title}`,
+      [
+        { kind: 'facts', facts: failureFacts(failure) },
+        timeline === null
+          ? undefined
+          : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
+        ...commandBlocks(failure),
+      ],
+    )
+  })
+  const facts = [
+    ...(result === 'inconclusive' ? caseFacts(caseResult) : []),
+    ...coverageFacts(random),
+  ]
+  return [
+    ...failures,
+    part('answer', 'random', 'What the random case exercised', [{ kind: 'facts', facts }]),
+  ]
 }

@@ -1,8 +1,10 @@
 /** A check as JUnit XML. An inconclusive case is an error, so that CI does not show it as a success. */
+
 import { decisionOf } from '../../conformance/decision.ts'
 import type { CaseResult, CheckDecision, CheckResult } from '../../conformance/result.ts'
 import { type Html, html } from '../escape.ts'
 import { caseFacts, resultText } from './case-text.ts'
+import { commandFacts, coverageFacts, failureFacts } from './random-text.ts'
 
 /** XML 1.0 forbids these even as references. `html` already spells out control characters. */
 const NOT_XML = /[\p{Surrogate}\ufffe\uffff]/gu
@@ -30,13 +32,18 @@ function elementOf({ name, result }: CaseResult, decision: CheckDecision): strin
 }
 
 function testCase(caseResult: CaseResult, suite: string, element: string | undefined): Html {
-  const { name, result, runs, observed, timeline, repeat, against } = caseResult
+  const { name, result, runs, observed, timeline, repeat, against, random } = caseResult
   const attributes = html`name="${name}" classname="${suite}" time="${caseResult.durationS.toFixed(3)}"`
   if (element === undefined) return html`    <testcase ${attributes}/>\n`
   const facts = [
-    ...caseFacts(caseResult),
-    ...(timeline === null ? [] : [['Timeline', timeline]]),
-    ['Repeat', repeat],
+    ...(random?.failures[0]
+      ? random.failures.flatMap((one) => [...failureFacts(one), ...commandFacts(one)])
+      : [
+          ...caseFacts(caseResult),
+          ...(timeline === null ? [] : [['Timeline', timeline]]),
+          ['Repeat', repeat],
+        ]),
+    ...(random ? coverageFacts(random) : []),
   ]
   const lines = facts.map(([label, text]) => html`${label}: ${text}\n`)
   return html`    <testcase ${attributes}>

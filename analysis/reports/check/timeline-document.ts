@@ -1,4 +1,5 @@
 /** The timeline page of one case: its faults, and what members reported to their applications. */
+
 import { sentTrafficChart } from '../../charts/sent-traffic.ts'
 import { viewLanesChart } from '../../charts/view-lanes.ts'
 import { allEvents } from '../../conformance/events.ts'
@@ -14,6 +15,7 @@ import {
   tableOf,
 } from '../document.ts'
 import { caseFacts, eventFact, LOOKS, repeatBlock, resultText } from './case-text.ts'
+import { commandBlocks, failureFacts } from './random-text.ts'
 
 const EVENTS_MAX = 500
 
@@ -21,6 +23,8 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
   const { implementation, faults, timeline } = record
   const events = allEvents(faults, timeline?.reports ?? []).filter(({ atS }) => atS >= 0)
   const rows = events.slice(0, EVENTS_MAX).map(eventFact)
+  const failure = result.random?.failures[0]
+  const facts = failure ? failureFacts(failure) : caseFacts({ ...result, events: [] })
   const isAboutTraffic = result.reason === 'flood' || result.reason === 'leak'
   return {
     command: 'check',
@@ -28,16 +32,17 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
     verdict: {
       tone: LOOKS[result.result].tone ?? 'attention',
       text: resultText(result.result, result.runs),
+      ...(failure && { text: failure.observed, quote: failure.quote }),
     },
     about: [record.startedAt, `seed ${record.seed}`],
     blocks: presentOf<Block>([
-      { kind: 'facts', facts: [['Case', result.summary], ...caseFacts({ ...result, events: [] })] },
+      { kind: 'facts', facts: [['Case', result.summary], ...facts] },
       tableOf(
         'Key events',
         { columns: ['time', 'key event'], rows: result.events.map(eventFact) },
         { texts: [0, 1] },
       ),
-      repeatBlock(result),
+      ...(failure ? commandBlocks(failure) : [repeatBlock(result)]),
       part('answer', 'timeline', 'Timeline', [
         chartsOf([
           isAboutTraffic ? sentTrafficChart(timeline?.traffic ?? [], record.durationS) : undefined,

@@ -2,7 +2,7 @@
 
 import { Args } from '@oclif/core'
 import { decisionOf } from '../../../analysis/conformance/decision.ts'
-import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
+import { CASE_NAMES, RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import type { CaseResult, CheckResult } from '../../../analysis/conformance/result.ts'
 import { checkOptions, performCheck } from '../../library/check.ts'
 import { toggle } from '../../machine/option.ts'
@@ -32,6 +32,10 @@ export default class Check extends LibraryCommand {
     {
       description: 'In a pipeline: fail only for what is new',
       command: '<%= config.bin %> check . --against main',
+    },
+    {
+      description: 'Search for new crashes, races and errors under random faults',
+      command: '<%= config.bin %> check . --case random --budget 3m --against main',
     },
     {
       description: 'Look for rare failures on virtual time',
@@ -67,7 +71,11 @@ export default class Check extends LibraryCommand {
 
   async #list(): Promise<CaseList> {
     const { CASES } = await import('../../check/cases/registry.ts')
-    const cases = CASE_NAMES.map((name) => ({ name, summary: CASES[name].summary }))
+    const { RANDOM_SUMMARY } = await import('../../check/random/random-case.ts')
+    const cases: CaseList['cases'] = [
+      ...CASE_NAMES.map((name) => ({ name, summary: CASES[name].summary })),
+      { name: RANDOM, summary: `${RANDOM_SUMMARY} Runs only when named.` },
+    ]
     const width = Math.max(...CASE_NAMES.map((name) => name.length))
     for (const { name, summary } of cases) this.log(`${name.padEnd(width)}  ${summary}`)
     return { cases }

@@ -1,0 +1,165 @@
+/**
+ * Draws a schedule. Each run uses a random subset of the faults, features and API calls, because one ingredient can
+ * mask another (Groce and others, "Swarm Testing", 2012).
+ */
+import {
+  isAmong,
+  isLinkFault,
+  LOADS,
+  MEMBERS,
+  MISCONFIGURATIONS,
+  type Schedule,
+  type Step,
+  type StepKind,
+} from './schedule.ts'
+
+type Features = Schedule['features']
+
+/** What the subject and its backend allow. */
+export type Repertoire = {
+  readonly kinds: readonly StepKind[]
+  readonly features: Readonly<Record<string, readonly (Features[string] | null)[]>>
+  readonly filtersBySize: boolean
+  /** Roughly the time in which a silent member is declared dead. Faults last from far less to several times that. */
+  readonly paceMs: number
+  updateBytesMax(features: Features): number
+}
+
+/** The share of runs that have each of these. Runs with one of the first two are judged less, so they are a minority. */
+const SHARES = { damage: 0.2, misconfiguration: 0.05, steady: 0.6, burst: 0.35 }
+const BURST_MAX = { updates: 500, calls: 300 }
+const BURST_BYTES_MAX = 1_000_000
+
+class Dice {
+  readonly random: () => number
+
+  constructor(random: () => number) {
+    this.random = random
+  }
+
+  chance(share: number): boolean {
+    return this.random() < share
+  }
+
+  below(limit: number): number {
+    return Math.floor(this.random() * limit)
+  }
+
+  one<T>(items: readonly T[]): T {
+    return items[this.below(items.length)] as T
+  }
+
+  /** Uniform in the logarithm, so that every order of magnitude is tried. It has two significant digits. */
+  scale(min: number, max: number): number {
+    return Math.min(max, Number((min * (max / min) ** this.random()).toPrecision(2)))
+  }
+}
+
+type Draft = {
+  readonly dice: Dice
+  readonly repertoire: Repertoire
+  readonly all: readonly number[]
+  /** Faults begin within this time. */
+  readonly spanMs: number
+}
+
+export function drawSchedule(repertoire: Repertoire, random: () => number): Schedule {
+  const dice = new Dice(random)
+  const members = MEMBERS.min + Math.floor((MEMBERS.max - MEMBERS.min + 1) * random() ** 1.4)
+  const features = Object.fromEntries(
+    Object.entries(repertoire.features).flatMap(([name, values]) => {
+      const value = dice.one(values)
+      return value === null ? [] : [[name, value]]
+    }),
+  )
+  const all = Array.from({ length: members }, (_, index) => index + 1)
+  const draft = { dice, repertoire, all, spanMs: dice.scale(2, 5) * repertoire.paceMs }
+  const steps = [...drawFaults(draft), ...drawLoads(draft, repertoire.updateBytesMax(features))]
+    .map((step) => ({ ...step, atMs: Math.round(step.atMs), forMs: Math.round(step.forMs) }))
+    .sort((one, other) => one.atMs - other.atMs)
+  return { schemaVersion: 1, seed: dice.below(2 ** 32), members, features, steps }
+}
+
+function drawFaults(draft: Draft): Step[] {
+  const { dice, repertoire, all, spanMs } = draft
+  const share = dice.one([0.15, 0.3, 0.6])
+  const isMisconfigured = dice.chance(SHARES.misconfiguration)
+  const kinds = repertoire.kinds.filter((kind) => {
+    if (kind === 'damage' || isAmong(LOADS, kind)) return false
+    if (isAmong(MISCONFIGURATIONS, kind)) return isMisconfigured && dice.chance(0.5)
+    // There are many kinds of link fault, and few that stop a member.
+    return dice.chance(kind === 'crash' || kind === 'leave' ? 0.6 : share)
+  })
+  const faults: Step[] = []
+  const count = kinds.length === 0 ? 0 : 1 + dice.below(2 * all.length + 2)
+  while (faults.length < count) {
+    // Half of the faults strike a member that is already in trouble.
+    const earlier = faults.length > 0 && dice.chance(0.5) ? dice.one(faults) : undefined
+    const atMs = earlier ? earlier.atMs + dice.random() * earlier.forMs : dice.random() * spanMs
+    const members = [dice.one(earlier?.members ?? all)]
+    const forMs = dice.scale(0.1, 4) * repertoire.paceMs
+    faults.push(withDetails({ kind: dice.one(kinds), atMs: atMs % spanMs, forMs, members }, draft))
+  }
+  if (!repertoire.kinds.includes('damage') || !dice.chance(SHARES.damage)) return faults
+  const protocol = dice.one([undefined, undefined, 'udp', 'tcp'] as const)
+  const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount: dice.scale(0.05, 0.7) }
+  return [...faults, { kind: 'damage', ...damage, ...(protocol && { protocol }) }]
+}
+
+function withDetails(step: Step, { dice, repertoire, all }: Draft): Step {
+  const { kind, members } = step
+  const { paceMs, filtersBySize } = repertoire
+  if (kind === 'crash' || kind === 'leave') {
+    const returns = dice.one([undefined, 'restart', 'restart', 'move', 'replace'] as const)
+    return { ...step, ...(returns && { returns }) }
+  }
+  const delayMs = Math.round(dice.scale(0.02, 2) * paceMs)
+  if (kind === 'starve') return { ...step, amount: delayMs }
+  if (!isLinkFault(kind)) return step
+  const amounts = {
+    delay: delayMs,
+    rate: dice.scale(500, 100_000),
+    ...Object.fromEntries(
+      ['loss', 'duplicates', 'reordering'].map((k) => [k, dice.scale(0.1, 0.8)]),
+    ),
+  } as Partial<Record<StepKind, number>>
+  const amount = amounts[kind]
+  const group = all.filter((one) => members.includes(one) || dice.chance(0.15))
+  const others = all.filter((one) => !group.includes(one))
+  return {
+    ...step,
+    members: others.length > 0 ? group : members,
+    ...(amount !== undefined && { amount }),
+    ...(others.length > 1 && dice.chance(0.25) && { peers: [dice.one(others)] }),
+    ...(dice.chance(0.35) && { direction: dice.one(['in', 'out'] as const) }),
+    ...(dice.chance(0.2) && { protocol: dice.one(['udp', 'udp', 'tcp'] as const) }),
+    ...(filtersBySize && dice.chance(0.1) && { largerThanBytes: dice.scale(100, 1400) }),
+  }
+}
+
+function drawLoads({ dice, repertoire, all, spanMs }: Draft, bytesMax: number): Step[] {
+  const kinds = LOADS.filter((kind) => repertoire.kinds.includes(kind))
+  return kinds.flatMap((kind) => {
+    const load = (atMs: number, forMs: number, members: readonly number[], count: number): Step => {
+      const step = { kind, atMs, forMs, members, amount: Math.ceil(count) }
+      if (kind === 'calls') {
+        const calls = Array.from({ length: dice.one([1, 2, 4, 8, 32]) }, () => dice.below(256))
+        return { ...step, calls, seed: dice.below(2 ** 32) }
+      }
+      const bytes = Math.max(
+        16,
+        dice.chance(0.15) ? bytesMax : Math.floor(dice.scale(16, bytesMax)),
+      )
+      return { ...step, bytes, amount: Math.min(step.amount, Math.ceil(BURST_BYTES_MAX / bytes)) }
+    }
+    const steadyMs = 1.5 * spanMs
+    const steps = dice.chance(SHARES.steady)
+      ? [load(0, steadyMs, all, (dice.scale(2, 50) * steadyMs) / 1000)]
+      : []
+    while (steps.length < 4 && dice.chance(SHARES.burst)) {
+      const count = dice.scale(20, BURST_MAX[kind])
+      steps.push(load(dice.random() * spanMs, dice.scale(10, 1000), [dice.one(all)], count))
+    }
+    return steps
+  })
+}

@@ -1,0 +1,115 @@
+/** The format of a schedule: the set-up and the steps of one run of the random case. `--schedule` reads it. */
+import { z } from 'zod'
+import { parseStored, type Stored } from '../../records/parse-stored.ts'
+
+export const MEMBERS = { min: 2, max: 7 }
+
+/** Faults of the packets between `members` and their `peers`, with the range of `amount` for those that have one. */
+export const LINK_FAULTS = {
+  cut: undefined,
+  hold: undefined,
+  replay: undefined,
+  loss: [0, 1],
+  duplicates: [0, 1],
+  reordering: [0, 1],
+  damage: [0, 1],
+  delay: [0, 600_000],
+  rate: [1, 1e12],
+} as const
+export const MISCONFIGURATIONS = ['wrong-key', 'wrong-name', 'wrong-address'] as const
+export const PROCESS_FAULTS = ['pause', 'crash', 'leave', ...MISCONFIGURATIONS] as const
+export const LOADS = ['updates', 'calls'] as const
+const HOST_FAULTS = ['starve', 'interface-down', 'join'] as const
+
+export type LinkFault = keyof typeof LINK_FAULTS
+export const STEP_KINDS = [
+  ...(Object.keys(LINK_FAULTS) as LinkFault[]),
+  ...HOST_FAULTS,
+  ...PROCESS_FAULTS,
+  ...LOADS,
+] as const
+export type StepKind = (typeof STEP_KINDS)[number]
+
+const AMOUNTS: Partial<Record<StepKind, readonly [number, number] | undefined>> = {
+  ...LINK_FAULTS,
+  starve: [0, 600_000],
+  updates: [1, 100_000],
+  calls: [1, 100_000],
+}
+
+const time = z.number().min(0).max(3_600_000)
+const seed = z.int().min(0).max(0xffff_ffff)
+/** Members are numbered from 1. A number follows its member through restarts. */
+const numbers = z.array(z.int().min(1)).min(1).max(MEMBERS.max).readonly()
+
+const step = z
+  .strictObject({
+    kind: z.enum(STEP_KINDS),
+    atMs: time,
+    forMs: time,
+    /** A process fault affects the first. A new member joins through them. */
+    members: numbers,
+    /** A link fault applies to all peers, both directions, both protocols and all sizes, unless these narrow it. */
+    peers: numbers.exactOptional(),
+    direction: z.enum(['in', 'out']).exactOptional(),
+    protocol: z.enum(['udp', 'tcp']).exactOptional(),
+    largerThanBytes: z.int().min(0).max(65_535).exactOptional(),
+    /** A share of packets, milliseconds of delay, bytes per second, or a number of updates or calls. */
+    amount: z.number().exactOptional(),
+    /** How a member that has crashed or left comes back. By default it does not. */
+    returns: z.enum(['restart', 'move', 'replace']).exactOptional(),
+    /** The size of each update. */
+    bytes: z.int().min(16).max(65_536).exactOptional(),
+    /** The low bytes of the calls' seeds, which choose the call; and the seed of the other bytes. */
+    calls: z.array(z.int().min(0).max(255)).min(1).max(256).readonly().exactOptional(),
+    seed: seed.exactOptional(),
+  })
+  .superRefine(({ kind, amount = Number.NaN }, context) => {
+    const [min, max] = AMOUNTS[kind] ?? []
+    if (min === undefined || max === undefined || (min <= amount && amount <= max)) return
+    const message = `${kind} needs an amount from ${min} to ${max}`
+    context.addIssue({ code: 'custom', path: ['amount'], message })
+  })
+
+export const schedule = z
+  .object({
+    schemaVersion: z.literal(1, 'this swimbench reads version 1'),
+    /** The failure or error that it has caused, and in how many runs. */
+    signature: z.string().exactOptional(),
+    repeats: z.object({ runs: z.int().min(0), failed: z.int().min(0) }).exactOptional(),
+    /** The seed of the first run. */
+    seed,
+    members: z.int().min(MEMBERS.min).max(MEMBERS.max),
+    features: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])),
+    steps: z.array(step).max(200).readonly(),
+  })
+  .superRefine(({ members, steps }, context) => {
+    const index = steps.findIndex((one) => Math.max(...one.members, ...(one.peers ?? [])) > members)
+    const message = `it names a member above ${members}`
+    if (index >= 0) context.addIssue({ code: 'custom', path: ['steps', index], message })
+  })
+
+export type Step = Readonly<z.infer<typeof step>>
+export type Schedule = Readonly<z.infer<typeof schedule>>
+
+export function parseSchedule(text: string): Stored<Schedule> {
+  return parseStored(text, schedule)
+}
+
+/** The schedule for another run. The seed keeps its low byte, which chooses the kind of damage to packets. */
+export function reseeded(original: Schedule, offset: number): Schedule {
+  return { ...original, seed: (original.seed + 256 * offset) % 2 ** 32 }
+}
+
+export function isAmong<Kind extends string>(kinds: readonly Kind[], kind: string): kind is Kind {
+  return (kinds as readonly string[]).includes(kind)
+}
+
+export function isLinkFault(kind: StepKind): kind is LinkFault {
+  return Object.hasOwn(LINK_FAULTS, kind)
+}
+
+/** Whether members may be told falsehoods. Their views, errors and API contracts then prove nothing. */
+export function misleads({ steps }: Schedule): boolean {
+  return steps.some(({ kind }) => kind === 'damage' || isAmong(MISCONFIGURATIONS, kind))
+}

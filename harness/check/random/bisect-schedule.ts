@@ -1,0 +1,94 @@
+/** What a bisection needs of the random case: a schedule to follow, and its runs at each commit. */
+import { join } from 'node:path'
+import { INTERRUPTED } from '../../../analysis/conformance/judge.ts'
+import { findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import {
+  parseSchedule,
+  reseeded,
+  type Schedule,
+} from '../../../analysis/conformance/random/schedule.ts'
+import { scheduleText } from '../../../analysis/conformance/random/schedule-text.ts'
+import type { Judgement } from '../../../analysis/conformance/result.ts'
+import type { Context } from '../../experiment/engine.ts'
+import { seedOf } from '../../experiment/trial.ts'
+import { readJson, writeStored } from '../../records/store/json-files.ts'
+import { type CasePlan, executorFor } from '../plan.ts'
+import { performRandomCase } from './random-case.ts'
+import { type Outcome, type RandomSide, scheduleRunner } from './runner.ts'
+
+type SidePlan = CasePlan & { readonly side: RandomSide }
+
+/** A resumed bisection follows the schedule that it began with. */
+const SCHEDULE_FILE = 'schedule.json'
+
+/** The stored schedule, the given one, or that of a failure which BAD has and GOOD lacks. */
+export async function findSchedule(
+  {
+    schedule: given,
+    budgetMs,
+  }: { readonly schedule: Schedule | undefined; readonly budgetMs: number },
+  good: SidePlan,
+  openBad: () => Promise<Pick<SidePlan, 'side'>>,
+  context: Context,
+): Promise<Schedule | undefined> {
+  const stored = await readJson(
+    join(good.resultsDir, SCHEDULE_FILE),
+    parseSchedule,
+    'schedule',
+  ).catch(() => undefined)
+  let schedule = stored?.value ?? given
+  if (schedule === undefined) {
+    const sides = { commit: (await openBad()).side, base: good.side }
+    const plan = { ...sides, seed: good.run.seed, budgetMs, commands: { check: '' } }
+    const { random } = await performRandomCase(plan, good, context)
+    schedule = random?.failures.find(({ against }) => against?.status === 'new')?.schedule
+  }
+  if (schedule === undefined) return undefined
+  context.observer.note(`Following this schedule: ${scheduleText(schedule)}.`)
+  await writeStored(good.resultsDir, SCHEDULE_FILE, schedule)
+  return schedule
+}
+
+/** Adds runs to the `earlier` ones until there are `count`. */
+export async function repeatSchedule(
+  schedule: Schedule,
+  earlier: readonly Judgement[],
+  count: number,
+  plan: SidePlan,
+  context: Context,
+): Promise<Judgement[]> {
+  await using executor = context.executor ?? (await executorFor(plan))
+  const { resultsDir, tracesDir, side } = plan
+  const run = scheduleRunner({ resultsDir, tracesDir }, { ...context, executor })
+  const failed = new AbortController()
+  const signal = AbortSignal.any([context.signal, failed.signal])
+  const outcomes = await Promise.all(
+    Array.from({ length: count - earlier.length }, (_, index) => {
+      const offset = seedOf(plan.run.seed, earlier.length + index)
+      return run({ schedule: reseeded(schedule, offset), side, name: 'random' }, signal).catch(
+        (error) => failed.abort(error),
+      )
+    }),
+  )
+  failed.signal.throwIfAborted()
+  return [
+    ...earlier,
+    ...outcomes.flatMap((one) => (one ? judgementOf(one, schedule.signature) : [])),
+  ]
+}
+
+/** Another crash may have hidden the sought failure, and counts as a different one. Other findings hide nothing. */
+function judgementOf(outcome: Outcome, sought: string | undefined): Judgement {
+  const { failures, doubt } = outcome
+  const failure =
+    sought === undefined
+      ? failures[0]
+      : (findingsOf(outcome).get(sought) ??
+        failures.find(({ reason }) => reason === 'exited' || reason === 'flood'))
+  // A shortage of CPU keeps only deadlines from being judged.
+  const isBlind =
+    doubt?.reason !== 'cpu-shortage' || !/^(?:exited|race|violation|error):/.test(sought ?? '')
+  return (
+    failure ?? (isBlind ? doubt : undefined) ?? { ...INTERRUPTED, result: 'passed', reason: null }
+  )
+}

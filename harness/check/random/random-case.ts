@@ -1,0 +1,185 @@
+/** Performs the random case for `check` and `bisect`: searches, stores each failure's schedule, and sums up. */
+import { join, relative } from 'node:path'
+import { RANDOM } from '../../../analysis/conformance/guarantees.ts'
+import { INTERRUPTED, inconclusive, withoutQuote } from '../../../analysis/conformance/judge.ts'
+import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/conformance/result.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
+import type { Context } from '../../experiment/engine.ts'
+import { roughly } from '../../experiment/progress.ts'
+import { removeFolder } from '../../machine/files/write.ts'
+import { writeStored } from '../../records/store/json-files.ts'
+import { type CasePlan, executorFor } from '../plan.ts'
+import { type Outcome, scheduleRunner } from './runner.ts'
+import { bestWitness, failureOf, Search, type SearchPlan, type Suspect } from './search.ts'
+
+export type RandomPlan = SearchPlan & {
+  /** The shell commands that repeat and bisect a schedule, without the flag that names it. */
+  readonly commands: { readonly check: string; readonly bisect?: string | undefined }
+}
+
+export const RANDOM_SUMMARY =
+  'Random faults, settings and API calls cause no crash, leak or lasting split.'
+
+/** A pass needs this share of the runs to be judged in full. */
+const JUDGED_SHARE_MIN = 0.25
+const WORST_FIRST = [undefined, 'new', 'inconclusive', 'flaky', 'known']
+
+/** What the drawn schedules have covered. */
+type Coverage = {
+  judged: number
+  readonly doubts: Judgement[]
+  readonly exercised: Record<string, number>
+  readonly features: Record<string, number>
+}
+
+export function unfinishedRandomCase(command: string): CaseResult {
+  const repeat = `${command} --case ${RANDOM}`
+  return {
+    name: RANDOM,
+    summary: RANDOM_SUMMARY,
+    ...INTERRUPTED,
+    runs: [],
+    durationS: 0,
+    timeline: null,
+    repeat,
+  }
+}
+
+/** Writes `failure-N.json` to `resultsDir`, and keeps one run of each failure in its subfolder `random`. */
+export async function performRandomCase(
+  plan: RandomPlan,
+  where: Pick<CasePlan, 'resultsDir' | 'tracesDir' | 'jobs' | 'simulation'>,
+  context: Context,
+): Promise<CaseResult> {
+  const { observer, signal } = context
+  const folders = {
+    resultsDir: join(where.resultsDir, RANDOM),
+    tracesDir: join(where.tracesDir, RANDOM),
+  }
+  // A resumed search starts again.
+  for (const folder of Object.values(folders)) await removeFolder(folder)
+  await using executor = context.executor ?? (await executorFor(where))
+  const startedMs = performance.now()
+  const elapsed = (): string => roughly(performance.now() - startedMs)
+  const coverage: Coverage = { judged: 0, doubts: [], exercised: {}, features: {} }
+  const search = new Search(
+    plan,
+    scheduleRunner(folders, { ...context, executor }),
+    {
+      explored(outcome) {
+        cover(coverage, outcome)
+        observer.busy?.(`${plural(search.tallies.commit.runs, 'run')} after ${elapsed()}`)
+      },
+      found: ({ observed }, status) =>
+        observer.note(`${status ? 'New' : 'Found'} after ${elapsed()}: ${observed}`),
+    },
+    signal,
+  )
+  const what = plan.replay
+    ? `Repeating the schedule ${plural(plan.replay.runs, 'time')}`
+    : `Running random schedules with seed ${plan.seed}`
+  observer.note(`${what}, for at most ${roughly(plan.budgetMs)}.`)
+  await search.perform().finally(() => observer.busy?.(undefined))
+  const rank = ({ status }: Suspect): number => WORST_FIRST.indexOf(status)
+  const suspects = [...search.suspects.values()]
+    .filter(({ isError, status = 'new' }) => !isError || status === 'new')
+    .sort(
+      (a, b) =>
+        rank(a) - rank(b) || Number(a.isError) - Number(b.isError) || b.sightings - a.sightings,
+    )
+  const failures = await Promise.all(
+    suspects.map((suspect, index) =>
+      storeFailure(suspect, `failure-${index + 1}.json`, search, plan, where.resultsDir),
+    ),
+  )
+  for (const id of search.kept.filter((one) => !failures.some(({ run }) => run === one)))
+    for (const folder of Object.values(folders)) await removeFolder(join(folder, id))
+  const [first] = failures
+  const { judged, doubts, exercised, features } = coverage
+  const schedules = judged + doubts.length + search.unfinished
+  const isFailed = suspects[0] !== undefined && suspects[0].status !== 'known'
+  const isDecided = isFailed && (suspects[0]?.status ?? 'new') === 'new'
+  const doubt = signal.aborted ? INTERRUPTED : doubtAbout(coverage, schedules)
+  const observed = `no ${plan.base ? 'new ' : ''}failure in ${plural(search.tallies.commit.runs, 'run')}`
+  const judgement: Judgement = isFailed
+    ? withoutQuote(failureOf(suspects[0] as Suspect))
+    : { ...INTERRUPTED, result: 'passed', reason: null, observed }
+  const isDoubtful = doubt !== undefined && !isDecided
+  const checks = plan.commit.run.program.checks ?? null
+  return {
+    ...unfinishedRandomCase(plan.commands.check),
+    ...(isDoubtful ? doubt : judgement),
+    durationS: (performance.now() - startedMs) / 1000,
+    repeat: first?.repeat ?? `${plan.commands.check} --case ${RANDOM} --seed ${plan.seed}`,
+    ...(first?.against && !isDoubtful && { against: first.against }),
+    random: {
+      runs: search.tallies.commit.runs,
+      schedules,
+      judged,
+      exercised,
+      features,
+      checks,
+      failures,
+    },
+  }
+}
+
+function cover(coverage: Coverage, { doubt, exercised, schedule }: Outcome): void {
+  if (doubt === undefined) coverage.judged++
+  else coverage.doubts.push(doubt)
+  for (const name of exercised) coverage.exercised[name] = (coverage.exercised[name] ?? 0) + 1
+  if (doubt?.reason === 'not-formed') return
+  for (const name of Object.keys(schedule.features))
+    coverage.features[name] = (coverage.features[name] ?? 0) + 1
+}
+
+function doubtAbout({ judged, doubts }: Coverage, schedules: number): Judgement | undefined {
+  if (judged > 0 && judged >= JUDGED_SHARE_MIN * schedules) return undefined
+  const [commonest = []] = [...Map.groupBy(doubts, ({ reason }) => reason).values()].sort(
+    (a, b) => b.length - a.length,
+  )
+  const isBudget = commonest.length <= schedules - judged - doubts.length
+  const cause =
+    (!isBudget && commonest[0]) ||
+    inconclusive('incomplete', 'the others did not end within the --budget')
+  return {
+    ...cause,
+    observed: `only ${judged} of ${plural(schedules, 'run')} could be judged in full: ${cause.observed}`,
+  }
+}
+
+async function storeFailure(
+  suspect: Suspect,
+  name: string,
+  search: Search,
+  { commands, replay }: RandomPlan,
+  folder: string,
+): Promise<RandomFailure> {
+  const { signature, status } = suspect
+  const found = search.countOf('commit', signature)
+  const { outcome, runs, failed } = bestWitness(suspect)
+  const repeats = replay ? found : { runs, failed }
+  const schedule = { ...outcome.schedule, signature, repeats }
+  await writeStored(folder, name, schedule)
+  const file = join(folder, name)
+  const nearby = relative('.', file)
+  const flag = `--schedule ${shellWord(nearby.startsWith('..') ? file : nearby)}`
+  const kept = [outcome, ...suspect.witnesses.map((one) => one.outcome)].find(({ record }) =>
+    search.kept.includes(record?.id ?? ' '),
+  )
+  return {
+    ...failureOf(suspect),
+    found,
+    ...(status && {
+      against: { status, signature, commit: found, base: search.countOf('base', signature) },
+    }),
+    schedule,
+    isShrunk: suspect.shortest !== undefined,
+    file,
+    run: kept?.record?.id ?? null,
+    timeline: null,
+    repeat: `${commands.check} ${flag}`,
+    ...(commands.bisect && status === 'new' && { bisect: `${commands.bisect} ${flag}` }),
+  }
+}

@@ -1,0 +1,125 @@
+/** Runs schedules on the commit or its base, as many at once as the machine allows, and judges each run. */
+
+import { join } from 'node:path'
+import { inconclusive } from '../../../analysis/conformance/judge.ts'
+import type { Repertoire } from '../../../analysis/conformance/random/generate.ts'
+import { type JudgedRun, judgeRun } from '../../../analysis/conformance/random/judge-run.ts'
+import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { type Context, runPlan } from '../../experiment/engine.ts'
+import type { Executor } from '../../experiment/executors.ts'
+import { SCRIPTED, type TrialResult } from '../../experiment/trial.ts'
+import { removeFolder } from '../../machine/files/write.ts'
+import { registerScenario } from '../../run/scenarios/find-scenario.ts'
+import { withFeatures } from '../../subjects/own-agent.ts'
+import type { CasePlan } from '../plan.ts'
+import { type Rules, scheduleScenario } from './scenario.ts'
+
+/** One build of the subject, opened for the random case. */
+export type RandomSide = {
+  readonly run: Omit<CasePlan['run'], 'seed'>
+  readonly repertoire: Repertoire
+  readonly stopsItself: RegExp | undefined
+  /** The deadlines and exemptions under these features. */
+  rulesFor(features: Schedule['features']): Rules
+}
+
+export type Outcome = JudgedRun & {
+  /** With the seed of this run. */
+  readonly schedule: Schedule
+  /** Undefined if nothing was recorded. The run's folders exist only if it was kept. */
+  readonly record: Pick<RunRecord, 'id' | 'durationS' | 'implementation'> | undefined
+}
+
+export type RunRequest = {
+  readonly schedule: Schedule
+  readonly side: RandomSide
+  /** The start of the run's name. */
+  readonly name: string
+  /** Whether to keep the run's folders. Hundreds of runs that show nothing are not worth their disk space. */
+  keeps?(outcome: Outcome): boolean
+  /** Called when the machine had room for the run. */
+  readonly onStart?: (() => void) | undefined
+}
+
+/** Resolves to undefined if the run was cancelled, or if the signal was aborted before it was finished. */
+export type RunSchedule = (request: RunRequest, signal: AbortSignal) => Promise<Outcome | undefined>
+
+export function scheduleRunner(
+  folders: Pick<CasePlan, 'resultsDir' | 'tracesDir'>,
+  context: Context & { readonly executor: Executor },
+): RunSchedule {
+  const { executor } = context
+  const waiting: (() => void)[] = []
+  let [started, running, hasAnyFormed] = [0, 0, false]
+  return async ({ schedule, side, name, keeps, onStart }, signal) => {
+    if (++running > executor.width) await new Promise<void>((resolve) => waiting.push(resolve))
+    using _slot = {
+      [Symbol.dispose]() {
+        running--
+        waiting.shift()?.()
+      },
+    }
+    if (signal.aborted) return undefined
+    const { run, stopsItself } = side
+    const declared = Object.entries(schedule.features).filter(([key]) =>
+      Object.hasOwn(side.repertoire.features, key),
+    )
+    const features = Object.fromEntries(declared)
+    const rules = side.rulesFor(features)
+    using scenario = registerScenario(scheduleScenario(schedule, rules), 'check-random')
+    const options = {
+      ...SCRIPTED,
+      ...run,
+      ...(run.program.isOurs ? { protocol: withFeatures(run.protocol, features) } : {}),
+      features,
+      isCold: true,
+      scenario: scenario.key,
+      nodes: schedule.members,
+      seed: schedule.seed,
+    }
+    const id = `${name}.run${++started}`
+    let result: TrialResult | undefined
+    await runPlan(
+      {
+        ...folders,
+        groups: [[{ name: id, label: name, options }]],
+        reuses: false,
+        // Another schedule is worth as much as a repeat.
+        problemOf: () => undefined,
+        finished: ([one]) => {
+          result = one
+          return undefined
+        },
+      },
+      {
+        signal,
+        executor,
+        observer: {
+          note() {},
+          step() {},
+          progress: () => onStart?.(),
+          busy: (text) => text && onStart?.(),
+        },
+      },
+    )
+    const { record, error } = result ?? {}
+    hasAnyFormed ||= record?.timeline !== undefined
+    // The program or the virtual network cannot be started at all.
+    if (error !== undefined && !hasAnyFormed && !record?.exits?.length) throw error
+    const doubt = inconclusive('incomplete', error?.message ?? '')
+    const judged = record
+      ? judgeRun(record, schedule, rules.limits, stopsItself)
+      : { failures: [], errors: [], exercised: [], doubt }
+    const { durationS = 0, implementation } = record ?? {}
+    const outcome = {
+      ...judged,
+      schedule,
+      record: implementation && { id, durationS, implementation },
+    }
+    if (!(record && keeps?.(outcome)))
+      for (const parent of [folders.resultsDir, folders.tracesDir])
+        await removeFolder(join(parent, id))
+    return result && outcome
+  }
+}

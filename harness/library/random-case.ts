@@ -1,0 +1,156 @@
+/** The options of the random case, and how a subject is opened for it. `check` and `bisect` share both. */
+
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import type { Repertoire } from '../../analysis/conformance/random/generate.ts'
+import {
+  isLinkFault,
+  parseSchedule,
+  type Schedule,
+  STEP_KINDS,
+  type StepKind,
+} from '../../analysis/conformance/random/schedule.ts'
+import type { CheckPlan } from '../check/plan.ts'
+import type { RandomSide } from '../check/random/runner.ts'
+import { CONDITIONS } from '../check/random/scenario.ts'
+import { refuse } from '../machine/option.ts'
+import { readJson } from '../records/store/json-files.ts'
+import type { Features } from '../subjects/adapter.ts'
+import type { Implementation, Setting } from '../subjects/implementation.ts'
+import { withFeatures } from '../subjects/own-agent.ts'
+import { chooseSettings, type SettingsRequest } from '../subjects/settings.ts'
+import type { Subject } from '../subjects/subject.ts'
+
+export const BUDGET_MS = 180_000
+
+/** Short timers make short runs. The most important come first. */
+const FAST = {
+  probeIntervalMs: 200,
+  probeTimeoutMs: 100,
+  suspicionMs: 800,
+  gossipIntervalMs: 50,
+  antiEntropyMs: 2000,
+} as const satisfies Partial<ProtocolConfig>
+const PACE_MS = { min: 1000, max: 6000, detectionShare: 1 / 12 }
+/** Updates of this size fit into every member that can publish. */
+const SAFE_UPDATE_BYTES = 64
+const OVERRIDES = {
+  'wrong-key': 'key',
+  'wrong-name': 'name',
+  'wrong-address': 'advertise',
+} as const
+/** A replay misses a failure this rarely, if it repeats as often as its file says. */
+const MISS_CHANCE = 0.01
+const REPLAYS = { min: 4, unknown: 12, max: 200 }
+
+/** Asks for run-time checks, and for fast timers unless the user has chosen protocol settings. */
+export function randomSettings(request: SettingsRequest): SettingsRequest {
+  const isChosen = request.preset !== undefined || Object.keys(request.changed ?? {}).length > 0
+  return { ...request, checked: true, preferred: isChosen ? undefined : fastSettings }
+}
+
+function fastSettings(implementation: Implementation): Partial<ProtocolConfig> {
+  const { knobs } = implementation
+  // A probe interval below a fixed probe timeout would break the program.
+  if (knobs.includes('probeIntervalMs') && !knobs.includes('probeTimeoutMs')) return {}
+  const { protocol } = chooseSettings(implementation)
+  return Object.fromEntries(
+    Object.entries(FAST).filter(([key, ms]) => Number(protocol[key as Setting]) > ms),
+  )
+}
+
+/** `judge` is the subject whose deadlines and exemptions apply, which `expectationsOf` derives. */
+export function randomSide(
+  run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'>,
+  judge: Subject,
+  expectationsOf: (subject: Subject) => Pick<CheckPlan, 'limits' | 'notGuaranteed'>,
+  warmupMs = 0,
+): RandomSide {
+  const { program, simulator, isSimulated } = run
+  const expectationsUnder = (features: Features) => {
+    const protocol = judge.program.isOurs ? withFeatures(judge.protocol, features) : judge.protocol
+    return expectationsOf({
+      ...judge,
+      protocol,
+      guarantees: judge.program.guarantees?.(protocol, features),
+    })
+  }
+  const features = program.features ?? {}
+  const typical = Object.entries(features).flatMap(([name, [value]]) =>
+    value === null ? [] : [[name, value]],
+  )
+  const detectionMs = 1000 * expectationsUnder(Object.fromEntries(typical)).limits.detectionS
+  const paceMs = Math.min(PACE_MS.max, Math.max(PACE_MS.min, PACE_MS.detectionShare * detectionMs))
+  const lacks = (condition: string): boolean =>
+    simulator?.unsupported?.some((one) => one === condition) === true
+  const isPossible = (kind: StepKind): boolean => {
+    if (isLinkFault(kind)) return !Object.keys(CONDITIONS[kind](1)).some(lacks)
+    const override = OVERRIDES[kind as keyof typeof OVERRIDES]
+    if (override)
+      return (
+        (!isSimulated || simulator !== undefined) &&
+        program.overridable?.includes(override) === true
+      )
+    return !lacks(
+      kind === 'starve' ? 'starvedMs' : kind === 'interface-down' ? 'interfaceDown' : '',
+    )
+  }
+  const repertoire: Repertoire = {
+    kinds: STEP_KINDS.filter(isPossible),
+    features,
+    filtersBySize: !isSimulated || (simulator !== undefined && !lacks('largerThanBytes')),
+    paceMs,
+    updateBytesMax(drawn) {
+      const { bytesMax = SAFE_UPDATE_BYTES } = program.updates ?? {}
+      const protocol = program.isOurs ? withFeatures(run.protocol, drawn) : run.protocol
+      return Math.min(
+        65_536,
+        typeof bytesMax === 'number' ? bytesMax : bytesMax({ protocol, features: drawn }),
+      )
+    },
+  }
+  return {
+    run: { ...run, warmupMs },
+    repertoire,
+    stopsItself: judge.program.stopsItself,
+    rulesFor(drawn) {
+      const { limits, notGuaranteed } = expectationsUnder(drawn)
+      return { limits: { ...limits, settleS: 1 }, notGuaranteed, paceMs }
+    },
+  }
+}
+
+export async function readSchedule(path: string): Promise<Schedule> {
+  const suggestion = 'Name a failure-N.json that swimbench check --case random has written.'
+  return (await readJson(path, parseSchedule, 'schedule', { suggestion, exitCode: 2 })).value
+}
+
+/** Refuses a schedule that the subject cannot perform, because a pass would mean nothing. */
+export function refuseImpossibleSchedule(
+  { steps, features }: Schedule,
+  { run, repertoire }: RandomSide,
+): void {
+  const { name } = run.program
+  const feature = Object.keys(features).find((one) => !Object.hasOwn(repertoire.features, one))
+  if (feature !== undefined)
+    refuse(
+      `the schedule sets ${feature}, which is not a feature of ${name}`,
+      'Check the implementation that the schedule was found on, or remove the feature from the file.',
+    )
+  const step = steps.find(
+    ({ kind, largerThanBytes }) =>
+      !repertoire.kinds.includes(kind) ||
+      (largerThanBytes !== undefined && !repertoire.filtersBySize),
+  )
+  if (step !== undefined)
+    refuse(
+      `the schedule's ${step.kind} step cannot be performed on ${run.isSimulated ? 'simulated ' : ''}${name} members`,
+      run.isSimulated ? 'Leave out --simulate.' : 'Remove the step from the file.',
+    )
+}
+
+export function replaysOf({ repeats }: Schedule): number {
+  if (!repeats?.runs) return REPLAYS.unknown
+  const rate = Math.min(0.99, (repeats.failed + 0.5) / (repeats.runs + 2))
+  const runs = Math.ceil(Math.log(MISS_CHANCE) / Math.log(1 - rate))
+  return Math.min(REPLAYS.max, Math.max(REPLAYS.min, runs))
+}
