@@ -25,6 +25,8 @@ func (broadcast) UniqueBroadcast() {}
 type broadcaster struct {
 	memberlist.TransmitLimitedQueue
 	deliver func(payload []byte)
+	// If set, it decides whether an update is queued.
+	hasRoom func(payload []byte) bool
 	// Equals NumMembers, which would scan the member list for every packet.
 	members       int32
 	idsLock       sync.Mutex
@@ -43,7 +45,7 @@ func (b *broadcaster) countMember(change int32) { atomic.AddInt32(&b.members, ch
 
 func (b *broadcaster) publish(payload []byte) error {
 	if b.isNew(payload) {
-		b.QueueBroadcast(broadcast(payload))
+		b.enqueue(payload)
 	}
 	return nil
 }
@@ -52,7 +54,13 @@ func (b *broadcaster) NotifyMsg(payload []byte) {
 	if b.isNew(payload) {
 		b.deliver(payload)
 		// memberlist may reuse the buffer.
-		b.QueueBroadcast(append(broadcast(nil), payload...))
+		b.enqueue(append([]byte(nil), payload...))
+	}
+}
+
+func (b *broadcaster) enqueue(payload []byte) {
+	if b.hasRoom == nil || b.hasRoom(payload) {
+		b.QueueBroadcast(broadcast(payload))
 	}
 }
 

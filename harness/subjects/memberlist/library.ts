@@ -14,7 +14,9 @@ export const DEBIAN_PACKAGE = 'golang-github-hashicorp-memberlist-dev'
 export const GO_PATH = '/usr/share/gocode'
 
 const DEBIAN_SOURCE = join(GO_PATH, 'src', MODULE)
-const SOURCES = ['member.go', 'broadcasts.go']
+/** The sources that the member program and the simulator share. */
+export const APPLICATION = ['broadcasts.go', 'application.go', 'exercise.go']
+const SOURCES = ['member.go', ...APPLICATION]
 const fromModules = goModule(MODULE)
 
 export const library: Library = {

@@ -23,10 +23,11 @@ func main() {
 	config := configFromFlags()
 	updates := newBroadcaster(config, reportUpdate)
 	config.Events = delegate{updates}
-	list, err := memberlist.Create(config)
+	app, err := create(config, updates, violation)
 	check(err)
+	calls = app.calls()
 
 	go writeEvents("memberlist", "each", config)
-	go joinOnce(list.Join)
-	readCommands(func() error { return list.Leave(*leaveTimeout) }, publisher{updates.publish, updates.NumQueued})
+	go joinOnce(app.list.Join)
+	readCommands(func() error { return app.leave(*leaveTimeout) }, publisher{updates.publish, updates.NumQueued})
 }

@@ -8,7 +8,7 @@ import (
 	"io"
 )
 
-const suspectType, aliveType, deadType, compoundType, compressedType, checksumType = 3, 4, 5, 7, 9, 12
+const suspectType, aliveType, deadType, compoundType, compressedType, checksumType, labelType = 3, 4, 5, 7, 9, 12, 244
 
 type update struct {
 	messageType    byte
@@ -24,7 +24,7 @@ var (
 	// Among updates with the same incarnation.
 	precedence = map[byte]int{aliveType: 0, suspectType: 1, deadType: 2}
 	// The size of the number or length that follows a MessagePack tag.
-	tagWidths = map[byte]int{0xcc: 1, 0xcd: 2, 0xce: 4, 0xc4: 1, 0xc5: 2, 0xd9: 1, 0xda: 2}
+	tagWidths = map[byte]int{0xcc: 1, 0xcd: 2, 0xce: 4, 0xc4: 1, 0xc5: 2, 0xd9: 1, 0xda: 2, 0xc6: 4, 0xdb: 4}
 )
 
 // Calls `visit` for each update in a packet. Callers hold the lock.
@@ -32,19 +32,15 @@ func readGossip(message []byte, visit func(update)) {
 	// A checkout may have another wire format.
 	defer func() { _ = recover() }()
 	switch body := message[1:]; message[0] {
+	case labelType:
+		readGossip(body[1+int(body[0]):], visit)
 	case checksumType:
 		readGossip(body[4:], visit)
 	case compressedType:
-		_, compressed := field(body, "\xa3Buf")
-		decompressor.Reset(bytes.NewReader(compressed), lzw.LSB, 8)
-		plain, _ := io.ReadAll(&decompressor)
-		readGossip(plain, visit)
+		readGossip(decompress(body), visit)
 	case compoundType:
-		lengths, parts := body[1:], body[1+2*int(body[0]):]
-		for i := range int(body[0]) {
-			length := binary.BigEndian.Uint16(lengths[2*i:])
-			readGossip(parts[:length], visit)
-			parts = parts[length:]
+		for _, part := range partsOf(body) {
+			readGossip(part, visit)
 		}
 	case suspectType, aliveType, deadType:
 		incarnation, _ := field(body, "\xabIncarnation")
@@ -54,10 +50,26 @@ func readGossip(message []byte, visit func(update)) {
 	}
 }
 
+func decompress(body []byte) []byte {
+	_, compressed := field(body, "\xa3Buf")
+	decompressor.Reset(bytes.NewReader(compressed), lzw.LSB, 8)
+	plain, _ := io.ReadAll(&decompressor)
+	return plain
+}
+
+func partsOf(compound []byte) [][]byte {
+	parts, rest := make([][]byte, compound[0]), compound[1+2*int(compound[0]):]
+	for i := range parts {
+		length := binary.BigEndian.Uint16(compound[1+2*i:])
+		parts[i], rest = rest[:length:length], rest[length:]
+	}
+	return parts
+}
+
 // A member gossips each change of its view, so the updates that it sends show that view.
 func (p *process) takeUpdate(u update) {
 	rank := 3*u.incarnation + precedence[u.messageType]
-	if rank <= p.ranks[u.peer] || ambiguous[u.peer] {
+	if rank <= p.ranks[u.peer] || ambiguous[u.peer] || hosts[u.peer] == nil {
 		return
 	}
 	p.ranks[u.peer] = rank
@@ -88,18 +100,24 @@ func field(message []byte, key string) (number int, text []byte) {
 	if !isFound {
 		return 0, nil
 	}
-	tag, value := value[0], value[1:]
+	number, text, _ = valueAt(value)
+	return number, text
+}
+
+// The unsigned integer or the bytes that `encoded` begins with, and the size of their encoding.
+func valueAt(encoded []byte) (number int, text []byte, size int) {
+	tag, value, width := encoded[0], encoded[1:], tagWidths[encoded[0]]
 	switch {
 	case tag < 0x80:
-		return int(tag), nil
+		return int(tag), nil, 1
 	case tag&0xe0 == 0xa0:
-		return 0, value[:tag&0x1f]
+		return 0, value[:tag&0x1f], 1 + int(tag&0x1f)
 	}
-	for _, digit := range value[:tagWidths[tag]] {
+	for _, digit := range value[:width] {
 		number = number<<8 | int(digit)
 	}
 	if 0xcc <= tag && tag <= 0xce {
-		return number, nil
+		return number, nil, 1 + width
 	}
-	return 0, value[tagWidths[tag]:][:number]
+	return 0, value[width:][:number], 1 + width + number
 }

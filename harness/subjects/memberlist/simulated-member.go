@@ -3,6 +3,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"log"
 	"net"
 	"net/netip"
@@ -17,11 +18,15 @@ import (
 
 const udpHeaderBytes = 28
 
+// In the random case, more datagrams than this from one member are a storm, which would all but stop virtual time.
+const datagramsPerSecondMax = 5000
+
 type process struct {
 	host      *host
 	advertise netip.AddrPort
 	config    *memberlist.Config
-	list      *memberlist.Memberlist
+	app       *application
+	exercise  func(seed uint32)
 	updates   *broadcaster
 	packets   chan *memberlist.Packet
 	streams   chan net.Conn
@@ -34,6 +39,9 @@ type process struct {
 	suspects        map[string]bool
 	lastReceived    []byte
 	lastPacketBytes int
+	// The datagrams that were sent in this second of virtual time.
+	second    int64
+	datagrams int
 }
 
 func start(c command) (*process, error) {
@@ -56,23 +64,33 @@ func start(c command) (*process, error) {
 	world.Unlock()
 	var err error
 	p.config, _ = configOf(setup)
-	p.config.Name, p.config.SecretKey = c.Name, c.Key
+	p.config.Name = c.Name
+	if len(c.Key) > 0 {
+		p.config.SecretKey = c.Key
+	}
 	p.config.Transport, p.config.Events, p.config.Logger = p, p, log.New(p, "", 0)
 	p.updates = newBroadcaster(p.config, func(payload []byte) {
 		p.report(event{"event": "update", "payload": printedPayload(payload)})
 	})
-	p.list, err = memberlist.Create(p.config)
+	p.app, err = create(p.config, p.updates, func(format string, values ...any) {
+		p.report(event{"event": "violation", "message": fmt.Sprintf(format, values...)})
+	})
+	p.exercise = startExercise(p.app.calls())
 	return p, err
 }
 
 func (p *process) reportReady() {
-	p.report(event{"event": "ready", "id": p.config.Name, "updates": "each"})
+	ready := event{"event": "ready", "id": p.config.Name, "updates": "each"}
+	if features != nil {
+		ready["exercise"] = true
+	}
+	p.report(ready)
 }
 
 // Like joinOnce in contract.go.
 func (p *process) join(seeds []string) {
 	for len(seeds) > 0 && !p.isDead {
-		if count, _ := p.list.Join(seeds); count > 0 {
+		if count, _ := p.app.list.Join(seeds); count > 0 {
 			break
 		}
 		time.Sleep(time.Second)
@@ -82,16 +100,20 @@ func (p *process) join(seeds []string) {
 
 func (p *process) leave() {
 	// As in the member program, the process ends even if the leave timed out.
-	_ = p.list.Leave(duration(setup.Settings.LeaveMs))
+	_ = p.app.leave(duration(setup.Settings.LeaveMs))
+	if features != nil {
+		time.Sleep(timeAfterLeave)
+	}
 	p.report(event{"event": "left"})
-	check(p.list.Shutdown())
+	check(p.app.list.Shutdown())
 }
 
 // Pings the member until its acks carry no more gossip. Each join queues a broadcast for every member it learns of.
 func (p *process) drainGossip() {
 	const bareAckBytesMax = 64
 	synctest.Wait()
-	for isQueued := true; isQueued; isQueued = p.lastPacketBytes > bareAckBytesMax {
+	// The ping has no label and no encryption, and a PingDelegate makes acks larger.
+	for isQueued := features == nil; isQueued; isQueued = p.lastPacketBytes > bareAckBytesMax {
 		p.lastPacketBytes = 0
 		p.packets <- &memberlist.Packet{Buf: emptyPing, From: p.host.endpoint, Timestamp: time.Now()}
 		synctest.Wait()
@@ -200,6 +222,17 @@ func (p *process) Shutdown() error {
 	return nil
 }
 
+// Counts a datagram. Those of a storm are dropped, which ends it.
+func (p *process) isStorming() bool {
+	if now := time.Now().Unix(); now != p.second {
+		p.second, p.datagrams = now, 0
+	}
+	if p.datagrams++; p.datagrams == datagramsPerSecondMax+1 {
+		p.print(event{"event": "violation", "message": fmt.Sprintf("sent more than %d datagrams in a second", datagramsPerSecondMax)})
+	}
+	return p.datagrams > datagramsPerSecondMax
+}
+
 func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
 	if zero.IsZero() {
 		p.lastPacketBytes = len(packet)
@@ -213,7 +246,11 @@ func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
 	if p.isDead || p.host.isDown() {
 		return time.Now(), &net.OpError{Op: "write", Net: "udp", Err: syscall.ENETUNREACH}
 	}
+	if features != nil && p.isStorming() {
+		return time.Now(), nil
+	}
 	packet, to := slices.Clone(packet), hosts[address]
+	arriving := damagedInTransit(p.host, to, "udp", udpHeaderBytes, packet)
 	send(p.host, to, "udp", udpHeaderBytes+len(packet), func() {
 		receiver := to.process
 		receiver.whenRunning(func() {
@@ -221,7 +258,7 @@ func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
 			if len(receiver.suspects) > 0 {
 				readGossip(packet, receiver.takeRefutation)
 			}
-			offer(receiver.packets, &memberlist.Packet{Buf: slices.Clone(packet), From: p.host.endpoint, Timestamp: time.Now()})
+			offer(receiver.packets, &memberlist.Packet{Buf: slices.Clone(arriving), From: p.host.endpoint, Timestamp: time.Now()})
 		})
 	})
 	// Timers cannot be frozen, so a probe may have begun and expired during the pause. An error that is not

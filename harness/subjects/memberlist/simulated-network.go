@@ -35,15 +35,15 @@ type volume struct {
 
 // `Conditions` in harness/network/conditions/conditions.ts.
 type fault struct {
-	From, To                         addressSet
-	Protocol                         string
-	LargerThanBytes                  int
-	Cut, InterfaceDown, Hold, Replay bool
-	Loss, Duplicates, Reordering     float64
-	DelayMs, JitterMs, StarvedMs     float64
-	BytesPerSecond                   float64
-	cut, lost, held                  int
-	kept                             []func()
+	From, To                             addressSet
+	Protocol                             string
+	LargerThanBytes                      int
+	Cut, InterfaceDown, Hold, Replay     bool
+	Loss, Duplicates, Reordering, Damage float64
+	DelayMs, JitterMs, StarvedMs         float64
+	BytesPerSecond                       float64
+	cut, lost, held, damaged             int
+	kept                                 []func()
 }
 
 // Nil contains every address.
@@ -120,7 +120,7 @@ func send(from, to *host, protocol string, size int, deliver func()) {
 	var delayMs, jitterMs, sendingS float64
 	isDropped, isReordered, copies := false, false, 1
 	for _, f := range active {
-		if !f.From.has(from) || !f.To.has(to) || size <= f.LargerThanBytes || f.Protocol != "" && f.Protocol != protocol {
+		if !f.selects(from, to, protocol, size) {
 			continue
 		}
 		selected = append(selected, f)
@@ -173,6 +173,10 @@ func keep(selected []*fault, arrive func()) (isHeld bool) {
 		}
 	}
 	return isHeld
+}
+
+func (f *fault) selects(from, to *host, protocol string, size int) bool {
+	return f.From.has(from) && f.To.has(to) && size > f.LargerThanBytes && (f.Protocol == "" || f.Protocol == protocol)
 }
 
 func (f *fault) end() {

@@ -227,7 +227,8 @@ func (c *connection) Read(buffer []byte) (count int, err error) {
 
 func (c *connection) Write(data []byte) (int, error) {
 	return len(data), c.await("write", func() bool {
-		for part := range slices.Chunk(slices.Clone(data), segmentBytesMax) {
+		sent := damagedInTransit(c.process.host, c.remote, "tcp", tcpHeaderBytes, slices.Clone(data))
+		for part := range slices.Chunk(sent, segmentBytesMax) {
 			c.push(part)
 		}
 		return c.failure == nil

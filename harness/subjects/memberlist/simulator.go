@@ -31,12 +31,13 @@ type command struct {
 		Config  json.RawMessage
 		LeaveMs float64
 	}
-	Own        map[string]any
-	UntilNs    time.Duration
-	Watch      bool
-	ID         int
-	SpareBytes int64
-	Conditions *fault
+	Own, Features map[string]any
+	Seed          uint32
+	UntilNs       time.Duration
+	Watch         bool
+	ID            int
+	SpareBytes    int64
+	Conditions    *fault
 }
 
 var (
@@ -84,7 +85,7 @@ func perform(c command) (event, error) {
 		config, err := configOf(c)
 		return event{"settings": settingsOf(config), "own": ownSettings(config)}, err
 	case "begin":
-		setup = c
+		setup, features = c, c.Features
 		return event{}, form(c.Members)
 	case "advance":
 		advance(zero.Add(c.UntilNs), c.Watch)
@@ -97,7 +98,7 @@ func perform(c command) (event, error) {
 		}
 		return event{}, err
 	case "kill":
-		return event{}, hosts[c.Member].process.list.Shutdown()
+		return event{}, hosts[c.Member].process.app.list.Shutdown()
 	case "leave":
 		go hosts[c.Member].process.leave()
 		return event{}, nil
@@ -112,6 +113,9 @@ func perform(c command) (event, error) {
 		}
 		p := hosts[c.Member].process
 		p.whenRunning(func() { check(p.updates.publish([]byte(c.Payload))) })
+	case "exercise":
+		p := hosts[c.Member].process
+		p.whenRunning(func() { p.exercise(c.Seed) })
 	case "report":
 		// Members share a heap, so none has allocations of its own.
 		for _, h := range hosts {
@@ -129,7 +133,8 @@ func perform(c command) (event, error) {
 	case "restore":
 		faults[c.ID].end()
 	case "counts":
-		return event{"cut": faults[c.ID].cut, "lost": faults[c.ID].lost, "held": faults[c.ID].held}, nil
+		f := faults[c.ID]
+		return event{"cut": f.cut, "lost": f.lost, "held": f.held, "damaged": f.damaged}, nil
 	case "traffic":
 		members := []event{}
 		for _, h := range hosts {
@@ -187,7 +192,7 @@ func form(addresses []string) error {
 	}
 	// The first round introduces everyone to the seed, and the second to each other.
 	for _, p := range slices.Concat(all[1:], all[1:]) {
-		if _, err := p.list.Join(addresses[:1]); err != nil {
+		if _, err := p.app.list.Join(addresses[:1]); err != nil {
 			return err
 		}
 		p.drainGossip()
@@ -206,17 +211,12 @@ func form(addresses []string) error {
 
 func configOf(c command) (*memberlist.Config, error) {
 	config := presets[c.Settings.Preset]()
+	applyMemberlistFeatures(config)
 	decoder := json.NewDecoder(bytes.NewReader(c.Settings.Config))
 	// An older library may lack a setting.
 	decoder.DisallowUnknownFields()
 	err := decoder.Decode(config)
-	for name, value := range c.Own {
-		field := reflect.ValueOf(config).Elem().FieldByName(name)
-		if _, isDuration := field.Interface().(time.Duration); isDuration {
-			value = duration(value.(float64))
-		}
-		field.Set(reflect.ValueOf(value).Convert(field.Type()))
-	}
+	setFields(config, c.Own)
 	return config, err
 }
 

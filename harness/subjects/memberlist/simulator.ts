@@ -3,10 +3,10 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import { goModule } from '../building/go.ts'
 import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import type { LibrarySimulator } from '../simulator.ts'
-import { library, MODULE } from './library.ts'
+import { APPLICATION, library, MODULE } from './library.ts'
 import { configOverrides } from './settings.ts'
 
-const PARTS = ['member', 'gossip', 'network', 'tcp'].map((part) => `simulated-${part}.go`)
+const PARTS = ['member', 'gossip', 'network', 'tcp', 'damage'].map((part) => `simulated-${part}.go`)
 const MIB = 2 ** 20
 
 const TCP_WARNING: Warning = {
@@ -36,7 +36,7 @@ export const simulator: LibrarySimulator = {
   library: {
     ...library,
     ...goModule(MODULE),
-    files: ['simulator.go', 'broadcasts.go', ...PARTS, 'go.mod', 'go.sum'],
+    files: ['simulator.go', ...APPLICATION, ...PARTS, 'go.mod', 'go.sum'],
   },
   settings: ({ preset, protocol, changed }) => ({
     preset,

@@ -1,0 +1,224 @@
+// The calls of `exercise`, in the member program and in the simulator. Errors that a fault can cause are ignored.
+package main
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math/rand"
+	"net"
+	"sort"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+)
+
+const reliableBytesMax = 1 << 17
+
+// Every member holds these, so that each can be the primary key at any time.
+var sharedKeys = [][]byte{bytes.Repeat([]byte{1}, 16), bytes.Repeat([]byte{2}, 24), bytes.Repeat([]byte{3}, 32)}
+
+func (a *application) calls() []call {
+	if features == nil {
+		return nil
+	}
+	return []call{
+		a.updateNode, a.inspect, a.rotateKeys, a.broadcast, a.useOwnQueue,
+		a.withPeer(a.sendReliable), a.withPeer(a.sendPacket), a.withPeer(a.ping), a.withPeer(a.join),
+	}
+}
+
+// Often the limit itself, and otherwise of any order of magnitude.
+func sizeUpTo(random *rand.Rand, limit int) int {
+	if limit <= 0 || random.Intn(8) == 0 {
+		return limit
+	}
+	return random.Intn(1 + limit>>uint(random.Intn(10)))
+}
+
+// The peer may be this member itself.
+func (a *application) withPeer(use func(*rand.Rand, *memberlist.Node)) call {
+	return func(random *rand.Rand) {
+		var peers []memberlist.Node
+		a.peersLock.Lock()
+		for _, peer := range a.peers {
+			// Join would look a damaged address up in the DNS.
+			if peer.Addr.To16() != nil {
+				peers = append(peers, peer)
+			}
+		}
+		a.peersLock.Unlock()
+		sort.Slice(peers, func(i, j int) bool { return peers[i].Name < peers[j].Name })
+		if len(peers) > 0 {
+			use(random, &peers[random.Intn(len(peers))])
+		}
+	}
+}
+
+func udpAddress(node *memberlist.Node) net.Addr {
+	return &net.UDPAddr{IP: node.Addr, Port: int(node.Port)}
+}
+
+func (a *application) updateNode(random *rand.Rand) {
+	a.setMeta(random, sizeUpTo(random, memberlist.MetaMaxSize))
+	_ = a.list.UpdateNode(time.Duration(1+random.Intn(500)) * time.Millisecond)
+}
+
+func (a *application) sendReliable(random *rand.Rand, peer *memberlist.Node) {
+	_ = a.list.SendReliable(peer, seal(random, sizeUpTo(random, reliableBytesMax), "message"))
+}
+
+func (a *application) sendPacket(random *rand.Rand, peer *memberlist.Node) {
+	message := seal(random, sizeUpTo(random, a.roomBytes), "message")
+	switch random.Intn(3) {
+	case 0:
+		_ = a.list.SendBestEffort(peer, message)
+	case 1:
+		_ = a.list.SendToAddress(peer.FullAddress(), message)
+	default:
+		_ = a.list.SendTo(udpAddress(peer), message)
+	}
+}
+
+func (a *application) ping(_ *rand.Rand, peer *memberlist.Node) {
+	_, _ = a.list.Ping(peer.Name, udpAddress(peer))
+}
+
+func (a *application) join(_ *rand.Rand, peer *memberlist.Node) {
+	if count, err := a.list.Join([]string{peer.Address()}); count > 1 || (count == 1) != (err == nil) {
+		a.violation("Join of one address returned a count of %d, which contradicts its error", count)
+	}
+}
+
+// Reads only the names of nodes, because memberlist changes their other fields under its own lock.
+func (a *application) inspect(*rand.Rand) {
+	listed := map[string]bool{}
+	for _, node := range a.list.Members() {
+		if listed[node.Name] {
+			a.violation("Members lists a node twice")
+		}
+		listed[node.Name] = true
+	}
+	if count := a.list.NumMembers(); (count < 1 || !listed[a.config.Name]) && atomic.LoadInt32(&a.isLeaving) == 0 {
+		a.violation("Members or NumMembers omits the local node, which has not left")
+	}
+	if a.list.LocalNode().Name != a.config.Name {
+		a.violation("LocalNode is another node")
+	}
+	if score := a.list.GetHealthScore(); score < 0 || score > a.config.AwarenessMaxMultiplier {
+		a.violation("GetHealthScore returned %d, which is out of range", score)
+	}
+	if version := a.list.ProtocolVersion(); version != a.config.ProtocolVersion {
+		a.violation("ProtocolVersion returned %d, which was not configured", version)
+	}
+}
+
+func newKeyring(primary []byte) *memberlist.Keyring {
+	ring, err := memberlist.NewKeyring(sharedKeys, primary)
+	check(err)
+	return ring
+}
+
+// Installs and removes a key that no other call uses, and changes the primary key in between.
+func (a *application) rotateKeys(random *rand.Rand) {
+	ring := a.config.Keyring
+	if ring == nil {
+		ring = newKeyring(sharedKeys[0])
+	}
+	spare, primary := make([]byte, 16+8*random.Intn(3)), sharedKeys[random.Intn(len(sharedKeys))]
+	binary.BigEndian.PutUint32(spare, atomic.AddUint32(&a.spareKeys, 1))
+	// Changes overlap each other, but not our reading of the slice that GetKeys shares with the keyring.
+	change := func(method string, apply func([]byte) error, key []byte, expectedCopies int) {
+		a.keysLock.RLock()
+		err := apply(key)
+		a.keysLock.RUnlock()
+		a.keysLock.Lock()
+		defer a.keysLock.Unlock()
+		keys, copies := ring.GetKeys(), 0
+		for _, installed := range keys {
+			if bytes.Equal(installed, key) {
+				copies++
+			}
+		}
+		if err != nil || copies != expectedCopies || !bytes.Equal(keys[0], ring.GetPrimaryKey()) {
+			a.violation("%s failed, or GetKeys does not show its effect", method)
+		}
+	}
+	change("AddKey", ring.AddKey, spare, 1)
+	change("AddKey", ring.AddKey, primary, 1)
+	change("UseKey", ring.UseKey, primary, 1)
+	time.Sleep(time.Duration(random.Intn(20)) * time.Millisecond)
+	change("RemoveKey", ring.RemoveKey, spare, 0)
+	if ring.UseKey(make([]byte, 16)) == nil || ring.AddKey(spare[:random.Intn(16)]) == nil {
+		a.violation("the keyring accepted an unknown or invalid key")
+	}
+}
+
+// Replaces an earlier broadcast of the same topic.
+type topicBroadcast struct {
+	topic    string
+	message  []byte
+	finished *int32
+}
+
+type namedBroadcast struct{ topicBroadcast }
+type uniqueBroadcast struct{ topicBroadcast }
+
+func (b topicBroadcast) Message() []byte { return b.message }
+func (b topicBroadcast) Finished()       { atomic.AddInt32(b.finished, 1) }
+func (b namedBroadcast) Name() string    { return b.topic }
+func (uniqueBroadcast) UniqueBroadcast() {}
+
+func (b topicBroadcast) Invalidates(other memberlist.Broadcast) bool {
+	plain, isPlain := other.(topicBroadcast)
+	return isPlain && plain.topic == b.topic
+}
+
+func (b namedBroadcast) Invalidates(other memberlist.Broadcast) bool {
+	named, isNamed := other.(namedBroadcast)
+	return isNamed && named.topic == b.topic
+}
+
+func (uniqueBroadcast) Invalidates(memberlist.Broadcast) bool { return false }
+
+func anyBroadcast(random *rand.Rand, message []byte, finished *int32) memberlist.Broadcast {
+	b := topicBroadcast{strconv.Itoa(random.Intn(4)), message, finished}
+	return []memberlist.Broadcast{b, namedBroadcast{b}, uniqueBroadcast{b}, uniqueBroadcast{b}}[random.Intn(4)]
+}
+
+func (a *application) broadcast(random *rand.Rand) {
+	if message := seal(random, sizeUpTo(random, a.roomBytes), "message"); len(message) > 0 && a.hasRoom(message) {
+		a.QueueBroadcast(anyBroadcast(random, message, new(int32)))
+	}
+}
+
+// Nothing else uses this queue, so each broadcast is either in it or finished.
+func (a *application) useOwnQueue(random *rand.Rand) {
+	queue := memberlist.TransmitLimitedQueue{NumNodes: func() int { return 5 }, RetransmitMult: 1 + random.Intn(3)}
+	var added, finished int32
+	for step := 0; step < 30; step++ {
+		switch choice := random.Intn(20); {
+		case choice < 10:
+			added++
+			queue.QueueBroadcast(anyBroadcast(random, make([]byte, 8<<uint(random.Intn(3))), &finished))
+		case choice < 18:
+			overhead, limit, total := random.Intn(4), random.Intn(100), 0
+			for _, message := range queue.GetBroadcasts(overhead, limit) {
+				total += overhead + len(message)
+			}
+			if total > limit {
+				a.violation("GetBroadcasts returned %d bytes for a limit of %d", total, limit)
+			}
+		case choice < 19:
+			retained := random.Intn(4)
+			if queue.Prune(retained); queue.NumQueued() > retained {
+				a.violation("Prune(%d) retained %d broadcasts", retained, queue.NumQueued())
+			}
+		}
+		if int(added-finished) != queue.NumQueued() {
+			a.violation("a TransmitLimitedQueue holds %d broadcasts, but %d are unfinished", queue.NumQueued(), added-finished)
+			return
+		}
+	}
+}
