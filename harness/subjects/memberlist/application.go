@@ -19,12 +19,10 @@ const sealMark, sealBytes = 0xff, 5
 
 type application struct {
 	*broadcaster
-	config    *memberlist.Config
-	list      *memberlist.Memberlist
-	inner     memberlist.EventDelegate
-	violation func(format string, values ...interface{})
-	// Without encryption, memberlist does not promise to detect damage.
-	expectsIntactData         bool
+	config                    *memberlist.Config
+	list                      *memberlist.Memberlist
+	inner                     memberlist.EventDelegate
+	violation                 func(format string, values ...interface{})
 	isLeaving, eventsInFlight int32
 	spareKeys                 uint32
 	meta                      atomic.Value
@@ -40,8 +38,6 @@ func create(config *memberlist.Config, updates *broadcaster, violation func(stri
 	a := &application{broadcaster: updates, config: config, inner: config.Events, violation: violation}
 	if features != nil {
 		a.peers, a.roomBytes = map[string]memberlist.Node{}, broadcastBytesMax(config)
-		isAuthenticated := len(config.SecretKey) > 0 && config.GossipVerifyIncoming
-		a.expectsIntactData = isAuthenticated || features["undamaged"] == true
 		a.setMeta(nil, feature("metaBytes"))
 		updates.hasRoom = a.hasRoom
 		config.Delegate, config.Events = a, a
@@ -95,8 +91,9 @@ func checksum(data []byte, owner string) uint32 {
 	return crc32.Update(crc32.ChecksumIEEE([]byte(owner)), crc32.IEEETable, data[sealBytes:])
 }
 
+// Damage can change data that is not encrypted, so the check ignores the violations of runs with damage.
 func (a *application) checkSeal(data []byte, owner, what string) {
-	if len(data) == 0 || !a.expectsIntactData {
+	if len(data) == 0 {
 		return
 	}
 	if len(data) < sealBytes || data[0] != sealMark || binary.BigEndian.Uint32(data[1:]) != checksum(data, owner) {

@@ -14,9 +14,10 @@ import (
 var (
 	// The keys of memberlist's MessagePack maps are short, capitalised strings.
 	fieldName = regexp.MustCompile(`[A-Z][A-Za-z]{1,14}`)
-	// Nil, numbers at the edges of their types, and empty or short values of the other types.
+	// Nil, numbers at the edges of their types, and empty or short values of the other types. The largest
+	// 32-bit number is missing, because a member would really allocate that many bytes.
 	oddValues = []string{
-		"\xc0", "\x00", "\x01", "\xff", "\xcc\xff", "\xcd\xff\xff", "\xce\xff\xff\xff\xff",
+		"\xc0", "\x00", "\x01", "\xff", "\xcc\xff", "\xcd\xff\xff", "\xcf\x7f\xff\xff\xff\xff\xff\xff\xff",
 		"\xc3", "\xa0", "\xa1\x01", "\xa3\x01\x02\x03", "\x90", "\x80",
 	}
 )
