@@ -1,5 +1,6 @@
 // The smallest member that swimbench can measure. It sends its peers five heartbeats a second, and declares a peer
-// dead after two seconds of silence. For --updates, it sends each update once to every peer.
+// dead after two seconds of silence. For --updates, it sends each update once to every peer. For
+// `check --case random`, it reads a feature and answers `exercise`.
 //
 //	go build member.go && swimbench run './member --bind {address} --join {seeds}' --scenario crash
 package main
@@ -13,10 +14,13 @@ import (
 	"time"
 )
 
-const greeting, silence = 200 * time.Millisecond, 2 * time.Second
+const silence = 2 * time.Second
 
-type event map[string]string
-type command struct{ Command, Payload string }
+type event map[string]interface{}
+type command struct {
+	Command, Payload string
+	Seed             uint32
+}
 type packet struct{ peer, text string }
 
 func tell(line event) { json.NewEncoder(os.Stdout).Encode(line) }
@@ -27,6 +31,9 @@ func main() {
 	bind := flag.String("bind", "", "")
 	flag.Func("join", "", func(seed string) error { known[seed] = true; return nil })
 	flag.Parse()
+	delete(known, *bind)
+	features := struct{ GreetingMs time.Duration }{200} // drawn from an adapter's `features`
+	json.Unmarshal([]byte(os.Getenv("SWIMBENCH_FEATURES")), &features)
 	network, err := net.ListenPacket("udp", *bind)
 	if err != nil {
 		panic(err)
@@ -37,9 +44,18 @@ func main() {
 			network.WriteTo([]byte(text), address)
 		}
 	}
-	tell(event{"event": "ready", "updates": "each"})
+	// Stand-ins for a library's public API.
+	calls := []func(){
+		func() { sendToAll("") },
+		func() {
+			if _, isPeer := heard[*bind]; isPeer {
+				tell(event{"event": "violation", "message": "the member lists itself as a peer"})
+			}
+		},
+	}
+	tell(event{"event": "ready", "updates": "each", "exercise": true})
 
-	commands, packets, ticks := make(chan command), make(chan packet), time.Tick(greeting)
+	commands, packets, ticks := make(chan command), make(chan packet), time.Tick(features.GreetingMs*time.Millisecond)
 	go func() {
 		var next command
 		for in := json.NewDecoder(os.Stdin); in.Decode(&next) == nil; {
@@ -61,6 +77,8 @@ func main() {
 			switch next.Command {
 			case "publish":
 				sendToAll("update " + next.Payload)
+			case "exercise":
+				calls[int(next.Seed%256)%len(calls)]()
 			case "leave", "shutdown":
 				sendToAll("bye")
 				return

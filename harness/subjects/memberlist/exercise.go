@@ -210,7 +210,7 @@ func (a *application) useOwnQueue(random *rand.Rand) {
 			if total > limit {
 				a.violation("GetBroadcasts returned %d bytes for a limit of %d", total, limit)
 			}
-		case choice < 19:
+		case choice < 19 && added > 0:
 			retained := random.Intn(4)
 			if queue.Prune(retained); queue.NumQueued() > retained {
 				a.violation("Prune(%d) retained %d broadcasts", retained, queue.NumQueued())

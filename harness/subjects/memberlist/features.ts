@@ -7,7 +7,8 @@ export const MEMBERLIST_FEATURES = {
   labelBytes: [null, null, null, null, 8, 255],
   allowList: [null, null, true],
   EnableCompression: [null, false],
-  ProtocolVersion: [null, null, null, 1, 3, 4, 5],
+  // Version 1 assumes that all members have the same port.
+  ProtocolVersion: [null, null, null, 3, 4, 5],
   UDPBufferSize: [null, null, null, null, 768, 8192, 60_000],
   HandoffQueueDepth: [null, null, null, 16],
   GossipToTheDeadTime: [null, null, 500, 3000],

@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { BuildError } from '../building/build-failure.ts'
 import { copyCheckout } from '../building/checkout.ts'
-import { GO_ENVIRONMENT, go, goModule } from '../building/go.ts'
+import { go, goBuildOptions, goModule } from '../building/go.ts'
 import type { Build, Library } from '../building/library.ts'
 import { debianVersion } from '../versions.ts'
 
@@ -65,11 +65,13 @@ async function placeInGoPath(checkout: string, { scratch }: Build): Promise<void
   if (!existsSync(vendor)) await copyCheckout(join(DEBIAN_SOURCE, 'vendor'), vendor)
 }
 
-async function compileInGoPath({ scratch, output, run }: Build): Promise<void> {
-  await run('go', ['build', '-o', join(output, library.name), ...SOURCES, 'contract.go'], {
-    ...GO_ENVIRONMENT,
+async function compileInGoPath(build: Build): Promise<void> {
+  const { scratch, output, run } = build
+  const { flags, environment } = goBuildOptions(build)
+  const executable = join(output, library.name)
+  await run('go', ['build', ...flags, '-o', executable, ...SOURCES, 'contract.go'], {
+    ...environment,
     GO111MODULE: 'off',
-    GOTMPDIR: scratch,
     GOPATH: [scratch, GO_PATH].join(delimiter),
   })
 }

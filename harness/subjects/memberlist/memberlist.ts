@@ -5,12 +5,15 @@ import { builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
 import { memberlistDeadlines } from './deadlines.ts'
+import { MEMBERLIST_FEATURES } from './features.ts'
 import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
 import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
 import { simulator } from './simulator.ts'
 
 /** The header of a compound message, the length of one part, and its type. A larger broadcast is never sent. */
 const BROADCAST_HEADER_BYTES = 5
+/** In the random case, a packet may also have a checksum and encryption. As `broadcastBytesMax` in contract.go. */
+const ALL_HEADER_BYTES = 64
 
 const fromRegistry = libraryAdapter(library)
 
@@ -34,16 +37,27 @@ export const memberlist: KnownImplementation = builtIn({
   updates: {
     delivery: 'each',
     repairMs: 0,
-    bytesMax: ({ protocol, own }) =>
-      Number(own?.['UDPBufferSize']?.value ?? protocol.datagramBytesMax) - BROADCAST_HEADER_BYTES,
+    bytesMax({ protocol, own, features }) {
+      const { UDPBufferSize = protocol.datagramBytesMax, labelBytes = 0 } = features ?? {}
+      const headerBytes = features ? ALL_HEADER_BYTES + Number(labelBytes) : BROADCAST_HEADER_BYTES
+      return Number(own?.['UDPBufferSize']?.value ?? UDPBufferSize) - headerBytes
+    },
   },
   simulator,
-  guarantees: (protocol) => ({
-    ...memberlistDeadlines(protocol),
+  features: {
+    ...MEMBERLIST_FEATURES,
+    metaBytes: [null, null, 16, 512],
+    stateBytes: [null, null, null, 100, 100_000],
+    delegates: [null, true],
+  },
+  guarantees: (protocol, features) => ({
+    ...memberlistDeadlines(protocol, features),
     notGuaranteed: {
       'graceful-leave': 'NotifyLeave does not distinguish a graceful leave from a failure.',
       'long-partition':
         'memberlist forgets dead members and never contacts them again. The application must rejoin.',
+      ...(features?.['DisableTcpPings'] && { 'udp-blocked': 'TCP probes are off.' }),
+      ...(features?.['IndirectChecks'] === 0 && { 'cut-link': 'Indirect probes are off.' }),
     },
   }),
 })
