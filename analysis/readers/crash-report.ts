@@ -41,6 +41,8 @@ export const GO_RUNTIME_FRAME: RegExp = new RegExp(
   String.raw`^ *(?:panic|(?:${GO_STANDARD_PACKAGES})[./]\S*)\(.*\)\r?\n\s+\S+:\d+.*\n`,
   'gm',
 )
+/** A deferred function that panics again is above the original panic on the stack. */
+const GO_DEFERRED_FRAMES = /^(goroutine \d+ .*\[running.*\n)(?:.+\n)*panic\(.*\n.+\n/m
 /** Rust prints a frame's file only if it has debug information. */
 const RUST_RUNTIME_FRAME =
   /^stack backtrace:\n|^ +\d+: (?:.*\n +at \/rustc\/.*\n|[<&]*(?:(?:core|std|alloc|__rustc)::|rust_begin_unwind).*\n(?: +at .*\n)?)/gm
@@ -48,7 +50,10 @@ const RUST_RUNTIME_FRAME =
 const GO_RACE = /^(WARNING: DATA RACE)\n(.+)\n(.+)\n(?:.+\n)*\n(Previous .+)\n(.+)/m
 
 export function lastLinesIn(rawOutput: string): string[] {
-  const output = rawOutput.replace(GO_RUNTIME_FRAME, '').replace(RUST_RUNTIME_FRAME, '')
+  const output = rawOutput
+    .replace(GO_DEFERRED_FRAMES, '$1')
+    .replace(GO_RUNTIME_FRAME, '')
+    .replace(RUST_RUNTIME_FRAME, '')
   const race = /^(?:panic|fatal error): /m.test(output) ? null : GO_RACE.exec(output)
   if (race !== null) return race.slice(1).map(quotable)
   const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))

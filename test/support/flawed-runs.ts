@@ -45,6 +45,18 @@ export const FLAWS = {
     falsePositives: { suspicions: 1, deaths: 1 },
     sizes: [{ atS: 1, least: 2, median: 3, most: 3 }],
   },
+  violation: {
+    violations: [
+      {
+        kind: 'violation',
+        signature: 'lost key #',
+        member: 'a',
+        atS: 1,
+        count: 1,
+        lines: ['lost key 7'],
+      },
+    ],
+  },
   'exit-on-stop': { exits: [{ ...EXIT, isOnStop: true }] },
   'excused-exit': { exits: [], perAgent: [{ ...FLAWLESS.perAgent[0], outcome: 'died' }] },
   'probes-skipped': { probes: { ...FLAWLESS.probes, sent: 5, skipped: 6 } },

@@ -12,6 +12,8 @@ type Command = {
   seeds: string[]
   untilNs: number
   watch: boolean
+  seed: number
+  features?: Record<string, unknown>
   own: Record<string, number | boolean>
 }
 
@@ -19,6 +21,8 @@ const KINDS = { DeadAfter: 'duration', Period: 'duration', Relays: 'count', Pani
 const DEFAULTS = { DeadAfter: 3000, Period: 1000, Relays: 3, Panic: false }
 
 let own = DEFAULTS
+let features: Command['features']
+let calls = 0
 let nowNs = 0
 let due: { agent: string; timeNs: number }[] = []
 const ids = new Map<string, string>()
@@ -30,7 +34,7 @@ const later = (afterMs: number, agent: string, event: object) =>
 function start(agent: string, name: string) {
   const id = `${name}/${nowNs}`
   ids.set(agent, id)
-  print({ event: 'ready', agent, timeNs: nowNs, id })
+  print({ event: 'ready', agent, timeNs: nowNs, id, ...(features && { exercise: true }) })
   return id
 }
 
@@ -48,6 +52,8 @@ function advance({ untilNs, watch }: Command) {
     console.error('panic: planted\n\ngoroutine 1')
     process.exit(2)
   }
+  // Blocks without using the CPU.
+  if (features?.['hangs'] && nowNs > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
   due.sort((a, b) => a.timeNs - b.timeNs)
   const toNs = Math.min(untilNs, watch && due[0] ? due[0].timeNs + 5e6 : untilNs)
   for (const event of due) if (event.timeNs <= toNs && ids.has(event.agent)) print(event)
@@ -70,6 +76,7 @@ const COMMANDS: Record<string, (command: Command) => unknown> = {
   },
   begin(command) {
     own = { ...DEFAULTS, ...command.own }
+    features = command.features
     console.log('a line of the library')
     for (const member of command.members) start(member, member)
   },
@@ -82,7 +89,16 @@ const COMMANDS: Record<string, (command: Command) => unknown> = {
     }
   },
   kill: ({ member }) => end(member, own.DeadAfter),
+  exercise({ member, seed }) {
+    calls += 1
+    print({ event: 'violation', agent: member, timeNs: nowNs, message: `lost key ${seed}` })
+  },
+  report() {
+    for (const agent of ids.keys())
+      print({ event: 'counters', agent, timeNs: nowNs, gauges: { calls } })
+  },
   leave({ member }) {
+    if (features?.['stays']) return
     end(member, 0)
     print({ event: 'left', agent: member, timeNs: nowNs })
   },

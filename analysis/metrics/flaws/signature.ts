@@ -65,7 +65,10 @@ export function raceSignature(report: string): string {
  */
 export function exitSignature({ lastLines, code, signal }: MemberExit): string {
   if (lastLines[0] === 'WARNING: DATA RACE') return raceSignature(lastLines.join('\n'))
-  const frame = lastLines.map(frameIn).find(Boolean) ?? RUST_FILE.exec(lastLines.join('\n'))?.[1]
+  const file = RUST_FILE.exec(lastLines.join('\n'))?.[1]
+  // Rust's optimizer may merge panics, and the backtrace then starts at a caller, often in another file.
+  const frameFile = /^at .*?([\w-]+\.rs):/m.exec(lastLines.join('\n'))?.[1] ?? file
+  const frame = frameFile === file ? (lastLines.map(frameIn).find(Boolean) ?? file) : file
   // Rust prints the message on the line after the place.
   const rustAt = lastLines.findIndex((line) => /\bpanicked at .*:$/.test(line))
   const message =

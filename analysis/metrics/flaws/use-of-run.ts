@@ -32,6 +32,7 @@ const FAILURES: Partial<Record<FlawKind, readonly [RunFailure['name'], string]>>
   'not-converged': ['convergence', 'failed to converge'],
   hung: ['convergence', 'hung'],
   'fell-apart': ['convergence', 'fell apart'],
+  violation: ['convergence', 'had a violation or a data race'],
   saturated: ['updates', 'saturated'],
   'updates-damaged': ['updates', 'damaged its updates'],
   'updates-unknown': ['updates', 'reported unknown updates'],

@@ -6,7 +6,8 @@
 import type { AgentEvent, IdentityEvent } from '../../../agent/contract.ts'
 import { NO_RHYTHM, type Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
-import { NAMES_MAX } from './counter-log.ts'
+
+const GAUGES_MAX = 32
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>
 type Ready = Extract<AgentEvent, { event: 'ready' }>
@@ -70,7 +71,7 @@ export class AgentLife {
   takeGauges(gauges: Readonly<Record<string, number>> = {}): void {
     for (const [name, value] of Object.entries(gauges)) {
       this.gauges ??= new Map()
-      if (this.gauges.size < NAMES_MAX || this.gauges.has(name)) this.gauges.set(name, value)
+      if (this.gauges.size < GAUGES_MAX || this.gauges.has(name)) this.gauges.set(name, value)
     }
   }
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdir, readdir, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { buildMember, examineLibrary } from '../../../../harness/subjects/building/build-member.ts'
 import type { Library } from '../../../../harness/subjects/building/library.ts'
+import { openSubject } from '../../../../harness/subjects/subject.ts'
 import { FAKE_LIBRARY } from '../../../support/fake-library.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -39,6 +40,46 @@ describe('a member build', () => {
     await Promise.all([build(library), build(library, '1.2.3'), build(library, '1.0.0')])
     await build(library)
     assert.deepEqual(built.sort(), ['v1.0.0', 'v1.2.3'])
+  })
+
+  testWithCache('with checks is cached apart, and is plain if they are unavailable', async () => {
+    const built: unknown[] = []
+    const notes: string[] = []
+    const checkedBuild = (problem: string | undefined, wantsChecks: boolean) => {
+      const checks = { name: 'bounds checks', problem: async () => problem }
+      const library: Library = {
+        ...FAKE_LIBRARY,
+        toolchain: { ...FAKE_LIBRARY.toolchain, checks },
+        compile: async ({ checked }) => void built.push(checked),
+      }
+      return buildMember(library, undefined, (text) => notes.push(text), wantsChecks)
+    }
+    const unavailable = await checkedBuild('they need a C compiler', true)
+    const checked = await checkedBuild(undefined, true)
+    assert.deepEqual(await checkedBuild(undefined, false), unavailable)
+    assert.deepEqual([unavailable.checks, checked.checks], [undefined, 'bounds checks'])
+    assert.deepEqual(built, [false, true])
+    assert.match(notes[0] ?? '', /without bounds checks, because they need a C compiler/)
+  })
+
+  testWithCache("of a user's project is not timed while it has checks", async (folder) => {
+    const file = join(folder, 'member')
+    const open = (guard: string, checked: boolean) =>
+      openSubject(
+        {
+          name: 'mine',
+          build: `${guard}echo "$SWIMBENCH_CHECKED" >${file}`,
+          command: () => [file],
+        },
+        { checked },
+      )
+    assert.notEqual((await open('', true)).program.checks, undefined)
+    assert.equal(await readFile(file, 'utf8'), '1\n')
+    assert.equal((await open('', false)).program.checks, undefined)
+    await rm(file)
+    const lazily = `test -e ${file} || `
+    await open(lazily, true)
+    await assert.rejects(open(lazily, false), /same program with and without SWIMBENCH_CHECKED/)
   })
 
   testWithCache('needs the compiler only until it is cached', async () => {

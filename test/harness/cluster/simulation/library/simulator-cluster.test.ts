@@ -9,6 +9,7 @@ import {
   openSimulated,
   type SimulatedRequest,
 } from '../../../../../harness/cluster/simulation/library/simulated-subject.ts'
+import { stuckAfterS } from '../../../../../harness/cluster/simulation/library/stuck.ts'
 import { simulate } from '../../../../../harness/library/api.ts'
 import { variationsOf } from '../../../../../harness/library/options/sweep.ts'
 import { simulateOptions } from '../../../../../harness/library/simulate.ts'
@@ -17,7 +18,7 @@ import { buildRecord } from '../../../../../harness/run/recording/build-record.t
 import { Parts } from '../../../../../harness/run/recording/parts.ts'
 import type { RunOptions } from '../../../../../harness/run/run-options.ts'
 import { registerScenario } from '../../../../../harness/run/scenarios/find-scenario.ts'
-import type { Scenario } from '../../../../../harness/run/scenarios/scenario.ts'
+import type { DrivenStage, Scenario } from '../../../../../harness/run/scenarios/scenario.ts'
 import { performSimulated } from '../../../../../harness/run/simulation/simulate-run.ts'
 import { fromAdapter } from '../../../../../harness/subjects/from-adapter.ts'
 import type { LibrarySimulator } from '../../../../../harness/subjects/simulator.ts'
@@ -249,4 +250,62 @@ test('simulators that do not fit together run one after the other', async () => 
   first[Symbol.dispose]()
   await large
   assert.deepEqual(admitted, [40, 50])
+})
+
+test('exercise reaches only running members, and violations are grouped by signature', async () => {
+  const sent: boolean[] = []
+  const record = await recordOf(
+    async (given) => {
+      const stage = given as DrivenStage
+      await stage.wait(1000)
+      await stage.pause(B)
+      await stage.crash(C)
+      sent.push(...[A, A, B, C, 'nobody'].map((member, seed) => stage.exercise(member, seed)))
+      sent.push(stage.publish(A, 'not announced'))
+      await stage.sampleLevels()
+    },
+    { features: { zones: 2 } },
+  )
+  assert.deepEqual(sent, [true, true, false, false, false, false])
+  assert.deepEqual(record.violations, [
+    {
+      kind: 'violation',
+      signature: 'lost key #',
+      member: A,
+      atS: 1,
+      count: 2,
+      lines: ['lost key 0'],
+    },
+  ])
+  assert.deepEqual(record.timeline?.levels, [{ atS: 1, member: A, values: { calls: 2 } }])
+  assert.deepEqual([record.config.features, record.errors], [{ zones: 2 }, []])
+})
+
+test('a leave that does not end is overdue in the timeline', async () => {
+  const exitOf = async (stays: boolean) =>
+    (await recordOf(async (stage) => void (await stage.leave(A)), { features: { stays } })).timeline
+      ?.lives[0]?.exit?.isOverdue
+  assert.deepEqual([await exitOf(true), await exitOf(false)], [true, undefined])
+})
+
+test('an interruption ends a simulator that does not answer', async () => {
+  const interruption = new AbortController()
+  const record = await recordOf(() => void setTimeout(() => interruption.abort(), 100), {
+    features: { hangs: true },
+    signal: interruption.signal,
+  })
+  assert.deepEqual([record.outcome, record.exits], ['interrupted', undefined])
+})
+
+test('the CPU time after which a simulator is stuck grows with its legitimate work', () => {
+  const usual = { probeIntervalMs: 200, gossipIntervalMs: 0 }
+  assert.deepEqual(
+    [
+      stuckAfterS(7, usual, 0),
+      stuckAfterS(1000, usual, 0),
+      stuckAfterS(7, { probeIntervalMs: 5 }, 0),
+      stuckAfterS(7, usual, 5000),
+    ],
+    [5, 500, 50, 10],
+  )
 })
