@@ -92,7 +92,8 @@ function ipv6Groups(text: string, isLast: boolean): number[] | undefined {
   return groups
 }
 
-function hostText(bytes: Uint8Array): string {
+/** The canonical text of four or sixteen bytes. */
+export function hostText(bytes: Uint8Array): string {
   return bytes.length === 4 ? bytes.join('.') : ipv6Text(bytes)
 }
 

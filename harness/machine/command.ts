@@ -183,9 +183,8 @@ export class RunningCommand implements AsyncDisposable {
     const pipes = [this.stdout, this.#child.stderr].filter((pipe) => pipe !== null)
     const closing = pipes.filter(({ closed }) => !closed).map((pipe) => once(pipe, 'close'))
     const { promise: drainTimeout, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, PIPE_DRAIN_MS_MAX)
+    using _timer = setTimeout(resolve, PIPE_DRAIN_MS_MAX)
     await Promise.race([Promise.all(closing), drainTimeout])
-    clearTimeout(timer)
     for (const pipe of pipes) pipe.destroy()
     return this.#stderrTail
   }

@@ -2,18 +2,14 @@
  * Reads the whole machine's CPU time from /proc/stat: the time used, and the steal time, during which a virtual machine
  * was ready to run but its hypervisor ran something else.
  */
-import { readFileSync } from 'node:fs'
+import { readText } from './process-info.ts'
 
 /** Totals since boot, summed over all cores. */
 export type CpuTime = { readonly usedS: number; readonly stolenS: number }
 
 /** Undefined where there is no /proc/stat. */
 export function readCpuTime(ticksPerSecond: number): CpuTime | undefined {
-  try {
-    return parseCpuTime(readFileSync('/proc/stat', 'utf8'), ticksPerSecond)
-  } catch {
-    return undefined
-  }
+  return parseCpuTime(readText('/proc/stat'), ticksPerSecond)
 }
 
 export function parseCpuTime(stat: string, ticksPerSecond: number): CpuTime | undefined {

@@ -51,20 +51,11 @@ export function writeDuration(ms: number): string {
   if (totalNs < 1e9) return `${totalNs / 1e6}ms`
   const hours = Math.floor(totalNs / 3600e9)
   const minutes = Math.floor((totalNs % 3600e9) / 60e9)
-  const secondsNs = totalNs % 60e9
+  const seconds = (totalNs % 60e9) / 1e9
   const parts = [
     hours > 0 ? `${hours}h` : '',
     minutes > 0 ? `${minutes}m` : '',
-    secondsNs > 0 ? `${decimalSeconds(secondsNs)}s` : '',
+    seconds > 0 ? `${seconds.toFixed(9).replace(/\.?0+$/, '')}s` : '',
   ]
   return parts.join('')
-}
-
-/** Writes `secondsNs`, which is less than a minute, as decimal seconds. It formats the digits, so nothing is rounded. */
-function decimalSeconds(secondsNs: number): string {
-  const whole = Math.floor(secondsNs / 1e9)
-  const fraction = String(secondsNs % 1e9)
-    .padStart(9, '0')
-    .replace(/0+$/, '')
-  return fraction === '' ? String(whole) : `${whole}.${fraction}`
 }

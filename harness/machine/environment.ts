@@ -2,21 +2,17 @@
  * Describes the environment of a run: machine, kernel, Node and tools. An unknown value is null, and every lookup has a
  * short timeout.
  */
-import { readFileSync } from 'node:fs'
-import { findPackageJSON } from 'node:module'
+
 import * as os from 'node:os'
+import { implementation } from '../../agent/runtime/implementation.ts'
 import type { Environment } from '../../analysis/records/environment.ts'
 import { runCommand } from './command.ts'
 import { readText } from './process-info.ts'
 
 const TIMEOUT_MS = 3000
 
-/** The tools whose versions are stored in records, with the arguments that print the version. */
-const VERSION_ARGS = {
-  strace: ['--version'],
-  perf: ['--version'],
-  bpftrace: ['--version'],
-} as const
+/** The tools whose versions are stored in records. */
+const TOOLS = ['strace', 'perf', 'bpftrace']
 
 /** By PATH. Asking the programs again for each of many runs would cost as much as starting a member. */
 const programAnswers = new Map<string, Promise<[Environment['tools'], string | null]>>()
@@ -24,7 +20,8 @@ const programAnswers = new Map<string, Promise<[Environment['tools'], string | n
 export async function readEnvironment(): Promise<Environment> {
   const path = process.env['PATH'] ?? ''
   const answers =
-    programAnswers.get(path) ?? Promise.all([readToolVersions(), readVirtualization()])
+    programAnswers.get(path) ??
+    Promise.all([readToolVersions(), outputOf('systemd-detect-virt', [])])
   programAnswers.set(path, answers)
   const [tools, virtualization] = await answers
   return {
@@ -35,7 +32,7 @@ export async function readEnvironment(): Promise<Environment> {
     virtualization,
     loadAverage1m: os.loadavg()[0] ?? 0,
     v8: process.versions.v8,
-    swimbench: swimbenchVersion(),
+    swimbench: implementation().version,
     tools: { ...tools },
   }
 }
@@ -56,33 +53,18 @@ export function readMachine(): Pick<
   }
 }
 
-function swimbenchVersion(): string {
-  const manifest = findPackageJSON(import.meta.url)
-  if (manifest === undefined) return 'unknown'
-  return (JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string }).version ?? 'unknown'
-}
-
 async function readToolVersions(): Promise<Record<string, string | null>> {
-  const entries = Object.entries(VERSION_ARGS).map(async ([tool, args]) => {
-    const output = await outputOf(tool, args)
-    return [tool, output === null ? null : (/\d+(\.\d+)+/.exec(output)?.[0] ?? null)] as const
+  const entries = TOOLS.map(async (tool) => {
+    const output = await outputOf(tool, ['--version'])
+    return [tool, output?.match(/\d+(\.\d+)+/)?.[0] ?? null] as const
   })
   return Object.fromEntries(await Promise.all(entries))
 }
 
-async function readVirtualization(): Promise<string | null> {
-  const output = await outputOf('systemd-detect-virt', [])
-  return output === '' ? null : output
-}
-
-/** Runs a program and returns its output, or null if it is not installed or takes too long. */
+/** Runs a program and returns its output, or null if it is not installed, prints nothing or takes too long. */
 async function outputOf(file: string, args: readonly string[]): Promise<string | null> {
-  try {
-    const { stdout, cutShort } = await runCommand(file, args, { timeoutMs: TIMEOUT_MS })
-    return cutShort ? null : stdout.trim()
-  } catch {
-    return null
-  }
+  const result = await runCommand(file, args, { timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+  return result === undefined || result.cutShort ? null : result.stdout.trim() || null
 }
 
 function readLine(path: string): string | null {

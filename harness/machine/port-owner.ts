@@ -2,8 +2,10 @@
  * Finds the process that holds a port, in /proc. Only root sees the processes of other users there, so a
  * port without an owner may still be taken.
  */
+
 import { readdir, readFile, readlink } from 'node:fs/promises'
 import { maskCommand, rememberSecrets } from './credentials.ts'
+import { listPids } from './process-info.ts'
 import { type BoundSocket, socketsIn } from './socket-table.ts'
 
 export type PortOwner = {
@@ -19,12 +21,7 @@ export type Holder = {
   readonly sockets: readonly BoundSocket[]
 }
 
-const TABLES = [
-  ['udp', 'udp'],
-  ['udp', 'udp6'],
-  ['tcp', 'tcp'],
-  ['tcp', 'tcp6'],
-] as const
+const TABLES = ['udp', 'udp6', 'tcp', 'tcp6']
 const COMMAND_CHARS_MAX = 120
 const SWITCH_ENTRY = /\/harness\/network\/switch\/main\.[jt]s\0/
 
@@ -37,8 +34,10 @@ export async function portOwner(port: number): Promise<PortOwner | undefined> {
 
 /** Every socket that is bound to a port in a process's network namespace, by default this process's. */
 export async function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
-  const read = async ([protocol, table]: (typeof TABLES)[number]) =>
-    socketsIn(await readFile(`/proc/${pid}/net/${table}`, 'utf8').catch(() => ''), protocol)
+  const read = async (table: string) => {
+    const text = await readFile(`/proc/${pid}/net/${table}`, 'utf8').catch(() => '')
+    return socketsIn(text, table.startsWith('udp') ? 'udp' : 'tcp')
+  }
   return (await Promise.all(TABLES.map(read))).flat()
 }
 
@@ -54,7 +53,7 @@ export async function otherNetworks(): Promise<OtherNetwork[]> {
   const namespaceOf = (pid: number | 'self') => readlink(`/proc/${pid}/ns/net`).catch(() => '')
   const pidsByNamespace = new Map<string, number>()
   const virtualNamespaces = new Set<string>()
-  for (const pid of await allPids()) {
+  for (const pid of listPids()) {
     const namespace = await namespaceOf(pid)
     if (!pidsByNamespace.has(namespace)) pidsByNamespace.set(namespace, pid)
     // A virtual switch holds the namespaces of its hosts open.
@@ -79,7 +78,7 @@ export async function hasAddress(pid: number | 'self', host: string): Promise<bo
 /** The processes that hold any of `sockets`, as far as this user may see them. */
 export async function holdersOf(sockets: readonly BoundSocket[]): Promise<Holder[]> {
   if (sockets.length === 0) return []
-  const holders = await holdersBy(processSocketInodes, sockets)
+  const holders = await holdersBy((pid) => socketInodesIn(`/proc/${pid}/fd`), sockets)
   // Threads usually share their descriptors, but not after the main thread has exited or a thread has unshared them.
   return holders.length > 0 ? holders : holdersBy(threadSocketInodes, sockets)
 }
@@ -112,23 +111,13 @@ async function holdersBy(
   sockets: readonly BoundSocket[],
 ): Promise<Holder[]> {
   const holders: Holder[] = []
-  for (const pid of await allPids()) {
+  for (const pid of listPids()) {
     const inodes = await readInodes(pid)
     const heldSockets = sockets.filter(({ inode }) => inodes.has(inode))
     if (heldSockets.length > 0)
       holders.push({ pid, command: await commandOf(pid), sockets: heldSockets })
   }
   return holders
-}
-
-async function allPids(): Promise<number[]> {
-  const names = await readdir('/proc').catch(() => [])
-  return names.filter((name) => /^\d+$/.test(name)).map(Number)
-}
-
-/** Inodes of the sockets that a process has open. */
-function processSocketInodes(pid: number): Promise<ReadonlySet<string>> {
-  return socketInodesIn(`/proc/${pid}/fd`)
 }
 
 async function threadSocketInodes(pid: number): Promise<ReadonlySet<string>> {

@@ -84,17 +84,11 @@ async function freePorts(host: string, count: number): Promise<number[]> {
 /** The error code of binding to `port`; undefined when it is free. */
 async function bindProblem(host: string, port: number): Promise<string | undefined> {
   const socket = createSocket('udp4')
+  const server = createServer()
   try {
     const bound = once(socket, 'listening')
     socket.bind({ address: host, port, exclusive: true })
     await bound
-  } catch (error) {
-    return systemCode(error) ?? 'unknown'
-  } finally {
-    socket.close()
-  }
-  const server = createServer()
-  try {
     const listening = once(server, 'listening')
     server.listen({ host, port, exclusive: true })
     await listening
@@ -102,6 +96,7 @@ async function bindProblem(host: string, port: number): Promise<string | undefin
   } catch (error) {
     return systemCode(error) ?? 'unknown'
   } finally {
+    socket.close()
     if (server.listening) await new Promise((resolve) => server.close(resolve))
   }
 }

@@ -84,51 +84,38 @@ export function descendantsOf(pid: number): ProcessInfo[] {
 
 /** Signals this process, and never another that has since reused its pid. */
 export function killProcess(target: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'): void {
-  if (!isRunning(target)) return
-  try {
-    process.kill(target.pid, signal)
-  } catch {
-    // It has exited since the check.
-  }
+  if (isRunning(target)) unlessGone(false, () => process.kill(target.pid, signal))
 }
 
 /** Whether this user may inspect the process, which any tool needs in order to attach to it. */
 export function canInspectProcess(pid: number): boolean {
-  try {
-    readdirSync(`/proc/${pid}/fd`)
-    return true
-  } catch {
-    return false
-  }
+  return unlessGone(undefined, () => readdirSync(`/proc/${pid}/fd`)) !== undefined
 }
 
 /** The fields after the command name, which may contain any character, including spaces and parentheses. */
-function statFields(path: string): string[] {
+export function statFields(path: string): string[] {
   const stat = readText(path)
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
 
 export function namesIn(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
+  return unlessGone([], () => readdirSync(folder))
 }
 
 export function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
+  return unlessGone('', () => readFileSync(path, 'utf8'))
 }
 
 /** Undefined when the process is gone or belongs to another user. */
 export function executableOf(pid: number): string | undefined {
+  return unlessGone(undefined, () => basename(readlinkSync(`/proc/${pid}/exe`)))
+}
+
+/** Returns `fallback` if `access` fails, because its process or file is gone or belongs to another user. */
+export function unlessGone<T>(fallback: T, access: () => T): T {
   try {
-    return basename(readlinkSync(`/proc/${pid}/exe`))
+    return access()
   } catch {
-    return undefined
+    return fallback
   }
 }

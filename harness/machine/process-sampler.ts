@@ -2,12 +2,14 @@
  * Samples the CPU time, memory, descriptors and threads of process trees from /proc: at the start, at the end, and once a second in between.
  * A sample takes tens of microseconds per process. At the start and the end it also reads the machine's CPU time.
  */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { sustainedGrowth } from '../../analysis/metrics/resource-growth.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { runCommand } from './command.ts'
 import { type CpuTime, cpuTimeBetween, readCpuTime } from './cpu-time.ts'
 import { systemCode } from './errors.ts'
+import { statFields } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'
 import { readThreadTimes } from './thread-times.ts'
 
@@ -184,20 +186,15 @@ export function readTreeRssBytes(pids: readonly number[]): number {
 
 /** The number of ticks per second, the unit in which the kernel counts CPU time. */
 export async function readTicksPerSecond(): Promise<number> {
-  try {
-    const { stdout } = await runCommand('getconf', ['CLK_TCK'], { timeoutMs: 2000 })
-    return Number(stdout.trim()) || DEFAULT_TICKS_PER_SECOND
-  } catch {
-    return DEFAULT_TICKS_PER_SECOND
-  }
+  const result = await runCommand('getconf', ['CLK_TCK'], { timeoutMs: 2000 }).catch(() => {})
+  return Number(result?.stdout) || DEFAULT_TICKS_PER_SECOND
 }
 
 /** Undefined when the process is gone, or there is no /proc. */
 function readProcess(pid: number, ticksPerSecond: number, isExact: boolean): Reading | undefined {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    // The command name may contain spaces and parentheses, so the fields start after the last closing parenthesis.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+    const fields = statFields(`/proc/${pid}/stat`)
+    if (fields.length === 1) return undefined
     const ticks = Number(fields[11]) + Number(fields[12])
     const kibibytes = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
     // Both are underestimates: ticks omit fractions, and the sum over threads omits threads that have exited.

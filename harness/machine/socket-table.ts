@@ -3,7 +3,7 @@
  * that cannot be parsed are skipped.
  */
 import { endianness } from 'node:os'
-import { formatAddress } from '../../agent/wire/address.ts'
+import { formatAddress, hostText } from '../../agent/wire/address.ts'
 
 export type BoundSocket = {
   readonly protocol: 'udp' | 'tcp'
@@ -21,8 +21,8 @@ export type BoundSocket = {
 
 const LISTENING = '0A'
 const HEX_ADDRESS = /^([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4})$/
-const WORD_HEX = 8
-const MAPPED_IPV4 = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/
+/** The bytes before an IPv4 address inside an IPv6 one. */
+const MAPPED_IPV4 = Buffer.from('00000000000000000000ffff', 'hex')
 
 export function socketsIn(table: string, protocol: 'udp' | 'tcp'): BoundSocket[] {
   return table
@@ -30,12 +30,12 @@ export function socketsIn(table: string, protocol: 'udp' | 'tcp'): BoundSocket[]
     .slice(1)
     .flatMap((line) => {
       const [, local = '', remote = '', state, , , , uid, , inode] = line.trim().split(/\s+/)
-      const [, host = '', port = ''] = HEX_ADDRESS.exec(local) ?? []
+      const [socket, peer] = [endpointOf(local), endpointOf(remote)]
       // Connections that are already closed stay in the table for a while, with inode 0 and no owner.
-      if (host === '' || inode === undefined || inode === '0') return []
+      if (socket === undefined || inode === undefined || inode === '0') return []
       const isListening = protocol === 'udp' || state === LISTENING
-      const socket = { protocol, host: hostOf(host), port: Number.parseInt(port, 16) }
-      return [{ ...socket, inode, uid: Number(uid), isListening, peer: peerOf(remote) }]
+      const connectedTo = peer?.port ? addressOf(peer) : undefined
+      return [{ protocol, ...socket, inode, uid: Number(uid), isListening, peer: connectedTo }]
     })
 }
 
@@ -49,30 +49,12 @@ export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::'
 }
 
-function peerOf(remote: string): string | undefined {
-  const [, host = '', port = ''] = HEX_ADDRESS.exec(remote) ?? []
-  const isConnected = Number.parseInt(port, 16) > 0
-  return isConnected
-    ? addressOf({ host: hostOf(host), port: Number.parseInt(port, 16) })
-    : undefined
-}
-
 /** The kernel prints addresses as 32-bit words in the byte order of the machine. */
-function hostOf(hex: string): string {
-  const words = hex.match(new RegExp(`.{${WORD_HEX}}`, 'g')) ?? []
-  const bytes = words.flatMap((word) => {
-    const inOrder = [...Buffer.from(word, 'hex')]
-    return endianness() === 'LE' ? inOrder.reverse() : inOrder
-  })
-  if (bytes.length === 4) return bytes.join('.')
-  const groups = Array.from({ length: 8 }, (_, at) =>
-    (((bytes[2 * at] ?? 0) << 8) | (bytes[2 * at + 1] ?? 0)).toString(16),
-  )
-  const canonical = formatAddress(groups.join(':'), 0).replace(/^\[(.*)\]:0$/, '$1')
-  return canonical.replace(MAPPED_IPV4, (_, high: string, low: string) => ipv4Of(high, low))
-}
-
-function ipv4Of(high: string, low: string): string {
-  const [a, b] = [Number.parseInt(high, 16), Number.parseInt(low, 16)]
-  return [a >> 8, a & 0xff, b >> 8, b & 0xff].join('.')
+function endpointOf(text: string): Pick<BoundSocket, 'host' | 'port'> | undefined {
+  const [, host, port = ''] = HEX_ADDRESS.exec(text) ?? []
+  if (host === undefined) return undefined
+  const bytes = Buffer.from(host, 'hex')
+  if (endianness() === 'LE') bytes.swap32()
+  const isMapped = bytes.subarray(0, -4).equals(MAPPED_IPV4)
+  return { host: hostText(isMapped ? bytes.subarray(-4) : bytes), port: Number.parseInt(port, 16) }
 }

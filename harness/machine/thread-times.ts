@@ -42,7 +42,8 @@ export function readTreeSchedules(pids: readonly number[]): Map<number, Schedule
   return new Map(pids.flatMap(pidsOfTree).flatMap(readSchedules))
 }
 
-function readSchedules(pid: number): (readonly [tid: number, Schedule])[] {
+/** The counters of every thread of one process. */
+export function readSchedules(pid: number): (readonly [tid: number, Schedule])[] {
   const tasks = `/proc/${pid}/task`
   return namesIn(tasks).flatMap((tid) => {
     const fields = readText(`${tasks}/${tid}/schedstat`).split(' ')

@@ -1,4 +1,4 @@
-/** An abortable sleep, and listening for an abort. */
+/** An abortable sleep, listening for an abort, and work that several callers wait for. */
 import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -25,3 +25,12 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => unknown
 
 /** For waits that must not be interrupted. */
 export const NEVER: AbortSignal = new AbortController().signal
+
+/** Returns a function that starts `work` on its first call, and gives every caller the same result. */
+export function onlyOnce<T>(work: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined
+  return () => {
+    result ??= work()
+    return result
+  }
+}

@@ -94,3 +94,9 @@ export function countSamples(profile: Profile): Profile {
   }))
   return { ...profile, unit: 'samples', threads }
 }
+
+export function hasSamples(profiles: readonly Profile[]): boolean {
+  return profiles.some(({ threads }) =>
+    threads.some(({ tree }) => tree.samples.some((samples) => samples > 0)),
+  )
+}

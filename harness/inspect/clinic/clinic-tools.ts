@@ -2,24 +2,15 @@
 
 export type ClinicTool = 'doctor' | 'flame' | 'bubbleprof' | 'heapprofiler'
 
-export const CLINIC_TOOLS: Readonly<
-  Record<
-    ClinicTool,
-    {
-      readonly summary: string
-      /** clinic closes the agent's stdin, so the agent must be stopped with a signal. */
-      readonly closesStdin: boolean
-    }
-  >
-> = {
-  doctor: {
-    summary: 'a diagnosis from CPU usage, memory, event loop delay and handles',
-    closesStdin: false,
-  },
-  flame: { summary: 'a flame graph of the main thread', closesStdin: false },
-  bubbleprof: {
-    summary: 'delays between asynchronous operations',
-    closesStdin: false,
-  },
+type Details = {
+  readonly summary: string
+  /** clinic closes the agent's stdin, so the agent must be stopped with a signal. */
+  readonly closesStdin?: boolean
+}
+
+export const CLINIC_TOOLS: Readonly<Record<ClinicTool, Details>> = {
+  doctor: { summary: 'a diagnosis from CPU usage, memory, event loop delay and handles' },
+  flame: { summary: 'a flame graph of the main thread' },
+  bubbleprof: { summary: 'delays between asynchronous operations' },
   heapprofiler: { summary: 'memory allocations by function', closesStdin: true },
 }

@@ -83,20 +83,9 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
           'Use another clinic tool, or swimbench flamegraph.',
         )
       }
+      const output = ['--open=false', '--dest', '.', '--name', FILE_PREFIX]
       return {
-        nodeOptions: [
-          ...[
-            bin,
-            tool,
-            '--open=false',
-            '--dest',
-            '.',
-            '--name',
-            FILE_PREFIX,
-            '--',
-            process.execPath,
-          ],
-        ],
+        nodeOptions: [bin, tool, ...output, '--', process.execPath],
         agentOptions: [
           ...['--one-thread', '--transport', 'dgram'],
           ...(CLINIC_TOOLS[tool].closesStdin ? ['--ignore-stdin'] : []),

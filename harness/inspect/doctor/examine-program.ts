@@ -8,7 +8,7 @@ import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
-import { type Finding, finding } from '../../machine/doctor/finding.ts'
+import { type Finding, finding, warnUnless } from '../../machine/doctor/finding.ts'
 import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
@@ -169,11 +169,8 @@ function examineOutput(cluster: ProcessCluster, events: string, isOtherClock: bo
   }
   for (const [word, benefit, line] of OPTIONAL_PARTS) {
     const isReported = events.includes(`"${word}"`)
-    findings.push(
-      isReported
-        ? finding(word, 'ok', benefit)
-        : finding(word, 'warn', `not reported: ${benefit}`, line),
-    )
+    const detail = isReported ? benefit : `not reported: ${benefit}`
+    findings.push(warnUnless(isReported, word, detail, line))
   }
   return findings
 }
@@ -205,24 +202,19 @@ async function examineLeaveAndCrash(
       ? finding('left', 'ok', 'a graceful leave is reported as left')
       : finding('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left'))
   const hasNoLeave = serverAdapter !== undefined && leaveSignalOf(serverAdapter) === 'none'
+  const obeyed = hasNoLeave ? 'a member exits on SIGTERM' : 'a member leaves when it is told to'
   return [
     requiredCheck('alive', true, 'every member sees every other', ''),
     requiredCheck('dead', isDead, 'a member that is killed is declared dead', adviceFor('dead')),
     hasNoLeave ? NO_LEAVE : left,
-    hasLeftOnRequest
-      ? finding(
-          'commands',
-          'ok',
-          hasNoLeave ? 'a member exits on SIGTERM' : 'a member leaves when it is told to',
-        )
-      : finding(
-          'commands',
-          'warn',
-          'a member does not leave when it is told to, and is killed',
-          serverAdapter
-            ? "Set the adapter's leave to the signal that makes the program exit."
-            : 'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
-        ),
+    warnUnless(
+      hasLeftOnRequest,
+      'commands',
+      hasLeftOnRequest ? obeyed : 'a member does not leave when it is told to, and is killed',
+      serverAdapter
+        ? "Set the adapter's leave to the signal that makes the program exit."
+        : 'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
+    ),
   ]
 }
 

@@ -43,14 +43,8 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
   }
   const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
   const recordedStory = storyOfRun(record, tables)
-  const doubts = [
-    ...recordedStory.doubts,
-    ...failure,
-    ...problems,
-    ...unanswered.problems,
-    ...accusers.problems,
-    ...evidence.problems,
-  ]
+  const tableProblems = [unanswered, accusers, evidence].flatMap((table) => table.problems)
+  const doubts = [...recordedStory.doubts, ...failure, ...problems, ...tableProblems]
   const story = { ...recordedStory, doubts }
   const output = new MemberOutput(record)
   const events = join(folder, '..', '..', 'traces', id, 'events.jsonl')

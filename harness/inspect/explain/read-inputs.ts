@@ -61,21 +61,11 @@ export async function readInputs(
     ...withEmptyLogs(logReader.coverage(), paths),
     ...captureCoverage,
     ...Array.from(inputReader.unreadable.values(), ({ name, problem, advice }) =>
-      emptyCoverage(name, {
-        message: `${name} could not be read completely: ${problem}`,
-        advice,
-        isBlindSpot: true,
-      }),
+      blindSpot(name, `${name} could not be read completely: ${problem}`, advice),
     ),
     ...listed
       .filter(({ kind, name }) => kind === 'binary' && paths.includes(name))
-      .map(({ name }) =>
-        emptyCoverage(name, {
-          message: `${name} is neither a text log nor a packet capture`,
-          advice: null,
-          isBlindSpot: true,
-        }),
-      ),
+      .map(({ name }) => blindSpot(name, `${name} is neither a text log nor a packet capture`)),
   ]
 }
 
@@ -92,8 +82,7 @@ function withEmptyLogs(
     const { source } = log
     if (withLines.size === 0 || withLines.has(labels.get(source)) || !paths.includes(source))
       return log
-    const advice = 'Collect that log again, or leave the file out.'
-    return emptyCoverage(source, { message: `${source} is empty`, advice, isBlindSpot: true })
+    return blindSpot(source, `${source} is empty`, 'Collect that log again, or leave the file out.')
   })
 }
 
@@ -186,10 +175,8 @@ class InputReader {
   }
 }
 
-function emptyCoverage(
-  source: string,
-  warning: SourceCoverage['warnings'][number],
-): SourceCoverage {
+/** The coverage of an input that tells nothing. */
+function blindSpot(source: string, message: string, advice: string | null = null): SourceCoverage {
   return {
     source,
     unit: 'lines',
@@ -198,6 +185,6 @@ function emptyCoverage(
     skipped: {},
     products: [],
     unrecognized: [],
-    warnings: [warning],
+    warnings: [{ message, advice, isBlindSpot: true }],
   }
 }

@@ -2,7 +2,7 @@
 
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
-import { hasEvents, permissionAdvice } from '../../machine/tools/perf.ts'
+import { hasEvents, INSTALL_PERF, permissionAdvice } from '../../machine/tools/perf.ts'
 import type { Attachment, AttachOptions } from '../../machine/tools/tool.ts'
 
 /** Software events, which every machine has, then hardware events, which few virtual machines have. */
@@ -40,7 +40,7 @@ export function attachPerfStat(
       ],
       // In some locales perf would write numbers with a decimal comma.
       environment: { LC_ALL: 'C' },
-      install: 'sudo apt-get install linux-perf',
+      install: INSTALL_PERF,
       isWatching: hasEvents,
       suggestion: permissionAdvice(thisMachine()),
     },

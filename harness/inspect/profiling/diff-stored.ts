@@ -1,10 +1,6 @@
 /** Compares two stored profiles, with one page for each kind of profile that both have. */
 import { join } from 'node:path'
-import {
-  type DiffResult,
-  diffProfiles,
-  type ProfileDiff,
-} from '../../../analysis/metrics/profiles/diff-profiles.ts'
+import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
 import { mergeThreads } from '../../../analysis/metrics/profiles/merge-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
@@ -13,7 +9,7 @@ import { writeWhole } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { markdownOf, pageOf } from '../../records/write-report.ts'
-import { readProfiles } from './stored-profile.ts'
+import { readProfiles, type StoredProfiles } from './stored-profile.ts'
 
 export type DiffedProfiles = {
   readonly diffs: readonly ProfileDiff[]
@@ -43,19 +39,19 @@ export async function diffStored(
   const title = `${a.name} → ${b.name}`
   const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
   const measure = options.isPerSecond ? 'second' : 'share'
-  const pairs = a.profiles.flatMap((profileBefore) => {
+  const diffs = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
-    return profileAfter === undefined
-      ? []
-      : [diffProfiles(...withMatchingThreads(profileBefore, profileAfter), { title, measure })]
+    if (profileAfter === undefined) return []
+    const pair = withMatchingThreads(profileBefore, profileAfter)
+    const result = diffProfiles(...pair, { title, measure })
+    return result.ok ? [result.diff] : refuse(`cannot compare the profiles: ${result.problem}`)
   })
-  if (pairs.length === 0) {
+  if (diffs.length === 0) {
     refuse(
       `cannot compare ${a.name} (${kindsOf(a)}) with ${b.name} (${kindsOf(b)})`,
       'Record both profiles with the same backend, or pass pprof files of the same type.',
     )
   }
-  const diffs = pairs.map(diffOf)
   const pages: string[] = []
   const markdownFiles: string[] = []
   for (const [index, diff] of diffs.entries()) {
@@ -82,16 +78,7 @@ function withMatchingThreads(before: Profile, after: Profile): [Profile, Profile
   ]
 }
 
-function diffOf(result: DiffResult): ProfileDiff {
-  if (result.ok) return result.diff
-  refuse(`cannot compare the profiles: ${result.problem}`)
-}
-
-function kindsOf({
-  profiles,
-}: {
-  readonly profiles: readonly { readonly kind: string }[]
-}): string {
+function kindsOf({ profiles }: StoredProfiles): string {
   return profiles
     .map(({ kind }) => (kind === 'heap' || kind === 'allocations' ? kind : `${kind} time`))
     .join(' and ')

@@ -7,7 +7,7 @@ import { mergeProfiles } from '../../../analysis/metrics/profiles/merge-profiles
 import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
 import { foldedLength, parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { isPprof, parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
-import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { TOO_LARGE } from '../../../analysis/readers/profiles/profile-builder.ts'
 import { detectProfileFormat } from '../../../analysis/readers/profiles/profile-format.ts'
 import {
@@ -17,10 +17,9 @@ import {
 import { decodeChunks } from '../../../analysis/records/text-decoding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { DamagedArchive } from '../../records/syscalls/capture-bytes.ts'
+import { DamagedArchive, isGzip, readUpTo } from '../../records/syscalls/capture-bytes.ts'
 import { collectText, inputBytes, inputName } from '../input-file.ts'
-import { hasSamples } from './has-samples.ts'
-import { readPerfData, readPerfScript } from './perf/read-samples.ts'
+import { parsePerfChunks, readPerfData } from './perf/read-samples.ts'
 import { sourceLocator } from './source-maps.ts'
 import { demangled } from './symbols/binutils.ts'
 
@@ -104,7 +103,7 @@ async function parseFile(
         'Decompress it and pass its path, or pipe in the output of perf script.',
       )
     case 'perf-script':
-      return await readPerfScript(chunks, { title, locate })
+      return (await parsePerfChunks(chunks, { title, locate })).end()
     case 'cpuprofile': {
       const thread = title.replace(/\.cpuprofile(?:\.gz)?$/, '')
       const json = await wholeText(path, chunks, JSON_LIMITS)
@@ -149,22 +148,10 @@ function foldedProfile(text: string, title: string): Profile {
       (one) => title === `${one}.folded` && text.startsWith(';'),
     ) ??
     (IDLE_THREAD.test(text) ? 'wall' : undefined)
-  const counts =
-    kind === 'off-cpu'
-      ? 'microseconds'
-      : kind === 'heap' || kind === 'allocations'
-        ? 'bytes'
-        : 'samples'
-  return parseFolded(text, {
-    title,
-    kind: kind ?? 'on-cpu',
-    counts,
-    hasThreads: kind !== undefined,
-  })
-}
-
-function isGzip(bytes: Buffer): boolean {
-  return bytes[0] === 0x1f && bytes[1] === 0x8b
+  const isMemory = kind === 'heap' || kind === 'allocations'
+  const counts = kind === 'off-cpu' ? 'microseconds' : isMemory ? 'bytes' : 'samples'
+  const hasThreads = kind !== undefined
+  return parseFolded(text, { title, kind: kind ?? 'on-cpu', counts, hasThreads })
 }
 
 /**
@@ -234,18 +221,6 @@ function readPprof(title: string, bytes: Buffer): Profile[] {
         "Pass a CPU, heap, block or mutex profile. An idle Go member needs minutes for a CPU profile: curl -o cpu.pprof 'http://HOST/debug/pprof/profile?seconds=300'",
     },
   )
-}
-
-/** Reads until the input ends or more than `size` bytes have arrived. */
-async function readUpTo(chunks: AsyncGenerator<Buffer, void>, size: number): Promise<Buffer> {
-  const pieces: Buffer[] = []
-  for (let length = 0; length <= size; ) {
-    const { done, value } = await chunks.next()
-    if (done) break
-    pieces.push(Buffer.from(value))
-    length += value.length
-  }
-  return Buffer.concat(pieces)
 }
 
 async function* prepend(

@@ -2,13 +2,14 @@
  * Chooses the number of members, the frequency and the duration of a CPU profile so that it has enough samples.
  * A member that probes once a second runs for well under a millisecond in that second.
  */
+
 import { freemem } from 'node:os'
 import { basename } from 'node:path'
 import { formatCount, formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
 import { JIT_SHARE_MAX } from '../../../analysis/metrics/profiles/report-profiles.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import { namesIn, readText } from '../../machine/process-info.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
+import { readSchedules, type Schedule } from '../../machine/thread-times.ts'
 import { KNOWN } from '../../subjects/registry.ts'
 import { isAgentCommand } from '../target/probe-rate.ts'
 
@@ -60,27 +61,25 @@ export function membersThatFit(pids: readonly number[]): number {
 /** Measures the CPU time of processes with nanosecond resolution. The usual counters advance in steps of 10 ms. */
 export class CpuMeter {
   readonly #pids: readonly number[]
-  readonly #startNsByThread: ReadonlyMap<string, number>
+  readonly #atStart: ReadonlyMap<number, Schedule>
   readonly #startMs = performance.now()
 
   constructor(pids: readonly number[]) {
     this.#pids = pids
-    this.#startNsByThread = this.#readNsByThread()
+    this.#atStart = new Map(pids.flatMap(readSchedules))
   }
 
   get usedS(): number {
-    return (
-      [...this.#readNsByThread()].reduce(
-        (sum, [tid, ns]) => sum + ns - (this.#startNsByThread.get(tid) ?? 0),
-        0,
-      ) / 1e9
-    )
+    let totalNs = 0
+    for (const [tid, { usedNs }] of new Map(this.#pids.flatMap(readSchedules)))
+      totalNs += usedNs - (this.#atStart.get(tid)?.usedNs ?? 0)
+    return totalNs / 1e9
   }
 
   /** Undefined on a kernel without scheduler statistics. */
   get cores(): number | undefined {
-    const hasStatistics = [...this.#startNsByThread.values()].some((ns) => ns > 0)
-    return hasStatistics ? (1000 * this.usedS) / (performance.now() - this.#startMs) : undefined
+    if (this.#atStart.size === 0) return undefined
+    return (1000 * this.usedS) / (performance.now() - this.#startMs)
   }
 
   /**
@@ -90,16 +89,6 @@ export class CpuMeter {
     // At the highest frequency, one sample can take longer than the period.
     const samples = this.usedS * Math.min(frequencyHz, HIGH_HZ)
     return this.cores === undefined || samples >= 2 * SAMPLES_MIN
-  }
-
-  #readNsByThread(): Map<string, number> {
-    const times = this.#pids.flatMap((pid) =>
-      namesIn(`/proc/${pid}/task`).map(
-        (tid) =>
-          [tid, Number.parseInt(readText(`/proc/${pid}/task/${tid}/schedstat`), 10) || 0] as const,
-      ),
-    )
-    return new Map(times)
   }
 }
 

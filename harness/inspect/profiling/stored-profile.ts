@@ -2,14 +2,14 @@
  * Reads profiles from disk: a capture by its id, or a profile file from any tool. For a capture it reads the folded
  * stacks, which have everything except the order of the samples.
  */
+import type { Stats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
-import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/store.ts'
-import { hasSamples } from './has-samples.ts'
 import { readProfileFile } from './profile-file.ts'
 import { foldedName } from './write-profile.ts'
 
@@ -25,7 +25,8 @@ export async function readProfiles(
   argument: string,
   folders: { readonly resultsDir: string; readonly tracesDir: string },
 ): Promise<StoredProfiles> {
-  if (await isFile(argument))
+  // A folder or a capture.json names a capture, which the result store resolves.
+  if (basename(argument) !== 'capture.json' && (await statOf(argument))?.isFile())
     return { name: basename(argument), profiles: await readProfileFile(argument) }
   const stored = await readCapture(argument, folders)
   if (hasSamples(stored.profiles)) return stored
@@ -46,7 +47,7 @@ async function readCapture(
   }
   // If the capture was copied elsewhere, its traces folder is next to its results folder in the new location.
   const siblingTraces = join(folder, '..', '..', 'traces', id)
-  const traces = (await isFolder(siblingTraces)) ? siblingTraces : join(tracesDir, id)
+  const traces = (await statOf(siblingTraces))?.isDirectory() ? siblingTraces : join(tracesDir, id)
   const { periodS, members, views } = record.profile
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
   const profiles = views.map(async ({ kind, durationS }) => {
@@ -73,13 +74,6 @@ async function textOf(path: string): Promise<string> {
   }
 }
 
-/** A folder or a capture.json names a capture, which the result store resolves. */
-async function isFile(path: string): Promise<boolean> {
-  const name = basename(path)
-  if (name === 'capture.json') return false
-  return (await stat(path).catch(() => undefined))?.isFile() === true
-}
-
-async function isFolder(path: string): Promise<boolean> {
-  return (await stat(path).catch(() => undefined))?.isDirectory() === true
+function statOf(path: string): Promise<Stats | undefined> {
+  return stat(path).catch(() => undefined)
 }

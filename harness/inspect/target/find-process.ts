@@ -36,9 +36,9 @@ export async function findByAddress(
   if (holder === undefined || ownerlessSocket !== undefined) {
     // A socket without a visible owner belongs to another user, or its process has just exited. If the socket is still
     // there on a second lookup, it belongs to another user.
-    const remaining =
-      ownerlessSocket && (await findSockets(targetAddress)).find(isSame(ownerlessSocket))
-    if (remaining !== undefined) throw otherUserError(remaining)
+    const remaining = ownerlessSocket === undefined ? [] : await findSockets(targetAddress)
+    const foreign = remaining.find(({ inode }) => inode === ownerlessSocket?.inode)
+    if (foreign !== undefined) throw otherUserError(foreign)
     if (holder === undefined) return undefined
   }
   if (holders.length > 1) throw severalOwnersError(targetAddress, holders)
@@ -159,7 +159,7 @@ function severalOwnersError(targetAddress: TargetAddress, holders: readonly Hold
   return new UserError(
     `${describe(targetAddress)} is bound by ${holders.length} processes: ${descriptions.join('; ')}${more}`,
     {
-      suggestion: `Select one, for example: --pid ${holders.map(({ pid }) => pid)[0]}`,
+      suggestion: `Select one, for example: --pid ${holders[0]?.pid}`,
       exitCode: 2,
     },
   )
@@ -167,8 +167,4 @@ function severalOwnersError(targetAddress: TargetAddress, holders: readonly Hold
 
 function describe({ host, port }: TargetAddress): string {
   return host === undefined ? `port ${port}` : addressOf({ host, port })
-}
-
-function isSame({ inode }: BoundSocket): (other: BoundSocket) => boolean {
-  return (other) => other.inode === inode
 }

@@ -66,11 +66,7 @@ export class StartedMember implements AsyncDisposable {
     using _timer = setTimeout(() => answer.resolve(undefined), REPORT_MS_MAX)
     void this.process.finished.then(() => answer.resolve(undefined))
     this.process.send({ command: 'report' })
-    try {
-      return await answer.promise
-    } finally {
-      stopListening()
-    }
+    return await answer.promise.finally(stopListening)
   }
 
   /** Stops the member gracefully. A tool that it runs under gets `flushMs` to write its results. */

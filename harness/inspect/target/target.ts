@@ -45,8 +45,6 @@ export interface Target extends AsyncDisposable {
   readonly probes?: ProbeLog
   /** Publishes updates in the started cluster, if that was requested. */
   readonly workload?: Workload | undefined
-  /** Its start time in clock ticks (/proc/<pid>/stat), which distinguishes it from a later process with the same pid. */
-  readonly startTicks: number
   /** The cluster that was started for the capture, including the inspected member. */
   readonly cluster?: CaptureRecord['target']['cluster']
   /** How long a started member needs before it is measured, if longer than usual. */
@@ -106,12 +104,11 @@ export async function targetOf(
   runningProcess: FoundProcess,
   agent?: StartedMember,
 ): Promise<Target> {
-  const { pid, address, startTicks } = runningProcess
+  const { pid, address } = runningProcess
   return {
     pid,
     address,
     command: await commandOf(pid),
-    startTicks,
     isOurs: agent !== undefined,
     agent,
     warnings: () => [],

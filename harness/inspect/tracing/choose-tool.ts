@@ -3,7 +3,12 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { ToolUnavailableError, UserError } from '../../machine/errors.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
-import { requireAvailable, type Tool, type ToolName } from '../../machine/tools/tool.ts'
+import {
+  requireAvailable,
+  type Tool,
+  type ToolName,
+  type Unavailable,
+} from '../../machine/tools/tool.ts'
 
 export type ToolChoice = ToolName | 'auto'
 
@@ -29,7 +34,7 @@ export async function chooseTool(choice: ToolChoice, machine: Machine): Promise<
     const tool = TOOLS[choice]
     return { tool, version: requireAvailable(await tool.availability(machine)), why: undefined }
   }
-  const refusals: Refusal[] = []
+  const refusals: Unavailable[] = []
   const chosen = await firstAvailable(TOOLS_BY_OVERHEAD, machine, refusals)
   if (chosen !== undefined) return chosen
   const reasons = refusals.map(({ reason }) => reason).join('; ')
@@ -38,12 +43,10 @@ export async function chooseTool(choice: ToolChoice, machine: Machine): Promise<
   })
 }
 
-type Refusal = { readonly reason: string; readonly advice: string }
-
 async function firstAvailable(
   [name, ...fallbacks]: readonly ToolName[],
   machine: Machine,
-  refusals: Refusal[],
+  refusals: Unavailable[],
 ): Promise<ChosenTool | undefined> {
   if (name === undefined) return undefined
   const tool = TOOLS[name]

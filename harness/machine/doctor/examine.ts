@@ -6,7 +6,7 @@ import { ToolUnavailableError } from '../errors.ts'
 import { findPackage } from '../npm-package.ts'
 import { linuxAdvice } from '../platform.ts'
 import { isInContainer } from './container.ts'
-import { type Check, type Finding, finding, type Machine } from './finding.ts'
+import { type Finding, finding, type Machine } from './finding.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
 import { PORTABLE_TOOL_CHECKS, TOOL_CHECKS } from './tools.ts'
@@ -15,12 +15,8 @@ const KERNEL_SETTING = /^(?:sudo (?:sysctl|cpupower)|Boot with) /
 const RUN_TIMEOUT_MS = 10_000
 const READ_BYTES_MAX = 64 * 1024
 
-const PORTABLE_CHECKS: readonly Check[] = [
-  ...PORTABLE_HOST_CHECKS,
-  ...PORTABLE_TOOL_CHECKS,
-  notLinux,
-]
-const LINUX_CHECKS: readonly Check[] = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
+const PORTABLE_CHECKS = [...PORTABLE_HOST_CHECKS, ...PORTABLE_TOOL_CHECKS, notLinux]
+const LINUX_CHECKS = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
 
 export async function examine(machine: Machine = thisMachine()): Promise<Finding[]> {
   const checks = machine.platform === 'linux' ? LINUX_CHECKS : PORTABLE_CHECKS

@@ -41,3 +41,8 @@ export function finding(
 ): Finding {
   return { name, status, required: false, detail, advice }
 }
+
+/** A finding that passes if `isGood`, and otherwise is a warning with this advice. */
+export function warnUnless(isGood: boolean, name: string, detail: string, advice: string): Finding {
+  return isGood ? finding(name, 'ok', detail) : finding(name, 'warn', detail, advice)
+}

@@ -1,6 +1,6 @@
 /** Checks of the machine and of Node, which affect every measurement. */
 import { formatBytes } from '../../../analysis/formatting/format.ts'
-import { type Check, finding, type Machine } from './finding.ts'
+import { type Check, finding, type Machine, warnUnless } from './finding.ts'
 
 const NODE_MAJOR_MIN = 20
 const MEMORY_AVAILABLE_BYTES_MIN = 512 * 1024 * 1024
@@ -15,79 +15,50 @@ export const HOST_CHECKS: readonly Check[] = [
   virtualization,
 ]
 
-function node(machine: Machine) {
-  const major = Number(machine.nodeVersion.replace(/^v/, '').split('.')[0])
-  return major >= NODE_MAJOR_MIN
-    ? { ...finding('Node', 'ok', machine.nodeVersion), required: true }
-    : {
-        ...finding(
-          'Node',
-          'missing',
-          `${machine.nodeVersion}: needs ${NODE_MAJOR_MIN}`,
-          'Install a current version from https://nodejs.org/en/download',
-        ),
-        required: true,
-      }
+function node({ nodeVersion }: Machine) {
+  const major = Number(nodeVersion.replace(/^v/, '').split('.')[0])
+  if (major >= NODE_MAJOR_MIN) return { ...finding('Node', 'ok', nodeVersion), required: true }
+  const detail = `${nodeVersion}: needs ${NODE_MAJOR_MIN}`
+  const advice = 'Install a current version from https://nodejs.org/en/download'
+  return { ...finding('Node', 'missing', detail, advice), required: true }
 }
 
 function cores(machine: Machine) {
-  const detail = String(machine.cores)
-  return machine.cores >= 2
-    ? finding('cores', 'ok', detail)
-    : finding('cores', 'warn', detail, 'Agents will compete for the CPU: use two or more cores.')
+  const advice = 'Agents will compete for the CPU: use two or more cores.'
+  return warnUnless(machine.cores >= 2, 'cores', String(machine.cores), advice)
 }
 
-function memory(machine: Machine) {
-  const available = formatBytes(machine.memoryAvailableBytes)
-  const detail = `${available} of ${formatBytes(machine.memoryBytes)} available`
-  return machine.memoryAvailableBytes >= MEMORY_AVAILABLE_BYTES_MIN
-    ? finding('memory', 'ok', detail)
-    : finding('memory', 'warn', detail, 'Free some memory: an agent process needs up to 100 MiB.')
+function memory({ memoryAvailableBytes, memoryBytes }: Machine) {
+  const detail = `${formatBytes(memoryAvailableBytes)} of ${formatBytes(memoryBytes)} available`
+  const advice = 'Free some memory: an agent process needs up to 100 MiB.'
+  return warnUnless(memoryAvailableBytes >= MEMORY_AVAILABLE_BYTES_MIN, 'memory', detail, advice)
 }
 
 function load(machine: Machine) {
   const detail = `${machine.loadAverage1m.toFixed(2)} in the last minute`
-  return machine.loadAverage1m <= machine.cores / 2
-    ? finding('load', 'ok', detail)
-    : finding(
-        'load',
-        'warn',
-        detail,
-        'Other processes will inflate latencies: wait until the machine is idle.',
-      )
+  const advice = 'Other processes will inflate latencies: wait until the machine is idle.'
+  return warnUnless(machine.loadAverage1m <= machine.cores / 2, 'load', detail, advice)
 }
 
 function governor(machine: Machine) {
   const name = machine.read('/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor')
   if (name === undefined) return finding('CPU governor', 'ok', 'not configurable here')
-  return name === 'performance'
-    ? finding('CPU governor', 'ok', name)
-    : finding('CPU governor', 'warn', name, 'sudo cpupower frequency-set --governor performance')
+  const advice = 'sudo cpupower frequency-set --governor performance'
+  return warnUnless(name === 'performance', 'CPU governor', name, advice)
 }
 
 function clockSource(machine: Machine) {
-  const name = machine.read('/sys/devices/system/clocksource/clocksource0/current_clocksource')
-  if (name === undefined) return finding('clock source', 'ok', 'unknown')
-  return SLOW_CLOCKS.includes(name)
-    ? finding(
-        'clock source',
-        'warn',
-        `${name}: each reading takes microseconds`,
-        'Boot with clocksource=tsc if the CPU allows.',
-      )
-    : finding('clock source', 'ok', name)
+  const name =
+    machine.read('/sys/devices/system/clocksource/clocksource0/current_clocksource') ?? 'unknown'
+  if (!SLOW_CLOCKS.includes(name)) return finding('clock source', 'ok', name)
+  const advice = 'Boot with clocksource=tsc if the CPU allows.'
+  return finding('clock source', 'warn', `${name}: each reading takes microseconds`, advice)
 }
 
 async function virtualization(machine: Machine) {
   const output = await machine.run('systemd-detect-virt', [])
   const isVirtual = /^flags\s*:.*\bhypervisor\b/m.test(machine.read('/proc/cpuinfo') ?? '')
   const name = output?.text.trim() ?? (isVirtual ? 'a virtual machine' : 'none')
-  return name === 'none'
-    ? finding('virtualization', 'ok', 'none')
-    : finding(
-        'virtualization',
-        'warn',
-        name,
-        'Other tenants add latency: only compare runs from this machine.',
-      )
+  const advice = 'Other tenants add latency: only compare runs from this machine.'
+  return warnUnless(name === 'none', 'virtualization', name, advice)
 }

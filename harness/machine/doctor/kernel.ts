@@ -2,7 +2,7 @@
 import { namespaceAdvice, withOwnNetworks } from '../namespaces.ts'
 import { isConfined, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
-import { installCommand } from './tools.ts'
+import { installCommand, perfPermissionAdvice } from './tools.ts'
 
 const OPEN_FILES_MIN = 4096
 
@@ -45,21 +45,10 @@ function perfParanoia(machine: Machine) {
   if (text === undefined) return finding('perf_event_paranoid', 'ok', 'not restricted')
   const level = Number(text)
   if (level <= 1) return finding('perf_event_paranoid', 'ok', text)
-  if (isConfined(machine.read))
-    return finding(
-      'perf_event_paranoid',
-      'warn',
-      `${text}: perf cannot profile the kernel`,
-      PRIVILEGED_ADVICE,
-    )
-  if (machine.isRoot)
+  if (machine.isRoot && !isConfined(machine.read))
     return finding('perf_event_paranoid', 'ok', `${text}, which does not restrict root`)
-  return finding(
-    'perf_event_paranoid',
-    'warn',
-    `${text}: perf cannot profile the kernel`,
-    'sudo sysctl kernel.perf_event_paranoid=1',
-  )
+  const detail = `${text}: perf cannot profile the kernel`
+  return finding('perf_event_paranoid', 'warn', detail, perfPermissionAdvice(machine))
 }
 
 function ptraceScope(machine: Machine) {

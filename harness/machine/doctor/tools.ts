@@ -1,21 +1,20 @@
 /** Checks of the external programs that captures and reports use. */
 
-import { namespaceProblem } from '../tools/bpftrace-version.ts'
+import { namespaceProblem, versionIn } from '../tools/requirements.ts'
 import { isConfined, isInContainer, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
 import { packageManager, packageNames } from './package-manager.ts'
 
 /** As in 6.8.0-1021-azure. Mainline builds have six digits in the middle. */
 const UBUNTU_KERNEL = /^\d+\.\d+\.0-\d{1,4}-[a-z][a-z\d-]*$/
-const FIRST_VERSION = /\d+(?:\.\d+)+/
 
 export const PORTABLE_TOOL_CHECKS: readonly Check[] = [
-  (machine) => checkTool(machine, 'tcpdump', ['tcpdump'], ['--version'], 'tcpdump'),
+  (machine) => checkTool(machine, 'tcpdump'),
   clinic,
 ]
 
 export const TOOL_CHECKS: readonly Check[] = [
-  (machine) => checkTool(machine, 'strace', ['strace'], ['--version'], 'strace'),
+  (machine) => checkTool(machine, 'strace'),
   perf,
   bpftrace,
   chromium,
@@ -52,7 +51,7 @@ export function perfPermissionAdvice({ read, isRoot }: Pick<Machine, 'read' | 'i
 
 async function chromium(machine: Machine): Promise<Finding> {
   const programs = ['chromium', 'chromium-browser', 'google-chrome']
-  const installation = await checkTool(machine, 'Chromium', programs, ['--version'], 'chromium')
+  const installation = await checkTool(machine, 'Chromium', 'chromium', programs)
   return installation.status === 'ok'
     ? installation
     : { ...installation, detail: "not installed; only swimbench's tests need it" }
@@ -62,21 +61,19 @@ async function chromium(machine: Machine): Promise<Finding> {
 async function checkTool(
   machine: Machine,
   name: string,
-  programs: readonly string[],
-  args: readonly string[],
-  debianPackage: string,
+  debianPackage = name,
+  programs: readonly string[] = [name],
 ): Promise<Finding> {
   for (const program of programs) {
-    const output = await machine.run(program, args)
+    const output = await machine.run(program, ['--version'])
     if (output === undefined) continue
-    const version = FIRST_VERSION.exec(output.text)?.[0] ?? 'of unknown version'
-    return finding(name, 'ok', version)
+    return finding(name, 'ok', versionIn(output.text, 'of unknown version'))
   }
   return finding(name, 'missing', 'not installed', installCommand(machine, debianPackage))
 }
 
 async function perf(machine: Machine): Promise<Finding> {
-  const installation = await checkTool(machine, 'perf', ['perf'], ['--version'], 'linux-perf')
+  const installation = await checkTool(machine, 'perf', 'linux-perf')
   if (installation.status === 'missing') return installation
   const statOutput = await machine.run('perf', ['stat', '-e', 'cycles', '--', 'true'])
   const text = statOutput?.text ?? ''
@@ -88,43 +85,28 @@ async function perf(machine: Machine): Promise<Finding> {
       'not installed for this kernel',
       installCommand(machine, 'linux-perf'),
     )
-  if (statOutput?.code === 0 && !text.includes('<not supported>')) {
-    return finding('perf', 'ok', `${installation.detail}, hardware counters`)
+  if (text.includes('<not supported>')) {
+    const advice = 'This virtual machine shows no hardware counters; only its host can change that.'
+    return limited(installation, 'software events only', advice)
   }
-  return text.includes('<not supported>')
-    ? finding(
-        'perf',
-        'warn',
-        `${installation.detail}, software events only`,
-        'This virtual machine shows no hardware counters; only its host can change that.',
-      )
-    : finding(
-        'perf',
-        'warn',
-        `${installation.detail}, not permitted to count events`,
-        perfPermissionAdvice(machine),
-      )
+  return statOutput?.code === 0
+    ? finding('perf', 'ok', `${installation.detail}, hardware counters`)
+    : limited(installation, 'not permitted to count events', perfPermissionAdvice(machine))
 }
 
 async function bpftrace(machine: Machine): Promise<Finding> {
-  const installation = await checkTool(machine, 'bpftrace', ['bpftrace'], ['--version'], 'bpftrace')
+  const installation = await checkTool(machine, 'bpftrace')
   if (installation.status === 'missing') return installation
   const problem = await namespaceProblem(machine, installation.detail)
   if (problem !== undefined) return finding('bpftrace', 'warn', problem.reason, problem.advice)
-  if (isConfined(machine.read))
-    return finding(
-      'bpftrace',
-      'warn',
-      `${installation.detail}, needs privileges`,
-      PRIVILEGED_ADVICE,
-    )
+  if (isConfined(machine.read)) return limited(installation, 'needs privileges', PRIVILEGED_ADVICE)
   if (machine.isRoot) return installation
-  return finding(
-    'bpftrace',
-    'warn',
-    `${installation.detail}, needs root`,
-    'Run captures with sudo.',
-  )
+  return limited(installation, 'needs root', 'Run captures with sudo.')
+}
+
+/** The warning for a tool that is installed, but has a limitation. */
+function limited({ name, detail }: Finding, limitation: string, advice: string): Finding {
+  return finding(name, 'warn', `${detail}, ${limitation}`, advice)
 }
 
 function clinic(machine: Machine): Finding {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { cp, mkdtemp, readdir, rename, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { guardFolder } from '../command.ts'
-import { writeFailure } from './capture.ts'
+import { failedToWrite, writeFailure } from './capture.ts'
 import { makeFolder, removeFolder } from './write.ts'
 
 const STAGING_PREFIX = '.unfinished-'
@@ -29,9 +29,9 @@ export async function cachedFolder(path: string, fill: Fill): Promise<void> {
 /** Copies files, given by their relative paths, from one folder to another. */
 export async function copyFiles(from: string, to: string, files: readonly string[]): Promise<void> {
   for (const file of files) {
-    await cp(join(from, file), join(to, file), { dereference: true }).catch((error: unknown) => {
-      throw writeFailure(join(to, file), error)
-    })
+    await cp(join(from, file), join(to, file), { dereference: true }).catch(
+      failedToWrite(join(to, file)),
+    )
   }
 }
 
@@ -39,9 +39,7 @@ async function create(path: string, fill: Fill): Promise<void> {
   const cache = dirname(path)
   await makeFolder(cache)
   await removeAbandoned(cache)
-  const stagingFolder = await mkdtemp(join(cache, STAGING_PREFIX)).catch((error: unknown) => {
-    throw writeFailure(cache, error)
-  })
+  const stagingFolder = await mkdtemp(join(cache, STAGING_PREFIX)).catch(failedToWrite(cache))
   const release = guardFolder(stagingFolder)
   try {
     const folders = {

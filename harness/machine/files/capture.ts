@@ -20,17 +20,18 @@ export class Capture implements AsyncDisposable {
   #stream: WriteStream
   #failure: UserError | undefined
   #drained: Promise<unknown> | undefined
-  #reject: (error: UserError) => void
 
   constructor(path: string) {
     this.path = path
     const { promise, reject } = Promise.withResolvers<never>()
     this.failed = promise
-    this.#reject = reject
     // `append` throws the failure too, so callers need not await this promise.
     this.failed.catch(() => {})
     this.#stream = createWriteStream(path, { highWaterMark: WAITING_BYTES_MAX })
-    this.#stream.on('error', (error) => this.#fail(error))
+    this.#stream.on('error', (error) => {
+      this.#failure ??= writeFailure(path, error)
+      reject(this.#failure)
+    })
   }
 
   append(line: string): Promise<void> {
@@ -62,12 +63,6 @@ export class Capture implements AsyncDisposable {
     this.#stream.end()
     await finished(this.#stream).catch(() => {})
   }
-
-  #fail(error: Error): UserError {
-    this.#failure ??= writeFailure(this.path, error)
-    this.#reject(this.#failure)
-    return this.#failure
-  }
 }
 
 /** The error for a path that cannot be written. Its advice names the setting that moves this kind of file. */
@@ -78,6 +73,13 @@ export function writeFailure(path: string, error: unknown): UserError {
     suggestion: `${remedy} ${relocationAdvice}`,
     cause: error,
   })
+}
+
+/** A handler for a rejected write, which throws its `writeFailure`. */
+export function failedToWrite(path: string): (error: unknown) => never {
+  return (error) => {
+    throw writeFailure(path, error)
+  }
 }
 
 const REMEDIES: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
-import { writeFailure } from './capture.ts'
+import { failedToWrite } from './capture.ts'
 
 const liveFolders = new Set<string>()
 
@@ -15,9 +15,7 @@ function removeLiveFolders(): void {
 /** The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. */
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const parent = tmpdir()
-  const path = await mkdtemp(join(parent, 'swimbench-')).catch((error: unknown) => {
-    throw writeFailure(parent, error)
-  })
+  const path = await mkdtemp(join(parent, 'swimbench-')).catch(failedToWrite(parent))
   if (liveFolders.size === 0) process.on('exit', removeLiveFolders)
   liveFolders.add(path)
   const release = guardFolder(path)

@@ -8,7 +8,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { systemCode, UserError } from '../errors.ts'
-import { writeFailure } from './capture.ts'
+import { failedToWrite, writeFailure } from './capture.ts'
 
 /** Writes `folder/name` completely or not at all. Content that comes in chunks is gzipped. */
 export async function writeWhole(
@@ -35,36 +35,24 @@ export async function writeWhole(
     }
     await rename(unfinished, path)
   } catch (error) {
-    await rm(unfinished, { force: true }).catch(() => {})
+    await removeLeftovers([unfinished])
     throw error instanceof UserError ? error : writeFailure(path, error)
   }
 }
 
 /** Creates a small file, and fails if anything has that name. */
 export async function writeNew(path: string, content: string): Promise<void> {
-  try {
-    await writeFile(path, content, { flag: 'wx' })
-  } catch (error) {
-    throw writeFailure(path, error)
-  }
+  await writeFile(path, content, { flag: 'wx' }).catch(failedToWrite(path))
 }
 
 /** Atomically gives its final name to a file that another program wrote. Both paths must be in the same folder. */
 export async function finishFile(unfinished: string, path: string): Promise<void> {
-  try {
-    await rename(unfinished, path)
-  } catch (error) {
-    throw writeFailure(path, error)
-  }
+  await rename(unfinished, path).catch(failedToWrite(path))
 }
 
 /** Creates a folder and its parents. */
 export async function makeFolder(path: string): Promise<void> {
-  try {
-    await makeIgnoredFolder(path)
-  } catch (error) {
-    throw writeFailure(path, error)
-  }
+  await makeIgnoredFolder(path).catch(failedToWrite(path))
 }
 
 const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['results', 'traces'])

@@ -2,13 +2,15 @@
  * The life cycle of a tracing tool's process. It is started, awaited until it has attached, and finally interrupted so
  * that it can flush its data. The traced processes keep running, whatever happens to the tool.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type RunningCommand, startCommand } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
 import { isRegular } from '../files/read.ts'
 import { rewriteLines } from '../files/rewrite-lines.ts'
 import { refuseFullDisk } from '../files/writable.ts'
-import { readText } from '../process-info.ts'
+import { readText, unlessGone } from '../process-info.ts'
+import { onlyOnce } from '../wait.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
@@ -37,6 +39,8 @@ export type AttachedCommand = {
   readonly detachMs?: number
   /** Applied to each line of the capture once the tool has ended. */
   readonly maskLine?: (line: string) => string
+  /** Turns the tool's own file into the capture, after a tool that attached has ended. Returns a message per problem. */
+  readonly convert?: () => Promise<readonly string[]>
 }
 
 export async function attachCommand(
@@ -47,15 +51,27 @@ export async function attachCommand(
   const { file, args, environment = {}, install } = command
   const running = await startCommand(file, args, { bound: true, install, environment })
   running.stdout.resume()
-  const attachment = new RunningAttachment(command, running, pids, capturePath)
+  const end = async (): Promise<readonly string[]> => [
+    ...(await detach(command, running, pids)),
+    ...(await diskProblems(capturePath)),
+    ...(await mask(command, capturePath)),
+  ]
   try {
     await waitUntilAttached(command, running, signal)
   } catch (error) {
-    await attachment.stop()
+    await end()
     await refuseFullDisk(capturePath)
     throw error
   }
-  return attachment
+  const stop = onlyOnce(async () => [...(await end()), ...((await command.convert?.()) ?? [])])
+  return {
+    pid: running.pid,
+    get ended() {
+      return running.exit === undefined ? undefined : 'tool'
+    },
+    stop,
+    [Symbol.asyncDispose]: async () => void (await stop()),
+  }
 }
 
 async function waitUntilAttached(
@@ -78,86 +94,45 @@ async function waitUntilAttached(
   }
 }
 
-class RunningAttachment implements Attachment {
-  readonly pid: number
-  readonly #command: AttachedCommand
-  readonly #running: RunningCommand
-  readonly #pids: readonly number[]
-  readonly #capturePath: string
-  #stopResult: Promise<readonly string[]> | undefined
-
-  constructor(
-    command: AttachedCommand,
-    running: RunningCommand,
-    pids: readonly number[],
-    capturePath: string,
-  ) {
-    this.#capturePath = capturePath
-    this.pid = running.pid
-    this.#command = command
-    this.#running = running
-    this.#pids = pids
+async function detach(
+  { file, detachMs = DETACH_MS }: AttachedCommand,
+  running: RunningCommand,
+  pids: readonly number[],
+): Promise<readonly string[]> {
+  const haveTargetsExited = () => pids.every((pid) => GONE.includes(stateOf(pid)))
+  // If strace is interrupted while a killed process's threads are exiting, it waits forever for the first of them.
+  if (haveTargetsExited()) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
+  const wasRunning = running.signal('SIGINT')
+  const exit = await running.endWithin(detachMs)
+  // At start-up, strace tests tracing on a child. If strace exits during that test, the child stays stopped and holds
+  // the pipes open.
+  await running.lastWords()
+  if (!wasRunning) {
+    // A tool normally exits once all its targets have exited.
+    return haveTargetsExited() ? [] : [`${file} exited unexpectedly: ${errorSummary(running)}`]
   }
-
-  get ended(): 'tool' | undefined {
-    return this.#running.exit === undefined ? undefined : 'tool'
+  if (exit.signal !== 'SIGKILL') return []
+  // The kernel detaches a killed tool, but a process that the tool has stopped may stay stopped.
+  for (const pid of pids) {
+    if (STOPPED.includes(stateOf(pid))) unlessGone(false, () => process.kill(pid, 'SIGCONT'))
   }
+  return [`${file} did not stop in time, so the end of the capture may be missing`]
+}
 
-  stop(): Promise<readonly string[]> {
-    this.#stopResult ??= this.#stop().then(async (problems) => [
-      ...problems,
-      ...(await this.#diskProblems()),
-      ...(await this.#mask()),
-    ])
-    return this.#stopResult
-  }
+/** Some tools keep running, and say nothing, when their writes fail. */
+function diskProblems(capturePath: string): Promise<readonly string[]> {
+  return refuseFullDisk(capturePath).then(
+    () => [],
+    () => [`the disk is full, so ${capturePath} is incomplete`],
+  )
+}
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop()
-  }
-
-  get #haveTargetsExited(): boolean {
-    return this.#pids.every((pid) => GONE.includes(stateOf(pid)))
-  }
-
-  /** Some tools keep running, and say nothing, when their writes fail. */
-  #diskProblems(): Promise<readonly string[]> {
-    return refuseFullDisk(this.#capturePath).then(
-      () => [],
-      () => [`the disk is full, so ${this.#capturePath} is incomplete`],
-    )
-  }
-
-  async #mask(): Promise<readonly string[]> {
-    const { maskLine } = this.#command
-    if (maskLine === undefined || !isRegular(this.#capturePath)) return []
-    return rewriteLines(this.#capturePath, maskLine).then(
-      () => [],
-      (error) => [`the capture may still contain credentials: ${messageOf(error)}`],
-    )
-  }
-
-  async #stop(): Promise<readonly string[]> {
-    const { file, detachMs = DETACH_MS } = this.#command
-    const running = this.#running
-    // If strace is interrupted while a killed process's threads are exiting, it waits forever for the first of them.
-    if (this.#haveTargetsExited) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
-    const wasRunning = running.signal('SIGINT')
-    const exit = await running.endWithin(detachMs)
-    // At start-up, strace tests tracing on a child. If strace exits during that test, the child stays stopped and holds
-    // the pipes open.
-    await running.lastWords()
-    if (!wasRunning) {
-      // A tool normally exits once all its targets have exited.
-      return this.#haveTargetsExited
-        ? []
-        : [`${file} exited unexpectedly: ${errorSummary(running)}`]
-    }
-    if (exit.signal !== 'SIGKILL') return []
-    // The kernel detaches a killed tool, but a process that the tool has stopped may stay stopped.
-    for (const pid of this.#pids) if (STOPPED.includes(stateOf(pid))) resume(pid)
-    return [`${file} did not stop in time, so the end of the capture may be missing`]
-  }
+async function mask({ maskLine }: AttachedCommand, path: string): Promise<readonly string[]> {
+  if (maskLine === undefined || !isRegular(path)) return []
+  return rewriteLines(path, maskLine).then(
+    () => [],
+    (error) => [`the capture may still contain credentials: ${messageOf(error)}`],
+  )
 }
 
 function errorSummary({ stderrTail, exit }: RunningCommand): string {
@@ -168,12 +143,4 @@ function errorSummary({ stderrTail, exit }: RunningCommand): string {
 /** The kernel's letter for the state of a process; `X` when there is no such process. */
 function stateOf(pid: number): string {
   return /^State:\s+(\w)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? 'X'
-}
-
-function resume(pid: number): void {
-  try {
-    process.kill(pid, 'SIGCONT')
-  } catch {
-    // It has exited since the check.
-  }
 }

@@ -34,16 +34,13 @@ const CALLS_PER_LINE = 24
 export const CAPTURE_MARK = '# swimbench bpftrace 2'
 
 /** The calls that carry datagrams, and what their second argument points to. */
-const DATAGRAMS = {
-  sendto: 'buffer',
-  recvfrom: 'buffer',
-  sendmsg: 'message',
-  recvmsg: 'message',
-  sendmmsg: 'messages',
-  recvmmsg: 'messages',
-} as const
+const CALLS_BY_POINTEE = {
+  buffer: ['sendto', 'recvfrom'],
+  message: ['sendmsg', 'recvmsg'],
+  messages: ['sendmmsg', 'recvmmsg'],
+}
 
-type Pointee = (typeof DATAGRAMS)[keyof typeof DATAGRAMS]
+type Pointee = keyof typeof CALLS_BY_POINTEE
 
 export type BpftraceRequest = {
   readonly pids: readonly number[]
@@ -61,13 +58,8 @@ export function bpftraceProgram(request: BpftraceRequest): string {
   const now = clock === 'monotonic' ? 'nsecs(monotonic)' : 'nsecs'
   const calls = [...names].filter(([, name]) => wanted?.has(name) ?? true)
   const pidCondition = pids.length === 1 ? `pid == ${pids[0]}` : '@watched[pid]'
-  const callCondition =
-    wanted === undefined
-      ? '1'
-      : anyOf(
-          calls.map(([number]) => number),
-          '$id',
-        )
+  const numbers = calls.map(([number]) => number)
+  const callCondition = wanted === undefined ? '1' : isAnyOf(numbers)
   const watched = pids.length === 1 ? [] : pids.map((pid) => `@watched[${pid}] = 1;`)
   return [
     'BEGIN {',
@@ -119,15 +111,13 @@ const SAFE_IN_PROGRAM = /^[\w:[\]./>-]+$/
 
 /** The statements that record a call in the map for its kind. */
 function recordCall(calls: readonly (readonly [number, string])[]): string[] {
-  const numbersOf = (pointee: Pointee) =>
-    calls.flatMap(([number, name]) =>
-      (DATAGRAMS as Readonly<Record<string, Pointee>>)[name] === pointee ? [number] : [],
-    )
   const branches = (['buffer', 'message', 'messages'] as const).flatMap((pointee) => {
-    const numbers = numbersOf(pointee)
+    const numbers = calls.flatMap(([number, name]) =>
+      CALLS_BY_POINTEE[pointee].includes(name) ? [number] : [],
+    )
     return numbers.length === 0
       ? []
-      : [`if ($result > 0 && (${anyOf(numbers, '$id')})) { ${datagrams(pointee)} } else`]
+      : [`if ($result > 0 && (${isAnyOf(numbers)})) { ${datagrams(pointee)} } else`]
   })
   return [...branches, `{ ${add('', CALL_KEY)} }`]
 }
@@ -173,6 +163,6 @@ function print(parity: 'even' | 'odd'): string {
     .join(' ')
 }
 
-function anyOf(numbers: readonly number[], what: string): string {
-  return numbers.map((number) => `${what} == ${number}`).join(' || ')
+function isAnyOf(numbers: readonly number[]): string {
+  return numbers.map((number) => `$id == ${number}`).join(' || ')
 }

@@ -2,16 +2,16 @@
  * bpftrace as a tracer: records when each system call began and ended, and the datagrams that it carried. The kernel
  * takes the timestamps without stopping the process, so they are close to those of an untraced process.
  */
+
 import { runCommand } from '../command.ts'
 import { installCommand } from '../doctor/tools.ts'
 import { openDescriptors } from '../open-descriptors.ts'
 import { readText } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
-import { isAtLeast, namespaceProblem, versionIn } from './bpftrace-version.ts'
+import { isAtLeast, namespaceProblem, tracepointsMissing, versionIn } from './requirements.ts'
 import { namesOfCalls } from './syscall-names.ts'
-import type { Tool } from './tool.ts'
-import { tracepointsMissing } from './tracepoints.ts'
+import { type Tool, unavailable } from './tool.ts'
 
 const INSTALL = 'sudo apt-get install bpftrace'
 /** The first version whose programs can read CLOCK_MONOTONIC. Older ones read CLOCK_BOOTTIME. */
@@ -26,25 +26,15 @@ export const bpftrace: Tool = {
 
   async availability(machine) {
     const output = await machine.run('bpftrace', ['--version'])
-    if (output === undefined) {
-      const advice = installCommand(machine, 'bpftrace')
-      return { ok: false, reason: 'bpftrace is not installed', advice }
-    }
-    if (!machine.isRoot) {
-      return { ok: false, reason: 'bpftrace needs root', advice: 'Run this with sudo.' }
-    }
+    if (output === undefined)
+      return unavailable('bpftrace is not installed', installCommand(machine, 'bpftrace'))
+    if (!machine.isRoot) return unavailable('bpftrace needs root', 'Run this with sudo.')
     if (machine.read('/sys/kernel/btf/vmlinux') === undefined) {
       const advice = 'bpftrace needs a kernel built with CONFIG_DEBUG_INFO_BTF.'
-      return { ok: false, reason: 'there is no /sys/kernel/btf/vmlinux', advice }
+      return unavailable('there is no /sys/kernel/btf/vmlinux', advice)
     }
-    const missing = tracepointsMissing(machine)
-    if (missing !== undefined) return missing
-    return (
-      (await namespaceProblem(machine, output.text)) ?? {
-        ok: true,
-        version: versionIn(output.text).join('.'),
-      }
-    )
+    const problem = tracepointsMissing(machine) ?? (await namespaceProblem(machine, output.text))
+    return problem ?? { ok: true, version: versionIn(output.text) }
   },
 
   async attach(options) {

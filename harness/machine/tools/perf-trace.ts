@@ -4,19 +4,25 @@
  * call. The capture shows neither the addresses nor the bytes of datagrams.
  * To check: `swimbench trace-syscalls :9000 --tool perf`, during a run, shows the current cost of tracing.
  */
+
 import { dirname, join } from 'node:path'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import { Capture } from '../files/capture.ts'
 import { type OpenDescriptor, openDescriptors } from '../open-descriptors.ts'
 import { attachCommand } from './attached-command.ts'
 import type { CallFilter } from './call-filter.ts'
-import { isRecording, perfAvailability, perfTracingMissing, startPerfScript } from './perf.ts'
+import {
+  INSTALL_PERF,
+  isRecording,
+  perfAvailability,
+  perfTracingMissing,
+  startPerfScript,
+} from './perf.ts'
 import { PerfTraceLines } from './perf-trace-lines.ts'
+import { tracepointsMissing } from './requirements.ts'
 import { namesOfCalls } from './syscall-names.ts'
-import type { Attachment, Tool, WatchOptions } from './tool.ts'
-import { tracepointsMissing } from './tracepoints.ts'
+import { type Tool, unavailable } from './tool.ts'
 
-const INSTALL = 'sudo apt-get install linux-perf'
 /** perf's own file, beside the capture. */
 const DATA_NAME = 'perf.data'
 /** The buffer size per CPU, in pages. Events are lost if it fills before perf drains it. */
@@ -29,13 +35,8 @@ export const perfTrace: Tool = {
   async availability(machine) {
     const available = await perfAvailability(machine)
     if (!available.ok) return available
-    if (!machine.isRoot) {
-      return {
-        ok: false,
-        reason: 'perf needs root to trace system calls',
-        advice: 'Run this with sudo.',
-      }
-    }
+    if (!machine.isRoot)
+      return unavailable('perf needs root to trace system calls', 'Run this with sudo.')
     return (await perfTracingMissing(machine)) ?? tracepointsMissing(machine) ?? available
   },
 
@@ -43,7 +44,7 @@ export const perfTrace: Tool = {
     const { pids, calls, capturePath } = options
     const dataPath = join(dirname(capturePath), DATA_NAME)
     const descriptors = await openDescriptors(pids)
-    const recording = await attachCommand(
+    return attachCommand(
       {
         file: 'perf',
         args: [
@@ -55,13 +56,13 @@ export const perfTrace: Tool = {
           ]),
           ...['-p', pids.join(','), '-o', dataPath],
         ],
-        install: INSTALL,
+        install: INSTALL_PERF,
         isWatching: isRecording,
+        convert: () => convert(dataPath, capturePath, descriptors),
         suggestion: 'Run as root, with tracefs mounted: mount -t tracefs nodev /sys/kernel/tracing',
       },
       options,
     )
-    return new PerfAttachment(recording, dataPath, options, descriptors)
   },
 }
 
@@ -72,60 +73,25 @@ function filterArguments(calls: CallFilter): string[] {
   return ['--filter', numbers.map((number) => `id==${number}`).join('||')]
 }
 
-class PerfAttachment implements Attachment {
-  readonly pid: number
-  readonly #recording: Attachment
-  readonly #dataPath: string
-  readonly #capturePath: string
-  readonly #descriptors: readonly OpenDescriptor[]
-  #stopResult: Promise<readonly string[]> | undefined
-
-  constructor(
-    recording: Attachment,
-    dataPath: string,
-    { capturePath }: WatchOptions,
-    descriptors: readonly OpenDescriptor[],
-  ) {
-    this.pid = recording.pid
-    this.#recording = recording
-    this.#dataPath = dataPath
-    this.#capturePath = capturePath
-    this.#descriptors = descriptors
+async function convert(
+  dataPath: string,
+  capturePath: string,
+  descriptors: readonly OpenDescriptor[],
+): Promise<readonly string[]> {
+  await using capture = new Capture(capturePath)
+  await capture.append('# swimbench perf-trace 1 clock=monotonic')
+  for (const { pid, fd, what } of descriptors) {
+    await capture.append(`# fd ${pid} ${fd} ${printable(what)}`)
   }
-
-  get ended(): 'tool' | undefined {
-    return this.#recording.ended
+  const fieldArgs = ['--fields', 'comm,tid,time,event,trace', '--ns']
+  await using script = await startPerfScript(dataPath, fieldArgs)
+  const calls = new PerfTraceLines(namesOfCalls())
+  script.stdout.setEncoding('utf8')
+  for await (const text of script.stdout as AsyncIterable<string>) {
+    await capture.write(calls.push(text))
   }
-
-  stop(): Promise<readonly string[]> {
-    this.#stopResult ??= this.#stop()
-    return this.#stopResult
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.stop()
-  }
-
-  async #stop(): Promise<readonly string[]> {
-    const problems = await this.#recording.stop()
-    await using capture = new Capture(this.#capturePath)
-    await capture.append('# swimbench perf-trace 1 clock=monotonic')
-    for (const { pid, fd, what } of this.#descriptors) {
-      await capture.append(`# fd ${pid} ${fd} ${printable(what)}`)
-    }
-    const fieldArgs = ['--fields', 'comm,tid,time,event,trace', '--ns']
-    await using script = await startPerfScript(this.#dataPath, fieldArgs)
-    const calls = new PerfTraceLines(namesOfCalls())
-    script.stdout.setEncoding('utf8')
-    for await (const text of script.stdout as AsyncIterable<string>) {
-      await capture.write(calls.push(text))
-    }
-    await capture.write(calls.end())
-    const { code } = await script.exited
-    if (code === 0) return problems
-    return [
-      ...problems,
-      `perf script could not read all of ${this.#dataPath}: ${(await script.lastWords()).trim()}`,
-    ]
-  }
+  await capture.write(calls.end())
+  const { code } = await script.exited
+  if (code === 0) return []
+  return [`perf script could not read all of ${dataPath}: ${(await script.lastWords()).trim()}`]
 }

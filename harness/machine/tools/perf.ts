@@ -2,6 +2,7 @@
  * perf as a profiler: it samples the stacks of any process, and can record every context switch. The kernel writes both
  * into a buffer that perf reads, so the process is not stopped.
  */
+
 import { readdirSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { type RunningCommand, startCommand } from '../command.ts'
@@ -9,17 +10,23 @@ import { isConfined } from '../doctor/container.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import type { Machine } from '../doctor/finding.ts'
 import { installCommand, perfPermissionAdvice } from '../doctor/tools.ts'
-import { readText } from '../process-info.ts'
+import { readText, unlessGone } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
-import type { Attachment, AttachOptions, Availability } from './tool.ts'
+import { versionIn } from './requirements.ts'
+import {
+  type Attachment,
+  type AttachOptions,
+  type Availability,
+  type Unavailable,
+  unavailable,
+} from './tool.ts'
 
-const INSTALL = 'sudo apt-get install linux-perf'
+export const INSTALL_PERF = 'sudo apt-get install linux-perf'
 /**
  * At this perf_event_paranoid level, users may sample only their own processes, and not the kernel. At higher levels,
  * Debian's kernels let them sample nothing.
  */
 const USER_SPACE_ONLY = 2
-const TRACEPOINTS = ['/sys/kernel/tracing/events', '/sys/kernel/debug/tracing/events']
 /** Prevents perf from downloading debug information. */
 const OFFLINE = { DEBUGINFOD_URLS: '' }
 
@@ -27,40 +34,27 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
   const output = await machine.run('perf', ['--version'])
   if (output === undefined || output.code !== 0) {
     const advice = installCommand(machine, 'linux-perf')
-    return { ok: false, reason: 'perf is not installed, or does not match this kernel', advice }
+    return unavailable('perf is not installed, or does not match this kernel', advice)
   }
   const level = paranoidLevel(machine)
   if (!machine.isRoot && level > USER_SPACE_ONLY) {
-    return {
-      ok: false,
-      reason: `no permission to use perf: kernel.perf_event_paranoid is ${level}`,
-      advice: permissionAdvice(machine),
-    }
+    const reason = `no permission to use perf: kernel.perf_event_paranoid is ${level}`
+    return unavailable(reason, permissionAdvice(machine))
   }
-  return { ok: true, version: /\d+(?:\.\d+)+/.exec(output.text)?.[0] ?? 'unknown' }
+  return { ok: true, version: versionIn(output.text, 'unknown') }
 }
 
 /** The reason if this build of perf cannot use tracepoints, and otherwise undefined. */
-export async function perfTracingMissing(
-  machine: Machine,
-): Promise<Extract<Availability, { ok: false }> | undefined> {
+export async function perfTracingMissing(machine: Machine): Promise<Unavailable | undefined> {
   const buildOptions = await machine.run('perf', ['version', '--build-options'])
   if (!/libtraceevent: \[ OFF/.test(buildOptions?.text ?? '')) return undefined
-  return {
-    ok: false,
-    reason: 'this perf was built without tracepoints (libtraceevent)',
-    advice: `Install your distribution's perf: ${installCommand(machine, 'linux-perf')}`,
-  }
+  const advice = `Install your distribution's perf: ${installCommand(machine, 'linux-perf')}`
+  return unavailable('this perf was built without tracepoints (libtraceevent)', advice)
 }
 
 /** Whether samples may include kernel stacks. */
 export function perfSeesKernel(machine: Machine): boolean {
   return machine.isRoot || paranoidLevel(machine) < USER_SPACE_ONLY
-}
-
-/** Whether perf can trace context switches. */
-export function perfSeesSwitches(machine: Machine): boolean {
-  return TRACEPOINTS.some((folder) => machine.read(`${folder}/sched/sched_switch/id`) !== undefined)
 }
 
 export type PerfRecordOptions = AttachOptions & {
@@ -136,7 +130,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
         ...['-p', pids.join(','), '-o', capturePath],
       ],
       environment: OFFLINE,
-      install: INSTALL,
+      install: INSTALL_PERF,
       isWatching: isRecording,
       detachMs: 15_000,
       suggestion: `If the sampling rate was rejected, try --frequency 97. ${permissionAdvice(thisMachine())}`,
@@ -160,7 +154,7 @@ export function startPerfScript(
     ...fieldArgs,
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
-  return startCommand('perf', args, { bound: true, install: INSTALL, environment: OFFLINE })
+  return startCommand('perf', args, { bound: true, install: INSTALL_PERF, environment: OFFLINE })
 }
 
 export function permissionAdvice(machine: Machine): string {
@@ -188,12 +182,7 @@ export function isRecording(pid: number): boolean {
 /** Whether perf has opened its events. `perf stat` counts from then on. */
 export function hasEvents(pid: number): boolean {
   const folder = `/proc/${pid}/fd`
-  try {
-    return readdirSync(folder).some((name) =>
-      readlinkSync(`${folder}/${name}`).includes('perf_event'),
-    )
-  } catch {
-    // perf has exited, or has just closed the descriptor that was being read.
-    return false
-  }
+  const isEvent = (name: string) => readlinkSync(`${folder}/${name}`).includes('perf_event')
+  // perf may have exited, or just closed the descriptor that is being read.
+  return unlessGone(false, () => readdirSync(folder).some(isEvent))
 }

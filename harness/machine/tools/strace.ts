@@ -6,12 +6,15 @@
  * variance, and was slower with node:dgram.
  * To check: start it through `taskset` below, then `swimbench overhead --arm strace` before and after.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+
+import { readFileSync } from 'node:fs'
 import { maskStraceLine } from '../credentials.ts'
 import { installCommand } from '../doctor/tools.ts'
+import { namesIn, unlessGone } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import type { CallFilter } from './call-filter.ts'
-import type { Attachment, AttachOptions, Tool } from './tool.ts'
+import { isAtLeast, versionIn } from './requirements.ts'
+import { type Attachment, type AttachOptions, type Tool, unavailable } from './tool.ts'
 
 /** The first version that has all options below. */
 const VERSION_MIN = [5, 10] as const
@@ -35,20 +38,18 @@ export const strace: Tool = {
 
   async availability(machine) {
     const output = await machine.run('strace', ['--version'])
-    const install = installCommand(machine, 'strace')
     if (output === undefined)
-      return { ok: false, reason: 'strace is not installed', advice: install }
-    const version = /\d+(?:\.\d+)+/.exec(output.text)?.[0] ?? '0'
-    const [major = 0, minor = 0] = version.split('.').map(Number)
-    if (major < VERSION_MIN[0] || (major === VERSION_MIN[0] && minor < VERSION_MIN[1])) {
+      return unavailable('strace is not installed', installCommand(machine, 'strace'))
+    const version = versionIn(output.text)
+    if (!isAtLeast(version, VERSION_MIN)) {
       const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
-      return { ok: false, reason, advice: 'Install a newer version.' }
+      return unavailable(reason, 'Install a newer version.')
     }
     // At ptrace_scope 1, strace may attach only to its own children, and the agents are children of the harness.
     const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
     if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
       const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`
-      return { ok: false, reason, advice: scopeAdvice(scope) }
+      return unavailable(reason, scopeAdvice(scope))
     }
     return { ok: true, version }
   },
@@ -98,15 +99,7 @@ function scopeAdvice(scope: number): string {
 function isTraced(pid: number, tracer: number): boolean {
   const tracerLine = new RegExp(`^TracerPid:\\s+${tracer}$`, 'm')
   const tasks = `/proc/${pid}/task`
-  return unlessGone([], () => readdirSync(tasks)).every((tid) =>
+  return namesIn(tasks).every((tid) =>
     unlessGone(true, () => tracerLine.test(readFileSync(`${tasks}/${tid}/status`, 'utf8'))),
   )
-}
-
-function unlessGone<T>(fallback: T, read: () => T): T {
-  try {
-    return read()
-  } catch {
-    return fallback
-  }
 }

@@ -20,9 +20,12 @@ export interface Tool {
   attach(options: WatchOptions): Promise<Attachment>
 }
 
-export type Availability =
-  | { readonly ok: true; readonly version: string }
-  | { readonly ok: false; readonly reason: string; readonly advice: string }
+export type Unavailable = { readonly ok: false; readonly reason: string; readonly advice: string }
+export type Availability = { readonly ok: true; readonly version: string } | Unavailable
+
+export function unavailable(reason: string, advice: string): Unavailable {
+  return { ok: false, reason, advice }
+}
 
 /** Returns the version of a tool that can be used here, and throws for one that cannot. */
 export function requireAvailable(available: Availability): string {

@@ -22,9 +22,10 @@ export class DamagedArchive extends Error {}
 /** A chunk is valid only until the next one is requested. */
 export async function* captureBytes(file: CaptureFile, stdin: Readable): Chunks {
   const chunks = file.isRegular ? fileChunks(file.path) : streamChunks(file, stdin)
-  const first = await headOf(chunks)
-  if (first === undefined) return
-  if (isZipped(first)) {
+  // A pipe may deliver one byte at a time, which is too little to recognize gzip.
+  const first = await readUpTo(chunks, GZIP.length - 1)
+  if (first.length === 0) return
+  if (isGzip(first)) {
     yield* unzipped(copied(first, chunks))
     return
   }
@@ -38,12 +39,10 @@ export function firstBytes({ path, isRegular }: CaptureFile, size: number): Buff
   const fd = withReadError(path, () => openSync(path, 'r'))
   try {
     const bytes = Buffer.alloc(size)
-    const head = bytes.subarray(
-      0,
-      withReadError(path, () => readSync(fd, bytes, 0, size, 0)),
-    )
+    const length = withReadError(path, () => readSync(fd, bytes, 0, size, 0))
+    const head = bytes.subarray(0, length)
     // Only the start of the gzip stream was read, so its missing end must not be an error.
-    return isZipped(head) ? gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head
+    return isGzip(head) ? gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head
   } catch (error) {
     if (error instanceof UserError) throw error
     return Buffer.alloc(0)
@@ -52,7 +51,7 @@ export function firstBytes({ path, isRegular }: CaptureFile, size: number): Buff
   }
 }
 
-function isZipped(head: Buffer): boolean {
+export function isGzip(head: Buffer): boolean {
   return GZIP.every((byte, index) => head[index] === byte)
 }
 
@@ -80,20 +79,21 @@ async function* streamChunks({ path }: CaptureFile, stdin: Readable): Chunks {
   }
 }
 
-/** The first chunk, long enough to recognize gzip. A pipe may deliver one byte at a time. */
-async function headOf(chunks: Chunks): Promise<Buffer | undefined> {
-  let head: Buffer | undefined
-  while (head === undefined || head.length < GZIP.length) {
-    const { value, done } = await chunks.next()
-    if (done || value === undefined) return head
-    head = head === undefined ? value : Buffer.concat([head, value])
+/** Reads until the input ends or more than `size` bytes have arrived. */
+export async function readUpTo(chunks: Chunks, size: number): Promise<Buffer> {
+  const pieces: Buffer[] = []
+  for (let length = 0; length <= size; ) {
+    const { done, value } = await chunks.next()
+    if (done) break
+    pieces.push(Buffer.from(value))
+    length += value.length
   }
-  return head
+  return Buffer.concat(pieces)
 }
 
 /** Copies each chunk, for a consumer that keeps it after requesting the next. */
 async function* copied(first: Buffer, rest: Chunks): Chunks {
-  yield Buffer.from(first)
+  yield first
   for await (const chunk of rest) yield Buffer.from(chunk)
 }
 

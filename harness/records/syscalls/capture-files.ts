@@ -55,8 +55,9 @@ export function perThreadFiles(path: string): string[] {
   const folder = dirname(path)
   const name = basename(path)
   return namesIn(folder)
-    .filter((entry) => entry.startsWith(`${name}.`) && tidOf(entry) !== undefined)
-    .filter((entry) => stem(entry) === name)
+    .filter(
+      (entry) => NUMBERED.exec(entry)?.groups?.['stem'] === name && tidOf(entry) !== undefined,
+    )
     .sort((a, b) => (tidOf(a) ?? 0) - (tidOf(b) ?? 0))
     .map((entry) => join(folder, entry))
 }
@@ -66,10 +67,6 @@ const NUMBERED = /^(?<stem>.*)\.(?<tid>[1-9]\d{0,6})(?:\.gz)?$/
 function tidOf(path: string): number | undefined {
   const tid = Number(NUMBERED.exec(basename(path))?.groups?.['tid'])
   return tid <= PID_MAX ? tid : undefined
-}
-
-function stem(name: string): string | undefined {
-  return NUMBERED.exec(name)?.groups?.['stem']
 }
 
 /** The error for a file that cannot be opened or read. */

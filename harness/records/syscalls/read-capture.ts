@@ -9,7 +9,6 @@ import { plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { BpftraceParser } from '../../../analysis/readers/bpftrace/bpftrace-parser.ts'
 import { PerfTraceParser } from '../../../analysis/readers/perf-trace/perf-trace-parser.ts'
-import type { CountedCall } from '../../../analysis/readers/strace/count-table.ts'
 import { type StraceOptions, StraceParser } from '../../../analysis/readers/strace/strace-parser.ts'
 import type {
   CaptureParser,
@@ -36,8 +35,6 @@ const PERF_DATA = 'PERFILE2'
 export type ReadCapture = {
   readonly outcome: ParseOutcome
   readonly tool: TracingTool
-  /** The counts in strace's own summary (-C). */
-  readonly countedByStrace: readonly CountedCall[]
   readonly warnings: readonly Warning[]
 }
 
@@ -57,7 +54,6 @@ export async function readCapture(
 ): Promise<ReadCapture> {
   const files = captureFiles(paths)
   const warnings: Warning[] = []
-  const countedByStrace: CountedCall[] = []
   const parts: ParsedFile[] = []
   const originS = files.length > 1 ? firstSecond(files) : undefined
   for (const file of files) {
@@ -66,20 +62,20 @@ export async function readCapture(
     const [first = part] = parts
     if (first.tool !== part.tool) throw mixedToolsError(first, part)
     parts.push(part)
-    countedByStrace.push(...part.countedByStrace)
   }
   const [first] = parts
   if (first === undefined) throw noDataError(warnings)
   const outcome = files.length === 1 ? first.outcome : mergeOutcomes(parts)
-  warnings.push(...formatWarnings(outcome, countedByStrace))
-  return { outcome, tool: first.tool, countedByStrace, warnings }
+  warnings.push(...formatWarnings(outcome, parts))
+  return { outcome, tool: first.tool, warnings }
 }
 
 type ParsedFile = {
   readonly path: string
   readonly tool: TracingTool
   readonly outcome: ParseOutcome
-  readonly countedByStrace: readonly CountedCall[]
+  /** Whether it has strace's own summary (-c or -C). */
+  readonly hasSummary: boolean
 }
 
 type ParseFileOptions = {
@@ -128,8 +124,8 @@ async function parseFile(
     return undefined
   }
   const outcome = parser.end()
-  const countedByStrace = parser instanceof StraceParser ? parser.countedByStrace : []
-  return { path, tool, outcome, countedByStrace }
+  const hasSummary = parser instanceof StraceParser && parser.countedByStrace.length > 0
+  return { path, tool, outcome, hasSummary }
 }
 
 /** The earliest Unix time in the files, as a common origin. Undefined if they have no absolute timestamps. */
@@ -173,13 +169,10 @@ function mergeOutcomes(parts: readonly ParsedFile[]): ParseOutcome {
 }
 
 /** Warns if the input does not look like a trace of individual calls. */
-function formatWarnings(
-  { counts }: ParseOutcome,
-  countedByStrace: readonly CountedCall[],
-): Warning[] {
+function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]): Warning[] {
   if (counts.calls > 0) return []
   const code = NOT_A_CAPTURE
-  if (countedByStrace.length > 0) {
+  if (parts.some(({ hasSummary }) => hasSummary)) {
     const message = 'this is an strace -c summary, which has no individual calls to analyze'
     return [{ code, message, advice: `Record again without -c: ${RECOMMENDED_STRACE}` }]
   }

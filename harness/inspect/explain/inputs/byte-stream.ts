@@ -5,22 +5,12 @@ import { checkBuffered } from './limits.ts'
 
 export type Chunks = AsyncIterable<Uint8Array>
 
-export type Format =
-  | 'text'
-  | 'capture'
-  | 'gzip'
-  | 'zstd'
-  | 'tar'
-  | 'zip'
-  | 'xz'
-  | 'bzip2'
-  | '7z'
-  | 'journal'
-  | 'binary'
+export type Format = 'text' | 'capture' | 'binary' | (typeof SIGNATURES)[number][0]
 
 const HEAD_BYTES = 512
 const CHUNK_BYTES = 2 ** 16
-const SIGNATURES: readonly (readonly [Format, signature: string, offset?: number])[] = [
+/** Each format with its signature, and the signature's offset if it is not at the start. */
+const SIGNATURES = [
   ['gzip', '\x1f\x8b'],
   ['zstd', '\x28\xb5\x2f\xfd'],
   ['zip', 'PK\x03\x04'],
@@ -30,7 +20,7 @@ const SIGNATURES: readonly (readonly [Format, signature: string, offset?: number
   ['bzip2', '1AY&SY', 4],
   ['7z', '7z\xbc\xaf'],
   ['journal', 'LPKSHHRH'],
-]
+] as const
 
 type IdentifiedStream = {
   readonly format: Format

@@ -11,7 +11,7 @@ import {
 } from '../../../../analysis/readers/logs/listings/row.ts'
 import { findTimestamp } from '../../../../analysis/readers/logs/timestamps.ts'
 import { inParallel } from '../../../cluster/processes/in-parallel.ts'
-import { systemCode, UserError } from '../../../machine/errors.ts'
+import { systemCode } from '../../../machine/errors.ts'
 import { Capture } from '../../../machine/files/capture.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import {
@@ -92,16 +92,9 @@ export async function collectPods(
     const { name, namespace } = pod.metadata
     const file = join(name, `${container}${isPrevious ? '.previous' : ''}.log`)
     const target = [name, ...flags({ namespace, container, context: query.context })]
-    const args = [
-      ...target,
-      ...[
-        '--prefix',
-        '--timestamps',
-        `--since=${Math.ceil(sinceMs / 1000)}s`,
-        `--tail=${LINES_MAX}`,
-      ],
-      ...(isPrevious ? ['--previous'] : []),
-    ]
+    const range = [`--since=${Math.ceil(sinceMs / 1000)}s`, `--tail=${LINES_MAX}`]
+    const args = [...target, '--prefix', '--timestamps', ...range]
+    if (isPrevious) args.push('--previous')
     const fetched = await saveLog(join(folder, file), args, signal)
     const { bytes } = fetched
     if (bytes > 0) files.push(file)
@@ -153,14 +146,14 @@ async function listPods(
     ...controls,
     take(chunk) {
       bytes += chunk.length
-      if (bytes > LIST_BYTES_MAX) throw tooManyPodsError()
+      if (bytes > LIST_BYTES_MAX) refuseTooMany()
       chunks.push(chunk)
     },
   })
   if (failure !== undefined) throw listFailure(failure)
   const pods = PodList.safeParse(parseJson(Buffer.concat(chunks).toString())).data?.items
   if (pods === undefined) throw listFailure('its output is not a list of pods')
-  if (pods.length > PODS_MAX) throw tooManyPodsError()
+  if (pods.length > PODS_MAX) refuseTooMany()
   if (pods.length > 0) return pods
   const where = namespace === undefined ? "the context's namespace" : `namespace ${namespace}`
   refuse(
@@ -169,11 +162,8 @@ async function listPods(
   )
 }
 
-function tooManyPodsError(): UserError {
-  return new UserError(`more than ${PODS_MAX} pods match`, {
-    suggestion: 'Narrow them with --selector.',
-    exitCode: 2,
-  })
+function refuseTooMany(): never {
+  refuse(`more than ${PODS_MAX} pods match`, 'Narrow them with --selector.')
 }
 
 /** An init container that is always restarted is a sidecar, and runs as long as the pod. */

@@ -2,7 +2,9 @@
  * A client for the inspector of a Node process, over its WebSocket. Messages for a worker thread are relayed by the
  * main thread.
  */
+
 import { UserError } from '../../../machine/errors.ts'
+import { onAbort } from '../../../machine/wait.ts'
 
 /** A thread of the process, which can be sent commands. */
 export interface InspectedThread {
@@ -39,18 +41,18 @@ const WORKER_TITLE = /^\[worker \d+\] (?=.)/
 export class InspectorClient {
   readonly main: InspectedThread
   readonly closed: Promise<void>
+  isClosed = false
   readonly #socket: WebSocket
-  readonly #events: InspectorEvents
+  readonly #events: InspectorEvents | undefined
   readonly #workers = new Map<string, InspectedThread>()
   readonly #pendingReplies = new Map<string, PendingReply>()
   #lastId = 0
-  #isClosed = false
 
   /** Resolves when `events.thread` has been called for every worker that runs. */
   static async open(
     url: string,
     signal: AbortSignal,
-    events: InspectorEvents,
+    events?: InspectorEvents,
   ): Promise<InspectorClient> {
     signal.throwIfAborted()
     const socket = new WebSocket(url)
@@ -58,23 +60,18 @@ export class InspectorClient {
     socket.onopen = () => opened.resolve()
     socket.onerror = () =>
       opened.reject(new UserError(`could not connect to the inspector at ${url}`))
-    const abandon = () => {
+    const abort = onAbort(signal, () => {
       opened.reject(signal.reason)
       socket.close()
-    }
-    signal.addEventListener('abort', abandon)
-    try {
-      await opened.promise
-    } finally {
-      signal.removeEventListener('abort', abandon)
-    }
+    })
+    await opened.promise.finally(() => abort[Symbol.dispose]())
     const client = new InspectorClient(socket, events)
     await client.main.call('NodeRuntime.notifyWhenWaitingForDisconnect', { enabled: true })
     await client.main.call('NodeWorker.enable', { waitForDebuggerOnStart: false })
     return client
   }
 
-  private constructor(socket: WebSocket, events: InspectorEvents) {
+  private constructor(socket: WebSocket, events: InspectorEvents | undefined) {
     this.#socket = socket
     this.#events = events
     this.main = { name: MAIN_THREAD, call: (method, params) => this.#call(method, params) }
@@ -83,15 +80,11 @@ export class InspectorClient {
     socket.onmessage = ({ data }) => this.#receive(JSON.parse(String(data)))
     socket.onerror = () => socket.close()
     socket.onclose = () => {
-      this.#isClosed = true
+      this.isClosed = true
       closed.resolve()
       for (const reply of this.#pendingReplies.values()) reply.reject(goneError())
       this.#pendingReplies.clear()
     }
-  }
-
-  get isClosed(): boolean {
-    return this.#isClosed
   }
 
   /** Disconnects, and changes nothing in the process. */
@@ -101,7 +94,7 @@ export class InspectorClient {
   }
 
   async #call(method: string, params: object = {}, sessionId = ''): Promise<unknown> {
-    if (this.#isClosed) throw goneError()
+    if (this.isClosed) throw goneError()
     const id = ++this.#lastId
     const reply: PendingReply = Promise.withResolvers()
     const key = `${sessionId} ${id}`
@@ -114,11 +107,7 @@ export class InspectorClient {
     const message = JSON.stringify({ id, method, params })
     if (sessionId === '') this.#socket.send(message)
     else this.#sendToWorker(message, sessionId)
-    try {
-      return await reply.promise
-    } finally {
-      this.#pendingReplies.delete(key)
-    }
+    return await reply.promise.finally(() => this.#pendingReplies.delete(key))
   }
 
   /** The main thread's confirmation that it has relayed the message is ignored. */
@@ -137,7 +126,7 @@ export class InspectorClient {
     }
     const { params } = message
     if (sessionId !== '') return
-    if (message.method === 'NodeRuntime.waitingForDisconnect') this.#events.ending()
+    if (message.method === 'NodeRuntime.waitingForDisconnect') this.#events?.ending()
     if (params === undefined) return
     switch (message.method) {
       case 'NodeWorker.attachedToWorker':
@@ -149,7 +138,7 @@ export class InspectorClient {
         for (const [key, reply] of this.#pendingReplies) {
           if (key.startsWith(`${params.sessionId} `)) reply.reject(goneError())
         }
-        if (worker !== undefined) this.#events.threadEnded(worker)
+        if (worker !== undefined) this.#events?.threadEnded(worker)
         return
       }
       case 'NodeWorker.receivedMessageFromWorker':
@@ -164,7 +153,7 @@ export class InspectorClient {
       call: (method, params) => this.#call(method, params, sessionId),
     }
     this.#workers.set(sessionId, worker)
-    this.#events.thread(worker)
+    this.#events?.thread(worker)
   }
 }
 

@@ -11,6 +11,8 @@ import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { Watch } from '../../../cluster/attach-instrument.ts'
 import { messageOf } from '../../../machine/errors.ts'
+import { unavailable } from '../../../machine/tools/tool.ts'
+import { onlyOnce } from '../../../machine/wait.ts'
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { sourceLocator } from '../source-maps.ts'
@@ -27,19 +29,11 @@ export const inspector: Backend = {
   supportsOffCpu: false,
   // Port 0 picks a free port, because the default port may be taken by another agent or program.
   launch: () => ({ nodeOptions: ['--inspect-port=0'] }),
-
-  requireAttachable(pid) {
-    requireNode(pid)
-  },
+  requireAttachable: requireNode,
 
   async availability(machine) {
-    if (machine.read('/proc/self/status') === undefined) {
-      return {
-        ok: false,
-        reason: '/proc is required to find the inspector port',
-        advice: 'Use Linux.',
-      }
-    }
+    if (machine.read('/proc/self/status') === undefined)
+      return unavailable('/proc is required to find the inspector port', 'Use Linux.')
     return { ok: true, version: machine.nodeVersion.replace(/^v/, '') }
   },
 
@@ -66,7 +60,8 @@ class InspectorWatch implements Watch<Profiled> {
   #isSampling = false
   #isEnding = false
   #lostThreads = 0
-  #released: Promise<readonly Warning[]> | undefined
+  /** Closes the inspector if we opened it. Only the first call has an effect. */
+  readonly #release = onlyOnce(() => this.#disconnect())
 
   constructor(target: Target, port: InspectorPort, { frequencyHz }: ProfilerOptions) {
     this.#target = target
@@ -153,12 +148,6 @@ class InspectorWatch implements Watch<Profiled> {
     return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
   }
 
-  /** Closes the inspector if we opened it. Only the first call has an effect. */
-  #release(): Promise<readonly Warning[]> {
-    this.#released ??= this.#disconnect()
-    return this.#released
-  }
-
   async #disconnect(): Promise<readonly Warning[]> {
     const stillOpenWarning: Warning = {
       code: 'inspector-open',
@@ -192,12 +181,7 @@ class InspectorWatch implements Watch<Profiled> {
   /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
     if (!this.#target.isAlive() || this.#port.wasOpen) return undefined
-    const ignore = () => {}
-    return InspectorClient.open(this.#port.webSocketUrl, AbortSignal.timeout(5000), {
-      thread: ignore,
-      threadEnded: ignore,
-      ending: ignore,
-    })
+    return InspectorClient.open(this.#port.webSocketUrl, AbortSignal.timeout(5000))
   }
 }
 

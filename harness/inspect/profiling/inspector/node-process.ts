@@ -4,7 +4,7 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { UserError } from '../../../machine/errors.ts'
-import { executableOf } from '../../../machine/process-info.ts'
+import { executableOf, readCommandLine, readVariable } from '../../../machine/process-info.ts'
 import { isNode } from '../process-runtime.ts'
 
 export type NodeProcess = {
@@ -16,7 +16,6 @@ export type NodeProcess = {
 
 const DEFAULT_PORT = 9229
 const PORT_OPTION = /^--inspect(?:-brk|-wait|-port)?=(?:.*:)?(\d+)$/
-const NODE_OPTIONS = 'NODE_OPTIONS='
 /** SIGUSR1 is the tenth signal. */
 const SIGUSR1_BIT = 1n << 9n
 const USE_PERF = 'Use --backend perf, which can profile any process.'
@@ -47,21 +46,14 @@ export function requireNode(pid: number): NodeProcess {
   }
   const handledSignals = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
   return {
-    inspectorPort: portAmong(argumentsOf(pid)),
+    inspectorPort: inspectorPortOf(pid),
     opensOnSignal: (handledSignals & SIGUSR1_BIT) !== 0n,
   }
 }
 
-function argumentsOf(pid: number): string[] {
-  const argv = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
-  const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
-  const nodeOptions = environment
-    .find((one) => one.startsWith(NODE_OPTIONS))
-    ?.slice(NODE_OPTIONS.length)
-  return [...(nodeOptions ?? '').split(/\s+/), ...argv]
-}
-
-function portAmong(options: readonly string[]): number {
+function inspectorPortOf(pid: number): number {
+  const nodeOptions = readVariable(pid, 'NODE_OPTIONS')?.split(/\s+/) ?? []
+  const options = [...nodeOptions, ...readCommandLine(pid)]
   const port = options.map((option) => PORT_OPTION.exec(option)?.[1]).findLast(Boolean)
   return port === undefined ? DEFAULT_PORT : Number(port)
 }

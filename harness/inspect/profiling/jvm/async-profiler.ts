@@ -2,6 +2,7 @@
  * async-profiler as a profiler for JVMs. It runs inside the JVM, so unlike perf it can name interpreted and
  * inlined methods. Its library cannot be unloaded, so it is the default only for JVMs that swimbench starts.
  */
+
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseJvmStacks } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
@@ -12,6 +13,7 @@ import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { refuse } from '../../../machine/option.ts'
 import { readText } from '../../../machine/process-info.ts'
+import { unavailable } from '../../../machine/tools/tool.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { runtimeOf } from '../process-runtime.ts'
 import { askJvm, attachSocket, jvmEnvironment } from './attach.ts'
@@ -35,7 +37,7 @@ export const asyncProfiler: Backend = {
     if (existsSync(libraryPath()) || findProgram('mvn') !== undefined)
       return { ok: true, version: VERSION }
     const reason = 'Maven is needed to download async-profiler'
-    return { ok: false, reason, advice: installCommand(machine, 'maven') }
+    return unavailable(reason, installCommand(machine, 'maven'))
   },
 
   requireAttachable(pid) {

@@ -2,6 +2,7 @@
  * perf as a profiler: native code, JIT-compiled code and the kernel of any process in one stack, on the CPU and
  * off it. JIT-compiled functions have names only if the process writes a perf map.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
@@ -15,11 +16,12 @@ import {
   perfAvailability,
   perfFrequencyHzMax,
   perfSeesKernel,
-  perfSeesSwitches,
   perfStackCopies,
   perfTracingMissing,
 } from '../../../machine/tools/perf.ts'
+import { hasTracepoint } from '../../../machine/tools/requirements.ts'
 import { type Attachment, requireAvailable } from '../../../machine/tools/tool.ts'
+import { onlyOnce } from '../../../machine/wait.ts'
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, RawData } from '../backend.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
@@ -53,7 +55,7 @@ export const perf: Backend = {
     const { frequencyHz, isOffCpu, signal, folder } = options
     const tracingProblem = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
     if (tracingProblem !== undefined) requireAvailable(tracingProblem)
-    if (isOffCpu && !perfSeesSwitches(thisMachine())) {
+    if (isOffCpu && !hasTracepoint(thisMachine(), 'sched/sched_switch')) {
       throw new UserError('perf cannot access the context switch tracepoint', {
         suggestion:
           'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
@@ -82,15 +84,11 @@ export const perf: Backend = {
       await attachPerfRecord({ ...recording, isOffCpu, stackCopies, signal }),
     )
     const cleanup = resources.move()
-    let profiled: Promise<Profiled> | undefined
     return {
       get ended() {
         return attachment.ended
       },
-      stop() {
-        profiled ??= stop(attachment, target, recording)
-        return profiled
-      },
+      stop: onlyOnce(() => stop(attachment, target, recording)),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
@@ -138,14 +136,8 @@ async function stop(
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
   const findBinary = (object: string) => `${root}${object}`
-  const profiles = existsSync(capturePath)
-    ? await readPerfData(capturePath, {
-        title: '',
-        frequencyHz,
-        locate: sourceLocator(),
-        findBinary,
-      })
-    : []
+  const options = { title: '', frequencyHz, locate: sourceLocator(), findBinary }
+  const profiles = existsSync(capturePath) ? await readPerfData(capturePath, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
   const refusal = mapRequests.find((one) => one.status === 'rejected')
   const extraWarnings = [

@@ -10,20 +10,13 @@ import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { startPerfScript } from '../../../machine/tools/perf.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
 
-async function parseChunks(
+export async function parsePerfChunks(
   chunks: AsyncIterable<string>,
   options: PerfScriptOptions,
 ): Promise<PerfScriptParser> {
   const parser = new PerfScriptParser(options)
   for await (const chunk of chunks) parser.push(chunk)
   return parser
-}
-
-export async function readPerfScript(
-  chunks: AsyncIterable<string>,
-  options: PerfScriptOptions,
-): Promise<Profile[]> {
-  return (await parseChunks(chunks, options)).end()
 }
 
 /**
@@ -36,7 +29,7 @@ export async function readPerfData(
   fields?: readonly string[],
 ): Promise<Profile[]> {
   await using script = await startPerfScript(path, fields)
-  const parser = await parseChunks(decodeChunks(script.stdout), options)
+  const parser = await parsePerfChunks(decodeChunks(script.stdout), options)
   const { code } = await script.exited
   if (code === 0) return symbolizedProfiles(parser, options.findBinary)
   const isOwnRecording = fields === undefined

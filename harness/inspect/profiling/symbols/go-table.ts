@@ -8,11 +8,10 @@ import { type ElfFile, stringAt, word } from './elf-file.ts'
 type Layout = {
   /** The size of the fixed part of a function's entry. */
   readonly functionBytes: number
-  readonly inlinedCall: {
-    readonly size: number
-    readonly nameAt: number
-    readonly parentAt: number
-  }
+  /** The size of an inlined call's entry, and the offsets of its name and its parent. */
+  readonly callBytes: number
+  readonly nameAt: number
+  readonly parentAt: number
   /** The index of the word in Go's module data that holds the base address of the per-function data. */
   readonly functionDataWord: number
 }
@@ -21,16 +20,9 @@ type Layout = {
 const LAYOUTS: ReadonlyMap<number, Layout> = new Map([
   [
     0xfffffff0,
-    {
-      functionBytes: 40,
-      inlinedCall: { size: 20, nameAt: 12, parentAt: 16 },
-      functionDataWord: 38,
-    },
+    { functionBytes: 40, callBytes: 20, nameAt: 12, parentAt: 16, functionDataWord: 38 },
   ],
-  [
-    0xfffffff1,
-    { functionBytes: 44, inlinedCall: { size: 16, nameAt: 4, parentAt: 8 }, functionDataWord: 40 },
-  ],
+  [0xfffffff1, { functionBytes: 44, callBytes: 16, nameAt: 4, parentAt: 8, functionDataWord: 40 }],
 ])
 const TEXT_WORD = 22
 const INLINE_INDEX_TABLE = 2
@@ -118,7 +110,7 @@ export class GoTable {
 
   /** Empty if the data does not look as expected, as a later Go version might cause. */
   #inlinedAt(entry: Buffer, offset: number): string[] {
-    const { functionBytes, inlinedCall } = this.#layout
+    const { functionBytes, callBytes, ...offsets } = this.#layout
     const tables = entry.readUInt32LE(28)
     const hasTree =
       tables > INLINE_INDEX_TABLE && entry.readUInt8(functionBytes - 1) > INLINE_TREE_DATA
@@ -128,14 +120,11 @@ export class GoTable {
     if (indexes === 0 || tree === NO_DATA) return []
     const names: string[] = []
     for (let index = this.#valueAt(indexes, offset); index >= 0; ) {
-      const call = this.#elf.readAt(
-        this.#functionData + tree + index * inlinedCall.size,
-        inlinedCall.size,
-      )
-      const nameAt = call.length < inlinedCall.size ? -1 : call.readInt32LE(inlinedCall.nameAt)
+      const call = this.#elf.readAt(this.#functionData + tree + index * callBytes, callBytes)
+      const nameAt = call.length < callBytes ? -1 : call.readInt32LE(offsets.nameAt)
       if (this.#names[nameAt - 1] !== 0 || names.length === INLINE_DEPTH_MAX) return []
       names.push(stringAt(this.#names, nameAt))
-      index = this.#valueAt(indexes, call.readInt32LE(inlinedCall.parentAt))
+      index = this.#valueAt(indexes, call.readInt32LE(offsets.parentAt))
     }
     return names
   }

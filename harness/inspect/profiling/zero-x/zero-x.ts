@@ -4,15 +4,18 @@
  * main thread (`--one-thread`). The profile therefore shows protocol and telemetry code together.
  * To check: leave `--one-thread` out below; `swimbench flamegraph --backend 0x` then shows no protocol.
  */
+
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { parseProfLog } from '../../../../analysis/readers/profiles/prof-log.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
-import { namesIn, readText } from '../../../machine/process-info.ts'
+import { findPackage } from '../../../machine/npm-package.ts'
+import { namesIn, readProcess, readText } from '../../../machine/process-info.ts'
 import { readTicksPerSecond } from '../../../machine/process-sampler.ts'
+import { unavailable } from '../../../machine/tools/tool.ts'
+import { onlyOnce } from '../../../machine/wait.ts'
 import type { StartedMember } from '../../target/started-member.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { sourceLocator } from '../source-maps.ts'
@@ -33,8 +36,6 @@ const ONE_THREAD: Warning = {
   advice: 'Use --backend inspector to profile the agent in its normal configuration.',
 }
 
-const resolver = createRequire(import.meta.url)
-
 export const zeroX: Backend = {
   name: '0x',
   attaches: false,
@@ -42,27 +43,19 @@ export const zeroX: Backend = {
   fixedFrequencyHz: 1000,
 
   async availability() {
-    const version = versionOf0x()
+    const version = findPackage('0x')?.version
     return version === undefined
-      ? { ok: false, reason: '0x is not installed', advice: 'npm install 0x' }
+      ? unavailable('0x is not installed', 'npm install 0x')
       : { ok: true, version }
   },
 
   launch(folder) {
     // 0x starts in this folder, where a relative path would resolve differently.
     const workingFolder = resolve(folder)
+    const folders = ['--working-dir', workingFolder, '--output-dir', join(workingFolder, OUTPUT)]
+    const entry = join(findPackage('0x')?.folder ?? '', 'cmd.js')
     return {
-      nodeOptions: [
-        resolver.resolve('0x/cmd.js'),
-        ...[
-          '--working-dir',
-          workingFolder,
-          '--output-dir',
-          join(workingFolder, OUTPUT),
-          '--title',
-          'swimbench agent',
-        ],
-      ],
+      nodeOptions: [entry, ...folders, '--title', 'swimbench agent'],
       agentOptions: ['--one-thread'],
       // 0x deletes every file in its working directory that looks like a --prof log, so it gets its own folder.
       cwd: folder,
@@ -75,16 +68,11 @@ export const zeroX: Backend = {
     const pid = childOf(target.pid)
     const ticksPerSecond = await readTicksPerSecond()
     const fromS = ageS(pid, ticksPerSecond)
-    let profiled: Promise<Profiled> | undefined
+    const toS = () => ageS(pid, ticksPerSecond) - END_MARGIN_S
     return {
       childPid: pid,
-      stop() {
-        profiled ??= finish(agent, folder, fromS, ageS(pid, ticksPerSecond) - END_MARGIN_S)
-        return profiled
-      },
-      async [Symbol.asyncDispose]() {
-        await agent[Symbol.asyncDispose]()
-      },
+      stop: onlyOnce(() => finish(agent, folder, fromS, toS())),
+      [Symbol.asyncDispose]: () => agent[Symbol.asyncDispose](),
     }
   },
 }
@@ -121,15 +109,6 @@ async function finish(
   return { profiles: [profile], raw: [], warnings: [ONE_THREAD] }
 }
 
-function versionOf0x(): string | undefined {
-  try {
-    const manifest = readFileSync(resolver.resolve('0x/package.json'), 'utf8')
-    return (JSON.parse(manifest) as { version: string }).version
-  } catch {
-    return undefined
-  }
-}
-
 /** The agent, which is the first process that 0x starts. */
 function childOf(pid: number): number {
   const [child] = readText(`/proc/${pid}/task/${pid}/children`).trim().split(' ')
@@ -139,8 +118,6 @@ function childOf(pid: number): number {
 
 /** How long a process has been running; NaN when it is gone. */
 function ageS(pid: number, ticksPerSecond: number): number {
-  const stat = readText(`/proc/${pid}/stat`)
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   const uptimeS = Number(readText('/proc/uptime').split(' ', 1)[0])
-  return uptimeS - Number(fields[19]) / ticksPerSecond
+  return uptimeS - (readProcess(pid)?.startTicks ?? Number.NaN) / ticksPerSecond
 }

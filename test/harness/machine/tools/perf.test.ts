@@ -4,9 +4,9 @@ import { describe, test } from 'node:test'
 import {
   perfAvailability,
   perfSeesKernel,
-  perfSeesSwitches,
   perfTracingMissing,
 } from '../../../../harness/machine/tools/perf.ts'
+import { hasTracepoint } from '../../../../harness/machine/tools/requirements.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 
 const INSTALLED = { 'perf --version': { text: 'perf version 6.1.187\n' } }
@@ -57,8 +57,8 @@ describe('perf', () => {
 
   test('sees context switches where the kernel shows them', () => {
     const files = { '/sys/kernel/tracing/events/sched/sched_switch/id': '372' }
-    assert.equal(perfSeesSwitches(fakeMachine({ files })), true)
-    assert.equal(perfSeesSwitches(fakeMachine()), false)
+    assert.equal(hasTracepoint(fakeMachine({ files }), 'sched/sched_switch'), true)
+    assert.equal(hasTracepoint(fakeMachine(), 'sched/sched_switch'), false)
   })
 
   test('can profile the kernel for root, and for other users if permitted', () => {

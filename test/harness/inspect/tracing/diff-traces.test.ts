@@ -2,8 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { diffTraces } from '../../../../harness/inspect/tracing/diff-traces.ts'
-import { loadTrace } from '../../../../harness/inspect/tracing/load-trace.ts'
+import { diffTraces, loadTrace } from '../../../../harness/inspect/tracing/diff-traces.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const STRACE = `12 1795395364.000000000 read(3</srv/x>, "a", 1) = 1 <0.000010000>

@@ -1,0 +1,47 @@
+/** What tracers require of this machine: recent versions, and tracepoints for system calls. */
+import type { Machine } from '../doctor/finding.ts'
+import { type Unavailable, unavailable } from './tool.ts'
+
+/** The first version that matches process ids correctly inside a PID namespace. Older ones miss nearly every call. */
+const NAMESPACES_SINCE = [0, 24, 2] as const
+/** The kernel gives its initial PID namespace this fixed number (PROC_PID_INIT_INO). */
+const INITIAL_NAMESPACE = 'pid:[4026531836]'
+/** Older kernels use the second path. */
+const TRACING_FOLDERS = ['/sys/kernel/tracing', '/sys/kernel/debug/tracing']
+
+/** `event` is a category and a name, such as `sched/sched_switch`. */
+export function hasTracepoint(machine: Machine, event: string): boolean {
+  return TRACING_FOLDERS.some(
+    (folder) => machine.read(`${folder}/events/${event}/id`) !== undefined,
+  )
+}
+
+/** The reason if the tracepoints for system calls, which bpftrace and perf need, are unavailable. */
+export function tracepointsMissing(machine: Machine): Unavailable | undefined {
+  if (hasTracepoint(machine, 'raw_syscalls/sys_enter')) return undefined
+  const advice = 'mount -t tracefs nodev /sys/kernel/tracing'
+  return unavailable('/sys/kernel/tracing has no system call tracepoints', advice)
+}
+
+/** The reason if this version of bpftrace cannot trace here, as in a container. */
+export async function namespaceProblem(
+  machine: Machine,
+  version: string,
+): Promise<Unavailable | undefined> {
+  if (isAtLeast(version, NAMESPACES_SINCE)) return undefined
+  const namespace = await machine.run('readlink', ['/proc/self/ns/pid'])
+  if (namespace?.code !== 0 || namespace.text.trim() === INITIAL_NAMESPACE) return undefined
+  return unavailable(
+    `bpftrace before ${NAMESPACES_SINCE.join('.')} misses calls in a container (PID namespace)`,
+    'Upgrade bpftrace, start the container with --pid=host, or use --tool perf or strace.',
+  )
+}
+
+export function isAtLeast(version: string, minimum: readonly number[]): boolean {
+  const parts = versionIn(version).split('.').map(Number)
+  return (minimum.map((part, index) => (parts[index] ?? 0) - part).find(Boolean) ?? 0) >= 0
+}
+
+export function versionIn(text: string, fallback = '0'): string {
+  return /\d+(?:\.\d+)+/.exec(text)?.[0] ?? fallback
+}
