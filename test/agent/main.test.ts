@@ -151,6 +151,8 @@ for (const transport of ['dgram', 'ffi'] as const) {
       await peer.until('joined')
       child.command({ command: 'publish', payload: '0000002a:abcdefgh' })
       await peer.until('update', ({ payload }) => payload === '0000002a:abcdefgh')
+      child.command({ command: 'exercise', seed: 3 * 256 })
+      await peer.until('update', ({ payload }) => payload === 'mmm')
       child.command({ command: 'leave' })
       assert.equal((await child.ended).code, 0)
       assert.equal(child.of('left').length, 1)

@@ -8,7 +8,10 @@ const [TCP, UDP] = [6, 17]
 const [MORE_FRAGMENTS, FRAGMENT_OFFSET, FIN] = [0x2000, 0x1fff, 0x01]
 /** A mutation is drawn again if it changes nothing, does not fit, or claims too much memory. */
 const ATTEMPTS = 32
-/** Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others. */
+/**
+ * Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others.
+ * The draw uses the lowest byte of the network's seed, which the repeats of a schedule keep.
+ */
 const BYTE_SHARES = [0, 0, 0.3, 0.3, 1]
 
 /**
@@ -29,7 +32,7 @@ export function damagePacket(
   const payload = packet.subarray(start)
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
-  const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed, 0))
+  const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed % 256, 0))
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     let changed = mutatePayload(payload, random, byteShare)
     if (random() < 0.25) changed = mutatePayload(changed, random, byteShare)

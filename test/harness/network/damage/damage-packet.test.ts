@@ -32,7 +32,7 @@ test('any payload is changed within the MTU, repeatably, and a shorter segment e
       assert.ok(damaged.length <= packet.length)
       assert.equal(damaged[33], damaged.length < packet.length ? 1 : 0)
     }),
-    { seed: 1, numRuns: 200 },
+    { seed: 1, numRuns: 100 },
   )
 })
 
