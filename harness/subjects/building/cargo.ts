@@ -26,7 +26,7 @@ export const cargo: Toolchain = {
     'Check the network, CARGO_NET_OFFLINE, and the proxy and source settings in ~/.cargo/config.toml.',
   sharedFiles: ['contract.rs'],
   buildVariables:
-    /^(CARGO_PROFILE_RELEASE_\w+|(CARGO_\w+_)?RUSTFLAGS|CARGO_BUILD_TARGET|RUSTUP_TOOLCHAIN)$/,
+    /^(CARGO_PROFILE_(RELEASE|CHECKED)_\w+|(CARGO_\w+_)?RUSTFLAGS|CARGO_BUILD_TARGET|RUSTUP_TOOLCHAIN)$/,
   failures: [
     ['old-toolchain', /requires rustc (\d+(?:\.\d+)+)/],
     [

@@ -1,14 +1,14 @@
 //! The member contract for Rust programs: options in, JSON lines out, commands on stdin.
 
 use serde::{de::DeserializeOwned, Deserialize};
-use serde_json::{json, Value};
+use serde_json::{json, Map, Value};
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::io::Write;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{mpsc, OnceLock};
 use std::time::{Duration, UNIX_EPOCH};
-use std::{env, io, iter, thread};
+use std::{env, io, iter, panic, process, thread};
 
 pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
 
@@ -26,7 +26,35 @@ pub struct Options<Settings> {
 
 pub fn options<Settings: DeserializeOwned>() -> Result<Options<Settings>> {
     let text = env::args().nth(1).ok_or("expected options as JSON")?;
+    if let Ok(features) = env::var("SWIMBENCH_FEATURES") {
+        FEATURES.set(serde_json::from_str(&features)?).ok();
+        exit_on_panic();
+    }
     Ok(serde_json::from_str(&text)?)
+}
+
+/// The settings drawn for this run. It is set only in the random case.
+pub static FEATURES: OnceLock<Map<String, Value>> = OnceLock::new();
+
+pub fn is_random_case() -> bool {
+    FEATURES.get().is_some()
+}
+
+pub fn feature<T: DeserializeOwned>(name: &str) -> Option<T> {
+    T::deserialize(FEATURES.get()?.get(name)?).ok()
+}
+
+/// Otherwise a panic ends only its own thread or task.
+fn exit_on_panic() {
+    let print = panic::take_hook();
+    panic::set_hook(Box::new(move |info| {
+        print(info);
+        process::exit(101)
+    }));
+}
+
+pub fn violation(message: &str) -> Value {
+    json!({ "event": "violation", "message": message })
 }
 
 enum Line {
@@ -71,6 +99,7 @@ fn print(line: Line) -> io::Result<()> {
 #[serde(tag = "command", rename_all = "lowercase")]
 pub enum Command {
     Publish { payload: String },
+    Exercise { seed: u32 },
     Report,
     Leave,
     Shutdown,
@@ -144,4 +173,32 @@ pub fn from_ms(ms: f64) -> Duration {
 
 pub fn to_ms(duration: Duration) -> f64 {
     duration.as_micros() as f64 / 1000.0
+}
+
+/// SplitMix64. The `rand` crate follows the library's version, and its methods differ between versions.
+pub struct Random(pub u64);
+
+impl Random {
+    pub fn next(&mut self) -> u64 {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        mixed ^ (mixed >> 31)
+    }
+
+    pub fn below(&mut self, bound: usize) -> usize {
+        (self.next() % bound.max(1) as u64) as usize
+    }
+
+    pub fn pick<T>(&mut self, items: impl IntoIterator<Item = T>) -> Option<T> {
+        let items = Vec::from_iter(items);
+        let index = self.below(items.len());
+        items.into_iter().nth(index)
+    }
+
+    /// Uniform in [0, 1).
+    #[allow(dead_code)]
+    pub fn share(&mut self) -> f64 {
+        (self.next() >> 11) as f64 / (1u64 << 53) as f64
+    }
 }

@@ -50,7 +50,7 @@ export function crateCommand(member: Member, settings: object): string[] {
   return [...program, JSON.stringify({ bind: address, advertise, seeds, settings })]
 }
 
-async function compile(crate: Crate, { source, output, run }: Build): Promise<void> {
+async function compile(crate: Crate, { source, output, run, checked }: Build): Promise<void> {
   const { name } = crate
   const runCargo: RunCargo = (...args) =>
     run('cargo', args, {
@@ -58,12 +58,13 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
       CARGO_TERM_COLOR: 'never',
     })
   const isPinned = source.from === 'release' && source.isPinned
+  const profile = checked ? '--profile=checked' : '--release'
   let checkout: string | undefined
   if (source.from === 'checkout') {
     checkout = findPackage(name, source.folder) ?? source.folder
     await runCargo('add', name, '--path', checkout)
     // Cargo detects changes by modification time, which misses a file restored from an archive.
-    await runCargo('clean', '--release', '--package', name)
+    await runCargo('clean', profile, '--package', name)
   } else if (!isPinned) {
     requireSupported(crate, source.version)
     await runCargo('add', `${name}@=${source.version}`)
@@ -72,7 +73,7 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
   if (crate.binary !== undefined) flags.push(`--bin=${crate.binary}`)
   // Linking straight to `output` keeps concurrent builds from taking each other's executable out of the shared target.
   const link = `--emit=link=${join(output, name)}`
-  await runCargo('rustc', '--release', '--quiet', '--message-format=short', ...flags, '--', link)
+  await runCargo('rustc', profile, '--quiet', '--message-format=short', ...flags, '--', link)
 }
 
 /** Matches the member's dependencies to the selected library version, and returns the build flags for its API. */

@@ -1,9 +1,10 @@
 //! Members and their network on virtual time: one queue of events, handled in order.
 
+use crate::contract::{is_random_case, violation, Result};
+use crate::identity::Id;
 use crate::member::{Glue, Host, Member, Task};
 use crate::network::{Datagram, Network, HEADER_BYTES};
 use crate::settings::{Settings, CLUSTER_SIZE_MIN};
-use crate::{contract::Result, identity::Id};
 use foca::Timer;
 use serde_json::{json, Value};
 use std::collections::{BTreeMap, VecDeque};
@@ -14,6 +15,9 @@ const TIMER_LATENESS_NS: u64 = 100_000;
 const WATCH_NS: u64 = 5_000_000;
 /// Small datagrams that fit into Linux's default receive buffer.
 const SOCKET_DATAGRAMS_MAX: usize = 256;
+/// In the random case, a member that sends more in one window is in a packet storm. The rest is dropped.
+const STORM_DATAGRAMS: usize = 20_000;
+const STORM_WINDOW_NS: u64 = 5_000_000_000;
 /// A date in 2026, so that identities take as many bytes as real ones.
 const FIRST_START_MS: u64 = 1_780_000_000_000;
 
@@ -46,6 +50,8 @@ pub struct World {
     queue: BTreeMap<(u64, u64), Event>,
     scheduled: u64,
     has_emitted: bool,
+    /// The number of the window, and the datagrams sent in it.
+    recent_sends: BTreeMap<SocketAddr, (u64, usize)>,
 }
 
 impl World {
@@ -67,8 +73,25 @@ struct Process<'a> {
     bytes: usize,
 }
 
+impl Process<'_> {
+    fn exceeds_storm_limit(&mut self) -> bool {
+        let window = self.world.now_ns / STORM_WINDOW_NS;
+        let recent = self.world.recent_sends.entry(self.address).or_default();
+        let sends = if recent.0 == window { recent.1 + 1 } else { 1 };
+        *recent = (window, sends);
+        if sends == STORM_DATAGRAMS {
+            let message = format!("packet storm: a member sent {sends} datagrams within 5 s");
+            self.emit(violation(&message));
+        }
+        sends > STORM_DATAGRAMS
+    }
+}
+
 impl Host for Process<'_> {
     fn send(&mut self, to: SocketAddr, data: &[u8]) {
+        if is_random_case() && self.exceeds_storm_limit() {
+            return;
+        }
         let (world, from) = (&mut *self.world, self.address);
         self.sends += 1;
         if self.is_silent || world.network.is_interface_down(from) {
@@ -77,8 +100,8 @@ impl Host for Process<'_> {
         self.packets += 1;
         self.bytes += data.len() + HEADER_BYTES;
         let data = data.to_vec();
-        let datagram = Datagram { from, to, data };
-        if let Some((at_ns, copies)) = world.network.carry(&datagram, world.now_ns) {
+        let mut datagram = Datagram { from, to, data };
+        if let Some((at_ns, copies)) = world.network.carry(&mut datagram, world.now_ns) {
             for copy in vec![datagram; copies] {
                 world.schedule(at_ns, Event::Arrival(copy));
             }
@@ -130,6 +153,7 @@ impl Cluster {
             queue: BTreeMap::new(),
             scheduled: 0,
             has_emitted: false,
+            recent_sends: BTreeMap::new(),
         };
         let nodes = BTreeMap::new();
         let mut cluster = Self {
@@ -192,9 +216,9 @@ impl Cluster {
         })
     }
 
-    pub fn publish(&mut self, address: SocketAddr, payload: String) -> Result<()> {
+    pub fn run(&mut self, address: SocketAddr, task: Task) -> Result<()> {
         let started_ms = self.node(address)?.started_ms;
-        self.fire(address, started_ms, Task::Publish(payload))
+        self.fire(address, started_ms, task)
     }
 
     /// Members share a heap, so none has allocations of its own.
@@ -337,7 +361,7 @@ impl Cluster {
             // Reading the member list costs more than all the rest. foca queues an update for every change to it.
             let has_updates =
                 member.foca.updates_backlog() > 0 || process.sends >= transmissions_min;
-            if has_updates && !only_sends {
+            if (has_updates && !only_sends) || is_random_case() {
                 member.refresh(process)?;
             }
             Ok(())

@@ -3,7 +3,7 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import { refuse } from '../../machine/option.ts'
-import type { Member, Setting } from '../adapter.ts'
+import type { Features, Member, Setting } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
@@ -39,6 +39,24 @@ const SETTINGS: readonly Setting[] = [
   'datagramBytesMax',
 ]
 
+const ANNOUNCE_TO_DOWN = 'periodic_announce_to_down_members.frequency'
+
+/** The fields of `foca::Config`, where a frequency of 0 turns a task off, and whether `Identity::renew` gives an identity. */
+const FEATURES = {
+  max_packet_size: [null, null, null, null, 128, 160, 256, 512, 9000, 65_000],
+  max_transmissions: [null, null, null, 1, 2, 15],
+  num_indirect_probes: [null, null, 1, 5],
+  remove_down_after: [null, null, null, null, null, null, 500, 3000],
+  notify_down_members: [null, null, null, null, null, false],
+  'periodic_gossip.frequency': [null, null, null, 0],
+  'periodic_gossip.num_members': [null, null, 1, 6],
+  'periodic_announce.frequency': [500, 500, 500, 1000, 1000, 1000, 1000, 0],
+  'periodic_announce.num_members': [null, null, 3],
+  [ANNOUNCE_TO_DOWN]: [500, 500, 500, 1000, 1000, 1000, 1000, 0],
+  'periodic_announce_to_down_members.num_members': [2, 3, 6],
+  renew: [null, null, null, false],
+}
+
 const CRATE = {
   name: 'foca',
   pinned: '2.0.0',
@@ -56,12 +74,14 @@ const CRATE = {
     'no-announce-to-down': { until: '0.17.0', lacks: /pub periodic_announce_to_down_members:/ },
     // The four commits with this log message do not compile without foca's own feature.
     'foca/tracing': { has: /"existing won conflict resolution/ },
+    'no-membership-state': { until: '0.15.0', lacks: /pub fn iter_membership_state\(/ },
     'no-silent-apply': { until: '0.18.0', lacks: /pub fn apply_many\([^)]*: bool/ },
   },
   publicDependencies: ['rand'],
 }
 const SHARED_SOURCES = [
   'broadcasts.rs',
+  'exercise.rs',
   'fields.rs',
   'identity.rs',
   'member.rs',
@@ -125,6 +145,7 @@ export const foca = builtIn({
       Number(own?.['max_packet_size']?.value ?? protocol.datagramBytesMax) - GOSSIP_HEADER_BYTES,
   },
   predictDetection: swimDetection,
+  features: FEATURES,
   guarantees,
   simulator,
 })
@@ -161,19 +182,29 @@ export function changedSettings({
   return Object.fromEntries(keys.map((key) => [key, protocol[key]]))
 }
 
-function guarantees(protocol: ProtocolConfig): Guarantees {
+function guarantees(protocol: ProtocolConfig, features: Features = {}): Guarantees {
   const swim = swimGuarantees(protocol)
   // No flag changes `leaveMs` for foca, so it identifies the preset.
   const announceMs = ANNOUNCE_TO_DOWN_MS[protocol.leaveMs === PRESETS.wan.leaveMs ? 'wan' : 'lan']
+  const periods = [features[ANNOUNCE_TO_DOWN], features['periodic_announce.frequency']]
+  // Announces go to random members, and a split heals in several steps, so a few rounds are not enough.
+  const repairMs = periods.includes(undefined)
+    ? 2 * Math.max(announceMs, protocol.antiEntropyMs)
+    : 15 * Math.max(500, ...periods.map(Number))
+  const staysSplit =
+    periods.includes(0) || features['notify_down_members'] === false || 'remove_down_after' in features
   return {
     ...swim,
     // A member that misses the gossip must wait for its own probe to fail: only that starts a suspicion timer.
     detectionMs: swim.detectionMs + 2 * protocol.probeIntervalMs,
-    repairMs: 2 * Math.max(announceMs, protocol.antiEntropyMs) + swim.detectionMs,
+    repairMs: repairMs + swim.detectionMs,
     retentionMs: undefined,
     notGuaranteed: {
       'graceful-leave': 'foca reports a member that left as down, like one that failed.',
       'udp-blocked': 'foca has no fallback transport, and the adapter uses UDP.',
+      ...(staysSplit && {
+        'long-partition': 'To heal a split, foca must remember down members, notify them, and run both announce tasks.',
+      }),
     },
   }
 }

@@ -1,5 +1,6 @@
 //! In foca, down is final for an identity. A member needs a new one after a restart or a false positive.
 
+use crate::contract::feature;
 use serde::{Deserialize, Serialize};
 use std::{fmt, net::SocketAddr};
 
@@ -18,6 +19,11 @@ impl Id {
             renewals: 0,
         }
     }
+
+    pub fn next(self) -> Self {
+        let renewals = self.renewals + 1;
+        Self { renewals, ..self }
+    }
 }
 
 impl fmt::Display for Id {
@@ -34,10 +40,7 @@ macro_rules! implement_identity {
     ($trait:path) => {
         impl $trait for Id {
             fn renew(&self) -> Option<Self> {
-                Some(Self {
-                    renewals: self.renewals + 1,
-                    ..*self
-                })
+                feature("renew").unwrap_or(true).then(|| self.next())
             }
 
             #[cfg(feature = "same-prefix")]

@@ -2,6 +2,7 @@
 
 mod broadcasts;
 mod contract;
+mod exercise;
 mod fields;
 mod identity;
 mod member;
@@ -46,6 +47,9 @@ fn main() -> Result<()> {
             Input::Datagram(data) => member.receive(&data?, &mut runtime),
             Input::Command(Command::Publish { payload }) => {
                 member.run(Task::Publish(payload), &mut runtime)
+            }
+            Input::Command(Command::Exercise { seed }) => {
+                member.run(Task::Exercise(seed), &mut runtime)
             }
             Input::Command(Command::Report) => {
                 contract::report_counters(member.gauges());

@@ -1,19 +1,27 @@
 //! One foca member, the same in a real process and in the simulator.
 
-use crate::broadcasts::Handler;
-use crate::contract::Result;
+use crate::broadcasts::{Handler, Received};
+use crate::contract::{is_random_case, Result};
+use crate::exercise::{self, Upkeep};
 use crate::settings::{self, Settings, CLUSTER_SIZE_MIN};
-use crate::{identity::Id, view::View};
+use crate::{
+    identity::Id,
+    view::{Status, View},
+};
 use foca::{Foca, Notification, PostcardCodec, Timer};
 use rand::{rngs::StdRng, SeedableRng};
 use serde_json::{json, Value};
 use std::{cell::RefCell, net::SocketAddr, rc::Rc, time::Duration};
 
 const JOIN_RETRY: Duration = Duration::from_secs(1);
+/// With room for incarnations and renewals above 127.
+const GOSSIP_HEADER_BYTES: usize = 40;
 
 pub enum Task {
     Join,
     Publish(String),
+    Exercise(u32),
+    Upkeep,
     Foca(Timer<Id>),
 }
 
@@ -31,7 +39,8 @@ pub struct Member {
     #[cfg(feature = "generic-addr")]
     pub foca: Foca<Id, SocketAddr, PostcardCodec, StdRng, Handler>,
     pub view: View,
-    received: Rc<RefCell<Vec<Vec<u8>>>>,
+    pub received: Rc<RefCell<Received>>,
+    pub upkeep: Upkeep,
     settings: Settings,
     seeds: Vec<SocketAddr>,
     cluster_size: u32,
@@ -52,10 +61,15 @@ impl Member {
             described["suspicionGrows"] = json!(false);
         }
         let name = id.to_string();
-        host.emit(
-            json!({ "event": "ready", "id": name, "settings": described, "updates": "each" }),
-        );
+        let mut ready =
+            json!({ "event": "ready", "id": name, "settings": described, "updates": "each" });
+        if is_random_case() {
+            ready["exercise"] = json!(true);
+            host.schedule(Task::Upkeep, Duration::ZERO);
+        }
+        host.emit(ready);
         let mut view = View::default();
+        view.packet_bytes_max = config.max_packet_size.get();
         if seeds.is_empty() {
             view.joined(host);
         }
@@ -66,6 +80,7 @@ impl Member {
             received: handler.received.clone(),
             foca: Foca::with_custom_broadcast(id, config, random, PostcardCodec, handler),
             view,
+            upkeep: Upkeep::default(),
             settings,
             seeds,
             cluster_size: CLUSTER_SIZE_MIN,
@@ -84,26 +99,51 @@ impl Member {
                     self.foca.announce(anyone, Glue(&mut self.view, host))?;
                 }
             }
-            Task::Publish(payload) => {
-                #[cfg(feature = "unframed-broadcasts")]
-                let payload = payload + "\n";
-                self.foca.add_broadcast(payload.as_bytes())?;
-                self.received.borrow_mut().clear();
-            }
+            // With a small packet size drawn, foca would keep such an update for ever.
+            Task::Publish(payload)
+                if is_random_case()
+                    && payload.len() + GOSSIP_HEADER_BYTES > self.view.packet_bytes_max => {}
+            Task::Publish(payload) => self.add_broadcast(payload.into_bytes())?,
+            Task::Exercise(seed) => self.exercise(seed, host)?,
+            Task::Upkeep => self.keep_up(host)?,
             Task::Foca(timer) => self.foca.handle_timer(timer, Glue(&mut self.view, host))?,
         }
         Ok(())
     }
 
+    pub fn add_broadcast(&mut self, mut item: Vec<u8>) -> Result<()> {
+        if cfg!(feature = "unframed-broadcasts") {
+            item.push(b'\n');
+        }
+        self.foca.add_broadcast(&item)?;
+        self.received.borrow_mut().updates.clear();
+        Ok(())
+    }
+
     pub fn receive(&mut self, data: &[u8], host: &mut impl Host) -> Result<()> {
+        match is_random_case() {
+            true => self.receive_sealed(data, host),
+            false => self.handle_data(data, host),
+        }
+    }
+
+    pub fn config(&self) -> Result<foca::Config> {
+        self.settings.config(self.cluster_size)
+    }
+
+    pub fn handle_data(&mut self, data: &[u8], host: &mut impl Host) -> Result<()> {
         let outcome = self.foca.handle_data(data, Glue(&mut self.view, host));
-        for payload in self.received.borrow_mut().drain(..) {
+        for payload in self.received.borrow_mut().updates.drain(..) {
             host.deliver(payload);
         }
         Ok(outcome?)
     }
 
     pub fn gauges(&self) -> Value {
+        // A member without peers cannot empty its queue, which is no leak.
+        if is_random_case() && self.view.status != Status::Active {
+            return json!({});
+        }
         json!({ "broadcastQueue": self.foca.custom_broadcast_backlog() })
     }
 
@@ -114,10 +154,13 @@ impl Member {
     /// Call it when the member list may have changed. It reports suspicions, and sizes the preset for the cluster.
     pub fn refresh(&mut self, host: &mut impl Host) -> Result<()> {
         self.view.refresh(self.foca.iter_members(), host);
+        if is_random_case() {
+            self.verify_members(host);
+        }
         let members = u32::try_from(self.foca.num_members() + 1)?;
         if members > self.cluster_size {
             self.cluster_size = members;
-            self.foca.set_config(self.settings.config(members)?)?;
+            self.foca.set_config(self.config()?)?;
         }
         Ok(())
     }
@@ -134,7 +177,13 @@ macro_rules! implement_runtime {
             }
 
             fn send_to(&mut self, to: Id, data: &[u8]) {
-                self.1.send(to.address, data);
+                if !is_random_case() {
+                    return self.1.send(to.address, data);
+                }
+                let fits = data.len() <= self.0.packet_bytes_max;
+                self.0
+                    .require(fits, "a datagram is larger than max_packet_size", self.1);
+                self.1.send(to.address, &exercise::seal(data));
             }
 
             fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {

@@ -1,5 +1,6 @@
 //! What happens to a simulated datagram. The rules are those of the virtual switch, in harness/network/conditions.
 
+use crate::contract::Random;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
@@ -28,6 +29,7 @@ pub struct Conditions {
     hold: bool,
     replay: bool,
     loss: f64,
+    damage: f64,
     duplicates: f64,
     reordering: f64,
     delay_ms: f64,
@@ -55,6 +57,12 @@ pub struct Counts {
     cut: u64,
     lost: u64,
     held: u64,
+    #[serde(skip_serializing_if = "is_zero")]
+    damaged: u64,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 struct Fault {
@@ -125,7 +133,7 @@ impl Network {
     }
 
     /// When the datagram arrives, and in how many copies. `None` if it is dropped or held.
-    pub fn carry(&mut self, datagram: &Datagram, now_ns: u64) -> Option<(u64, usize)> {
+    pub fn carry(&mut self, datagram: &mut Datagram, now_ns: u64) -> Option<(u64, usize)> {
         let all = self.active.values_mut();
         let mut faults = Vec::from_iter(all.filter(|fault| fault.conditions.selects(datagram)));
         let cuts = |fault: &Fault| fault.conditions.cut || fault.conditions.interface_down;
@@ -182,6 +190,10 @@ impl Network {
 
         let mut is_held = false;
         for fault in faults {
+            if fault.conditions.damage > 0.0 && random.share() < fault.conditions.damage {
+                fault.counts.damaged += 1;
+                damage(&mut datagram.data, random);
+            }
             if fault.conditions.replay || (fault.conditions.hold && !is_held) {
                 is_held |= fault.conditions.hold;
                 fault.counts.held += 1;
@@ -192,23 +204,26 @@ impl Network {
     }
 }
 
-fn to_ns(ms: f64) -> u64 {
-    (ms * 1e6) as u64
+/// Applies one mutation, and each further one with a probability of a quarter.
+fn damage(data: &mut Vec<u8>, random: &mut Random) {
+    while !data.is_empty() {
+        let at = random.below(data.len());
+        let range = at..data.len().min(at + 1 + random.below(16));
+        match random.below(7) {
+            0 => data.truncate(at),
+            1 => data[at] ^= 1 << random.below(8),
+            2 => data[at] = data[at].wrapping_add([1, 2, 3, 253, 254, 255][random.below(6)]),
+            3 => data[at] = [0, 1, 0x7f, 0x80, 0xff][random.below(5)],
+            4 => data[range].fill([0, 0xff][random.below(2)]),
+            5 => drop(data.drain(range)),
+            _ => drop(data.splice(at..at, data[range].to_vec())),
+        }
+        if random.below(4) > 0 {
+            break;
+        }
+    }
 }
 
-/// SplitMix64. The `rand` crate follows foca's version, and its methods differ between versions.
-pub struct Random(u64);
-
-impl Random {
-    pub fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ (mixed >> 31)
-    }
-
-    /// Uniform in [0, 1).
-    pub fn share(&mut self) -> f64 {
-        (self.next() >> 11) as f64 / (1u64 << 53) as f64
-    }
+fn to_ns(ms: f64) -> u64 {
+    (ms * 1e6) as u64
 }

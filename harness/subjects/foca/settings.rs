@@ -1,6 +1,6 @@
 //! Translates between swimbench's protocol settings and `foca::Config`.
 
-use crate::contract::{from_ms, to_ms, Result};
+use crate::contract::{from_ms, to_ms, Result, FEATURES};
 use crate::fields;
 use foca::Config;
 use serde::Deserialize;
@@ -71,7 +71,14 @@ impl Settings {
             set(&mut gossip.frequency, self.gossip_interval_ms.map(from_ms));
             set(&mut gossip.num_members, self.gossip_fanout);
         }
-        fields::assign(&mut config, &self.own)?;
+        let mut own = self.own.clone();
+        // A feature that is named after a field sets it, unless the user has.
+        for (name, _) in fields::all(&mut config) {
+            if let Some(value) = FEATURES.get().and_then(|features| features.get(&name)) {
+                own.entry(name).or_insert(value.clone());
+            }
+        }
+        fields::assign(&mut config, &own)?;
         Ok(config)
     }
 }

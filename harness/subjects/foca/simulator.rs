@@ -4,6 +4,7 @@ mod broadcasts;
 mod cluster;
 #[allow(dead_code)]
 mod contract;
+mod exercise;
 mod fields;
 mod identity;
 mod member;
@@ -12,7 +13,8 @@ mod settings;
 mod view;
 
 use cluster::Cluster;
-use contract::Result;
+use contract::{Result, FEATURES};
+use member::Task;
 use serde::de::DeserializeOwned;
 use serde_json::{json, Value};
 use settings::{Settings, CLUSTER_SIZE_MIN};
@@ -63,6 +65,9 @@ fn obey(request: &Request, slot: &mut Option<Cluster>) -> Result<Value> {
         ("describe", _) => return describe(&request.settings()?, request.get("nodes")?),
         ("begin", slot) => {
             let members: Vec<SocketAddr> = request.get("members")?;
+            if let Some(features) = request.get("features")? {
+                FEATURES.set(features).or(Err("features are already set"))?;
+            }
             *slot = Some(Cluster::form(
                 &members,
                 request.settings()?,
@@ -78,7 +83,12 @@ fn obey(request: &Request, slot: &mut Option<Cluster>) -> Result<Value> {
             let advertise = request.get::<Option<_>>("advertise")?.unwrap_or(member()?);
             cluster.start(member()?, advertise, request.get("seeds")?)?;
         }
-        ("publish", Some(cluster)) => cluster.publish(member()?, request.get("payload")?)?,
+        ("publish", Some(cluster)) => {
+            cluster.run(member()?, Task::Publish(request.get("payload")?))?
+        }
+        ("exercise", Some(cluster)) => {
+            cluster.run(member()?, Task::Exercise(request.get("seed")?))?
+        }
         ("report", Some(cluster)) => cluster.report()?,
         ("kill", Some(cluster)) => cluster.kill(member()?)?,
         ("leave", Some(cluster)) => cluster.leave(member()?)?,
