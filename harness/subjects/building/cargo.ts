@@ -24,6 +24,7 @@ export const cargo: Toolchain = {
   },
   registryAdvice:
     'Check the network, CARGO_NET_OFFLINE, and the proxy and source settings in ~/.cargo/config.toml.',
+  checks: { name: "Rust's debug assertions and overflow checks" },
   sharedFiles: ['contract.rs'],
   buildVariables:
     /^(CARGO_PROFILE_(RELEASE|CHECKED)_\w+|(CARGO_\w+_)?RUSTFLAGS|CARGO_BUILD_TARGET|RUSTUP_TOOLCHAIN)$/,

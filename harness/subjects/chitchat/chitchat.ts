@@ -3,7 +3,7 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import { refuse } from '../../machine/option.ts'
-import type { Member } from '../adapter.ts'
+import type { Features, Member } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
@@ -12,12 +12,24 @@ import { DETECTOR, detectionRange, phiThreshold } from './phi-accrual.ts'
 const DEFAULTS = { gossipIntervalMs: 1000, reapMs: 86_400_000 }
 const WARMUP_MS = 60_000
 
+/** Names in snake case are those of `ChitchatConfig` and `FailureDetectorConfig`. */
+const FEATURES = {
+  marked_for_deletion_grace_period: [null, 100, 500, 2000],
+  dead_node_grace_period: [null, null, null, 3000, 8000],
+  sampling_window_size: [null, null, null, 10, 100],
+  protocol_version: [null, 0],
+  catchup_callback: [null, true],
+  extra_liveness_predicate: [null, null, true],
+  initialStateBytes: [null, null, null, 2000, 60_000, 150_000],
+  nodeIdPadding: [null, null, null, 250, 1000],
+}
+
 export const chitchatCrate = crateLibrary({
   name: 'chitchat',
   pinned: '0.13.0',
   oldest: '0.10.0',
   toolchainMin: '1.86',
-  sources: ['main.rs'],
+  sources: ['main.rs', 'exercise.rs', 'log.rs'],
   legacyFeatures: { 'before-0-12': { until: '0.12.0', lacks: /pub protocol_version:/ } },
 })
 
@@ -29,7 +41,7 @@ export const chitchat = builtIn({
   defaults: DEFAULTS,
   configure,
   // A value must fit into one datagram, beside the digest.
-  updates: { delivery: 'latest', bytesMax: 65_000 },
+  updates: { delivery: 'latest', bytesMax: ({ features }) => (features ? 30_000 : 65_000) },
   warmupMs: WARMUP_MS,
   notes: [
     'chitchat has no default gossip interval; the adapter uses 1 s.',
@@ -39,6 +51,7 @@ export const chitchat = builtIn({
   ],
   predictDetection: (protocol, nodes, uptimeMs = WARMUP_MS) =>
     detectionRange(protocol, nodes, uptimeMs),
+  features: FEATURES,
   guarantees,
 })
 
@@ -73,7 +86,7 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
   })
 }
 
-function guarantees(protocol: ProtocolConfig): Guarantees {
+function guarantees(protocol: ProtocolConfig, features?: Features): Guarantees {
   const { gossipIntervalMs } = protocol
   return {
     // Detection is slowest for a peer that has just joined, and fastest once the window is full.
@@ -83,7 +96,18 @@ function guarantees(protocol: ProtocolConfig): Guarantees {
     repairMs: 30 * gossipIntervalMs,
     syncIntervalMs: gossipIntervalMs,
     warmupMs: WARMUP_MS,
+    // In the random case, the member ignores gaps above 8 rounds, and a burst of gossip makes the mean gap tiny.
+    ...(features && {
+      detectionMs: (8 * phiThreshold(protocol) + 10) * gossipIntervalMs,
+      toleratedOutageMs: gossipIntervalMs,
+      repairMs: 100 * gossipIntervalMs,
+      warmupMs: 10 * gossipIntervalMs,
+    }),
     notGuaranteed: {
+      ...(features?.['dead_node_grace_period'] !== undefined && {
+        'long-partition':
+          'After the grace period, members contact only their seeds and each other.',
+      }),
       'graceful-leave': 'chitchat has no leave message.',
       'udp-blocked': 'chitchat uses only UDP.',
       churn: 'Dead members stay in every digest for half the grace period, 12 hours by default.',

@@ -1,11 +1,14 @@
 //! A chitchat cluster member that follows swimbench's contract. It reports changes in the set of live nodes.
 
 mod contract;
+mod exercise;
+mod log;
 
 use chitchat::{spawn_chitchat, ChitchatConfig, ChitchatHandle, ChitchatId, FailureDetectorConfig};
-use chitchat::{transport::UdpTransport, KeyChangeEvent};
+use chitchat::{transport::UdpTransport, KeyChangeEvent, NodeState};
 use contract::{emit, emit_update, from_ms, member_event, printed_payload, to_ms};
-use contract::{Command, CountingAllocator, Options, Result};
+use contract::{feature, is_random_case, Command, CountingAllocator, Options, Result};
+use exercise::Exercise;
 use serde::Deserialize;
 use serde_json::json;
 use std::{collections::BTreeSet, thread, time::Duration};
@@ -13,6 +16,8 @@ use tokio::sync::mpsc;
 
 /// Each update overwrites this key in its publisher's state.
 const UPDATE_KEY: &str = "update";
+/// Lengthens node ids in the random case. Events leave it out.
+const PADDING: char = '~';
 
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;
@@ -32,7 +37,7 @@ async fn main() -> Result<()> {
     let config = configure(contract::options()?)?;
     let has_seeds = !config.seed_nodes.is_empty();
     let detector = &config.failure_detector_config;
-    let ready = json!({
+    let mut ready = json!({
         "event": "ready",
         "id": label(&config.chitchat_id),
         "updates": "latest",
@@ -42,7 +47,11 @@ async fn main() -> Result<()> {
             "reapMs": to_ms(detector.dead_node_grace_period),
         },
     });
-    let server = spawn_chitchat(config, Vec::new(), &UdpTransport).await?;
+    if is_random_case() {
+        ready["exercise"] = json!(true);
+        tracing::subscriber::set_global_default(log::Stderr)?;
+    }
+    let server = spawn_chitchat(config, exercise::initial_state(), &UdpTransport).await?;
     emit(ready);
 
     let report_update =
@@ -63,12 +72,14 @@ async fn main() -> Result<()> {
 async fn obey_commands(server: &ChitchatHandle) {
     let (sender, mut commands) = mpsc::channel(128);
     thread::spawn(move || contract::commands().try_for_each(|one| sender.blocking_send(one)));
+    let mut exercise = Exercise::default();
     while let Some(command) = commands.recv().await {
         match command {
             Command::Publish { payload } => {
                 let node = server.chitchat();
                 node.lock().await.self_node_state().set(UPDATE_KEY, payload);
             }
+            Command::Exercise { seed } => exercise.call(seed, server).await,
             Command::Report => contract::report_counters(json!({})),
             Command::Leave | Command::Shutdown => return,
         }
@@ -84,19 +95,39 @@ fn configure(options: Options<Settings>) -> Result<ChitchatConfig> {
     if let Some(ms) = settings.reap_ms {
         detector.dead_node_grace_period = from_ms(ms);
     }
+    if is_random_case() {
+        // chitchat.ts derives its deadlines from these.
+        detector.initial_interval = from_ms(settings.gossip_interval_ms);
+        detector.max_interval = 8 * detector.initial_interval;
+    }
+    detector.sampling_window_size =
+        feature("sampling_window_size").unwrap_or(detector.sampling_window_size);
+    if let (Some(ms), None) = (feature("dead_node_grace_period"), settings.reap_ms) {
+        detector.dead_node_grace_period = from_ms(ms);
+    }
+    let name = settings.name
+        + &PADDING
+            .to_string()
+            .repeat(feature("nodeIdPadding").unwrap_or(0));
+    let is_on = |name| feature(name) == Some(true);
     Ok(ChitchatConfig {
-        chitchat_id: ChitchatId::new(settings.name, contract::start_time_ms()?, options.advertise),
+        chitchat_id: ChitchatId::new(name, contract::start_time_ms()?, options.advertise),
         cluster_id: "swimbench".into(),
         gossip_interval: from_ms(settings.gossip_interval_ms),
         listen_addr: options.bind,
         seed_nodes: options.seeds.iter().map(ToString::to_string).collect(),
         failure_detector_config: detector,
-        // Applies to deleted keys, and this member deletes none.
-        marked_for_deletion_grace_period: Duration::from_secs(900),
-        catchup_callback: None,
-        extra_liveness_predicate: None,
+        // Applies to deleted keys, which only the random case has.
+        marked_for_deletion_grace_period: feature("marked_for_deletion_grace_period")
+            .map_or(Duration::from_secs(900), from_ms),
+        catchup_callback: is_on("catchup_callback").then(|| Box::new(|| ()) as _),
+        extra_liveness_predicate: is_on("extra_liveness_predicate")
+            .then(|| Box::new(|state: &NodeState| !state.contains_key("draining")) as _),
         #[cfg(not(feature = "before-0-12"))]
-        protocol_version: chitchat::ProtocolVersion::V1,
+        protocol_version: match feature("protocol_version") {
+            Some(0) => chitchat::ProtocolVersion::V0,
+            _ => chitchat::ProtocolVersion::V1,
+        },
     })
 }
 
@@ -105,8 +136,12 @@ async fn report_live_nodes(server: &ChitchatHandle, has_seeds: bool) -> Result<(
     let mut watcher = server.with_chitchat(|node| node.live_nodes_watcher()).await;
     let mut previous = BTreeSet::new();
     let mut has_joined = false;
+    let mut verifier = exercise::Verifier::default();
     loop {
         let mut live: BTreeSet<_> = watcher.borrow_and_update().keys().cloned().collect();
+        if is_random_case() {
+            server.with_chitchat(|node| verifier.verify(node)).await;
+        }
         live.remove(server.chitchat_id());
         live.difference(&previous)
             .for_each(|id| report(id, "alive"));
@@ -125,5 +160,9 @@ fn report(id: &ChitchatId, state: &str) {
 }
 
 fn label(id: &ChitchatId) -> String {
-    format!("{}/{}", id.node_id, id.generation_id)
+    let name = match is_random_case() {
+        true => id.node_id.trim_end_matches(PADDING),
+        false => &id.node_id,
+    };
+    format!("{name}/{}", id.generation_id)
 }

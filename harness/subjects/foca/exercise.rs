@@ -9,7 +9,9 @@ use std::hash::{DefaultHasher, Hasher};
 
 const UPKEEP_MS: f64 = 500.0;
 const BACKLOG_MAX: usize = 16;
-const BROADCASTS_PER_UPKEEP_MAX: usize = 100;
+const DATAGRAMS_PER_UPKEEP_MAX: usize = 300;
+/// Damage can invent an identity that outranks a real one for ever. The storm that follows is no fault of foca.
+const MISLED_DATAGRAMS_PER_UPKEEP_MAX: usize = 50;
 
 #[derive(Default)]
 pub struct Upkeep {
@@ -56,7 +58,8 @@ impl Member {
             5 if !self.upkeep.has_changed_identity => self.change_identity(host)?,
             6 => self.apply_own_knowledge(random, host)?,
             7 => {
-                config.num_indirect_probes = (1 + random.below(5)).try_into()?;
+                config.num_indirect_probes =
+                    config.num_indirect_probes.saturating_add(random.below(2));
                 config.max_transmissions = config
                     .max_transmissions
                     .saturating_add(random.below(4) as u8);
@@ -129,6 +132,10 @@ impl Member {
     pub fn keep_up(&mut self, host: &mut impl Host) -> Result<()> {
         host.schedule(Task::Upkeep, from_ms(UPKEEP_MS));
         self.upkeep.has_changed_identity = false;
+        self.view.sends_left = self
+            .view
+            .sends_left
+            .and(Some(MISLED_DATAGRAMS_PER_UPKEEP_MAX));
         if self.view.status == Status::Defunct {
             self.upkeep.defunct_ms += UPKEEP_MS;
             match feature::<f64>("remove_down_after") {
@@ -151,7 +158,13 @@ impl Member {
             self.foca
                 .announce(Id::new(address, 0), Glue(&mut self.view, host))?;
         }
-        for _ in 0..BROADCASTS_PER_UPKEEP_MAX {
+        // Probes and gossip alone would take minutes to send a burst.
+        let fanout = self
+            .config()?
+            .num_indirect_probes
+            .get()
+            .min(self.foca.num_members());
+        for _ in 0..DATAGRAMS_PER_UPKEEP_MAX.checked_div(fanout).unwrap_or(0) {
             if self.foca.custom_broadcast_backlog() > BACKLOG_MAX {
                 self.foca.broadcast(Glue(&mut self.view, host))?;
             }
@@ -162,22 +175,23 @@ impl Member {
     pub fn receive_sealed(&mut self, sealed: &[u8], host: &mut impl Host) -> Result<()> {
         let data = &sealed[..sealed.len().saturating_sub(4)];
         let is_damaged = seal(data) != sealed;
+        if is_damaged {
+            self.view
+                .sends_left
+                .get_or_insert(MISLED_DATAGRAMS_PER_UPKEEP_MAX);
+        }
         self.received.borrow_mut().is_damaged = is_damaged;
         let outcome = self.handle_data(data, host);
         let is_known = !self.received.take().has_unknown_item;
         self.view
             .require(is_known, "a broadcast arrived that nobody sent", host);
         let Err(error) = outcome else { return Ok(()) };
-        if is_damaged {
-            // Any error is expected here, and a rare one would look new.
-            Err("rejected a damaged datagram")?
-        }
         let is_unreadable = matches!(
             error.downcast_ref(),
             Some(Error::Decode(_) | Error::MalformedPacket | Error::CustomBroadcast(_))
         );
         self.view.require(
-            !is_unreadable,
+            is_damaged || !is_unreadable,
             "handle_data cannot read an intact datagram from a peer",
             host,
         );

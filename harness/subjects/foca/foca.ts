@@ -54,7 +54,7 @@ const FEATURES = {
   'periodic_announce.num_members': [null, null, 3],
   [ANNOUNCE_TO_DOWN]: [500, 500, 500, 1000, 1000, 1000, 1000, 0],
   'periodic_announce_to_down_members.num_members': [2, 3, 6],
-  renew: [null, null, null, false],
+  renew: [null, null, null, null, null, false],
 }
 
 const CRATE = {
@@ -74,7 +74,7 @@ const CRATE = {
     'no-announce-to-down': { until: '0.17.0', lacks: /pub periodic_announce_to_down_members:/ },
     // The four commits with this log message do not compile without foca's own feature.
     'foca/tracing': { has: /"existing won conflict resolution/ },
-    'no-membership-state': { until: '0.15.0', lacks: /pub fn iter_membership_state\(/ },
+    'no-membership-state': { until: '0.16.0', lacks: /pub fn iter_membership_state\(/ },
     'no-silent-apply': { until: '0.18.0', lacks: /pub fn apply_many\([^)]*: bool/ },
   },
   publicDependencies: ['rand'],
@@ -141,8 +141,12 @@ export const foca = builtIn({
   updates: {
     delivery: 'each',
     repairMs: 0,
-    bytesMax: ({ protocol, own }) =>
-      Number(own?.['max_packet_size']?.value ?? protocol.datagramBytesMax) - GOSSIP_HEADER_BYTES,
+    bytesMax: ({ protocol, own, features }) => {
+      const drawn = Number(features?.['max_packet_size'] ?? protocol.datagramBytesMax)
+      const size = own?.['max_packet_size']?.value ?? Math.min(drawn, protocol.datagramBytesMax)
+      // In the random case, incarnations and renewals grow beyond one byte.
+      return Number(size) - GOSSIP_HEADER_BYTES - (features ? 4 : 0)
+    },
   },
   predictDetection: swimDetection,
   features: FEATURES,
@@ -192,7 +196,9 @@ function guarantees(protocol: ProtocolConfig, features: Features = {}): Guarante
     ? 2 * Math.max(announceMs, protocol.antiEntropyMs)
     : 15 * Math.max(500, ...periods.map(Number))
   const staysSplit =
-    periods.includes(0) || features['notify_down_members'] === false || 'remove_down_after' in features
+    periods.includes(0) ||
+    features['notify_down_members'] === false ||
+    'remove_down_after' in features
   return {
     ...swim,
     // A member that misses the gossip must wait for its own probe to fail: only that starts a suspicion timer.
@@ -203,7 +209,8 @@ function guarantees(protocol: ProtocolConfig, features: Features = {}): Guarante
       'graceful-leave': 'foca reports a member that left as down, like one that failed.',
       'udp-blocked': 'foca has no fallback transport, and the adapter uses UDP.',
       ...(staysSplit && {
-        'long-partition': 'To heal a split, foca must remember down members, notify them, and run both announce tasks.',
+        'long-partition':
+          'To heal a split, foca must remember down members, notify them, and run both announce tasks.',
       }),
     },
   }

@@ -14,8 +14,6 @@ use serde_json::{json, Value};
 use std::{cell::RefCell, net::SocketAddr, rc::Rc, time::Duration};
 
 const JOIN_RETRY: Duration = Duration::from_secs(1);
-/// With room for incarnations and renewals above 127.
-const GOSSIP_HEADER_BYTES: usize = 40;
 
 pub enum Task {
     Join,
@@ -99,10 +97,6 @@ impl Member {
                     self.foca.announce(anyone, Glue(&mut self.view, host))?;
                 }
             }
-            // With a small packet size drawn, foca would keep such an update for ever.
-            Task::Publish(payload)
-                if is_random_case()
-                    && payload.len() + GOSSIP_HEADER_BYTES > self.view.packet_bytes_max => {}
             Task::Publish(payload) => self.add_broadcast(payload.into_bytes())?,
             Task::Exercise(seed) => self.exercise(seed, host)?,
             Task::Upkeep => self.keep_up(host)?,
@@ -183,7 +177,10 @@ macro_rules! implement_runtime {
                 let fits = data.len() <= self.0.packet_bytes_max;
                 self.0
                     .require(fits, "a datagram is larger than max_packet_size", self.1);
-                self.1.send(to.address, &exercise::seal(data));
+                if self.0.sends_left != Some(0) {
+                    self.0.sends_left = self.0.sends_left.map(|left| left - 1);
+                    self.1.send(to.address, &exercise::seal(data));
+                }
             }
 
             fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {

@@ -57,12 +57,7 @@ pub struct Counts {
     cut: u64,
     lost: u64,
     held: u64,
-    #[serde(skip_serializing_if = "is_zero")]
     damaged: u64,
-}
-
-fn is_zero(count: &u64) -> bool {
-    *count == 0
 }
 
 struct Fault {

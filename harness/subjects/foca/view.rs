@@ -16,6 +16,8 @@ pub struct View {
     /// The rest is used only in the random case. These are the addresses of all members that were ever up.
     pub known: BTreeSet<SocketAddr>,
     pub packet_bytes_max: usize,
+    /// The datagrams that may be sent until the next upkeep, once a damaged one has arrived.
+    pub sends_left: Option<usize>,
     violations: BTreeSet<String>,
 }
 

@@ -8,13 +8,17 @@ import { focaCrate } from '../../../../harness/subjects/foca/foca.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 /** The arguments of each Cargo call in a build of foca, given the output of `cargo tree`. */
-async function cargoCalls(source: Source, tree = ''): Promise<(readonly string[])[]> {
+async function cargoCalls(
+  source: Source,
+  tree = '',
+  checked = false,
+): Promise<(readonly string[])[]> {
   const calls: (readonly string[])[] = []
   const run = async (_program: string, args: readonly string[]) => {
     calls.push(args)
     return args[0] === 'tree' ? tree : ''
   }
-  await focaCrate.compile({ source, scratch: '/scratch', output: '/output', run })
+  await focaCrate.compile({ source, scratch: '/scratch', output: '/output', run, checked })
   return calls
 }
 
@@ -28,6 +32,20 @@ test('the pinned crate is built from the unchanged lock file', async () => {
     calls.map((args) => args.includes('--locked')),
     [true],
   )
+})
+
+test('a checked build cleans and builds in its own profile, and a timed one in the release profile', async () => {
+  await using folder = await temporaryFolder()
+  await mkdir(join(folder.path, 'src'))
+  const source: Source = { from: 'checkout', version: '1a2b3c4', folder: folder.path }
+  for (const checked of [true, false]) {
+    const calls = await cargoCalls(source, '', checked)
+    const profile = checked ? '--profile=checked' : '--release'
+    assert.deepEqual(
+      calls.filter((args) => args.includes(profile)).map(([verb]) => verb),
+      ['clean', 'rustc'],
+    )
+  }
 })
 
 test('another release gets its own version of rand and the features for its API', async () => {
@@ -61,7 +79,7 @@ test('a checkout gets the features for the API in its source, whatever its versi
   }
   const current = [
     'type Key: Invalidates; fn receive_item(data: &[u8], sender: Option<&T>);',
-    'type Addr: PartialEq; fn win_addr_conflict(&self);',
+    'type Addr: PartialEq; fn win_addr_conflict(&self); pub fn iter_membership_state(&self)',
     'pub periodic_announce_to_down_members: Option<PeriodicParams>,',
     'pub fn apply_many(\n&mut self,\ndo_broadcast: bool,\n)',
   ]

@@ -31,3 +31,13 @@ test('predicted detection falls with uptime until the heartbeat window is full',
   // 8 × (measured gaps + 25 s) / (their number + 5), with gaps of 400 ms.
   assert.deepEqual(fastestMs, [40_000, 4387, 3383, 3383])
 })
+
+test('in the random case, deadlines follow the gossip interval, and a short grace period may leave a split', () => {
+  const { protocol } = protocolFrom({ 'gossip-interval': 50, suspicion: 800 }, chitchat)
+  const usual = chitchat.guarantees?.(protocol, {})
+  const forgetful = chitchat.guarantees?.(protocol, { dead_node_grace_period: 3000 })
+  // A threshold of 16 times the longest gap that counts, 400 ms, and ten rounds.
+  assert.equal(usual?.detectionMs, 6900)
+  assert.equal(usual?.notGuaranteed?.['long-partition'], undefined)
+  assert.notEqual(forgetful?.notGuaranteed?.['long-partition'], undefined)
+})

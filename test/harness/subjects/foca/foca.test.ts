@@ -31,3 +31,34 @@ test("foca's repair time covers two announces to down members, at any probe inte
     assert.ok((foca.guarantees?.(protocol).repairMs ?? 0) > 2 * announceMs, preset)
   }
 })
+
+test('foca promises to heal a split only under features that can', () => {
+  const { protocol } = protocolFrom({ 'probe-interval': 200 }, foca)
+  const healing = {
+    'periodic_announce.frequency': 500,
+    'periodic_announce_to_down_members.frequency': 1000,
+  }
+  for (const [changed, heals] of [
+    [{}, true],
+    [{ renew: false, max_packet_size: 128 }, true],
+    [{ 'periodic_announce.frequency': 0 }, false],
+    [{ 'periodic_announce_to_down_members.frequency': 0 }, false],
+    [{ notify_down_members: false }, false],
+    [{ remove_down_after: 500 }, false],
+  ] as const) {
+    const promised = foca.guarantees?.(protocol, { ...healing, ...changed })
+    assert.equal(promised?.notGuaranteed?.['long-partition'] === undefined, heals)
+    assert.ok((promised?.repairMs ?? Infinity) < 20_000)
+  }
+})
+
+test("an update fits into foca's packets at every size that is drawn", () => {
+  const { protocol } = protocolFrom({}, foca)
+  const bytesMax = foca.updates?.bytesMax
+  assert.ok(typeof bytesMax === 'function')
+  const drawn = [undefined, {}, { max_packet_size: 128 }, { max_packet_size: 65_000 }]
+  assert.deepEqual(
+    drawn.map((features) => bytesMax({ protocol, features })),
+    [1364, 1360, 88, 1360],
+  )
+})
