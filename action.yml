@@ -5,7 +5,7 @@ inputs:
     description: >-
       Arguments of `swimbench check`. If they begin with a flag, the subject is `.`. `{base}` is the commit before the pull
       request or push. An empty string skips it.
-    default: . --against {base}
+    default: . --against {base} --case all --case random --budget 3m
   compare:
     description: >-
       Arguments of `swimbench compare`. If they begin with a flag, the sides are `HEAD~1 HEAD`. A regression fails the job,

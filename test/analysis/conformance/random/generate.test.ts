@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  misleads,
+  parseSchedule,
+  STEP_KINDS,
+} from '../../../../analysis/conformance/random/schedule.ts'
+import { drawn, leavesWhileCut, REPERTOIRE } from '../../../support/random-schedules.ts'
+
+const schedules = drawn(1000)
+const shareOf = (test) => schedules.filter(test).length / schedules.length
+
+test('every drawn schedule is a valid file, and a seed repeats it', () => {
+  for (const schedule of schedules)
+    assert.deepEqual(parseSchedule(JSON.stringify(schedule)), { ok: true, value: schedule })
+  assert.deepEqual(drawn(3), schedules.slice(0, 3))
+})
+
+test('every kind of step and cluster size occurs, but no kind in most runs', () => {
+  assert.deepEqual(new Set(schedules.map(({ members }) => members)), new Set([2, 3, 4, 5, 6, 7]))
+  for (const kind of STEP_KINDS) {
+    const share = shareOf(({ steps }) => steps.some((step) => step.kind === kind))
+    assert.ok(share > 0 && share < 0.85, `${kind}: ${share}`)
+  }
+  assert.ok(shareOf(misleads) < 0.3)
+  assert.ok(shareOf(leavesWhileCut) > 0.01)
+})
+
+test('only what the subject allows is drawn', () => {
+  const few = drawn(200, { ...REPERTOIRE, kinds: ['cut', 'updates'], filtersBySize: false })
+  const steps = few.flatMap(({ steps }) => steps)
+  assert.deepEqual(new Set(steps.map(({ kind }) => kind)), new Set(['cut', 'updates']))
+  assert.ok(steps.every(({ largerThanBytes }) => largerThanBytes === undefined))
+  const sizes = (buffer) =>
+    schedules
+      .filter(({ features }) => features.buffer === buffer)
+      .flatMap(({ steps }) => steps.flatMap(({ bytes }) => bytes ?? []))
+  assert.deepEqual([Math.max(...sizes(512)), Math.max(...sizes(undefined))], [507, 1395])
+  assert.equal(
+    shareOf(({ features }) => features.reconnectMs === 500),
+    1,
+  )
+})

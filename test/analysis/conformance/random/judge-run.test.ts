@@ -1,0 +1,106 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { findingsOf, judgeRun } from '../../../../analysis/conformance/random/judge-run.ts'
+import { CaseScript, LIMITS } from '../../../support/case-script.ts'
+import { SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
+
+const DAMAGED = scheduleOf([stepOf('damage', { amount: 0.1 })])
+const PANIC = {
+  members: ['c'],
+  code: 2,
+  signal: null,
+  afterS: 5,
+  lastLines: ['panic: index out of range [3]'],
+}
+const RACE = {
+  kind: 'race',
+  signature: 'data race in f and g',
+  member: 'a',
+  atS: 1,
+  count: 1,
+  lines: [],
+}
+const BROKEN = { ...RACE, kind: 'violation', signature: 'Leave kept the state' }
+const ERROR = {
+  signature: 'cannot decode',
+  level: 'error',
+  count: 1,
+  members: ['a'],
+  example: 'cannot decode',
+}
+
+/** Everything is healed at 10 s. */
+function judge(script, changes = {}, schedule = scheduleOf(), stopsItself = undefined) {
+  const record = script.affect(0, 'abc').record()
+  const marks = [
+    { name: 'step:cut', atS: 1, members: [] },
+    { name: 'healed', atS: 10, members: [] },
+    ...record.marks,
+  ]
+  const judged = judgeRun({ ...record, marks, ...changes }, schedule, LIMITS, stopsItself)
+  return { ...judged, found: [...findingsOf(judged).values()].map(({ reason }) => reason) }
+}
+const split = () => new CaseScript().report(5, 'a', 'b', 'dead')
+
+test('deaths under faults are ordinary, and only a view that stays wrong fails', () => {
+  const healed = judge(split().report(12, 'a', 'b', 'alive').expect(10, 20, 'recovered'))
+  assert.deepEqual(
+    [healed.found, healed.doubt, healed.exercised],
+    [[], undefined, ['cut', 'views']],
+  )
+  assert.deepEqual(judge(split().expect(10, 50, 'recovered')).found, ['not-converged'])
+})
+
+test('a shortage of CPU excuses a missed deadline, but no crash or race', () => {
+  const short = judge(split().expect(10, 50, 'recovered'), { ...SHORT_OF_CPU, violations: [RACE] })
+  assert.deepEqual(
+    [short.found, short.doubt.reason, short.exercised],
+    [['race'], 'cpu-shortage', ['cut']],
+  )
+  assert.deepEqual(judge(split(), { ...SHORT_OF_CPU, exits: [PANIC] }).found, ['exited'])
+})
+
+test('damaged packets excuse errors and violations, but no crash or race', () => {
+  const changes = { exits: [PANIC], violations: [RACE, BROKEN], errors: [ERROR] }
+  assert.deepEqual(judge(split(), changes).found, ['exited', 'race', 'violation', 'new-error'])
+  assert.deepEqual(judge(split(), changes, DAMAGED).found, ['exited', 'race'])
+})
+
+test('an exit by design is no failure, and a panic is never by design', () => {
+  const lost = { ...PANIC, code: 1, lastLines: ['lost the vote'] }
+  const foundWith = (exit, pattern) =>
+    judge(split().stop(5, 'c', 'died', exit.code), { exits: [exit] }, undefined, pattern).found
+  assert.deepEqual(
+    [foundWith(lost, /vote/), foundWith(lost), foundWith(PANIC, /./)],
+    [[], ['exited'], ['exited']],
+  )
+})
+
+test('a member may give up joining during a fault, but not on a healthy network', () => {
+  const exits = [{ ...PANIC, members: ['d'], code: 1, lastLines: ['cannot join'] }]
+  const script = () => new CaseScript().start(3, 'd', 'd1').stop(4, 'd', 'died', 1)
+  const cut = { kind: 'cut', from: null, to: ['d'], amount: null, startedAtS: 2, endedAtS: 6 }
+  assert.deepEqual(judge(script(), { exits, faults: [cut] }).found, [])
+  assert.deepEqual(judge(script(), { exits, faults: [{ ...cut, endedAtS: 2.5 }] }).found, [
+    'exited',
+  ])
+})
+
+test('bursts may send more than an idle cluster, and a flood after healing fails', () => {
+  const foundWith = (fromS, packets) =>
+    judge(new CaseScript().send(fromS, fromS + 4, packets)).found
+  assert.deepEqual(
+    [foundWith(2, 2000), foundWith(2, 6000), foundWith(12, 2000)],
+    [[], ['flood'], ['flood']],
+  )
+})
+
+test('a fixed case fails for a race or a violation too, even if it is exempt', () => {
+  const script = new CaseScript().expect(0, 10, 'stable')
+  const judged = [RACE, BROKEN].map((one) => script.judge({ violations: [one] }, 'by design'))
+  assert.deepEqual(
+    judged.map(({ result, reason }) => `${result} ${reason}`),
+    ['failed race', 'failed violation'],
+  )
+})

@@ -1,0 +1,132 @@
+/** The random case in `check` and `bisect`, on real commits with the mock executor. */
+import assert from 'node:assert/strict'
+import { readdirSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../../support/adapted-project.ts'
+import { CaseScript } from '../../../support/case-script.ts'
+import { mockContext, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
+
+const PASSES = new CaseScript().affect(0, 'abc').expect(0, 10, 'stable').record()
+const panic = (text) => ({
+  ...PASSES,
+  exits: [{ members: ['c'], code: 2, signal: null, afterS: 5, lastLines: [`panic: ${text}`] }],
+})
+
+/** A source that starts with `fine` passes. Any other panics with its first word, from three members on. */
+function bySource({ program, nodes }) {
+  const [word] = builtBy(program).split(' ')
+  return word === 'fine' || nodes < 3 ? PASSES : panic(word)
+}
+
+async function history(...sources) {
+  const project = await adaptedProject()
+  project.write(ADAPTER, adapterText())
+  project.git('add', ADAPTER)
+  const shas = project.commit(...sources.map((source, index) => `${source} ${index}`))
+  const run = async (args, script = bySource) => {
+    const { code, stdout, stderr } = await project.cli([...args, '--json'], mockContext(script))
+    return { code, result: JSON.parse(stdout), stderr }
+  }
+  return { ...project, shas, run }
+}
+
+test('a new failure is stored with a short schedule, whose commands repeat it and find its commit', async () => {
+  await using project = await history('fine', 'other', 'fine', 'fine', '<nil>', '<nil>')
+  const flags = [
+    '--case',
+    'random',
+    '--against',
+    project.shas[0],
+    '--junit',
+    'check.xml',
+    '--seed',
+    '1',
+  ]
+  const { code, result } = await project.run(['check', '.', ...flags])
+  const [failure] = result.cases[0].random.failures
+  assert.deepEqual(
+    [code, result.decision.failed, failure.against.status, failure.against.base.failed],
+    [99, ['random'], 'new', 0],
+  )
+  assert.deepEqual(
+    [failure.schedule.members, failure.schedule.steps, failure.schedule.repeats],
+    [3, [], { runs: 8, failed: 8 }],
+  )
+  assert.deepEqual(
+    JSON.parse(readFileSync(join(project.path, failure.file), 'utf8')),
+    failure.schedule,
+  )
+  assert.deepEqual(readdirSync(join(project.path, dirname(failure.file), 'random')), [failure.run])
+  assert.match(readFileSync(join(project.path, failure.timeline), 'utf8'), /3 members; no fault/)
+  assert.match(
+    readFileSync(join(project.path, 'check.xml'), 'utf8'),
+    /failures="1"[\s\S]*&lt;nil&gt;[\s\S]*3 members/,
+  )
+  const repeated = await project.run(failure.repeat.split(' ').slice(1))
+  assert.deepEqual([repeated.code, repeated.result.cases[0].signature], [99, failure.signature])
+  const bisected = await project.run(failure.bisect.split(' ').slice(1))
+  assert.deepEqual([bisected.code, bisected.result.culprit.sha], [0, project.shas[4]])
+})
+
+test('bisect --case random follows the failure of BAD, and a commit with another bug is no culprit', async () => {
+  await using project = await history('fine', 'fine', 'other', 'other', 'fine', 'nil', 'nil')
+  const { code, result } = await project.run([
+    'bisect',
+    project.shas[0],
+    'main',
+    '--case',
+    'random',
+  ])
+  assert.deepEqual(
+    [code, result.culprit.sha, result.signatures],
+    [0, project.shas[5], ['exited: panic: nil']],
+  )
+  const none = await project.run([
+    'bisect',
+    'main~1',
+    'main',
+    '--case',
+    'random',
+    '--budget',
+    '500ms',
+  ])
+  assert.deepEqual([none.code, none.result.outcome, none.result.culprit], [3, 'undecided', null])
+})
+
+test('a known failure passes, and runs that cannot be judged do not', async () => {
+  await using project = await history('nil', 'nil')
+  const flags = ['check', '.', '--case', 'random', '--budget', '2s', '--seed', '1']
+  const known = await project.run([...flags, '--against', 'HEAD~1'])
+  assert.deepEqual(
+    [known.code, known.result.decision.outcome, known.result.cases[0].against.status],
+    [0, 'passed', 'known'],
+  )
+  const starved = await project.run([...flags.with(5, '500ms')], () => ({
+    ...PASSES,
+    ...SHORT_OF_CPU,
+  }))
+  assert.deepEqual([starved.code, starved.result.cases[0].reason], [3, 'cpu-shortage'])
+})
+
+test('the random case runs only when it is named, and bad input is refused', async () => {
+  await using project = await history('fine')
+  const namesWith = async (...flags) =>
+    (await project.run(['check', '.', ...flags])).result.cases.map(({ name }) => name)
+  assert.equal((await namesWith()).includes('random'), false)
+  assert.deepEqual((await namesWith('--case', 'all,random', '--budget', '300ms')).slice(13), [
+    'stale-packets',
+    'random',
+  ])
+  project.write('feature.json', JSON.stringify(scheduleOf([], { features: { label: 'a' } })))
+  project.write('key.json', JSON.stringify(scheduleOf([stepOf('wrong-key')])))
+  project.write('broken.json', '{')
+  const refused = [
+    ['--budget', '1m'],
+    ['--not-guaranteed', 'random'],
+    ...['feature', 'key', 'broken', 'missing'].map((name) => ['--schedule', `${name}.json`]),
+  ]
+  for (const flags of refused)
+    assert.equal((await project.run(['check', '.', ...flags])).code, 2, flags.join(' '))
+})
