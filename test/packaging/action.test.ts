@@ -62,7 +62,13 @@ test('by default it checks the repository, gates on a regression, and reports bo
   const { hasPassed, summary, results } = await ci.run({}, { isHosted: true })
   assert.equal(hasPassed, true)
   const out = ['--out', dirname(results)]
-  assert.deepEqual(ci.call('check').args, ['.', '--against', 'HEAD~1', ...out])
+  assert.deepEqual(ci.call('check').args, [
+    '.',
+    '--against',
+    'HEAD~1',
+    ...'--case all --case random --budget 3m'.split(' '),
+    ...out,
+  ])
   const gate = ['--fail-on', 'regression', '--markdown']
   assert.deepEqual(ci.call('compare').args.slice(0, -1), [
     'HEAD~1',
