@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const reliableBytesMax = 1 << 17
+const reliableBytesMax = 70_000
 
 // Every member holds these, so that each can be the primary key at any time.
 var sharedKeys = [][]byte{bytes.Repeat([]byte{1}, 16), bytes.Repeat([]byte{2}, 24), bytes.Repeat([]byte{3}, 32)}

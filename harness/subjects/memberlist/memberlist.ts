@@ -47,7 +47,7 @@ export const memberlist: KnownImplementation = builtIn({
   features: {
     ...MEMBERLIST_FEATURES,
     metaBytes: [null, null, 16, 512],
-    stateBytes: [null, null, null, 100, 100_000],
+    stateBytes: [null, null, null, 100, 20_000],
     delegates: [null, true],
   },
   guarantees: (protocol, features) => ({
