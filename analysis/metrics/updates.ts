@@ -210,3 +210,8 @@ function causeOfSilence({ untaken, unknown, bytes }: Updates): string {
   if (bytes > DATAGRAM_BYTES) return `${bytes} bytes probably do not fit in a packet`
   return 'the members do not read `publish` commands, send nothing, or print no `update` events'
 }
+
+/** Whether the implementation that these runs measured can publish updates. */
+export function canPublish(runs: readonly RunRecord[]): boolean {
+  return runs.some(({ implementation }) => implementation.updates)
+}

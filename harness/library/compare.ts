@@ -189,11 +189,8 @@ async function laterStages(given: GivenOptions): Promise<StageRequests> {
   }
 }
 
-function withoutUpdates({
-  updates: _rate,
-  updateBytes: _bytes,
-  ...idle
-}: GivenOptions): GivenOptions {
+function withoutUpdates(given: GivenOptions): GivenOptions {
+  const { updates: _rate, updateBytes: _bytes, ...idle } = given
   return idle
 }
 

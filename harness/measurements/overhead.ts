@@ -194,13 +194,12 @@ function trialOf(
 }
 
 function armRun(round: number, { rtt, cpu, probes }: RunRecord): ArmRun {
-  const [rttP50S, rttP99S, cpuCores] = [rtt?.p50 ?? null, rtt?.p99 ?? null, cpu.perAgent]
   // The built-in agent always reports `sent` and `timedOut`, so the fallbacks to 0 are never used.
   return {
     round,
-    rttP50S,
-    rttP99S,
-    cpuCores,
+    rttP50S: rtt?.p50 ?? null,
+    rttP99S: rtt?.p99 ?? null,
+    cpuCores: cpu.perAgent,
     probes: probes.sent ?? 0,
     timedOut: probes.timedOut ?? 0,
   }

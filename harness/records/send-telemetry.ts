@@ -1,4 +1,5 @@
 /** Sends the spans and metrics stored with a run to an OTLP collector. Each stored line is one export request. */
+
 import { join } from 'node:path'
 import {
   type Environment,
@@ -13,6 +14,7 @@ import { plural } from '../../analysis/formatting/format.ts'
 import { systemCode, UserError } from '../machine/errors.ts'
 import { linesIn } from '../machine/files/read.ts'
 import { jsonObject } from '../machine/json-object.ts'
+import { refuse } from '../machine/option.ts'
 
 const STORED = {
   traces: { file: 'spans.jsonl', field: 'resourceSpans', item: 'span' },
@@ -54,10 +56,8 @@ export async function sendTelemetry(
 }
 
 function destinationsFor(url: string, environment: Environment): Destination[] {
-  const refuse = (problem: string): never => {
-    throw new UserError(problem, { suggestion: CONNECTION_ADVICE, exitCode: 2 })
-  }
-  if (url.trim() === '') refuse('--otlp needs a URL')
+  const refuseUrl = (problem: string): never => refuse(problem, CONNECTION_ADVICE)
+  if (url.trim() === '') refuseUrl('--otlp needs a URL')
   const settings = {
     ...environment,
     [otlpVariable('ENDPOINT')]: url.replace(/(?<=\/)v1\/traces\/?(?=\?|$)/, ''),
@@ -66,7 +66,7 @@ function destinationsFor(url: string, environment: Environment): Destination[] {
     // JSON is the stored format and this command's released default.
     [otlpVariable('PROTOCOL')]: setting(environment, otlpVariable('PROTOCOL')) ?? 'http/json',
   }
-  return SIGNALS.flatMap((signal) => destinationOf(settings, signal, refuse) ?? [])
+  return SIGNALS.flatMap((signal) => destinationOf(settings, signal, refuseUrl) ?? [])
 }
 
 /** Returns the number of accepted requests. */

@@ -1,5 +1,7 @@
 /** Writes each chart as SVG, and also as PNG if a font is installed. Other processes draw them. */
+
 import type { Chart } from '../../analysis/charts/chart.ts'
+import { firstFew } from '../../analysis/formatting/format.ts'
 import { messageOf } from '../machine/errors.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { type ChartRenderer, ChartRenderers } from './chart-renderers.ts'
@@ -42,9 +44,7 @@ export async function writeCharts(
   await Promise.all(renderers.all.map(drawWaiting))
   if (failures.length > 0) {
     const names = failures.map(({ name }) => name).sort()
-    const others = names.splice(NAMES_IN_WARNING_MAX).length
-    const list = `${names.join(', ')}${others > 0 ? ` and ${others} more` : ''}`
-    warn(`${list} could not be produced: ${failures[0]?.reason}`)
+    warn(`${firstFew(names, NAMES_IN_WARNING_MAX)} could not be produced: ${failures[0]?.reason}`)
   }
   return [...written.values()].flat()
 }

@@ -13,6 +13,7 @@ import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { formatViewChanges, VIEW_CSV_HEADER } from '../../analysis/records/view-csv.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { ACCUSERS_FILE, EVIDENCE_FILE, UNANSWERED_FILE } from './read-run.ts'
+import { jsonText } from './store/json-files.ts'
 
 export type RunTables = {
   /** Round trips in nanoseconds. */
@@ -46,5 +47,5 @@ export async function writeRun(
 }
 
 export async function writeRecord(folder: string, record: RunRecord): Promise<void> {
-  await writeWhole(folder, 'record.json', `${JSON.stringify(withFormerFields(record), null, 2)}\n`)
+  await writeWhole(folder, 'record.json', jsonText(withFormerFields(record)))
 }

@@ -3,10 +3,11 @@
  * both sides, so a side is blamed only if Fisher's exact test shows that it fails more often. The test is repeated
  * after every block, and the significance levels are lowered to allow for the repetition.
  */
+
 import type { Trial } from '../../records/explanation.ts'
 import type { FailureCount, Failures } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
-import { describeFailures } from '../run-failures.ts'
+import { describeFailures, preventsProfiling } from '../run-failures.ts'
 
 export type FailureCounts = Pick<Failures, 'base' | 'candidate' | 'errorShare'>
 
@@ -23,6 +24,11 @@ export function blamedSide({
 }: FailureCounts): 'base' | 'candidate' | undefined {
   if (failsMoreOften(candidate, base, errorShare)) return 'candidate'
   return failsMoreOften(base, candidate, errorShare) ? 'base' : undefined
+}
+
+/** Whether the candidate alone fails, in a way that makes further runs of it pointless. */
+export function isCandidateBroken(failures: FailureCounts): boolean {
+  return blamedSide(failures) === 'candidate' && preventsProfiling(failures.candidate)
 }
 
 function failsMoreOften(one: FailureCount, other: FailureCount, share: number): boolean {

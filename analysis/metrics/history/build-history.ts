@@ -9,7 +9,7 @@ import { METRICS, usualMetrics } from '../comparison/metrics.ts'
 import { runValues } from '../comparison/run-values.ts'
 import type { History, HistoryRun, HistorySeries, LineCommit, OtherGroup } from './history.ts'
 import { historyWarnings } from './history-warnings.ts'
-import { isWithin, Line, type PointWithRuns, pointsOf, type Since } from './points.ts'
+import { isWithin, lineOf, type PointWithRuns, pointsOf, type Since } from './points.ts'
 import { findSteps } from './steps.ts'
 
 export type HistoryRequest = {
@@ -45,14 +45,14 @@ export function buildHistory({
   since,
   like,
 }: HistoryRequest): History | undefined {
-  const repositoryLine = commits === undefined ? undefined : new Line(commits)
+  const repositoryLine = commits === undefined ? undefined : lineOf(commits)
   const line =
-    repositoryLine !== undefined && runs.some((run) => repositoryLine.contains(run))
+    repositoryLine !== undefined && runs.some((run) => repositoryLine.has(run.commit?.sha))
       ? repositoryLine
       : undefined
-  const offLine = line === undefined ? [] : runs.filter((run) => !line.contains(run))
+  const offLine = line === undefined ? [] : runs.filter((run) => !line.has(run.commit?.sha))
   const runsInRange = runs.filter(
-    (run) => (line === undefined || line.contains(run)) && isWithin(run, since, line),
+    (run) => (line === undefined || line.has(run.commit?.sha)) && isWithin(run, since, line),
   )
   const groups = groupComparable(runsInRange).sort(mostCommitsFirst)
   const chosenGroup =

@@ -12,27 +12,10 @@ export type PointWithRuns = { readonly point: HistoryPoint; readonly runs: reado
 const SHA_SHOWN = 8
 
 /** A repository's first-parent history, oldest first, indexed by commit hash. */
-export class Line {
-  readonly #entriesBySha: ReadonlyMap<
-    string,
-    { readonly position: number; readonly commit: LineCommit }
-  >
+export type Line = ReadonlyMap<string | undefined, LineCommit & { readonly position: number }>
 
-  constructor(commits: readonly LineCommit[]) {
-    this.#entriesBySha = new Map(
-      commits.map((commit, position) => [commit.sha, { position, commit }]),
-    )
-  }
-
-  placeOf(
-    sha: string | undefined,
-  ): { readonly position: number; readonly commit: LineCommit } | undefined {
-    return sha === undefined ? undefined : this.#entriesBySha.get(sha)
-  }
-
-  contains(run: HistoryRun): boolean {
-    return this.placeOf(run.commit?.sha) !== undefined
-  }
+export function lineOf(commits: readonly LineCommit[]): Line {
+  return new Map(commits.map((commit, position) => [commit.sha, { ...commit, position }]))
 }
 
 /** Whether `run` is recent enough. The `last` range is applied later, because it counts commits and so needs points. */
@@ -42,11 +25,11 @@ export function isWithin(
   line: Line | undefined,
 ): boolean {
   if (since === undefined || since.kind === 'last') return true
-  const entry = line?.placeOf(run.commit?.sha)
+  const entry = line?.get(run.commit?.sha)
   if (since.kind === 'date') {
-    return Date.parse(entry?.commit.committedAt ?? run.startedAt ?? '') >= Date.parse(since.at)
+    return Date.parse(entry?.committedAt ?? run.startedAt ?? '') >= Date.parse(since.at)
   }
-  const from = line?.placeOf(since.sha)
+  const from = line?.get(since.sha)
   return entry !== undefined && from !== undefined && entry.position >= from.position
 }
 
@@ -65,14 +48,14 @@ export function pointsOf(runs: readonly HistoryRun[], line: Line | undefined): P
 function pointOf(group: readonly HistoryRun[], line: Line | undefined): PointWithRuns {
   const runs = [...group].sort((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? -1 : 1))
   const [first] = runs as [HistoryRun]
-  const entry = line?.placeOf(first.commit?.sha)
+  const entry = line?.get(first.commit?.sha)
   const { commit } = first
   const point = {
     label: commit === null ? first.id : commit.sha.slice(0, SHA_SHOWN) + (commit.dirty ? '+' : ''),
     sha: commit?.sha ?? null,
     dirty: commit?.dirty ?? false,
-    subject: entry?.commit.subject ?? null,
-    at: entry?.commit.committedAt ?? first.startedAt,
+    subject: entry?.subject ?? null,
+    at: entry?.committedAt ?? first.startedAt,
     position: entry?.position ?? null,
     runs: runs.map(({ id }) => id),
   }

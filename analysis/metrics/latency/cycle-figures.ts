@@ -28,8 +28,8 @@ type AgentSamples = {
 export class CycleFigures {
   /** Cycles so far. */
   count = 0
-  readonly #byAgent = new Map<string, AgentSamples>()
-  #overflowSamples: AgentSamples | undefined
+  /** The agents beyond `AGENTS_MAX` share the key null. */
+  readonly #byAgent = new Map<string | null, AgentSamples>()
   readonly #slowest = new SlowestCycles()
 
   /** Adds a cycle with weight `times`. Returns the cycle's number, to be passed to `takeSplit`. */
@@ -41,7 +41,7 @@ export class CycleFigures {
     const number = this.count
     this.count += times
     this.#slowest.take(number, cycle)
-    if (number <= WHOLE_CYCLES_MAX && this.count > WHOLE_CYCLES_MAX) this.#coarsen()
+    if (number <= WHOLE_CYCLES_MAX && this.count > WHOLE_CYCLES_MAX) this.#byAgent.forEach(coarsen)
     return number
   }
 
@@ -68,7 +68,7 @@ export class CycleFigures {
 
   /** Null if no cycle's RTT could be split into segments. */
   get segments(): Segments | null {
-    const all = this.#allSamples
+    const all = [...this.#byAgent.values()]
     const countOf = (samples: (of: AgentSamples) => Samples | undefined) =>
       all.reduce((sum, of) => sum + (samples(of)?.count ?? 0), 0)
     const cycles = countOf(({ segments }) => segments[0])
@@ -94,34 +94,18 @@ export class CycleFigures {
   }
 
   #summary(samples: (of: AgentSamples) => Samples): Distribution {
-    return summarizeSamples(this.#allSamples.map(samples))
+    return summarizeSamples([...this.#byAgent.values()].map(samples))
   }
 
-  #samplesOf(agent: string): AgentSamples {
+  #samplesOf(agent: string | null): AgentSamples {
     const existing = this.#byAgent.get(agent)
     if (existing !== undefined) return existing
-    if (this.#byAgent.size < AGENTS_MAX) {
-      const created = this.#newSamples()
-      this.#byAgent.set(agent, created)
-      return created
-    }
-    this.#overflowSamples ??= this.#newSamples()
-    return this.#overflowSamples
-  }
-
-  #newSamples(): AgentSamples {
+    if (agent !== null && this.#byAgent.size >= AGENTS_MAX) return this.#samplesOf(null)
     const segments = SEGMENT_NAMES.map(() => new Samples())
     const samples = { rtt: new Samples(), relayed: new Samples(), lag: new Samples(), segments }
     if (this.count > WHOLE_CYCLES_MAX) coarsen(samples)
+    this.#byAgent.set(agent, samples)
     return samples
-  }
-
-  get #allSamples(): readonly AgentSamples[] {
-    return [...this.#byAgent.values(), ...(this.#overflowSamples ? [this.#overflowSamples] : [])]
-  }
-
-  #coarsen(): void {
-    for (const samples of this.#allSamples) coarsen(samples)
   }
 }
 

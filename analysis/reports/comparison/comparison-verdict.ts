@@ -36,13 +36,8 @@ export function decisionOf(comparison: Comparison): Decision {
 }
 
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
-export function verdictSentences({
-  metrics,
-  verdict,
-  reason,
-  failures,
-  sections,
-}: Comparison): string[] {
+export function verdictSentences(comparison: Comparison): string[] {
+  const { metrics, verdict, reason, failures, sections } = comparison
   if (sections) return sectionSentences(sections).map((text) => `${asSentence(text)}.`)
   if (failures && isDecidedByFailures({ failures, reason }))
     return [`${asSentence(failuresText(failures))}.`]

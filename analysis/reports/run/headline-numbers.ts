@@ -9,9 +9,9 @@ import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-text.ts'
+import { trafficNumbers } from './packet-statistics.ts'
 import { networkNumbers } from './rtt-numbers.ts'
 import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
-import { trafficNumbers } from './traffic.ts'
 import { updateNumbers } from './update-blocks.ts'
 
 type Headline = {

@@ -1,8 +1,14 @@
-/** Reports the packet observer's statistics: ping response times and the dissemination time of membership updates. */
+/** Reports what the virtual network observed: ping response times, the dissemination of updates, and traffic. */
 
-import { formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
+import {
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatInterval,
+  formatNumber,
+} from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type Part, part, tableOf } from '../document.ts'
+import { type HeadlineNumber, numberOf, type Part, part, type Table, tableOf } from '../document.ts'
 
 /** Describes the ping response time. Empty without packet statistics (`witnessed`). */
 export function answerTimeText({ witnessed }: RunRecord): string {
@@ -32,4 +38,31 @@ export function disseminationPart({ witnessed }: RunRecord): Part | undefined {
   })
   const table = tableOf(TITLE, { columns, rows }, { ranks: [0, 2, 0, 1, 0] })
   return part('detail', 'news-age', TITLE, [table])
+}
+
+const ROWS_SHORT = 16
+
+export function trafficNumbers({ traffic }: RunRecord): HeadlineNumber[] {
+  if (traffic === undefined) return []
+  return [
+    numberOf(
+      'Traffic',
+      `${formatBytes(traffic.bytesPerMemberPerSecond)}/s`,
+      `sent per member, with IP headers; ${formatNumber(traffic.packetsPerMemberPerSecond)} packets/s`,
+    ),
+  ]
+}
+
+export function trafficTable({ traffic }: RunRecord): Table | undefined {
+  if (traffic === undefined) return undefined
+  const columns = ['member', 'UDP packets', 'UDP bytes', 'TCP packets', 'TCP bytes']
+  const rows = traffic.members.map(({ member, udp, tcp }, index) => [
+    { text: member, sortBy: index },
+    ...[udp, tcp].flatMap(({ packets, bytes }) => [
+      { text: formatCount(packets), sortBy: packets },
+      { text: formatBytes(bytes), sortBy: bytes },
+    ]),
+  ])
+  const look = { ranks: [0, 1, 0, 1, 0], rowsShort: ROWS_SHORT, isSortable: true }
+  return tableOf('Traffic sent, with IP headers', { columns, rows }, look)
 }

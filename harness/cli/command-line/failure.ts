@@ -69,8 +69,7 @@ function failureOf(error: unknown): Failure {
   if (parserError.oclif !== undefined) {
     return { ...rewriteParserMessage(parserError.message), exitCode: USAGE_EXIT_CODE }
   }
-  const { message, suggestion, exitCode } = asUserError(error)
-  return { message, suggestion, exitCode }
+  return asUserError(error)
 }
 
 /** Reports a surplus argument, and suggests a flag that would take it: `run 30s` means `run --duration 30s`. */

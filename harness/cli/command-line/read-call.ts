@@ -2,8 +2,9 @@
  * Determines whether a command line asks for a command, a command's help or the list of commands. An unknown command
  * gets an error that suggests the closest one.
  */
+
 import { closest } from '../../machine/closest.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 
 export type Call =
   | { readonly asks: 'list' }
@@ -26,20 +27,11 @@ export function readCall(argv: readonly string[], ids: readonly string[]): Call 
   if (ids.includes(subcommandId))
     return { asks, id: subcommandId, argv: [...aliasFlags, ...rest.slice(1)] }
   if (ids.includes(commandName)) return { asks, id: commandName, argv: [...aliasFlags, ...rest] }
-  throw unknownCommand(name, rest, ids)
-}
-
-function unknownCommand(name: string, rest: readonly string[], ids: readonly string[]): UserError {
   if (name.startsWith('-')) {
-    return new UserError(`missing command before ${name}`, {
-      suggestion: `The command comes first, as in: swimbench run ${[name, ...rest].join(' ')}`,
-      exitCode: 2,
-    })
+    const suggestion = `The command comes first, as in: swimbench run ${words.join(' ')}`
+    refuse(`missing command before ${name}`, suggestion)
   }
-  return new UserError(`unknown command ${name}`, {
-    suggestion: entry(HINTS, name) ?? suggestSimilar(name, ids),
-    exitCode: 2,
-  })
+  refuse(`unknown command ${name}`, entry(HINTS, name) ?? suggestSimilar(name, ids))
 }
 
 function suggestSimilar(name: string, ids: readonly string[]): string {

@@ -22,13 +22,8 @@ export const bareRttOptions = {
   gap: duration('Idle time between round trips.', { default: '100ms' }),
 }
 
-export function bareRttPlanFrom({
-  gap: gapMs,
-  duration: durationMs,
-}: Values<typeof bareRttOptions>): {
-  readonly gapMs: number
-  readonly count: number
-} {
+export function bareRttPlanFrom(values: Values<typeof bareRttOptions>) {
+  const { gap: gapMs, duration: durationMs } = values
   if (gapMs <= 0) refuse('--gap must be above zero')
   const count = Math.floor(durationMs / gapMs)
   if (count >= 1 && count <= ROUNDS_MAX) return { gapMs, count }

@@ -107,12 +107,8 @@ export default class Report extends ReportCommand {
     if (await isLog(name)) return this.#drawCharts(names, folders, flags)
     const folder = await findResult(name, folders)
     const kind = kindOf(folder)
-    const request = {
-      ...folders,
-      folder,
-      html: flags.html,
-      warn: (text: string) => this.warn(text),
-    }
+    const warn = (text: string) => this.warn(text)
+    const request = { ...folders, folder, html: flags.html, warn }
     const { summary, document, files } = await kind.report(await kind.parse(folder), request)
     await this.show(document, files)
     const { pageIn } = await import('../terminal/recorded-files.ts')

@@ -4,7 +4,6 @@ import type { Diagnosis } from '../../../analysis/diagnosis/diagnose.ts'
 import { hostOf } from '../../../analysis/diagnosis/history/labels.ts'
 import { namesText } from '../../../analysis/reports/diagnosis/evidence-text.ts'
 import { parseDuration } from '../../machine/duration.ts'
-import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 
 const DAY_S = 86_400
@@ -13,25 +12,19 @@ const TIMESTAMP =
 
 /** Accepts times as reports print them. Without a zone they are UTC; without a date, on the day that fits best. */
 export function parseAt(text: string, { clock, suspicions, history }: Diagnosis): number {
-  if (clock === 'none')
-    throw invalidTimestamp(text, 'The input has no timestamps; use --member instead.')
+  const invalid = `--at: invalid timestamp ${text}`
+  if (clock === 'none') refuse(invalid, 'The input has no timestamps; use --member instead.')
   if (clock === 'relative') {
     const duration = parseDuration(text.replace(/^-| /g, ''))
     if (!duration.ok)
-      throw invalidTimestamp(
-        text,
-        'In a run, count from the start of the measurement, as in 12.3s.',
-      )
+      refuse(invalid, 'In a run, count from the start of the measurement, as in 12.3s.')
     return duration.ms / (text.startsWith('-') ? -1000 : 1000)
   }
   const [match, date, time, zone = 'Z'] =
     TIMESTAMP.exec(/^[\d-]{10}$/.test(text) ? `${text} 00:00` : text.trim()) ?? []
   const atS = Date.parse(`${date?.replaceAll('/', '-') ?? '1970-01-01'}T${time}${zone}`) / 1000
   if (match === undefined || Number.isNaN(atS)) {
-    throw invalidTimestamp(
-      text,
-      "Write it as the report does: '2026-01-31 03:14:15 UTC', or 03:14:15.",
-    )
+    refuse(invalid, "Write it as the report does: '2026-01-31 03:14:15 UTC', or 03:14:15.")
   }
   if (date !== undefined) return atS
   const onDayOf = (nearS: number): number => atS + Math.round((nearS - atS) / DAY_S) * DAY_S
@@ -51,8 +44,4 @@ export function resolveMember(name: string, { history, members }: Diagnosis): st
   )
   if (memberOnHost !== undefined && otherMatches.length === 0) return memberOnHost
   refuse(`there is no member ${name} in the input`, `Members: ${namesText(members) || 'none'}.`)
-}
-
-function invalidTimestamp(text: string, suggestion: string): UserError {
-  return new UserError(`--at: invalid timestamp ${text}`, { suggestion, exitCode: 2 })
 }

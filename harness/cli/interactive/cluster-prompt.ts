@@ -83,9 +83,10 @@ class ClusterPrompt {
     try {
       this.#prompt()
       for await (const line of readline) {
-        const command = this.#parseLine(line)
-        if (command?.kind === 'quit' || this.#signal.aborted) break
-        if (command !== undefined) await this.#tryExecute(command)
+        const parsed = parsePromptLine(line)
+        if (!parsed.ok) this.#fail(parsed.problem)
+        if ((parsed.ok && parsed.command.kind === 'quit') || this.#signal.aborted) break
+        if (parsed.ok) await this.#tryExecute(parsed.command)
         this.#prompt()
       }
     } finally {
@@ -107,13 +108,6 @@ class ClusterPrompt {
     if (this.#isInteractive && !this.#isClosed && !this.#signal.aborted) this.#readline.prompt()
   }
 
-  #parseLine(line: string): PromptCommand | undefined {
-    const parsed = parsePromptLine(line)
-    if (parsed.ok) return parsed.command
-    this.#fail(parsed.problem)
-    return undefined
-  }
-
   async #tryExecute(command: PromptCommand): Promise<void> {
     try {
       await this.#execute(command)
@@ -127,32 +121,23 @@ class ClusterPrompt {
   async #execute(command: PromptCommand): Promise<void> {
     const cluster = this.#cluster
     switch (command.kind) {
-      case 'status':
-        return this.#writeLines(clusterStatus(await statusOf(cluster), this.#layout))
+      case 'status': {
+        const layout = { columns: columnsOf(this.#output), paint: this.#paint }
+        return this.#writeLines(clusterStatus(await statusOf(cluster), layout))
+      }
       case 'help':
         return this.#writeLines(promptHelp())
-      case 'kill':
-        await cluster.kill(this.#addressOf(command.agent))
-        return
-      case 'restart':
-        return cluster.restart(this.#addressOf(command.agent))
-      case 'pause':
-        return cluster.pause(this.#addressOf(command.agent))
-      case 'resume':
-        return cluster.resume(this.#addressOf(command.agent))
-      case 'leave':
-        await cluster.leave(this.#addressOf(command.agent))
-        return
       case 'join': {
         const address = await cluster.join()
         return this.#writeLines([`agent ${cluster.addresses.indexOf(address)} is ${address}`])
       }
       case 'wait':
-        await sleep(command.durationMs, undefined, { signal: this.#signal })
-        return
+        return await sleep(command.durationMs, undefined, { signal: this.#signal })
       case 'quit':
       case 'nothing':
         return
+      default:
+        await cluster[command.kind](this.#addressOf(command.agent))
     }
   }
 
@@ -194,10 +179,6 @@ class ClusterPrompt {
     const { agent, peer, by } = line
     const numbered = { ...line, agent: labelOf(agent), peer: labelOf(peer) }
     return by === undefined ? numbered : { ...numbered, by: labelOf(by) }
-  }
-
-  get #layout() {
-    return { columns: columnsOf(this.#output), paint: this.#paint }
   }
 
   #writeLines(lines: readonly string[]): void {

@@ -2,23 +2,29 @@
 import { closest } from '../../machine/closest.ts'
 import { parseDuration } from '../../machine/duration.ts'
 
+/** The commands, by the argument that they take. */
+type Kinds = {
+  readonly nothing: 'status' | 'join' | 'help' | 'quit'
+  readonly agent: 'kill' | 'restart' | 'pause' | 'resume' | 'leave'
+  readonly duration: 'wait'
+}
+
 export type PromptCommand =
-  | { readonly kind: 'status' | 'join' | 'help' | 'quit' | 'nothing' }
-  | {
-      readonly kind: 'kill' | 'restart' | 'pause' | 'resume' | 'leave'
-      readonly agent: number
-    }
-  | { readonly kind: 'wait'; readonly durationMs: number }
+  | { readonly kind: Kinds['nothing'] | 'nothing' }
+  | { readonly kind: Kinds['agent']; readonly agent: number }
+  | { readonly kind: Kinds['duration']; readonly durationMs: number }
 
 export type ParsedPrompt =
   | { readonly ok: true; readonly command: PromptCommand }
   | { readonly ok: false; readonly problem: string }
 
 type Entry = {
-  readonly kind: Exclude<PromptCommand['kind'], 'nothing'>
-  readonly takes: 'nothing' | 'agent' | 'duration'
-  readonly summary: string
-}
+  [Takes in keyof Kinds]: {
+    readonly kind: Kinds[Takes]
+    readonly takes: Takes
+    readonly summary: string
+  }
+}[keyof Kinds]
 
 export const PROMPT_COMMANDS: readonly Entry[] = [
   { kind: 'status', takes: 'nothing', summary: 'show each agent and how its peers see it' },
@@ -50,27 +56,16 @@ export function parsePromptLine(line: string): ParsedPrompt {
   if (extraArguments.length > 0 || (takes === 'nothing' && argument !== undefined)) {
     return { ok: false, problem: `too many arguments: ${usage}` }
   }
-  switch (kind) {
-    case 'status':
-    case 'join':
-    case 'help':
-    case 'quit':
-      return { ok: true, command: { kind } }
-    case 'wait': {
-      const parsed = parseDuration(argument ?? '')
-      if (!parsed.ok) return { ok: false, problem: `${parsed.problem}; ${usage}` }
-      return { ok: true, command: { kind, durationMs: parsed.ms } }
-    }
-    case 'kill':
-    case 'restart':
-    case 'pause':
-    case 'resume':
-    case 'leave':
-      if (argument === undefined || !/^\d+$/.test(argument)) {
-        return { ok: false, problem: `${kind} takes an agent's number: ${usage}` }
-      }
-      return { ok: true, command: { kind, agent: Number(argument) } }
+  if (takes === 'nothing') return { ok: true, command: { kind } }
+  if (takes === 'duration') {
+    const parsed = parseDuration(argument ?? '')
+    if (!parsed.ok) return { ok: false, problem: `${parsed.problem}; ${usage}` }
+    return { ok: true, command: { kind, durationMs: parsed.ms } }
   }
+  if (argument === undefined || !/^\d+$/.test(argument)) {
+    return { ok: false, problem: `${kind} takes an agent's number: ${usage}` }
+  }
+  return { ok: true, command: { kind, agent: Number(argument) } }
 }
 
 /** Returns the tab completions in readline's form: the candidates, and the text that they complete. */

@@ -162,16 +162,10 @@ function sideBySide(
 
 function tableLines(fullTable: Table, layout: Layout): string[] {
   const { columns, rows, rowsShort = ROWS_MAX, more } = tellingColumns(fullTable)
-  const heads = columns.map(
-    ({ name, holds, rank, mayBeCut = false, charsWanted, keepsEnd }, index): Column => ({
-      header: index === 0 ? '' : printable(name),
-      align: holds === 'text' ? 'left' : 'right',
-      rank,
-      mayBeCut,
-      charsWanted,
-      keepsEnd,
-    }),
-  )
+  const heads = columns.map(({ name, holds, ...fitting }, index): Column => {
+    const header = index === 0 ? '' : printable(name)
+    return { header, align: holds === 'text' ? 'left' : 'right', ...fitting }
+  })
   const hiddenRows = rows.length - rowsShort
   const footers = [
     hiddenRows > 0 ? `and ${hiddenRows} more` : '',

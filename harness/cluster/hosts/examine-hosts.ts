@@ -1,12 +1,11 @@
 /** Runs the checks of `swimbench doctor` on all hosts in parallel. */
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { commonAddresses } from './common-network.ts'
+import { commonAddresses, findUdpFailures, UDP_ADVICE } from './common-network.ts'
 import type { Host } from './host.ts'
 import { HostConnector } from './host-connector.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
 import { openLauncher } from './launchers/open-launcher.ts'
-import { findUdpFailures, UDP_ADVICE } from './udp-check.ts'
 
 /** Returns the findings by host. For a host that cannot be reached, that is the only finding. */
 export async function examineHosts(

@@ -10,20 +10,12 @@ export function requireSamePlatform(
   localPlatform = ownPlatform(),
 ): void {
   const expected = localPlatform.split(' ')
-  if (
-    hostPlatform
-      .trim()
-      .split(' ')
-      .every((word, index) => word === (expected[index] ?? word))
-  )
-    return
-  throw new UserError(
-    `host ${host} is ${hostPlatform.trim()}, but this machine is ${localPlatform}`,
-    {
-      suggestion:
-        'swimbench copies its own Node binary to the hosts. Start it on a machine with the same system, architecture and C library, such as one of the hosts.',
-    },
-  )
+  const actual = hostPlatform.trim()
+  if (actual.split(' ').every((word, index) => word === (expected[index] ?? word))) return
+  throw new UserError(`host ${host} is ${actual}, but this machine is ${localPlatform}`, {
+    suggestion:
+      'swimbench copies its own Node binary to the hosts. Start it on a machine with the same system, architecture and C library, such as one of the hosts.',
+  })
 }
 
 function ownPlatform(): string {

@@ -1,4 +1,5 @@
 /** Implements the services that the harness calls on a remote host. */
+
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -10,6 +11,7 @@ import { type RunningCommand, startCommand } from '../../machine/command.ts'
 import { examine, thisMachine } from '../../machine/doctor/examine.ts'
 import type { Finding } from '../../machine/doctor/finding.ts'
 import { readEnvironment } from '../../machine/environment.ts'
+import { messageOf } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { writeWhole } from '../../machine/files/write.ts'
@@ -20,13 +22,13 @@ import {
   readTicksPerSecond,
 } from '../../machine/process-sampler.ts'
 import type { Request, SwitchProcessOptions } from '../../network/messages.ts'
+import { SwitchProcess } from '../../network/switch-process.ts'
 import { examineImplementations } from '../../subjects/examine.ts'
 import { LogBudget } from '../members/log-budget.ts'
 import type { Program } from '../members/member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
 import type { HostAddress, HostServices, Introduction } from './messages.ts'
 import type { Outbox } from './outbox.ts'
-import { HostSwitch } from './remote-switch.ts'
 
 const ECHO_ATTEMPTS = 5
 const ECHO_RETRY_MS = 200
@@ -40,7 +42,9 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
   #scratch: ReturnType<typeof temporaryFolder> | undefined
   #sampler: ProcessSampler | undefined
   #echo: Socket | undefined
-  #switch: HostSwitch | undefined
+  #switch: SwitchProcess | undefined
+  /** Resolves when all packet records have been sent to the harness. */
+  #packetsRelayed: Promise<void> | undefined
 
   constructor(outbox: Outbox) {
     this.#outbox = outbox
@@ -166,7 +170,11 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
   }
 
   async openSwitch(number: number, options: SwitchProcessOptions): Promise<void> {
-    this.#switch = await HostSwitch.open(number, options, this.#outbox)
+    this.#switch = await SwitchProcess.start(options)
+    this.#switch.failed.catch((error) =>
+      this.#outbox.send({ process: number, broken: messageOf(error) }),
+    )
+    this.#packetsRelayed = this.#relayPackets(number, this.#switch)
   }
 
   async askSwitch(request: Request): Promise<unknown> {
@@ -178,13 +186,22 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
   }
 
   async closeSwitch(): Promise<void> {
-    await this.#switch?.close()
+    await this.#switch?.[Symbol.asyncDispose]()
+    await this.#packetsRelayed
   }
 
   /** Kills all processes and removes all temporary files. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const command of this.#commands.values()) command.signal('SIGKILL')
     await (await this.#scratch)?.[Symbol.asyncDispose]()
+  }
+
+  /** If the harness reads too slowly, the switch drops packet records and counts them. */
+  async #relayPackets(number: number, { packets }: SwitchProcess): Promise<void> {
+    for await (const piece of packets as AsyncIterable<Buffer>) {
+      await this.#outbox.waitForRoom()
+      this.#outbox.send({ process: number, packets: piece.toString('base64') })
+    }
   }
 
   async #relayOutput(number: number, command: RunningCommand): Promise<void> {

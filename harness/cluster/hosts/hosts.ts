@@ -11,7 +11,7 @@ import { requireLinux } from '../../machine/platform.ts'
 import { type NetworkOptions, VirtualNetwork } from '../../network/virtual-network.ts'
 import type { StartProgram } from '../members/member-process.ts'
 import { type Place, portsFrom, virtualHosts } from '../members/place.ts'
-import { commonAddresses } from './common-network.ts'
+import { commonAddresses, findUdpFailures, UDP_ADVICE } from './common-network.ts'
 import type { Host } from './host.ts'
 import { HostConnector } from './host-connector.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
@@ -19,7 +19,6 @@ import { openLauncher } from './launchers/open-launcher.ts'
 import { programIn } from './own-program.ts'
 import { RemoteProcess } from './remote-process.ts'
 import { RemoteSwitch } from './remote-switch.ts'
-import { findUdpFailures, UDP_ADVICE } from './udp-check.ts'
 
 /** A connected host, the address at which other hosts reach it, and the allocator of its members' ports. */
 type ConnectedHost = {

@@ -4,59 +4,11 @@
  * over the harness's connection to that machine.
  */
 import { Readable } from 'node:stream'
-import { messageOf, UserError } from '../../machine/errors.ts'
+import { UserError } from '../../machine/errors.ts'
 import type { Replies, Request, SwitchProcessOptions } from '../../network/messages.ts'
-import { SwitchProcess } from '../../network/switch-process.ts'
 import type { VirtualSwitch } from '../../network/virtual-switch.ts'
 import type { Host, HostedProcess } from './host.ts'
 import type { HostNotification } from './messages.ts'
-import type { Outbox } from './outbox.ts'
-
-/** Runs on the remote host: owns the switch process, and relays its packet records and failure to the harness. */
-export class HostSwitch {
-  readonly #switch: SwitchProcess
-  /** Resolves when all packet records have been sent to the harness. */
-  readonly #relayed: Promise<void>
-
-  static async open(
-    number: number,
-    options: SwitchProcessOptions,
-    outbox: Outbox,
-  ): Promise<HostSwitch> {
-    return new HostSwitch(await SwitchProcess.start(options), number, outbox)
-  }
-
-  private constructor(virtualSwitch: SwitchProcess, number: number, outbox: Outbox) {
-    this.#switch = virtualSwitch
-    virtualSwitch.failed.catch((error) =>
-      outbox.send({ process: number, broken: messageOf(error) }),
-    )
-    this.#relayed = this.#relayPackets(number, outbox)
-  }
-
-  ask(request: Request): Promise<Replies[Request['ask']]> {
-    return this.#switch.ask(request)
-  }
-
-  forward(port: number, network: string): Promise<string> {
-    return this.#switch.forward(port, network)
-  }
-
-  async close(): Promise<void> {
-    await this.#switch[Symbol.asyncDispose]()
-    await this.#relayed
-  }
-
-  /**
-   * Sends the packet records to the harness. If the harness reads too slowly, the switch drops records and counts them.
-   */
-  async #relayPackets(number: number, outbox: Outbox): Promise<void> {
-    for await (const piece of this.#switch.packets as AsyncIterable<Buffer>) {
-      await outbox.waitForRoom()
-      outbox.send({ process: number, packets: piece.toString('base64') })
-    }
-  }
-}
 
 /** Runs in the harness: a proxy for the switch on a remote host. */
 export class RemoteSwitch implements VirtualSwitch, HostedProcess {

@@ -122,20 +122,7 @@ export type StoredBlocks = { readonly folder: string; readonly set: BlockSet }
 export type MeasuredBlock = Omit<BlockSet['blocks'][number], SideName> &
   Readonly<Record<SideName, RunRecord | undefined>>
 
-export type MeasuredBlocks = Pick<
-  BlockSet,
-  | 'id'
-  | 'seed'
-  | 'planned'
-  | 'abandoned'
-  | 'sequential'
-  | 'stopped'
-  | 'warmUps'
-  | 'executed'
-  | 'criteria'
-  | SideName
-> & {
-  readonly options?: BlockSet['options']
+export type MeasuredBlocks = Omit<BlockSet, 'blocks'> & {
   readonly folder: string
   readonly outcome: 'complete' | 'interrupted'
   readonly blocks: readonly MeasuredBlock[]
@@ -194,7 +181,7 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     )
     blocks.push({ ...one, base, candidate })
   }
-  const { id, seed, planned, base, candidate, abandoned, sequential, stopped, options } = set
+  const { planned, abandoned, stopped } = set
   const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
   const usedRunIds = new Set(blocks.flatMap((block) => SIDES.map((side) => block[side]?.id)))
   const invalidRuns = countInvalid(
@@ -218,13 +205,8 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   ]
   const outcomes = { base: withWarmUps('base'), candidate: withWarmUps('candidate') }
   return {
-    id,
+    ...set,
     folder,
-    seed,
-    planned,
-    base,
-    candidate,
-    options,
     blocks,
     invalidRuns,
     outcomes,
@@ -233,12 +215,6 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
       candidate: countFailures(outcomes.candidate),
       ...(set.criteria?.stage && { errorShare: STAGE_ERROR_SHARE }),
     },
-    abandoned,
-    sequential,
-    stopped,
-    warmUps: set.warmUps,
-    executed: set.executed,
-    criteria: set.criteria,
     outcome: hasEnded ? 'complete' : 'interrupted',
   }
 }

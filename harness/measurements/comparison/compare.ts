@@ -4,38 +4,17 @@ import { randomInt } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
-import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
-import { counterChanges } from '../../../analysis/metrics/changes/counter-changes.ts'
-import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
-import { blamedSide, withTrialExits } from '../../../analysis/metrics/comparison/blame.ts'
-import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
-import { settle } from '../../../analysis/metrics/comparison/decide.ts'
-import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
+import { isCandidateBroken } from '../../../analysis/metrics/comparison/blame.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
-import {
-  type RunHistogram,
-  shiftFunction,
-} from '../../../analysis/metrics/comparison/shift-function.ts'
-import {
-  defaultPrimary,
-  flawsOfSides,
-  flawWarnings,
-} from '../../../analysis/metrics/flaws/assess-sides.ts'
-import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
-import { neverStarts, preventsProfiling, quoteOf } from '../../../analysis/metrics/run-failures.ts'
-import { evidenceOf, withSections } from '../../../analysis/metrics/sections/judge-sections.ts'
-import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
+import { neverStarts, quoteOf } from '../../../analysis/metrics/run-failures.ts'
+import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
-import type { Quantity } from '../../../analysis/records/quantity.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
-import { segmentChanges } from '../../../analysis/reports/comparison/segment-changes.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
-import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
@@ -58,26 +37,12 @@ import {
   measureBlocks,
   withStoredPlan,
 } from '../blocks/measure-blocks.ts'
-import { designOptions } from '../blocks/stopping.ts'
 import { resolveSide } from '../building/side.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
-import { capturedChanges } from './captured-changes.ts'
+import { type JudgeOptions, judgeSides } from './judge-sides.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
-import {
-  keepNoiseFloor,
-  type NoiseFloor,
-  noiseOf,
-  readNoiseFloor,
-  unusedNoiseFloorWarnings,
-} from './noise-floor.ts'
-import {
-  type ComparedSide,
-  type ComparedSides,
-  idleMark,
-  measuredSides,
-  recordedSides,
-  unjudgedIn,
-} from './sides.ts'
+import { keepNoiseFloor, type NoiseFloor } from './noise-floor.ts'
+import { type ComparedSides, measuredSides, recordedSides } from './sides.ts'
 import {
   ALL_BUDGET_MS,
   measureLaterStages,
@@ -281,18 +246,17 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
     throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
   const isMeasured =
     blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
-  const isBroken =
-    blamedSide(blocks.failures) === 'candidate' && preventsProfiling(blocks.failures.candidate)
   const later =
     stages && (await measureLaterStages(blocks, request, stages, budgetMs - blocks.spentMs))
   const sides = await sidesOf(blocks)
   const pairing = sides.all
     ? toExplain(sides.all.stages, { ...later, steady: blocks.pairing })
     : blocks.pairing
-  const explains = request.explains && isMeasured && !isBroken && pairing !== undefined
-  const explanation = explains
-    ? await explainSides({ ...pairing, folder: blocks.folder }, request)
-    : undefined
+  const explains = request.explains && isMeasured && !isCandidateBroken(blocks.failures)
+  const explanation =
+    explains && pairing
+      ? await explainSides({ ...pairing, folder: blocks.folder }, request)
+      : undefined
   return { sides, folder: blocks.folder, blocks, explanation }
 }
 
@@ -335,171 +299,4 @@ function noiseText(
     return floor === undefined ? [] : [`±${formatPercent(floor)} in ${title}`]
   })
   return `Noise floor saved: with these settings, identical builds differ by up to ${floors.join(', ')} on this machine. A smaller --margin will be refused.`
-}
-
-export type JudgeOptions = {
-  readonly margin: number
-  /** The metrics that decide the verdict; undefined for the scenario's defaults. */
-  readonly primary: readonly string[] | undefined
-  readonly normalizeBy: CompareOptions['normalizeBy']
-  readonly seed: number
-  readonly resultsDir: string
-  readonly tracesDir: string
-  readonly explanation?: Explanation | undefined
-}
-
-/** Warnings whose advice misleads when the cause is a lack of valid runs. */
-const SYMPTOM_WARNING_CODES = [
-  'primary-not-measured',
-  'too-few-runs',
-  'before-the-end',
-  'unpaired-runs',
-]
-
-/** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
-export async function judgeSides(
-  sides: ComparedSides,
-  folder: string,
-  judgeOptions: JudgeOptions,
-): Promise<ComparisonFindings> {
-  const { base, candidate } = sides
-  const options = await compareOptionsFor(sides, judgeOptions)
-  const { explanation } = judgeOptions
-  const { all } = sides
-  const timings = compareSides(base.side, candidate.side, options)
-  const timingComparison = withChanges(
-    all ? withSections(timings, all.stages, options.margin) : timings,
-    explanation,
-    counterChanges(base.side, candidate.side, options),
-  )
-  const { invalidRuns, shortfall } = sides
-  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
-  const question = {
-    command: 'compare',
-    ...options,
-    isPaired: options.design === 'interleaved',
-  } as const
-  const evidence = all
-    ? evidenceOf(all.stages)
-    : { failures: sides.failures, flaws: flawsOfSides(records, question) }
-  const flaws = [...(sides.flaws ?? []), ...(evidence.flaws ?? [])]
-  const failures = withTrialExits(evidence.failures, explanation?.trials)
-  const judged = settle(timingComparison, { failures, flaws, shortfall })
-  const isExplained =
-    (!!shortfall && timingComparison.verdict === 'inconclusive') ||
-    judged.failures?.blamed === 'candidate'
-  const warnings = judged.warnings.filter(
-    ({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)),
-  )
-  const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
-  const unusedFloor = sides.isSelf
-    ? []
-    : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
-  const settled: Comparison = {
-    schemaVersion: 1,
-    ...judged,
-    ...(all
-      ? all.commits && { commits: all.commits }
-      : idleMark([base, candidate].flatMap(recordsOf))),
-    ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base) }),
-    ...(invalidRuns && { invalidRuns }),
-    warnings: [
-      ...invalidRunWarnings(invalidRuns),
-      ...warnings,
-      ...flawWarnings(flaws),
-      ...sides.warnings,
-      ...unusedFloor,
-      ...(explanation?.warnings ?? []),
-    ],
-  }
-  const comparison = { ...settled, decision: decisionOf(settled) }
-  const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
-  const rtts =
-    histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
-  const changes = await capturedChanges(base.stored, candidate.stored, { ...judgeOptions, folder })
-  const aboutOf = ({ side, about }: ComparedSide) => ({ label: side.label, about })
-  return {
-    comparison,
-    sides: { base: base.side, candidate: candidate.side },
-    about: { base: aboutOf(base), candidate: aboutOf(candidate) },
-    facts: [...sides.facts, ...factsOf(options)],
-    rtts,
-    shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
-    segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
-    profiles: explanation && profileDiffOf(explanation),
-    ...changes,
-  }
-}
-
-function recordsOf({ stored }: ComparedSide): RunRecord[] {
-  return stored.map(({ record }) => record)
-}
-
-/** Refuses questions that cannot be answered, such as a margin below the machine's noise floor. */
-async function compareOptionsFor(
-  sides: ComparedSides,
-  { margin, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
-): Promise<CompareOptions> {
-  const { metrics, plannedBlocks, design } = sides
-  const primary = requested.primary ?? primaryOf(sides)
-  // An A/A test measures the noise floor, so the stored floor does not limit its margin.
-  const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
-  const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
-  const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
-  const noiseFloor = noiseOf(noise, unboundedMetrics)
-  const options: CompareOptions = {
-    margin,
-    primary,
-    normalizeBy,
-    design,
-    seed,
-    ...designOverrides,
-    ...(noiseFloor !== undefined && { noiseFloor }),
-    ...(metrics !== undefined && { metrics }),
-    ...(plannedBlocks !== undefined && { plannedBlocks }),
-  }
-  refuseUnanswerable(options, metrics)
-  return options
-}
-
-/** The scenario's usual metrics. For plain samples: p50 and p99, or else the first metric. */
-function primaryOf({ metrics, base, candidate }: ComparedSides): readonly string[] {
-  if (metrics === undefined)
-    return defaultPrimary({ base: recordsOf(base), candidate: recordsOf(candidate) })
-  const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
-  return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
-}
-
-function refuseUnanswerable(
-  options: CompareOptions,
-  metrics: readonly Quantity[] | undefined,
-): void {
-  const problem = optionsProblem(options)
-  if (problem === undefined) return
-  const isNoise = options.noiseFloor !== undefined && options.margin < options.noiseFloor
-  const suggestion = isNoise
-    ? `Use --margin ${Math.ceil(options.noiseFloor * 100)}%, or measure the noise floor again on a quiet machine: swimbench compare HEAD --aa --blocks 20.`
-    : metrics === undefined
-      ? '--primary takes one to three metrics, named as for --threshold (see swimbench run --help).'
-      : `Metrics of these samples: ${metrics.map(({ id }) => id).join(', ')}.`
-  refuse(problem, suggestion)
-}
-
-function factsOf({ margin, normalizeBy, noiseFloor }: CompareOptions): string[] {
-  const percent = (share: number) => `${Number((share * 100).toPrecision(3))} %`
-  return [
-    `margin ±${percent(margin)}`,
-    normalizeBy === 'bare-rtt' ? 'normalized by the baseline RTT of each run' : '',
-    noiseFloor === undefined ? '' : `noise floor of the machine ${percent(noiseFloor)}`,
-  ].filter((fact) => fact !== '')
-}
-
-/** The RTT histograms that serial runs left on disk. */
-async function histogramsOf({ side, stored }: ComparedSide): Promise<RunHistogram[]> {
-  const histograms = stored.map(async ({ folder, record }, index) => {
-    const path = join(folder, 'rtt.hdr')
-    const encoded = record.parallel || !existsSync(path) ? '' : (await readText(path)).trim()
-    return encoded === '' ? [] : [{ encoded, block: side.runs[index]?.block }]
-  })
-  return (await Promise.all(histograms)).flat()
 }

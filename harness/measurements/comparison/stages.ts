@@ -5,13 +5,13 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { blamedSide } from '../../../analysis/metrics/comparison/blame.ts'
+import { isCandidateBroken } from '../../../analysis/metrics/comparison/blame.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
-import { preventsProfiling } from '../../../analysis/metrics/run-failures.ts'
 import type { Stage } from '../../../analysis/metrics/sections/checks.ts'
 import { judgeMetrics } from '../../../analysis/metrics/sections/judge-metrics.ts'
 import { CANNOT_PUBLISH, type Stages } from '../../../analysis/metrics/sections/judge-sections.ts'
+import { canPublish } from '../../../analysis/metrics/updates.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
@@ -84,14 +84,12 @@ export async function measureLaterStages(
 
 function whySkipped(stage: LaterStage, steady: MeasuredBlocks): string | undefined {
   const { failures, blocks, executed } = steady
-  const isBroken = blamedSide(failures) === 'candidate' && preventsProfiling(failures.candidate)
-  if (isBroken || !blocks.some(isComplete)) return 'not tried, because the steady runs failed'
+  if (isCandidateBroken(failures) || !blocks.some(isComplete))
+    return 'not tried, because the steady runs failed'
   if ('path' in relatePrograms(executed?.base, executed?.candidate))
     return 'not tried, because both sides run one program'
-  const canPublish = Object.values(comparedRuns(blocks)).every((runs) =>
-    runs.some(({ implementation }) => implementation.updates),
-  )
-  return stage === 'updates' && !canPublish ? CANNOT_PUBLISH : undefined
+  const bothPublish = Object.values(comparedRuns(blocks)).every(canPublish)
+  return stage === 'updates' && !bothPublish ? CANNOT_PUBLISH : undefined
 }
 
 /** The stored runs of every stage, or why it has none. */
@@ -129,14 +127,11 @@ export function toExplain(
   stages: Stages,
   pairings: Partial<Record<Stage, Pairing>>,
 ): Pairing | undefined {
-  return (['steady', 'updates'] as const)
-    .map((stage) => {
-      const [runs, pairing] = [stages[stage], pairings[stage]]
-      const checked =
-        typeof runs === 'object' && pairing
-          ? judgeMetrics(stage, runs, pairing.set.criteria?.margin ?? DEFAULT_MARGIN)
-          : []
-      return checked.some(({ result }) => result.verdict === 'regression') ? pairing : undefined
-    })
-    .find(Boolean)
+  for (const stage of ['steady', 'updates'] as const) {
+    const [runs, pairing] = [stages[stage], pairings[stage]]
+    if (typeof runs !== 'object' || pairing === undefined) continue
+    const checked = judgeMetrics(stage, runs, pairing.set.criteria?.margin ?? DEFAULT_MARGIN)
+    if (checked.some(({ result }) => result.verdict === 'regression')) return pairing
+  }
+  return undefined
 }

@@ -22,10 +22,9 @@ import {
   writeSurveyPlan,
 } from '../../records/store/survey-store.ts'
 import type { RunOptions } from '../../run/run-options.ts'
-import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
 import { SCENARIOS } from '../../run/scenarios/registry.ts'
 import { pinnedSpec } from '../../subjects/pinned-spec.ts'
-import { conditionsOf } from './simulate-sweep.ts'
+import { conditionsOf, refuseOtherSearch, requireCrashes } from './simulate-sweep.ts'
 import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
 
 export type AdviceRequest = {
@@ -118,10 +117,7 @@ async function searchOf(adviceRequest: AdviceRequest): Promise<Search> {
   }
   if (adviceRequest.wish.withinS === 0)
     refuse('--advise must be above zero', 'Example: --advise 15s')
-  const { name, crashMs } = await plannedScenario(adviceRequest.options)
-  if (crashMs === undefined) {
-    refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')
-  }
+  await requireCrashes(adviceRequest.options)
   const { loss = 0, delayMs = 0, jitterMs = 0 } = weather
   if (loss === 1) refuse('no settings can work at --loss 100%', 'Lower --loss.')
   return {
@@ -142,10 +138,7 @@ function addPoint(point: Point, points: Point[]): number {
     return points.push({ ...point, seedOffset }) - 1
   }
   if (JSON.stringify(existingPoint.settings) !== JSON.stringify(point.settings)) {
-    refuse(
-      'this search was started by another version of swimbench, which tried different settings',
-      'Start again without --resume.',
-    )
+    refuseOtherSearch()
   }
   existingPoint.rounds = Math.max(existingPoint.rounds ?? 0, point.rounds ?? 0)
   return index

@@ -55,10 +55,7 @@ export async function advise(
   request: SweepRequest,
 ): Promise<MeasuredSweep> {
   const { rounds, observer, signal } = request
-  const { name, crashMs } = await plannedScenario(options)
-  if (crashMs === undefined) {
-    refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')
-  }
+  await requireCrashes(options)
   const candidates = candidatesFor(options.nodes, wish.withinS * 1000)
   const first = nextTrial(candidates, () => [], wish, rounds)
   if (first === undefined) {
@@ -73,11 +70,7 @@ export async function advise(
   for (const { points } = survey.plan; ; await writeSurveyPlan(survey)) {
     const runs = points.map((point) => {
       const { preset, protocol } =
-        candidates.find((candidate) => haveSameSettings(candidate, point)) ??
-        refuse(
-          'this search was started by another version of swimbench, which tried different settings',
-          'Start again without --resume.',
-        )
+        candidates.find((candidate) => haveSameSettings(candidate, point)) ?? refuseOtherSearch()
       return { ...options, preset, protocol }
     })
     const sweep = await simulate(survey, runs, { ...request, executor })
@@ -93,6 +86,19 @@ export async function advise(
     const index = points.findIndex((point) => haveSameSettings(point, next.candidate))
     points[index === -1 ? points.length : index] = pointOf(next.candidate, next.runs)
   }
+}
+
+export async function requireCrashes(options: RunOptions): Promise<void> {
+  const { name, crashMs } = await plannedScenario(options)
+  if (crashMs === undefined)
+    refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')
+}
+
+export function refuseOtherSearch(): never {
+  refuse(
+    'this search was started by another version of swimbench, which tried different settings',
+    'Start again without --resume.',
+  )
 }
 
 async function simulate(

@@ -145,17 +145,7 @@ export async function measureSweep(
     )
   })
   await using executor = request.executor ?? clusterExecutor(options[0]?.jobs)
-  const problems = await runSweep(
-    survey,
-    trialOptions,
-    { ...request, executor },
-    (result, position) => {
-      const { trial, record, problem, isStored } = result
-      const resultText = problem?.message ?? (record && detectionText(record))
-      const line = `${position.finished} of ${position.planned}  ${trial.label}: ${resultText}${timeLeft(position)}`
-      return isStored ? undefined : { line }
-    },
-  )
+  const problems = await runSweep(survey, trialOptions, { ...request, executor }, trialLine)
   if (request.signal.aborted) observer.note(`To continue: --resume ${survey.plan.id}`)
   return { survey, problems }
 }
@@ -201,15 +191,9 @@ export async function runSweep(
       if (pointOptions === undefined || round > roundsOf(plan, point)) return []
       const label =
         role?.label ?? [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
-      const trial = { name: surveyRunName(point + 1, round), label, arm: `${point}`, point }
-      return [
-        [
-          {
-            ...trial,
-            options: { ...pointOptions, seed: seedOf(plan.seed, seedOffset + round - 1) },
-          },
-        ],
-      ]
+      const name = surveyRunName(point + 1, round)
+      const seed = seedOf(plan.seed, seedOffset + round - 1)
+      return [[{ name, label, arm: `${point}`, point, options: { ...pointOptions, seed } }]]
     },
   )
   const problems: string[] = []
@@ -267,6 +251,13 @@ async function buildPoints(
   const [failure] = failures.values()
   if (failure !== undefined && builds.every(({ build }) => build === undefined)) throw failure
   return builds
+}
+
+function trialLine(result: TrialResult<SweepTrial>, position: Position): StepView | undefined {
+  const { trial, record, problem, isStored } = result
+  const resultText = problem?.message ?? (record && detectionText(record))
+  const line = `${position.finished} of ${position.planned}  ${trial.label}: ${resultText}${timeLeft(position)}`
+  return isStored ? undefined : { line }
 }
 
 function detectionText(record: RunRecord): string {
@@ -352,19 +343,7 @@ export async function writeSurvey(
   const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
   const summary = {
     id: plan.id,
-    points: measuredPoints(points).map(
-      ({ side, settings, figures, records: pointRecords, role }) => {
-        const load = loadOf({ records: pointRecords })
-        return {
-          side,
-          settings,
-          runs: pointRecords.map(({ id }) => id),
-          figures,
-          ...(load && { load }),
-          ...(role && { stage: role.stage }),
-        }
-      },
-    ),
+    points: measuredPoints(points).map(summarizePoint),
     ...(records.some(({ updates }) => updates) && { capacity: capacities(points) }),
     invalidRuns,
     ...(failing.length > 0 && { failures: failing }),
@@ -374,6 +353,20 @@ export async function writeSurvey(
   return { ...written, files, missed, summary }
 }
 
+function summarizePoint(point: MeasuredPoint): SurveySummary['points'][number] {
+  const { side, settings, figures, records, role } = point
+  const runs = records.map(({ id }) => id)
+  const load = loadOf(point)
+  return {
+    side,
+    settings,
+    runs,
+    figures,
+    ...(load && { load }),
+    ...(role && { stage: role.stage }),
+  }
+}
+
 function adviceIn(
   points: readonly SurveyPoint[],
   wish: Wish,
@@ -381,17 +374,11 @@ function adviceIn(
 ): Advised | null {
   const implementation = points[0]?.side ?? ''
   if (search !== undefined) {
-    const { advised: advice, defaults } = libraryAdvice(points, wish, search)
-    if (advice === undefined) return null
-    const { settings, standing, inOtherWords, metrics } = advice
-    return {
-      settings,
-      standing,
-      inOtherWords,
-      implementation,
-      metrics,
-      defaults: defaults?.metrics,
-    }
+    const found = libraryAdvice(points, wish, search)
+    if (found.advised === undefined) return null
+    const { settings, standing, inOtherWords, metrics } = found.advised
+    const defaults = found.defaults?.metrics
+    return { settings, standing, inOtherWords, implementation, metrics, defaults }
   }
   const best = advised(points.map((point) => triedOf(point, wish)))
   if (best === undefined) return null

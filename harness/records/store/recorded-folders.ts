@@ -45,15 +45,8 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
  * Whether the folder holds a single run. Also true if it has no record yet, because most such folders belong to runs.
  */
 export function isRun(folder: string): boolean {
-  const otherKinds = [
-    CAPTURE_FILE,
-    BLOCKS_FILE,
-    BISECTION_FILE,
-    SURVEY_FILE,
-    CHECK_FILE,
-    FIELD_FILE,
-  ]
-  return !holding(...otherKinds)(folder)
+  const measurements = [BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
+  return !holding(CAPTURE_FILE, ...measurements)(folder)
 }
 
 /**

@@ -80,6 +80,7 @@ const surveyPlan = z.object({
 const holdsPlan = holding(SURVEY_FILE)
 
 export type SurveyPlan = z.infer<typeof surveyPlan>
+type SurveyedPoints = { readonly points: SurveyPoint[]; readonly invalidRuns: InvalidRuns }
 export type StoredSurvey = { readonly folder: string; readonly plan: SurveyPlan }
 
 export async function writeSurveyPlan({ folder, plan }: StoredSurvey): Promise<void> {
@@ -144,10 +145,7 @@ export function withoutDetails(record: RunRecord): RunRecord {
 }
 
 /** The plan's points, each with its usable runs. Later attempts at a run add a number to its folder name. */
-export async function surveyedPoints({
-  folder,
-  plan,
-}: StoredSurvey): Promise<{ readonly points: SurveyPoint[]; readonly invalidRuns: InvalidRuns }> {
+export async function surveyedPoints({ folder, plan }: StoredSurvey): Promise<SurveyedPoints> {
   const { runs } = await listRuns(folder)
   const usable = new Map(
     runs

@@ -10,6 +10,8 @@ import type { Launcher } from './launcher.ts'
 
 /** Prints the allocation's job and nodes, and holds the allocation until stdin is closed. */
 const HOLD = 'echo "$SLURM_JOB_ID $SLURM_JOB_NODELIST"; exec cat'
+/** --overlap shares the node with other steps. */
+const STEP_OPTIONS = ['--overlap', '--cpu-bind=none', '-N1', '-n1']
 const RELEASE_MS_MAX = 30_000
 const INSTALL_ADVICE = 'Run swimbench where srun and salloc are available, such as a login node.'
 
@@ -65,18 +67,10 @@ async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<L
   }
   return {
     hosts: hosts.slice(0, count),
-    // --overlap shares the node with other steps. Each host gets its own step, so that their output does not mix.
+    // Each host gets its own step, so that their output does not mix.
     start: (host, program) => ({
       file: 'srun',
-      args: [
-        `--jobid=${job}`,
-        '--overlap',
-        '--cpu-bind=none',
-        '-N1',
-        '-n1',
-        `--nodelist=${host}`,
-        ...program,
-      ],
+      args: [`--jobid=${job}`, ...STEP_OPTIONS, `--nodelist=${host}`, ...program],
     }),
     [Symbol.asyncDispose]: async () => {},
   }

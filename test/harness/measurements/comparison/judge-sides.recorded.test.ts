@@ -5,7 +5,7 @@ import { describe, test } from 'node:test'
 import {
   type JudgeOptions,
   judgeSides,
-} from '../../../../harness/measurements/comparison/compare.ts'
+} from '../../../../harness/measurements/comparison/judge-sides.ts'
 import { sideNamed } from '../../../../harness/measurements/comparison/named-side.ts'
 import { keepNoiseFloor } from '../../../../harness/measurements/comparison/noise-floor.ts'
 import { recordedSides } from '../../../../harness/measurements/comparison/sides.ts'

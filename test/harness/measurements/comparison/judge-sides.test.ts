@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judgeSides } from '../../../../harness/measurements/comparison/compare.ts'
+import { judgeSides } from '../../../../harness/measurements/comparison/judge-sides.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 /** Judges two sides of identical plain samples that have these metrics. */
