@@ -96,9 +96,9 @@ function guarantees(protocol: ProtocolConfig, features?: Features): Guarantees {
     repairMs: 30 * gossipIntervalMs,
     syncIntervalMs: gossipIntervalMs,
     warmupMs: WARMUP_MS,
-    // In the random case, the member ignores gaps above 8 rounds, and a burst of gossip makes the mean gap tiny.
+    // In the random case, the member doubles the threshold and ignores gaps above 4 rounds.
     ...(features && {
-      detectionMs: (8 * phiThreshold(protocol) + 10) * gossipIntervalMs,
+      detectionMs: (2 * 4 * phiThreshold(protocol) + 10) * gossipIntervalMs,
       toleratedOutageMs: gossipIntervalMs,
       repairMs: 100 * gossipIntervalMs,
       warmupMs: 10 * gossipIntervalMs,

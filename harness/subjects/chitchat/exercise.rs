@@ -5,6 +5,7 @@ use chitchat::{Chitchat, ChitchatHandle, ChitchatId, ListenerHandle, NodeState};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
+use std::time::Instant;
 
 /// These are written and deleted in any order. Some are prefixes of others.
 const KEYS: [&str; 8] = ["k", "k/", "k/a", "k/ab", "k/b", "k/é", "key", ""];
@@ -61,6 +62,7 @@ pub fn initial_state() -> Vec<(String, String)> {
 pub struct Exercise {
     /// Each with its prefix and the number of its calls.
     listeners: VecDeque<(&'static str, Arc<AtomicUsize>, ListenerHandle)>,
+    last_gossip: Option<Instant>,
     oldest_item: u64,
     next_item: u64,
 }
@@ -93,7 +95,12 @@ impl Exercise {
             }
             5..=7 => self.replace_items(node.self_node_state(), seed, random),
             8 => self.subscribe(node, key),
+            // A burst would shrink the peers' mean heartbeat gap, until they declare this member dead.
+            9 if self
+                .last_gossip
+                .is_some_and(|at| at.elapsed().as_millis() < 100) => {}
             9 => {
+                self.last_gossip = Some(Instant::now());
                 let peers = node
                     .node_states()
                     .keys()

@@ -21,7 +21,7 @@ impl Subscriber for Stderr {
         eprintln!(
             "[{}] chitchat: {}",
             event.metadata().level(),
-            parts.join(": ")
+            parts.join(": ").replace(crate::PADDING, "")
         );
     }
 

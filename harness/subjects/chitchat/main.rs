@@ -34,7 +34,7 @@ struct Settings {
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<()> {
-    let config = configure(contract::options()?)?;
+    let mut config = configure(contract::options()?)?;
     let has_seeds = !config.seed_nodes.is_empty();
     let detector = &config.failure_detector_config;
     let mut ready = json!({
@@ -49,6 +49,8 @@ async fn main() -> Result<()> {
     });
     if is_random_case() {
         ready["exercise"] = json!(true);
+        // About two heartbeats arrive in a round. This keeps the timeout near `suspicionMs`, which a busy machine needs.
+        config.failure_detector_config.phi_threshold *= 2.0;
         tracing::subscriber::set_global_default(log::Stderr)?;
     }
     let server = spawn_chitchat(config, exercise::initial_state(), &UdpTransport).await?;
@@ -98,7 +100,7 @@ fn configure(options: Options<Settings>) -> Result<ChitchatConfig> {
     if is_random_case() {
         // chitchat.ts derives its deadlines from these.
         detector.initial_interval = from_ms(settings.gossip_interval_ms);
-        detector.max_interval = 8 * detector.initial_interval;
+        detector.max_interval = 4 * detector.initial_interval;
     }
     detector.sampling_window_size =
         feature("sampling_window_size").unwrap_or(detector.sampling_window_size);

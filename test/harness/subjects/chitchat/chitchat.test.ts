@@ -36,7 +36,7 @@ test('in the random case, deadlines follow the gossip interval, and a short grac
   const { protocol } = protocolFrom({ 'gossip-interval': 50, suspicion: 800 }, chitchat)
   const usual = chitchat.guarantees?.(protocol, {})
   const forgetful = chitchat.guarantees?.(protocol, { dead_node_grace_period: 3000 })
-  // A threshold of 16 times the longest gap that counts, 400 ms, and ten rounds.
+  // A threshold of 32 times the longest gap that counts, 200 ms, and ten rounds.
   assert.equal(usual?.detectionMs, 6900)
   assert.equal(usual?.notGuaranteed?.['long-partition'], undefined)
   assert.notEqual(forgetful?.notGuaranteed?.['long-partition'], undefined)
