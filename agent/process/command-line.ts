@@ -105,7 +105,7 @@ function parseOrThrow(args: readonly string[], environment: Environment): Comman
     ok: true,
     options: {
       agents,
-      seeds: (values.join ?? []).map((text) => address('--join', text, 1)),
+      seeds: (values.join ?? []).map((text) => address('--join', text)),
       cluster: values.cluster ?? DEFAULT_CLUSTER,
       secret,
       config: values.config === undefined ? PRESETS.default : parseConfig(values.config),
@@ -141,7 +141,7 @@ function transportOf(text: string): TransportChoice {
 }
 
 function bindingsOf(binds: readonly string[], advertised: string | undefined): AgentBinding[] {
-  const advertise = advertised === undefined ? undefined : address('--advertise', advertised, 1)
+  const advertise = advertised === undefined ? undefined : address('--advertise', advertised)
   if (advertise !== undefined && binds.length > 1) {
     throw new UsageProblem('--advertise requires a single --bind')
   }
@@ -157,9 +157,9 @@ function bindingsOf(binds: readonly string[], advertised: string | undefined): A
   })
 }
 
-function address(flag: string, text: string, portMin: number): string {
+function address(flag: string, text: string): string {
   const { host, port } = endpoint(flag, text)
-  if (port < portMin) throw new UsageProblem(`${flag} ${text} needs a port`)
+  if (port === 0) throw new UsageProblem(`${flag} ${text} needs a port`)
   return formatAddress(host, port)
 }
 

@@ -13,6 +13,7 @@ export type Claim = Pick<MemberUpdate, 'status' | 'incarnation'> & {
 }
 
 export const INCARNATION_MAX = Number.MAX_SAFE_INTEGER
+const SEVERITY: Readonly<Record<Status, number>> = { alive: 0, suspect: 1, dead: 2, left: 3 }
 
 /**
  * Whether `update` replaces `known`. The higher incarnation wins if it is within `LIMITS.incarnations`. For equal
@@ -21,7 +22,7 @@ export const INCARNATION_MAX = Number.MAX_SAFE_INTEGER
 export function supersedes(update: Claim, known: Claim): boolean {
   if (areFarApart(update, known)) return false
   if (update.incarnation !== known.incarnation) return known.incarnation < update.incarnation
-  if (update.status !== known.status) return severity(known.status) < severity(update.status)
+  if (update.status !== known.status) return SEVERITY[known.status] < SEVERITY[update.status]
   // If only the metadata differs, one version is forged or was omitted to keep a message short. Any consistent
   // tie-break will do: if the wrong version wins, it reaches the member, which then refutes it.
   return update.status === 'alive' && (known.metadata ?? '') < (update.metadata ?? '')
@@ -35,17 +36,4 @@ export function areFarApart(one: Claim, other: Claim): boolean {
 /** The incarnation that refutes a claim. */
 export function incarnationAfter(claimed: number): number {
   return claimed < INCARNATION_MAX ? claimed + 1 : 0
-}
-
-function severity(status: Status): number {
-  switch (status) {
-    case 'alive':
-      return 0
-    case 'suspect':
-      return 1
-    case 'dead':
-      return 2
-    case 'left':
-      return 3
-  }
 }

@@ -7,10 +7,11 @@ import {
   AF_PACKET,
   bind,
   checked,
-  getsockopt,
   mapShared,
+  readOption,
   SOCK_CLOEXEC,
   SOCK_DGRAM,
+  setOption,
   setsockopt,
   socket,
 } from './system-calls.ts'
@@ -64,9 +65,9 @@ export class PacketRing {
   /** Listens in the current namespace. */
   constructor() {
     this.fd = checked(socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, IPV4), 'socket')
-    this.#setOption(PACKET_VERSION, [TPACKET_V2])
+    setOption(this.fd, SOL_PACKET, PACKET_VERSION, TPACKET_V2)
     const blocks = (FRAMES * FRAME_BYTES) / BLOCK_BYTES
-    this.#setOption(PACKET_RX_RING, [BLOCK_BYTES, blocks, FRAME_BYTES, FRAMES])
+    setOption(this.fd, SOL_PACKET, PACKET_RX_RING, BLOCK_BYTES, blocks, FRAME_BYTES, FRAMES)
     const { address, buffer } = mapShared(this.fd, FRAMES * FRAME_BYTES)
     this.#address = address
     this.bytes = Buffer.from(buffer)
@@ -132,14 +133,6 @@ export class PacketRing {
 
   /** The number of packets dropped since the last call because the ring was full. */
   takeMissed(): number {
-    const counts = Buffer.alloc(8)
-    const size = Uint32Array.of(counts.length)
-    checked(getsockopt(this.fd, SOL_PACKET, PACKET_STATISTICS, counts, size), 'getsockopt')
-    return counts.readUInt32LE(4)
-  }
-
-  #setOption(name: number, numbers: readonly number[]): void {
-    const value = Buffer.from(Uint32Array.from(numbers).buffer)
-    checked(setsockopt(this.fd, SOL_PACKET, name, value, value.length), 'setsockopt')
+    return readOption(this.fd, SOL_PACKET, PACKET_STATISTICS, 4)
   }
 }

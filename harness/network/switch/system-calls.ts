@@ -49,7 +49,7 @@ export const close: Call<[Fd]> = c.func('int close(int)')
 export const setsockopt: Call<[Fd, level: number, name: number, Bytes, number]> = c.func(
   'int setsockopt(int, int, int, const uint8_t *, uint32_t)',
 )
-export const getsockopt: Call<[Fd, level: number, name: number, Bytes, Uint32Array]> = c.func(
+const getsockopt: Call<[Fd, level: number, name: number, Bytes, Uint32Array]> = c.func(
   'int getsockopt(int, int, int, uint8_t *, uint32_t *)',
 )
 export const ioctl: Call<[Fd, request: number, Bytes]> = c.func('int ioctl(int, ulong, uint8_t *)')
@@ -81,6 +81,19 @@ export function mapShared(fd: Fd, sizeBytes: number): { address: Pointer; buffer
   // The pointer of a failed call is −1.
   if (BigInt.asIntN(64, pointer) < 0n) throw failure('mmap')
   return { address: Number(pointer), buffer: koffi.view(pointer, sizeBytes) }
+}
+
+/** Sets a socket option that consists of 32-bit numbers. */
+export function setOption(fd: Fd, level: number, name: number, ...numbers: number[]): void {
+  const value = Buffer.from(Uint32Array.from(numbers).buffer)
+  checked(setsockopt(fd, level, name, value, value.length), 'setsockopt')
+}
+
+/** Reads the 32-bit number at `offset` of a socket option. */
+export function readOption(fd: Fd, level: number, name: number, offset: number): number {
+  const value = Buffer.alloc(offset + 4)
+  checked(getsockopt(fd, level, name, value, Uint32Array.of(value.length)), 'getsockopt')
+  return value.readUInt32LE(offset)
 }
 
 export function addressOf(bytes: Bytes): Pointer {

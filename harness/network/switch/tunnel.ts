@@ -10,14 +10,14 @@ import {
   addressOf,
   bind,
   checked,
-  getsockopt,
   ioctlAt,
   MSG_DONTWAIT,
+  readOption,
   recvAt,
   SOCK_CLOEXEC,
   SOCK_DGRAM,
   SOL_SOCKET,
-  setsockopt,
+  setOption,
   socket,
 } from './system-calls.ts'
 
@@ -75,9 +75,9 @@ export class Tunnel {
   /** Listens in the current namespace, and stays in it. */
   constructor({ address, port }: TunnelAddress) {
     this.fd = checked(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), 'socket')
-    this.#setOption(SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES)
+    setOption(this.fd, SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES)
     // Allow fragmentation, in case the path's MTU is smaller.
-    this.#setOption(IPPROTO_IP, IP_MTU_DISCOVER, 0)
+    setOption(this.fd, IPPROTO_IP, IP_MTU_DISCOVER, 0)
     const local = internetAddress(address, port)
     checked(bind(this.fd, local.bytes, local.bytes.length), `bind to ${address}, UDP port ${port},`)
     this.batch = new SendBatch(this.fd)
@@ -146,10 +146,7 @@ export class Tunnel {
 
   /** The number of datagrams dropped since the last call because the receive buffer was full. */
   takeMissed(): number {
-    const counts = Buffer.alloc(36)
-    const size = Uint32Array.of(counts.length)
-    checked(getsockopt(this.fd, SOL_SOCKET, SO_MEMINFO, counts, size), 'getsockopt')
-    const missed = counts.readUInt32LE(32)
+    const missed = readOption(this.fd, SOL_SOCKET, SO_MEMINFO, 32)
     const newlyMissed = missed - this.#missedTotal
     this.#missedTotal = missed
     return newlyMissed
@@ -167,10 +164,5 @@ export class Tunnel {
     )
     const { low, high } = this.#key
     return ((this.bytes.readInt32LE(at) ^ low) | (this.bytes.readInt32LE(at + 4) ^ high)) === 0
-  }
-
-  #setOption(level: number, name: number, value: number): void {
-    const bytes = Buffer.from(Uint32Array.of(value).buffer)
-    checked(setsockopt(this.fd, level, name, bytes, bytes.length), 'setsockopt')
   }
 }
