@@ -1,4 +1,7 @@
 /** Grafana's dskit: memberlist over TCP only, carrying the hash ring of Loki, Mimir and Tempo. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import type { Features } from '../adapter.ts'
 import { goModule } from '../building/go.ts'
 import type { Library } from '../building/library.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
@@ -8,9 +11,13 @@ import type { KnownImplementation } from '../implementation.ts'
 import { memberlistDeadlines, stateSyncDueMs } from '../memberlist/deadlines.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { swimDetection } from '../swim-detection.ts'
+import { DSKIT_FEATURES } from './features.ts'
 
 /** dskit has no releases, so this is a commit. */
 const PINNED = 'v0.0.0-20260909113722-8b24b9af5808'
+
+/** Two rounds of the longest drawn rejoin interval, each with a stream that times out. */
+const REJOIN_MS = 2 * (2000 + 2000)
 
 export const library: Library = {
   ...goModule('github.com/grafana/dskit', 'github.com/hashicorp/memberlist'),
@@ -18,12 +25,12 @@ export const library: Library = {
   pinned: PINNED,
   supported: `commits from March 2025 to ${PINNED}`,
   toolchainMin: '1.26',
-  files: ['member.go', 'updates.go', 'go.mod', 'go.sum'],
+  files: ['member.go', 'updates.go', 'features.go', 'exercise.go', 'go.mod', 'go.sum'],
 }
 
 export const dskit: KnownImplementation = builtIn({
   ...libraryAdapter(library),
-  command: ({ program, version = '', host, port, advertise, name, seeds, protocol }) => [
+  command: ({ program, version = '', host, port, advertise, name, seeds, protocol, ...member }) => [
     ...program,
     `-version=${version}`,
     `-memberlist.nodename=${name}`,
@@ -35,6 +42,7 @@ export const dskit: KnownImplementation = builtIn({
     `-memberlist.gossip-nodes=${protocol.gossipFanout}`,
     `-memberlist.pullpush-interval=${protocol.antiEntropyMs}ms`,
     `-memberlist.retransmit-factor=${protocol.retransmitFactor}`,
+    ...(member.features === undefined ? [] : [`-index=${member.index}`]),
     ...seeds.map((seed) => `-memberlist.join=${seed}`),
   ],
   decoder: 'memberlist',
@@ -46,16 +54,34 @@ export const dskit: KnownImplementation = builtIn({
   configure,
   updates: { delivery: 'latest', repairMs: stateSyncDueMs },
   predictDetection: swimDetection,
-  guarantees: (protocol) => ({
-    ...memberlistDeadlines(protocol),
-    notGuaranteed: {
-      'graceful-leave': 'The member list does not distinguish a graceful leave from a failure.',
-      'udp-blocked': 'The case does not apply: dskit uses no UDP.',
-      'long-partition': 'dskit rejoins only if rejoin_interval is set, and it is off by default.',
-    },
-  }),
+  features: DSKIT_FEATURES,
+  guarantees,
   notes: [
     'Each member holds 128 tokens in a ring and sends a heartbeat every 15 s. Traffic includes these updates.',
     'The member list is read every 100 ms, so changes are seen up to that much late.',
   ],
 })
+
+function guarantees(protocol: ProtocolConfig, features?: Features): Guarantees {
+  const base = memberlistDeadlines(protocol)
+  const notGuaranteed = {
+    'graceful-leave': 'The member list does not distinguish a graceful leave from a failure.',
+    'udp-blocked': 'The case does not apply: dskit uses no UDP.',
+    'long-partition':
+      features === undefined
+        ? 'dskit rejoins only if rejoin_interval is set, and it is off by default.'
+        : 'dskit rejoins only its seeds.',
+  }
+  if (features === undefined) return { ...base, notGuaranteed }
+  // Only newer commits take the shorter probe interval, so each deadline is the one that holds for both.
+  const speedup =
+    protocol.probeIntervalMs / Number(features['probeIntervalMs'] ?? protocol.probeIntervalMs)
+  return {
+    ...base,
+    toleratedOutageMs: base.toleratedOutageMs / speedup,
+    // Views are repaired without probes: by a rejoin, and by state syncs that may have to cross two bridges.
+    repairMs: 4 * protocol.antiEntropyMs + REJOIN_MS,
+    retentionMs: undefined,
+    notGuaranteed,
+  }
+}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"reflect"
+	"sync"
 	"syscall"
 	"time"
 
@@ -48,16 +49,29 @@ func memberListOf(service *gossip.KVInitService) (list *memberlist.Memberlist) {
 	return list
 }
 
+// Members and LocalNode return pointers to entries that memberlist keeps changing under its own lock.
+func copyOf(list *memberlist.Memberlist, nodes ...*memberlist.Node) []memberlist.Node {
+	if lock := privateField[sync.RWMutex](list, "nodeLock"); lock != nil {
+		lock.RLock()
+		defer lock.RUnlock()
+	}
+	copies := make([]memberlist.Node, len(nodes))
+	for index, node := range nodes {
+		copies[index] = *node
+	}
+	return copies
+}
+
 func reportChanges(list *memberlist.Memberlist) {
 	listed := map[string]memberlist.Node{}
 	for ; ; time.Sleep(pollInterval) {
 		gone := listed
 		listed = make(map[string]memberlist.Node, len(gone))
-		for _, node := range list.Members() {
+		for _, node := range copyOf(list, list.Members()...) {
 			if _, isKnown := gone[node.Name]; !isKnown {
 				reportPeer(node.Name, node.Addr, node.Port, "alive")
 			}
-			listed[node.Name] = *node
+			listed[node.Name] = node
 			delete(gone, node.Name)
 		}
 		for _, node := range gone {
@@ -75,10 +89,13 @@ func lookUp(instances *ring.Ring, logger log.Logger) {
 	}
 }
 
-// The probe timing is fixed in dskit's source.
+// The probe timing is fixed in dskit's source, except in the random case.
 func settings(config gossip.KVConfig) *memberlist.Config {
 	used := memberlist.DefaultLANConfig()
 	used.ProbeInterval, used.ProbeTimeout, used.UDPBufferSize = 5*time.Second, 2*time.Second, 10<<20
+	if interval := privateField[time.Duration](&config, "probeInterval"); interval != nil && *interval > 0 {
+		used.ProbeInterval, used.ProbeTimeout = *interval, *interval/2
+	}
 	used.GossipInterval, used.GossipNodes = config.GossipInterval, config.GossipNodes
 	used.PushPullInterval, used.RetransmitMult = config.PushPullInterval, config.RetransmitMult
 	return used
@@ -103,6 +120,9 @@ func main() {
 	config := gossip.KVConfig{Codecs: []codec.Codec{ring.GetCodec(), registerCodec{}}}
 	config.RegisterFlags(flag.CommandLine)
 	flag.Parse()
+	if features != nil {
+		applyFeatures(&config)
+	}
 	logger := level.NewFilter(log.NewLogfmtLogger(log.NewSyncWriter(os.Stderr)), level.Allow(level.ParseDefault(*logLevel, level.InfoValue())))
 	logger = log.With(logger, "ts", log.DefaultTimestampUTC, "caller", log.Caller(5))
 	metrics, ctx := prometheus.NewRegistry(), context.Background()
@@ -113,15 +133,18 @@ func main() {
 	check(kv.AwaitRunning(ctx))
 	list := memberListOf(service)
 	*name = list.LocalNode().Name
+	store, err := gossip.NewClient(kv, ring.GetCodec())
+	check(err)
+	if features != nil {
+		calls = startUser(kv, store, service)
+	}
 	go writeEvents("dskit", "latest", settings(config))
 	go reportChanges(list)
 	updates := startUpdates(ctx, kv, metrics)
 
-	store, err := gossip.NewClient(kv, ring.GetCodec())
-	check(err)
 	instance, err := ring.NewBasicLifecycler(ring.BasicLifecyclerConfig{
 		ID:               config.NodeName,
-		Addr:             net.JoinHostPort(list.LocalNode().Addr.String(), "9095"),
+		Addr:             net.JoinHostPort(copyOf(list, list.LocalNode())[0].Addr.String(), "9095"),
 		HeartbeatPeriod:  *heartbeatPeriod,
 		HeartbeatTimeout: *heartbeatTimeout,
 		NumTokens:        128,

@@ -32,6 +32,15 @@ func (*register) MergeContent() []string                { return []string{"paylo
 func (*register) RemoveTombstones(time.Time) (int, int) { return 0, 0 }
 func (r *register) Clone() gossip.Mergeable             { return &register{r.writtenNs, r.payload} }
 
+// The value that replaces `current`, even if that is dated in the future.
+func successor(current any, payload []byte) *register {
+	next := &register{uint64(time.Now().UnixNano()), payload}
+	if r, isRegister := current.(*register); isRegister {
+		next.writtenNs = max(next.writtenNs, r.writtenNs+1)
+	}
+	return next
+}
+
 type registerCodec struct{}
 
 func (registerCodec) CodecID() string { return "update" }
@@ -52,15 +61,15 @@ func startUpdates(ctx context.Context, kv *gossip.KV, metrics prometheus.Gathere
 	// Two notifications for a key may both read its latest value.
 	reportedNs := map[string]uint64{}
 	go kv.WatchPrefix(ctx, updatesPrefix, registerCodec{}, func(key string, value any) bool {
-		if r := value.(*register); r.writtenNs > reportedNs[key] && key != updatesPrefix+*name {
+		if r, isRegister := value.(*register); isRegister && r.writtenNs > reportedNs[key] && key != updatesPrefix+*name {
 			reportedNs[key] = r.writtenNs
 			reportUpdate(r.payload)
 		}
 		return true
 	})
 	publish := func(payload []byte) error {
-		return kv.CAS(ctx, updatesPrefix+*name, registerCodec{}, func(any) (any, bool, error) {
-			return &register{uint64(time.Now().UnixNano()), payload}, true, nil
+		return kv.CAS(ctx, updatesPrefix+*name, registerCodec{}, func(current any) (any, bool, error) {
+			return successor(current, payload), true, nil
 		})
 	}
 	// dskit exposes the length of its two queues only as a metric.
