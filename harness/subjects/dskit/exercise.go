@@ -32,7 +32,20 @@ func startUser(kv *gossip.KV, rings *gossip.Client, statusPage http.Handler) []c
 	check(err)
 	u := user{kv, registers, rings, statusPage}
 	go u.deleteExpired()
-	return []call{u.write, u.contend, u.decline, u.remove, u.watchKey, u.watchPrefix, u.changeRing, u.viewStatus}
+	calls := []call{u.write, u.contend, u.decline, u.remove, u.watchKey, u.watchPrefix, u.changeRing, u.viewStatus}
+	// A call beyond its share is dropped. If it waited, a burst would go on creating keys long after its end.
+	for index, next := range calls {
+		inFlight := make(chan bool, callsInFlightMax/len(calls)-1)
+		calls[index] = func(random *rand.Rand) {
+			select {
+			case inFlight <- true:
+				next(random)
+				<-inFlight
+			default:
+			}
+		}
+	}
+	return calls
 }
 
 func prefixAt(second int64) string { return fmt.Sprint(keysPrefix, second, "/") }

@@ -28,7 +28,7 @@ type user struct {
 }
 
 func (u *user) calls() []call {
-	return []call{u.sendEvent, u.query, atMost(4, u.setTags), atMost(3, u.manageKeys), u.inspect, atMost(2, u.join), atMost(2, u.forceLeave)}
+	return []call{u.sendEvent, atMost(40, u.query), atMost(4, u.setTags), atMost(3, u.manageKeys), u.inspect, atMost(2, u.join), atMost(2, u.forceLeave)}
 }
 
 func (u *user) anyMember(random *rand.Rand) serf.Member {
