@@ -54,12 +54,14 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     /** Replaces the usual wait for convergence, for members that cannot report their peers. */
     readonly convergenceMs?: number
     /** Observes the packets of a virtual network. */
-    readonly packets?: Pick<LiveObserverOptions, 'bestSource' | 'infers' | 'exporter'> & {
-      /** Where to save them. */
-      readonly path?: string | undefined
-      /** Start-up traffic can defeat inference, so it is ignored until `probes.isWarm`. Decoders still get it. */
-      readonly skipsStartUp?: boolean
-    }
+    readonly packets?:
+      | undefined
+      | (Pick<LiveObserverOptions, 'bestSource' | 'infers' | 'exporter'> & {
+          /** Where to save them. */
+          readonly path?: string | undefined
+          /** Start-up traffic can defeat inference, so it is ignored until `probes.isWarm`. Decoders still get it. */
+          readonly skipsStartUp?: boolean
+        })
     /** Keeps every probe cycle in `probes`, which is only affordable for a short time. */
     readonly keepsCycles?: boolean
     /** A file for the members' output, without their probe cycles. */

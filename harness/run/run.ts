@@ -266,14 +266,18 @@ function clusterSpec(
     hosts,
     isVirtual: scenario.world === 'virtual-network',
     forwarding: scenario.forwarding,
-    packets: {
-      path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
-      exporter: options.spansOfPackets ? exporter : undefined,
-      // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
-      ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
-      // Inference would analyze every packet of the load, which costs more than tracking the updates does.
-      ...(options.updates && { infers: false }),
-    },
+    // The random case judges only what members report, and decoding their packets is costly under its load.
+    packets:
+      options.features && !options.packets
+        ? undefined
+        : {
+            path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
+            exporter: options.spansOfPackets ? exporter : undefined,
+            // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
+            ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
+            // Inference would analyze every packet of the load, which costs more than tracking the updates does.
+            ...(options.updates && { infers: false }),
+          },
     environment: async (reach) => ({
       ...(hosts && telemetrySettings(process.env)),
       ...(receiver && options.spans && receiver.environment(await reach(receiver.port))),

@@ -26,6 +26,8 @@ export type SimulatorOptions = {
   readonly simulator: SimulatorLaunch
   readonly program: Pick<MemberProgram, 'overridable'>
   readonly nodes: number
+  /** Without a workload, nothing tracks the updates of a random run. */
+  readonly updates?: object | undefined
   readonly seed: number
   readonly features?: Features | undefined
   /** Whether virtual time is limited to the speed of real time. */
@@ -90,6 +92,7 @@ export class SimulatorCluster implements Cluster {
     using _abort = onAbort(signal, () =>
       process.fail(interrupted('interrupted before anything was measured')),
     )
+    process.ignoresUpdates = features !== undefined && options.updates === undefined
     process.watch(() => stuckAfterS(nodes, simulator.inForce, cluster.#published), signal)
     try {
       await process.send({

@@ -12,12 +12,13 @@ import { STUCK, StuckWatch } from './stuck.ts'
 
 export type Command = { readonly command: string } & Readonly<Record<string, unknown>>
 
-const failed = z.object({ error: z.string() })
 const EMPTY = z.object({})
 
 export class SimulatorProcess implements AsyncDisposable {
   /** Set once the library's code has crashed, which ends every member. */
   crash: Crash | undefined
+  /** Skips `update` events without parsing them. */
+  ignoresUpdates = false
   readonly #name: string
   readonly #running: RunningCommand
   readonly #pending: PromiseWithResolvers<unknown>[] = []
@@ -72,6 +73,9 @@ export class SimulatorProcess implements AsyncDisposable {
     if (this.#failure !== undefined) throw this.#failure
     const reply = Promise.withResolvers<unknown>()
     this.#pending.push(reply)
+    // A burst of commands then takes one system call.
+    this.#running.stdin?.cork()
+    process.nextTick(() => this.#running.stdin?.uncork())
     this.#running.stdin?.write(`${JSON.stringify(command)}\n`)
     const { data, error } = shape.safeParse(await reply.promise)
     if (error === undefined) return data
@@ -101,6 +105,7 @@ export class SimulatorProcess implements AsyncDisposable {
     // Lines that are not JSON are skipped, because a user's checkout of the library may print its own output.
     for await (const line of this.#running.lines()) {
       if (!line.startsWith('{')) continue
+      if (this.ignoresUpdates && line.includes('"event":"update"')) continue
       if (line.includes('"event":')) {
         const parsed = parseAgentLine(line)
         if (!parsed.ok) throw this.#error(`printed an invalid event: ${parsed.problem}`)
@@ -109,9 +114,8 @@ export class SimulatorProcess implements AsyncDisposable {
         continue
       }
       const reply = jsonObject(line)
-      const problem = failed.safeParse(reply).data?.error.trim()
-      if (problem !== undefined) throw this.#error(`failed: ${problem}`)
       if (reply === undefined) continue
+      if (typeof reply['error'] === 'string') throw this.#error(`failed: ${reply['error'].trim()}`)
       this.#watch?.answered()
       this.#pending.shift()?.resolve(reply)
     }
