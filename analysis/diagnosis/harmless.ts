@@ -1,5 +1,5 @@
 /** Collects log warnings that look like failures but that the diagnosis found to be normal. */
-import { append, burstsOf, hasPurpose, only, spanOf } from './history/events.ts'
+import { append, burstsOf, hasPurpose, only, secondsOf, spanOf } from './history/events.ts'
 import { isAboutPredecessor } from './history/symptoms.ts'
 import type { Investigation } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'
@@ -20,10 +20,8 @@ export function harmlessIn(investigation: Investigation): Harmless[] {
   const { history, lifecycle } = investigation
   const inElections = new Set(
     burstsOf(only(history.events, 'leaderless'), ELECTION_S)
-      .filter((burst) => {
-        const { fromS, toS } = spanOf(burst)
-        return toS - fromS <= ELECTION_S && history.span.toS - toS > ELECTION_S / 2
-      })
+      .filter((burst) => secondsOf(burst) <= ELECTION_S)
+      .filter((burst) => history.span.toS - spanOf(burst).toS > ELECTION_S / 2)
       .flat(),
   )
   const mayHaveFailed = new Set(lifecycle.unclear.map(({ subject }) => subject))

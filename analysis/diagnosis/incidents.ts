@@ -1,9 +1,8 @@
 /** Groups findings into incidents, each with its start, the affected members and whether it has ended. */
-import { compareText, only } from './history/events.ts'
+import { compareText, only, runsOf } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
-import type { Cause, Finding } from './model/finding.ts'
-import type { Incident, Place, Scope } from './model/incident.ts'
+import type { Cause, Finding, Incident, Place, Scope } from './model/finding.ts'
 
 /**
  * The minimum number of simultaneous failures that form one incident. Two can coincide by chance, but three rarely do.
@@ -41,15 +40,10 @@ export function incidentsOf(findings: readonly Finding[], history: History): Inc
 
 /** Groups findings of one kind that began in quick succession. */
 function groupsIn(sameCause: readonly Finding[], history: History): Finding[][] {
-  const waves: Finding[][] = []
-  let untilS = Number.NEGATIVE_INFINITY
-  for (const finding of sameCause.toSorted((one, other) => one.fromS - other.fromS)) {
-    if (finding.fromS > untilS) waves.push([])
-    waves.at(-1)?.push(finding)
-    untilS =
-      finding.fromS + SIMULTANEOUS_INTERVALS * history.probeIntervalS(finding.symptoms[0] as Event)
-  }
-  return waves.flatMap((wave) => {
+  const untilS = ({ fromS, symptoms }: Finding): number =>
+    fromS + SIMULTANEOUS_INTERVALS * history.probeIntervalS(symptoms[0] as Event)
+  const inOrder = sameCause.toSorted((one, other) => one.fromS - other.fromS)
+  return runsOf(inOrder, (earlier, later) => later.fromS <= untilS(earlier)).flatMap((wave) => {
     const members = membersOf(wave)
     const isOneNode =
       members.length > 1 && sharedPlaces(members, history).some(({ kind }) => kind === 'node')

@@ -1,7 +1,6 @@
 /** Observations as rows of numbers, with each distinct string stored once. */
 import { type Event, type Signal, signalOf, type Traits } from './model/event.ts'
-import type { Observation } from './model/observation.ts'
-import type { Reference } from './model/observation-base.ts'
+import type { Observation, Reference } from './model/observation.ts'
 
 const [SHAPE, OBSERVER, SUBJECT, SOURCE, POSITION, TEXT, ID_COLUMNS] = [0, 1, 2, 3, 4, 5, 6]
 const CHUNK_ROWS = 4096

@@ -1,6 +1,6 @@
 /** Splits the failures of one member into periods that have different causes, or lie far apart. */
 import { durationOf } from './history/episodes.ts'
-import { byTime, during, only, REFUSALS, spanOf } from './history/events.ts'
+import { byTime, during, only, REFUSALS, runsOf, secondsOf, spanOf } from './history/events.ts'
 import { type MemberFailures, narrowed } from './locate/member-failures.ts'
 import type { Event, Span } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
@@ -43,27 +43,13 @@ export function periodsOf(allFailures: MemberFailures, classify: Classify): Peri
 
   // Bursts that are too small to classify alone are classified together.
   const areBothSmall = (a: Period, b: Period): boolean => !isSubstantial(a) && !isSubstantial(b)
-  const pooled = mergeAdjacent(bursts, areBothSmall, periodOf)
+  const pooled = runsOf(bursts, areBothSmall).map((run) => merge(run, periodOf))
 
   const returnCount = allFailures.outages.filter(({ end, next }) => end ?? next).length
-  const incidents = mergeAdjacent(pooled, (a, b) => isSameIncident(a, b, returnCount), periodOf)
+  const runs = runsOf(pooled, (a, b) => isSameIncident(a, b, returnCount))
+  const incidents = runs.map((run) => merge(run, periodOf))
   const last = incidents.pop() as Period
   return mergeRecurring([...incidents, ...splitOffFinalDeath(last, periodOf)], periodOf)
-}
-
-/** Merges each run of neighbours that belong together, and classifies it again. */
-function mergeAdjacent(
-  periods: readonly Period[],
-  belongTogether: (earlier: Period, later: Period) => boolean,
-  periodOf: PeriodOf,
-): Period[] {
-  const runs: Period[][] = []
-  for (const period of periods) {
-    const run = runs.at(-1)
-    if (run !== undefined && belongTogether(run.at(-1) as Period, period)) run.push(period)
-    else runs.push([period])
-  }
-  return runs.map((run) => merge(run, periodOf))
 }
 
 /** Merges all periods of a cause that keeps coming back, however far apart they are. */
@@ -148,9 +134,9 @@ function splitOffFinalDeath(period: Period, periodOf: PeriodOf): Period[] {
   const cut = symptoms.findIndex(({ atS }) => atS >= outageS - 2 * history.probeIntervalS(death))
   if (cut < SUBSTANTIAL_MIN) return [period]
   const before = periodOf(symptoms.slice(0, cut))
-  const { fromS, toS } = spanOf(before.memberFailures.symptoms)
+  const lastedS = secondsOf(before.memberFailures.symptoms)
   const hadSurvived =
-    before.draft !== undefined && SURVIVABLE.includes(before.draft.cause) && toS - fromS >= QUIET_S
+    before.draft !== undefined && SURVIVABLE.includes(before.draft.cause) && lastedS >= QUIET_S
   return hadSurvived ? [before, periodOf(symptoms.slice(cut))] : [period]
 }
 

@@ -77,8 +77,7 @@ function endsSilence(
 ): boolean {
   const span = spanOf(symptoms)
   if (!SILENCES.includes(cause) || comeback.atS < span.toS - LATE_SYMPTOM_S) return false
-  const refutations = only(history.of(member ?? '', span), 'refutation')
-  const own = refutations.filter(({ observer }) => observer === member)
+  const own = only(history.by(member ?? '', span), 'refutation')
   return own.length <= REFUTATIONS_MAX && burstsOf(own, LATE_SYMPTOM_S).length <= POOLS_MAX
 }
 

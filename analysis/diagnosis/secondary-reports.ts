@@ -83,7 +83,7 @@ function standingOf({ memberFailures, draft }: Period, faults: Faults): Standing
     faults.impairingByMember.get(peer)?.some(isConcurrent) === true
 
   if (isGossipOnly(memberFailures) && faults.all.some(isConcurrent)) return 'secondary'
-  // The evidence for a specific cause stands, whoever reported it.
+  // The evidence for a specific cause stands, even if an impaired member reported it.
   if (draft === undefined || isShallow(draft.cause)) {
     if (hasOnlyImpairedReporters(memberFailures, isImpaired))
       return [...history.writers].every(isImpaired) ? 'doubtful' : 'secondary'
@@ -138,15 +138,9 @@ function hasOnlyImpairedReporters(
   if (!symptoms.some(isByImpaired) || !symptoms.every(isExplained)) return false
   return outages.every((outage) => {
     const { fromS, toS } = durationOf(outage)
-    const deaths = only(
-      history.of(member, { fromS, toS: toS - REFUTED_S }),
-      'membership:dead',
-      'membership:gone',
-    )
-    return (
-      outage.confirmations === 0 &&
-      deaths.every((event) => event.subject !== member || isByImpaired(event))
-    )
+    const whileDead = history.about(member, { fromS, toS: toS - REFUTED_S })
+    const deaths = only(whileDead, 'membership:dead', 'membership:gone')
+    return outage.confirmations === 0 && deaths.every(isByImpaired)
   })
 }
 

@@ -4,7 +4,7 @@ import type { History } from './history/history.ts'
 import { isDeath, isFailure } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'
 import type { Cause, Draft } from './model/finding.ts'
-import { UNKNOWN_WRITER } from './model/observation-base.ts'
+import { UNKNOWN_WRITER } from './model/observation.ts'
 
 /** Log messages name these causes directly, so the member that logged them need not be known. */
 const EXPLICIT_CAUSES: readonly Cause[] = [

@@ -4,7 +4,7 @@ import { compareText, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { SourceCoverage, UnreadLines } from './model/coverage.ts'
 import type { Finding } from './model/finding.ts'
-import { UNKNOWN_WRITER } from './model/observation-base.ts'
+import { UNKNOWN_WRITER } from './model/observation.ts'
 
 export type Unread = Pick<UnreadLines, 'count' | 'example' | 'isGossip'> & {
   /** The member that logged it most often, and wrote the example. Undefined if the lines do not say. */
@@ -85,9 +85,8 @@ function endsLog(
   const exitS = fatalAtS + EXIT_S
   if (source.assumedWriter === writer && (source.toS ?? exitS) > exitS) return false
   const offsetS = history.clockOffsets.get(member) ?? 0
-  const sinceExit = history
-    .of(member, { fromS: fatalAtS - EXIT_S - offsetS, toS: Number.POSITIVE_INFINITY })
-    .filter(({ observer }) => observer === member)
+  const fromS = fatalAtS - EXIT_S - offsetS
+  const sinceExit = history.by(member, { fromS, toS: Number.POSITIVE_INFINITY })
   // Consul and Nomad exit with status 1 if they are told to stop without leaving.
   if (example.text.includes('code=exited') && only(sinceExit, 'stopping').length > 0) return false
   return !sinceExit.some(({ atS }) => atS + offsetS > exitS)

@@ -27,70 +27,58 @@ export function parseSampleText(text: string): ParsedSamples {
 
 /** Ignores blank lines and comments that start with `#`. */
 function parseLines(text: string): ParsedSamples {
-  const problemList = new Problems()
+  const problems: string[] = []
   const values: number[] = []
   text.split(/\r\n|\n|\r/).forEach((line, index) => {
     const entry = line.replace(/#.*/, '').trim()
     if (entry === '') return
     const value = NUMBER.test(entry) ? Number(entry) : Number.NaN
     if (Number.isFinite(value)) values.push(value)
-    else problemList.add(`line ${index + 1} is not a number: ${truncated(entry)}`)
+    else problems.push(`line ${index + 1} is not a number: ${truncated(entry)}`)
   })
-  return { shape: 'values', lists: [values], ...problemList.summary() }
+  return { shape: 'values', lists: [values], ...summaryOf(problems) }
 }
 
 /** `[1, 2]`, or `[[1, 2], [3, 4]]` with a list per run, or either of them as `{"runs": …}`. */
 function parseJson(text: string): ParsedSamples {
-  const problemList = new Problems()
-  const entries = readEntries(text, problemList)
+  const problems: string[] = []
+  const entries = readEntries(text, problems)
   const numbersOf = (list: readonly unknown[], where: string) =>
     list.filter((entry, index): entry is number => {
       const isNumber = typeof entry === 'number' && Number.isFinite(entry)
       if (!isNumber)
-        problemList.add(`entry ${where}[${index}] is not a number: ${describeValue(entry)}`)
+        problems.push(`entry ${where}[${index}] is not a number: ${describeValue(entry)}`)
       return isNumber
     })
   if (!entries.some(Array.isArray)) {
-    return { shape: 'values', lists: [numbersOf(entries, '')], ...problemList.summary() }
+    return { shape: 'values', lists: [numbersOf(entries, '')], ...summaryOf(problems) }
   }
   const lists = entries.flatMap((entry, index) => {
     if (Array.isArray(entry)) {
-      if (entry.length === 0) problemList.add(`entry [${index}] is an empty list`)
+      if (entry.length === 0) problems.push(`entry [${index}] is an empty list`)
       return [numbersOf(entry, `[${index}]`)]
     }
-    problemList.add(
-      `entry [${index}] is not a list, but other entries are: ${describeValue(entry)}`,
-    )
+    problems.push(`entry [${index}] is not a list, but other entries are: ${describeValue(entry)}`)
     return []
   })
-  return { shape: 'runs', lists, ...problemList.summary() }
+  return { shape: 'runs', lists, ...summaryOf(problems) }
 }
 
-function readEntries(text: string, problemList: Problems): readonly unknown[] {
+function readEntries(text: string, problems: string[]): readonly unknown[] {
   try {
     const value: unknown = JSON.parse(text)
     const entries = (value as { readonly runs?: unknown }).runs ?? value
     if (Array.isArray(entries)) return entries
-    problemList.add('it is neither a list nor an object with a list called runs')
+    problems.push('it is neither a list nor an object with a list called runs')
   } catch (error) {
-    problemList.add(`it is not JSON: ${truncated(String(error))}`)
+    problems.push(`it is not JSON: ${truncated(String(error))}`)
   }
   return []
 }
 
 /** Counts all problems and keeps the first few. */
-class Problems {
-  #count = 0
-  #first: string[] = []
-
-  add(problem: string): void {
-    this.#count += 1
-    if (this.#first.length < PROBLEMS_MAX) this.#first.push(problem)
-  }
-
-  summary(): { readonly bad: number; readonly problems: readonly string[] } {
-    return { bad: this.#count, problems: this.#first }
-  }
+function summaryOf(problems: readonly string[]): Pick<ParsedSamples, 'bad' | 'problems'> {
+  return { bad: problems.length, problems: problems.slice(0, PROBLEMS_MAX) }
 }
 
 /** Lists and objects are described and not printed, because they may be nested too deeply to serialize. */

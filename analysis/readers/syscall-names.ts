@@ -3,14 +3,10 @@
  * never change; new calls get new ones.
  */
 
-/** A first number, and the names from there on, separated by blanks. */
-type NumberedNames = readonly [first: number, names: string]
-
 /** From number 424 up, all architectures use the same numbers. */
-const EVERYWHERE: readonly NumberedNames[] = [
-  [
-    424,
-    `pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree
+const EVERYWHERE = numbered(
+  424,
+  `pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree
      move_mount fsopen fsconfig fsmount fspick pidfd_open clone3 close_range openat2
      pidfd_getfd faccessat2 process_madvise epoll_pwait2 mount_setattr quotactl_fd
      landlock_create_ruleset landlock_add_rule landlock_restrict_self memfd_secret
@@ -18,14 +14,12 @@ const EVERYWHERE: readonly NumberedNames[] = [
      map_shadow_stack futex_wake futex_wait futex_requeue statmount listmount
      lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal setxattrat getxattrat
      listxattrat removexattrat open_tree_attr file_getattr file_setattr listns`,
-  ],
-]
+)
 
 /** The numbers below 424 on x86-64. */
-const X64: readonly NumberedNames[] = [
-  [
-    0,
-    `read write open close stat fstat lstat poll lseek mmap mprotect munmap brk
+const X64 = numbered(
+  0,
+  `read write open close stat fstat lstat poll lseek mmap mprotect munmap brk
      rt_sigaction rt_sigprocmask rt_sigreturn ioctl pread64 pwrite64 readv writev access
      pipe select sched_yield mremap msync mincore madvise shmget shmat shmctl dup dup2
      pause nanosleep getitimer alarm setitimer getpid sendfile socket connect accept
@@ -66,12 +60,11 @@ const X64: readonly NumberedNames[] = [
      renameat2 seccomp getrandom memfd_create kexec_file_load bpf execveat userfaultfd
      membarrier mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect pkey_alloc
      pkey_free statx io_pgetevents rseq uretprobe uprobe`,
-  ],
-]
+)
 
 /** The numbers below 424 on arm64 and other newer architectures. */
-const GENERIC: readonly NumberedNames[] = [
-  [
+const GENERIC = [
+  ...numbered(
     0,
     `io_setup io_destroy io_submit io_cancel io_getevents setxattr lsetxattr fsetxattr
      getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr removexattr
@@ -104,22 +97,22 @@ const GENERIC: readonly NumberedNames[] = [
      swapoff mprotect msync mlock munlock mlockall munlockall mincore madvise
      remap_file_pages mbind get_mempolicy set_mempolicy migrate_pages move_pages
      rt_tgsigqueueinfo perf_event_open accept4 recvmmsg`,
-  ],
-  [
+  ),
+  ...numbered(
     260,
     `wait4 prlimit64 fanotify_init fanotify_mark name_to_handle_at open_by_handle_at
      clock_adjtime syncfs setns sendmmsg process_vm_readv process_vm_writev kcmp
      finit_module sched_setattr sched_getattr renameat2 seccomp getrandom memfd_create
      bpf execveat userfaultfd membarrier mlock2 copy_file_range preadv2 pwritev2
      pkey_mprotect pkey_alloc pkey_free statx io_pgetevents rseq kexec_file_load`,
-  ],
+  ),
 ]
 
 const TABLES: ReadonlyMap<string, ReadonlyMap<number, string>> = new Map([
-  ['x64', new Map([...X64, ...EVERYWHERE].flatMap(numbered))],
-  ['arm64', new Map([...GENERIC, ...EVERYWHERE].flatMap(numbered))],
+  ['x64', new Map([...X64, ...EVERYWHERE])],
+  ['arm64', new Map([...GENERIC, ...EVERYWHERE])],
 ])
-const SHARED: ReadonlyMap<number, string> = new Map(EVERYWHERE.flatMap(numbered))
+const SHARED: ReadonlyMap<number, string> = new Map(EVERYWHERE)
 const UNNAMED = /^syscall_(0x[0-9a-f]+|\d+)$/
 
 /** Names by number, for the architecture that Node calls `architecture`. */
@@ -144,9 +137,10 @@ export function nameOfNewCall(printed: string): string {
 
 /** Every name that any of these architectures has. */
 export const KNOWN_CALLS: ReadonlySet<string> = new Set(
-  [...X64, ...GENERIC, ...EVERYWHERE].flatMap(numbered).map(([, name]) => name),
+  [...X64, ...GENERIC, ...EVERYWHERE].map(([, name]) => name),
 )
 
-function numbered([first, names]: NumberedNames): [number, string][] {
+/** `names` are separated by blanks, and the first has the number `first`. */
+function numbered(first: number, names: string): [number, string][] {
   return names.split(/\s+/).map((name, index) => [first + index, name])
 }

@@ -2,8 +2,7 @@
 import { type Diagnosis, diagnose } from '../../analysis/diagnosis/diagnose.ts'
 import type { SourceCoverage } from '../../analysis/diagnosis/model/coverage.ts'
 import type { Cause } from '../../analysis/diagnosis/model/finding.ts'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
-import type { ObservationBase } from '../../analysis/diagnosis/model/observation-base.ts'
+import type { Observation, ObservationBase } from '../../analysis/diagnosis/model/observation.ts'
 import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
 
 export type Fact<T = Observation> = T extends unknown

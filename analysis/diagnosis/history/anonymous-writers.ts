@@ -3,7 +3,7 @@
  * container name) differs from the member's name, typically because one of the two is a generated id.
  */
 import type { Event, Traits } from '../model/event.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { append, during, only, peersIn } from './events.ts'
 import { hostOf, isGeneratedId, parseAddress, withoutRandomSuffix } from './labels.ts'
 

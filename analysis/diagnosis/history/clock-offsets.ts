@@ -1,7 +1,7 @@
 /** Estimates the clock offset of each log by comparing the timestamps of events that several logs report. */
 import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event } from '../model/event.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { append, compareText } from './events.ts'
 
 export type Clocks = {

@@ -39,6 +39,12 @@ export function spanOf(events: readonly Event[]): Span {
   return { fromS: events[0]?.atS ?? 0, toS: events.at(-1)?.atS ?? 0 }
 }
 
+/** The time from the first event to the last. */
+export function secondsOf(events: readonly Event[]): number {
+  const { fromS, toS } = spanOf(events)
+  return toS - fromS
+}
+
 export function widened({ fromS, toS }: Span, marginS: number): Span {
   return { fromS: fromS - marginS, toS: toS + marginS }
 }
@@ -70,14 +76,21 @@ export function gapsOf(events: readonly Event[]): number[] {
 
 /** Splits events into bursts at every gap longer than `gapS`. */
 export function burstsOf(events: readonly Event[], gapS: number): Event[][] {
-  const bursts: Event[][] = []
-  let lastS = Number.NEGATIVE_INFINITY
-  for (const event of events) {
-    if (event.atS - lastS > gapS) bursts.push([])
-    bursts.at(-1)?.push(event)
-    lastS = event.atS
+  return runsOf(events, (earlier, later) => later.atS - earlier.atS <= gapS)
+}
+
+/** Splits items into runs of neighbours that belong together. */
+export function runsOf<Item>(
+  items: readonly Item[],
+  belongTogether: (earlier: Item, later: Item) => boolean,
+): Item[][] {
+  const runs: Item[][] = []
+  for (const item of items) {
+    const run = runs.at(-1)
+    if (run !== undefined && belongTogether(run.at(-1) as Item, item)) run.push(item)
+    else runs.push([item])
   }
-  return bursts
+  return runs
 }
 
 export function hasPurpose({ traits }: Event, purpose: string): boolean {

@@ -1,8 +1,8 @@
 /** The normalized input: all observations in time order, with one name per member, aligned clocks and no duplicates. */
 import type { Product, SourceCoverage } from '../model/coverage.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
-import type { Place } from '../model/incident.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import type { Place } from '../model/finding.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import type { Snapshot } from '../observation-store.ts'
 import type { Profile } from '../products/profile.ts'
 import { profileOf } from '../products/registry.ts'
@@ -164,6 +164,16 @@ export class History {
     return span === undefined ? events : during(events, span)
   }
 
+  /** Events in which the member is the subject. */
+  about(member: string, span?: Span): Event[] {
+    return this.of(member, span).filter(({ subject }) => subject === member)
+  }
+
+  /** Events that the member logged or sent. */
+  by(member: string, span?: Span): Event[] {
+    return this.of(member, span).filter(({ observer }) => observer === member)
+  }
+
   /** The last time that the log of the event's writer covers. Other members' logs may end later. */
   endOfLog(event: Event): number {
     const { source } = this.original(event).ref
@@ -216,7 +226,7 @@ export class History {
     const lastS = events.reduce((latest, { atS }) => (atS > latest ? atS : latest), 0)
     for (const event of events) {
       if (Number.isNaN(event.atS)) event.atS = lastS + (this.original(event).ref.line ?? 0)
-      event.observer = this.identities.observerOf(event)
+      event.observer = this.identities.writerOf(event.observer, event.atS)
       event.subject = this.identities.memberOf(event.subject, event.atS)
     }
     events.sort(compareEvents)

@@ -1,6 +1,6 @@
 /** Decides which names, ids, addresses and log labels belong to the same member. */
 import type { Event, Signal } from '../model/event.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { append, compareText, hasPurpose } from './events.ts'
 import {
   hostOf,
@@ -56,10 +56,6 @@ export class Identities {
     const owners = this.#reusedAddresses.get(label)
     const [owner = label] = owners?.findLast(([, sinceS]) => sinceS <= atS) ?? owners?.[0] ?? []
     return this.#members.get(owner) ?? this.#members.get(this.#writers.get(owner) ?? '') ?? owner
-  }
-
-  observerOf({ observer, atS }: Event): string {
-    return this.writerOf(observer, atS)
   }
 
   /** Returns the member that wrote the log with this label. */

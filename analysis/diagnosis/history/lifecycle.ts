@@ -103,9 +103,8 @@ export class Lifecycle {
     // The leave intent can arrive as late as the next state sync. Wait that long only if leaves are routine in this
     // cluster; otherwise such a late leave is more likely a force-leave of a failed member.
     const isRoutine = this.#leaverCount >= CHURN_MIN && countFirstReports(reports).deaths === 1
-    const nearbyEvents = this.#history
-      .of(subject, { fromS: atS - SUSPECTED_S, toS: atS + (isRoutine ? SYNC_S : SETTLE_S) })
-      .filter((event) => event.subject === subject)
+    const toS = atS + (isRoutine ? SYNC_S : SETTLE_S)
+    const nearbyEvents = this.#history.about(subject, { fromS: atS - SUSPECTED_S, toS })
     const hasLeft = only(nearbyEvents, 'membership:left').some((leave) => leave.atS >= atS)
     return this.#history.isTimed && hasLeft && only(nearbyEvents, 'suspicion').length === 0
   }

@@ -3,7 +3,7 @@
  * like a peer's join.
  */
 import type { Event } from '../model/event.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { hasPurpose } from './events.ts'
 import { isLoopback } from './labels.ts'
 

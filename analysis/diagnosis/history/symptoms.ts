@@ -1,7 +1,17 @@
 /** Selects the events that need an explanation, leaving out the noise of starts and planned restarts. */
 import type { Event, Signal } from '../model/event.ts'
 import { type Episode, isRestart } from './episodes.ts'
-import { burstsOf, byTime, during, hasPurpose, only, REFUSALS, spanOf, widened } from './events.ts'
+import {
+  burstsOf,
+  byTime,
+  during,
+  hasPurpose,
+  only,
+  REFUSALS,
+  secondsOf,
+  spanOf,
+  widened,
+} from './events.ts'
 import type { History } from './history.ts'
 import { isGeneratedId } from './labels.ts'
 import type { Lifecycle } from './lifecycle.ts'
@@ -116,9 +126,7 @@ function lastingPingsForOldName(history: History): Set<Event> {
     (event) => history.original(event).subject,
   )
   const bursts = [...byName.values()].flatMap((pings) => burstsOf(pings, OLD_NAME_S))
-  return new Set(
-    bursts.filter((burst) => spanOf(burst).toS - spanOf(burst).fromS > OLD_NAME_S).flat(),
-  )
+  return new Set(bursts.filter((burst) => secondsOf(burst) > OLD_NAME_S).flat())
 }
 
 /**

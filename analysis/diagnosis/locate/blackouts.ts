@@ -1,5 +1,5 @@
 /** Finds times at which every probe to and from a member failed. This needs captured or recorded probes. */
-import { append, only, peersIn, spanOf } from '../history/events.ts'
+import { append, only, peersIn, runsOf, spanOf } from '../history/events.ts'
 import { PROBE_S_MAX } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import { type Investigation, isFailure } from './investigation.ts'
@@ -62,18 +62,10 @@ export function takeBlackouts(
 }
 
 function streaksOf(member: string, events: readonly Event[]): Streak[] {
-  const streaks: Event[][] = [[]]
-  for (const event of only(
-    events,
-    'probe:failed',
-    'probe:acked',
-    'probe:indirect',
-    'probe:tcp-only',
-  )) {
-    if (event.signal === 'probe:failed') streaks.at(-1)?.push(event)
-    else if (streaks.at(-1)?.length !== 0) streaks.push([])
-  }
-  return streaks.filter(({ length }) => length >= PROBES_MIN).map((probes) => ({ member, probes }))
+  const probes = only(events, 'probe:failed', 'probe:acked', 'probe:indirect', 'probe:tcp-only')
+  return runsOf(probes, (earlier, later) => earlier.signal === later.signal)
+    .filter((run) => run[0]?.signal === 'probe:failed' && run.length >= PROBES_MIN)
+    .map((run) => ({ member, probes: run }))
 }
 
 function pairOf({ observer, subject }: Event): string {

@@ -104,10 +104,8 @@ export class HubFinder {
     if (!failures.every(({ traits }) => traits.kind === 'stream')) return false
     const { fromS, toS } = spanOf(failures)
     // Check the full history: this member's failures on other links may already be attributed to another member.
-    const nearby = this.#history.of(member, widened({ fromS, toS }, SYNC_INTERVAL_S))
-    const timeouts = only(nearby, 'stream:connect-timeout').filter(
-      (event) => event.subject === member,
-    )
+    const nearby = this.#history.about(member, widened({ fromS, toS }, SYNC_INTERVAL_S))
+    const timeouts = only(nearby, 'stream:connect-timeout')
     const isTarget = failures.some((event) => event.subject === member)
     if (isTarget && peersIn(timeouts, member).size > 1) return false
     // Every member starts state syncs regularly, so if this member were faulty, its own log would show a failed sync.
@@ -138,11 +136,8 @@ export class HubFinder {
 /** Whether the member refuted a suspicion or its own death. It may learn of those only at the next state sync. */
 export function wasSuspected(member: string, { fromS, toS }: Span, history: History): boolean {
   return history
-    .of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
-    .some(
-      ({ observer, traits }) =>
-        observer === member && traits.kind === 'refutation' && traits.of !== 'alive',
-    )
+    .by(member, { fromS, toS: toS + SYNC_INTERVAL_S })
+    .some(({ traits }) => traits.kind === 'refutation' && traits.of !== 'alive')
 }
 
 /** The member to blame in a tie: the one that did not respond, or the one whose join was rejected. */

@@ -60,6 +60,11 @@ export class Investigation {
     )
   }
 
+  /** The same for each observer. */
+  unexplainedByObserver(...signals: readonly Signal[]): [member: string, events: Event[]][] {
+    return [...Map.groupBy(this.unexplained(...signals), ({ observer }) => observer)]
+  }
+
   /**
    * A member's unexplained failures to reach peers or to be reached. Other members' deaths that it reported are
    * excluded.

@@ -60,14 +60,9 @@ export function narrowed(allFailures: MemberFailures, symptoms: readonly Event[]
 
 function summarizeFailures(
   symptoms: readonly Event[],
-  {
-    member,
-    history,
-    isFaulty,
-    blackouts,
-    outages,
-  }: Pick<MemberFailures, 'member' | 'history' | 'isFaulty' | 'blackouts' | 'outages'>,
+  context: Pick<MemberFailures, 'member' | 'history' | 'isFaulty' | 'blackouts' | 'outages'>,
 ): MemberFailures {
+  const { member, history, isFaulty } = context
   const inbound = symptoms.filter(({ subject }) => subject === member)
   const missedPings = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
   const isMissed = new Set(missedPings)
@@ -78,14 +73,10 @@ function summarizeFailures(
   const firstHand = inbound.filter(({ traits }) => traits.kind !== 'membership')
   const healthyReporters = [...peersIn(firstHand, member)].filter((peer) => !isFaulty(peer))
   return {
-    member,
-    history,
+    ...context,
     symptoms,
     inbound,
     outbound: symptoms.filter(({ subject }) => subject !== member),
-    isFaulty,
-    blackouts,
-    outages,
     probes,
     missRate:
       missedPings.length === 0 ? undefined : missedPings.length / (missedPings.length + acked),

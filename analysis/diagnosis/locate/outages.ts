@@ -64,8 +64,7 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   const { history } = investigation
   if (end !== undefined && end.atS < death.atS) return false
   const silence = { fromS, toS: death.atS }
-  const refusals = only(history.of(member, widened(silence, 2)), ...REFUSALS)
-  if (refusals.some(({ subject }) => subject === member)) return true
+  if (only(history.about(member, widened(silence, 2)), ...REFUSALS).length > 0) return true
   const answers = only(history.of(member, silence), 'probe:acked', 'probe:indirect')
   if (answers.length > 1) return false
   // The death was already attributed to this member, as part of the aftermath of an earlier outage.
@@ -93,16 +92,9 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
 function remainsDeadInSeveralLogs(episode: Episode, death: Event, history: History): boolean {
   const untilS = Math.min(durationOf(episode).toS, history.span.toS)
   if (untilS - death.atS <= BRIEF_S) return false
-  const reports = only(
-    history.of(episode.member, { fromS: death.atS, toS: death.atS + BRIEF_S }),
-    death.signal,
-  )
-  return (
-    peersIn(
-      reports.filter(({ subject, traits }) => subject === episode.member && traits.isLogged),
-      episode.member,
-    ).size > 1
-  )
+  const soonAfter = history.about(episode.member, { fromS: death.atS, toS: death.atS + BRIEF_S })
+  const reports = only(soonAfter, death.signal).filter(({ traits }) => traits.isLogged)
+  return peersIn(reports, episode.member).size > 1
 }
 
 /** Whether the observer of a death saw all its other peers die too. It is then most likely the one that is cut off. */
@@ -113,10 +105,7 @@ export function hasLostAllPeers(death: Event, history: History): boolean {
   const span = widened({ fromS: atS, toS: atS }, CONTEXT_INTERVALS * history.probeIntervalS(death))
   const [from, to] = rangeOf(history.of(observer), span)
   if (to - from < peers) return false
-  const around = history.of(observer, span)
   if (peers < 4 && !history.hasRoster && !wasSuspected(observer, span, history)) return false
-  const deaths = only(around, 'membership:dead', 'membership:gone').filter(
-    (event) => event.observer === observer,
-  )
+  const deaths = only(history.by(observer, span), 'membership:dead', 'membership:gone')
   return peersIn(deaths, observer).size === peers
 }

@@ -1,13 +1,8 @@
 /** Decides which side is misconfigured when members reject each other's traffic. */
 import { only, peersIn } from '../history/events.ts'
 import type { Event } from '../model/event.ts'
+import type { Conclusion } from '../model/finding.ts'
 import type { Investigation } from './investigation.ts'
-
-type Rejected = {
-  readonly member: string
-  readonly evidence: readonly Event[]
-  readonly isCertain: boolean
-}
 
 /**
  * Blames the side that has no working cluster. If that does not decide it, blames the member that has rejections with
@@ -16,7 +11,7 @@ type Rejected = {
 export function rejectedMembers(
   rejections: readonly Event[],
   { history, hubs }: Investigation,
-): Rejected[] {
+): (Conclusion & { readonly member: string })[] {
   const joined = new Set(
     [...peersIn(rejections, undefined)].filter((member) => {
       const contacts = only(history.of(member), 'membership:alive', 'probe:acked')

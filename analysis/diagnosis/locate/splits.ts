@@ -12,7 +12,7 @@ import {
 } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { BULK } from './hubs.ts'
 import type { Investigation } from './investigation.ts'
 
@@ -130,9 +130,7 @@ function splitAlongPlace(
 ): Omit<Split, 'span'> | undefined {
   if (lostMembers.size < PLACE_LOST_MIN) return undefined
   const deaths = [...lostMembers].flatMap((member) =>
-    only(history.of(member, cut), 'membership:dead', 'membership:gone').filter(
-      ({ subject }) => subject === member,
-    ),
+    only(history.about(member, cut), 'membership:dead', 'membership:gone'),
   )
   const deathsByUnnamedLog = Map.groupBy(
     deaths.filter(({ observer }) => observer !== UNKNOWN_WRITER && !history.members.has(observer)),
@@ -186,8 +184,7 @@ function splitSeenFromOneSide(
   if (!isConfirmed || wave.some(({ death, end }) => !death || !end)) return undefined
   const wasMutual = wave.some(({ death, end }) => {
     const [{ observer }, { atS }] = [death as Event, end as Event]
-    const around = history.of(observer, widened({ fromS: atS, toS: atS }, 5))
-    return only(around, 'refutation').some((event) => event.observer === observer)
+    return only(history.by(observer, widened({ fromS: atS, toS: atS }, 5)), 'refutation').length > 0
   })
   return wasMutual ? { group, isCertain: false } : undefined
 }

@@ -6,12 +6,13 @@ import {
   hasPurpose,
   only,
   REFUSALS,
+  secondsOf,
   spanOf,
   widened,
 } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
-import type { Place } from '../model/incident.ts'
+import type { Place } from '../model/finding.ts'
 import { BULK } from './hubs.ts'
 
 export type Widespread = {
@@ -123,7 +124,7 @@ class ObservedLinks {
    * that.
    */
   placeOf(attempts: readonly Event[]): Place | undefined {
-    if (attempts.length < ATTEMPTS_MIN || !isLasting(attempts)) return undefined
+    if (attempts.length < ATTEMPTS_MIN || secondsOf(attempts) < LASTING_S) return undefined
     if (this.#observers.size > 1 && this.#isOneObserver(attempts)) return undefined
     const candidates = this.#places.flatMap((place) => {
       const { members } = place
@@ -178,7 +179,8 @@ class ObservedLinks {
       this.#isCapture && isPartial
         ? attempts.filter((one) => !observers.has(one.observer) && !observers.has(one.subject))
         : attempts
-    if (informative.length < CLUSTER_ATTEMPTS_MIN || !isLasting(informative)) return false
+    if (informative.length < CLUSTER_ATTEMPTS_MIN || secondsOf(informative) < LASTING_S)
+      return false
     if (!this.#isCapture) {
       const affected = [...countByMember(attempts).keys()].filter((one) =>
         observers.has(one),
@@ -252,11 +254,6 @@ function countByMember(events: readonly Event[]): Map<string, number> {
     counts.set(subject, (counts.get(subject) ?? 0) + 1)
   }
   return counts
-}
-
-function isLasting(events: readonly Event[]): boolean {
-  const { fromS, toS } = spanOf(events)
-  return toS - fromS >= LASTING_S
 }
 
 /** The Kullback-Leibler divergence of two Bernoulli distributions: the exponent per draw in Chernoff's bound. */

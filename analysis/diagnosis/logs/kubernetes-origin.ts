@@ -53,14 +53,7 @@ function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
     for (const pod of names)
       if (!pods.has(pod)) pods.set(pod, { origin: { namespace, pod, ...shared }, rank: pods.size })
   }
-  const index = {
-    pods,
-    fallback: origins[0] && {
-      namespace: origins[0].namespace,
-      pod: undefined,
-      ...shared,
-    },
-  }
-  INDEXES.set(coverage, index)
-  return index
+  const fallback = origins[0] && { namespace: origins[0].namespace, pod: undefined, ...shared }
+  INDEXES.set(coverage, { pods, fallback })
+  return { pods, fallback }
 }

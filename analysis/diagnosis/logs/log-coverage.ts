@@ -21,11 +21,16 @@ const KUBERNETES_NAME = /^[a-z\d][a-z\d.-]{0,252}$/
 const MARKED_RECORDS_MAX = 5000
 
 export class LogCoverage {
+  unreadCount = 0
+  /** The lines with facts and without a timestamp. */
+  untimed = 0
+  /** The field that was found to name the writer of each line. */
+  writerField: string | undefined
+  assumedWriter: string | undefined
   readonly #source: string
   readonly #skipped: Partial<Record<SkipReason, number>> = {}
   readonly #products = new Set<Product>()
   readonly #levels: Set<LogRecord['level']>
-  #unreadCount = 0
   /** Products recognized by a non-gossip message, because their gossip messages are those of an embedded library. */
   readonly #markedProfiles = new Set<Profile>()
   /** Products that the messages suggest, used if no logger names the product. */
@@ -38,15 +43,12 @@ export class LogCoverage {
   readonly #addedWarnings: CoverageWarning[] = []
   #rows = 0
   #understood = 0
-  #untimed = 0
   #isMixed = false
   /**
    * What the lines with unknown writers show. `trouble`: at least one failure. `contact`: no failures, and a completed
    * join or a change logged by several members proves that members reached each other.
    */
   #mixedEvidence: 'nothing' | 'contact' | 'trouble' = 'nothing'
-  #writerField: string | undefined
-  #assumedWriter: string | undefined
   #bestCompleteness = -1
   #fromS: number | undefined
   #toS: number | undefined
@@ -72,10 +74,6 @@ export class LogCoverage {
       return
     }
     this.skip('unrecognized')
-  }
-
-  addUnread(): void {
-    this.#unreadCount += 1
   }
 
   /** Notes the level and time of any record, related or not. */
@@ -106,18 +104,6 @@ export class LogCoverage {
 
   warn(warning: CoverageWarning): void {
     if (this.#addedWarnings.length < WARNINGS_MAX) this.#addedWarnings.push(warning)
-  }
-
-  addUntimed(): void {
-    this.#untimed += 1
-  }
-
-  assumeWriter(writer: string): void {
-    this.#assumedWriter = writer
-  }
-
-  inferWriterFrom(field: string | undefined): void {
-    this.#writerField = field
   }
 
   addMixed(events: readonly LogEvent[]): void {
@@ -164,7 +150,7 @@ export class LogCoverage {
         .flatMap(({ isGossip, count, example }) => (isGossip ? { count, example } : []))
         .slice(0, UNRECOGNIZED_MAX),
       unread,
-      unreadCount: this.#unreadCount,
+      unreadCount: this.unreadCount,
       warnings: [...this.#warnings(), ...this.#addedWarnings],
       ...(this.#pods.size > 0 && {
         kubernetes: {
@@ -173,7 +159,7 @@ export class LogCoverage {
           ...(this.#context !== undefined && { context: this.#context }),
         },
       }),
-      assumedWriter: this.#assumedWriter,
+      assumedWriter: this.assumedWriter,
       fromS: this.#fromS,
       toS: this.#toS,
     }
@@ -202,9 +188,9 @@ export class LogCoverage {
         'Pass one file per member, or keep a label on each line (grep -H, kubectl logs --prefix).',
         this.#mixedEvidence !== 'contact',
       )
-    if (this.#writerField !== undefined && !/^(?:program|heading)$/.test(this.#writerField))
+    if (this.writerField !== undefined && !/^(?:program|heading)$/.test(this.writerField))
       yield warning(
-        `the format is not a known one; writers were told apart by "${quotable(this.#writerField)}"`,
+        `the format is not a known one; writers were told apart by "${quotable(this.writerField)}"`,
         'If that is not the host or pod, pass one file per member.',
         false,
       )
@@ -226,9 +212,9 @@ export class LogCoverage {
     }
     const advice =
       'Collect the log with full timestamps (kubectl logs --timestamps, journalctl -o short-iso).'
-    if (this.#untimed > 0)
+    if (this.untimed > 0)
       yield warning(
-        `no timestamp on ${plural(this.#untimed, 'line')}, so durations are unknown`,
+        `no timestamp on ${plural(this.untimed, 'line')}, so durations are unknown`,
         advice,
       )
     else if (this.#bestCompleteness === COMPLETENESS.noDate)

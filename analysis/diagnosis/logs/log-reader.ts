@@ -10,15 +10,13 @@ import type { Timestamp } from '../../readers/logs/timestamps.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
 import { append } from '../history/events.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
-import type { ObservationSink } from '../model/observation.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
-import { dropJoinSummaries } from './join-summaries.ts'
+import { type ObservationSink, UNKNOWN_WRITER } from '../model/observation.ts'
 import { namespaceOf } from './kubernetes-origin.ts'
 import { ListReader } from './list-reader.ts'
 import { Listings } from './listings.ts'
 import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
 import { LogCoverage } from './log-coverage.ts'
-import { isBanner, type LogEvent } from './log-event.ts'
+import { dropJoinSummaries, isBanner, type LogEvent } from './log-event.ts'
 import { isAboutMembership, matchMessage, mayBeGossip } from './match-message.ts'
 import { memoized } from './memoized.ts'
 import { Origins } from './origins.ts'
@@ -243,7 +241,7 @@ export class LogFile {
     )) {
       fillTimes(writerEvents, this.#lastS)
       dropJoinSummaries(writerEvents)
-      if (label === this.#label) this.#coverage.assumeWriter(label)
+      if (label === this.#label) this.#coverage.assumedWriter = label
       if (writerEvents[0]?.record.pod === label)
         this.#coverage.addPod(label, namespaceOf(writerEvents[0].record))
       if (isMixed) {
@@ -265,7 +263,7 @@ export class LogFile {
       this.#addUnread(run?.writer ?? label, event)
     }
     this.#fatalTimes.clear()
-    this.#coverage.inferWriterFrom(this.#writerField.inferredField)
+    this.#coverage.writerField = this.#writerField.inferredField
     this.#lastS = events.at(-1)?.atS ?? this.#lastS
     this.#events = []
     this.#unrelated = []
@@ -285,7 +283,7 @@ export class LogFile {
           .some((word) => word !== '' && this.#programs.has(word)))
     const fatalAtS = isFatal ? this.#clock.secondsOf(this.#fatalTimes.get(line)) : undefined
     const example = { source: this.#source, line, text }
-    this.#coverage.addUnread()
+    this.#coverage.unreadCount += 1
     this.#context.unread.add({ shape, writer, count: 1, example, isGossip, fatalAtS })
   }
 
@@ -317,7 +315,7 @@ export class LogFile {
       facts.some((fact) => fact.kind === 'started' || ('state' in fact && fact.state === 'alive'))
     )
       this.#closedAtS.delete(observer)
-    if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
+    if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.untimed += 1
     const ref = { source: this.#source, line, text: quote(text) }
     for (const fact of facts) {
       if (observer === UNKNOWN_WRITER && ABOUT_WRITER.has(fact.kind)) continue

@@ -4,7 +4,7 @@
  */
 import { isGenericName } from '../../readers/logs/file-labels.ts'
 import { redact } from '../../readers/logs/redact.ts'
-import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../model/observation.ts'
 import type { LogEvent } from './log-event.ts'
 import { hasSeveralWriters } from './mixed-writers.ts'
 import { type Candidate, candidatesIn, namesIn, splitBy } from './writer-candidates.ts'

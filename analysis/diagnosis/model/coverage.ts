@@ -1,5 +1,5 @@
 /** How much of the input was understood. */
-import type { Reference } from './observation-base.ts'
+import type { Reference } from './observation.ts'
 
 export type Product =
   | 'consul'

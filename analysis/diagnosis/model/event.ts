@@ -1,11 +1,8 @@
 /** An observation after identities and clocks have been resolved. */
-import type { Observation } from './observation.ts'
-
-type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never
+import type { Observation, ObservationWithout } from './observation.ts'
 
 /** The fields of an observation that repeat across many observations, and are therefore stored only once. */
-export type Traits = Without<
-  Observation,
+export type Traits = ObservationWithout<
   'atS' | 'observer' | 'subject' | 'ref' | 'rttS' | 'incarnation'
 > & { readonly isLogged: boolean }
 

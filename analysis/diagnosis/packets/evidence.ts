@@ -1,9 +1,8 @@
 /** An observation before its time and packet reference are filled in. */
 import type { Sighting } from '../../readers/packets/packet.ts'
-import type { Observation } from '../model/observation.ts'
+import type { ObservationWithout } from '../model/observation.ts'
 
-type WithoutTimeAndReference<Each> = Each extends unknown ? Omit<Each, 'atS' | 'ref'> : never
-export type Evidence = WithoutTimeAndReference<Observation>
+export type Evidence = ObservationWithout<'atS' | 'ref'>
 
 /** Receives evidence. It may keep and modify the object, so the caller must not reuse it. */
 export type EvidenceSink = (evidence: Evidence, timing: Sighting) => void

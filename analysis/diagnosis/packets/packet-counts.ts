@@ -1,20 +1,13 @@
-/** Counts every packet as understood, or by the reason why it was skipped. */
+/** The totals of a capture that its coverage reports. */
 import type { Connection } from '../../readers/decoders/connections.ts'
 import type { Decoded, Decoder } from '../../readers/decoders/decoder.ts'
 import type { Product } from '../model/coverage.ts'
 
-type Category =
-  | 'understood'
-  | 'unrelated'
-  | 'duplicate'
-  | 'encrypted'
-  | 'tls'
-  | 'truncated'
-  | 'malformed'
-  | 'out-of-order'
+type Category = keyof PacketCounts['packets']
 
+/** Counts every packet as understood, or by the reason why it was skipped. */
 export class PacketCounts {
-  readonly packets: Record<Category, number> = {
+  readonly packets = {
     understood: 0,
     unrelated: 0,
     duplicate: 0,
@@ -63,4 +56,23 @@ function categoryOf({ problem, encryption }: Decoded): Category {
   if (problem === undefined) return 'understood'
   if (encryption === 'tls') return 'tls'
   return encryption === 'undecryptable' ? 'encrypted' : 'malformed'
+}
+
+/** A datagram is full with this many messages, which compress well, or with this many of its 1400 bytes. */
+const [FULL_MESSAGES, FULL_BYTES] = [3, 1000]
+/** A gap this long between full datagrams, several gossip intervals, ends a saturated period. */
+const PAUSE_NS = 2e9
+
+/** Measures how long gossip stayed full of application messages, which suggests a broadcast queue that never drains. */
+export class Saturation {
+  longestS = 0
+  #sinceNs = 0
+  #lastNs = -Infinity
+
+  add({ applicationMessages = 0 }: Decoded, sizeBytes: number, atNs: number): void {
+    if (applicationMessages < (sizeBytes >= FULL_BYTES ? 1 : FULL_MESSAGES)) return
+    if (atNs - this.#lastNs > PAUSE_NS) this.#sinceNs = atNs
+    this.#lastNs = atNs
+    this.longestS = Math.max(this.longestS, (atNs - this.#sinceNs) / 1e9)
+  }
 }

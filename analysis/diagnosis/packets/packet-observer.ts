@@ -13,12 +13,10 @@ import { Endpoints, joinerOf } from './endpoints.ts'
 import { type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
 import { type Delivery, MemberTable } from './member-table.ts'
 import { NameTracker } from './name-tracker.ts'
-import { PacketCounts } from './packet-counts.ts'
-import type { Ping } from './ping.ts'
-import { probeEvidence } from './probe-evidence.ts'
+import { PacketCounts, Saturation } from './packet-counts.ts'
+import { type Ping, probeEvidence } from './ping.ts'
 import { type ProbeListener, ProbeTracker } from './probe-tracker.ts'
 import { Rejections } from './rejections.ts'
-import { Saturation } from './saturation.ts'
 
 /** A decoded datagram between two members. */
 export type Datagram = Delivery & { readonly decoded: Decoded; readonly sizeBytes: number }

@@ -146,14 +146,11 @@ export class ProbeTracker {
    * dropped.
    */
   advance(nowNs: number, isEnd: boolean): void {
-    for (
-      let ping = this.#unsettledPings.first;
-      ping !== undefined;
-      ping = this.#unsettledPings.first
-    ) {
+    const unsettled = this.#unsettledPings
+    for (let ping = unsettled.first; ping !== undefined; ping = unsettled.first) {
       const isDue = nowNs - ping.transit.sentNs >= SETTLE_NS
-      if (!isDue && !isEnd && this.#unsettledPings.length < UNSETTLED_MAX) return
-      this.#unsettledPings.dropFirst()
+      if (!isDue && !isEnd && unsettled.length < UNSETTLED_MAX) return
+      unsettled.dropFirst()
       const pings = this.#probers.get(ping.prober)?.pings
       if (pings?.[0] === ping) pings.shift()
       if (ping.ack === undefined) this.#overduePings.set(`${ping.prober} ${ping.sequence}`, ping)

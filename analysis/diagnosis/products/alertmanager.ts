@@ -1,6 +1,7 @@
-/** Prometheus Alertmanager. */
+/** Prometheus Alertmanager, and Grafana, which embeds it. */
 import { BLOCK_FIRST, GENERIC, labelSteps, type Profile, profileLike } from './profile.ts'
 
+/** Prometheus Alertmanager. */
 export const alertmanager: Profile = profileLike(GENERIC, {
   product: 'alertmanager',
   embeds: 'memberlist',
@@ -37,4 +38,29 @@ export const alertmanager: Profile = profileLike(GENERIC, {
       ),
     },
   }),
+})
+
+/** Grafana's alerting, which embeds Alertmanager's cluster code and is configured in grafana.ini. */
+export const grafana: Profile = profileLike(alertmanager, {
+  product: 'grafana',
+  embeds: 'alertmanager',
+  marks: /\bngalert\b|Starting Grafana(?:$|")/,
+  names: /(?:^|[-_./])grafana(?:$|[-_./\d])(?!agent)/,
+  traces: undefined,
+  otherPorts: ['3000'],
+  hidesSuspicions: { name: 'Grafana', debugLevel: '[log] level = debug' },
+  settings: {
+    advertise: '[unified_alerting] ha_advertise_address',
+    bind: '[unified_alerting] ha_listen_address',
+    name: 'the node name',
+    seeds: '[unified_alerting] ha_peers',
+    cluster: '[unified_alerting] ha_label and the database',
+    runAlone: 'leave [unified_alerting] ha_peers empty',
+    key: 'the Grafana version',
+    tls: 'any TLS proxy in front of the gossip port',
+    tolerance: undefined,
+    separate: `${labelSteps('[unified_alerting] ha_label')}. While it is split, notifications are sent twice`,
+    forget: 'wait for [unified_alerting] ha_reconnect_timeout',
+  },
+  byVersion: () => ({ settings: {} }),
 })

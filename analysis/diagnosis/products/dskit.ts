@@ -1,4 +1,4 @@
-/** Any product on Grafana's dskit. All have the same `memberlist:` block in YAML; only some have flags for it. */
+/** The products on Grafana's dskit: Loki, Mimir, Tempo and Cortex. */
 import { BLOCK_FIRST, GENERIC, type Profile, profileLike, type Since } from './profile.ts'
 
 const SERVICE =
@@ -10,6 +10,7 @@ const LABEL_HINT =
   'give each its own memberlist.cluster_label, first with cluster_label_verification_disabled on all members, or the cluster splits'
 const MAY_MERGE = 'If the name belongs to another installation, the two can merge'
 
+/** Any product on Grafana's dskit. All have the same `memberlist:` block in YAML; only some have flags for it. */
 export const dskit: Profile = profileLike(GENERIC, {
   product: 'dskit',
   transport: 'tcp',
@@ -58,16 +59,16 @@ export const dskit: Profile = profileLike(GENERIC, {
 })
 
 /** Advice for the products that have the `readiness_check_ring_health` setting. */
-export const RING_READINESS =
+const RING_READINESS =
   'To prevent it, give ingesters a termination grace period that lets them leave the ring. With ingester.lifecycler.readiness_check_ring_health off, the others become ready regardless'
 
 /** Returns the advice for removing an instance from the ring. */
-export function forgetOn(page: string): string {
+function forgetOn(page: string): string {
   return `press Forget on ${page}. That can lose the data that an ingester has not flushed: first start it again with its volume, and forget it only if it is gone for good`
 }
 
 /** `ringAddress` and `ipv6` are the product's settings for a ring's address, and for allowing an IPv6 address there. */
-export function addressSettings(
+function addressSettings(
   ringAddress: string,
   ipv6?: string,
 ): { ringAddress: string; chooseAddress: string } {
@@ -78,10 +79,7 @@ export function addressSettings(
 }
 
 /** The advice for a product that has had a cluster label only since `version`. */
-export function labelSince(
-  version: string,
-  since: Since,
-): ReturnType<NonNullable<Profile['byVersion']>> {
+function labelSince(version: string, since: Since): ReturnType<NonNullable<Profile['byVersion']>> {
   return {
     settings: {
       separate: since(
@@ -95,3 +93,79 @@ export function labelSince(
     },
   }
 }
+
+/** Grafana Loki. */
+export const loki: Profile = profileLike(dskit, {
+  product: 'loki',
+  embeds: 'dskit',
+  marks: /Starting Loki|Loki started|error running loki|\bloki\.go|\/loki\/api\//,
+  names: /(?:^|[-_./])loki(?:$|[-_./\d])/,
+  pitfalls: { 'stale-member': RING_READINESS },
+  settings: {
+    seedExample: 'loki-memberlist:PORT',
+    forget: forgetOn("the distributor's /ring page"),
+    oneReplica: 'set common.replication_factor: 1',
+    ...addressSettings(
+      'common.instance_addr',
+      'common.ring.instance_enable_ipv6: true, which needs 2.9 or later',
+    ),
+  },
+  byVersion: (since) => labelSince('2.7', since),
+})
+
+/** Grafana Mimir. */
+export const mimir: Profile = profileLike(dskit, {
+  product: 'mimir',
+  embeds: 'dskit',
+  marks: /\bmimir\.go|err-mimir-|Application started/,
+  names: /(?:^|[-_./])mimir(?:$|[-_./\d])/,
+  settings: {
+    seedExample: 'dns+mimir-gossip-ring:PORT',
+    forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),
+    oneReplica: 'set ingester.ring.replication_factor: 1',
+    ...addressSettings(
+      "each ring's instance_addr, such as ingester.ring.instance_addr,",
+      'instance_enable_ipv6: true beside it',
+    ),
+  },
+})
+
+/** Grafana Tempo. */
+export const tempo: Profile = profileLike(dskit, {
+  product: 'tempo',
+  embeds: 'dskit',
+  marks: /Starting Tempo|Tempo started|error running Tempo/,
+  names: /(?:^|[-_./])tempo(?:$|[-_./\d])/,
+  settings: { seedExample: 'dns+tempo-gossip-ring:PORT' },
+  byVersion: (since) => ({
+    settings: {
+      forget: forgetOn(`the page ${since('3.0', '/live-store/ring', '/ingester/ring')}`),
+      oneReplica: since(
+        '3.0',
+        'nothing needs to be set',
+        'set ingester.lifecycler.ring.replication_factor: 1',
+      ),
+      ...addressSettings(
+        `each ring's address, such as ${since('3.0', 'live_store.ring.instance_addr', 'ingester.lifecycler.address')},`,
+        'enable_inet6: true beside it, if its configuration page lists that',
+      ),
+    },
+  }),
+})
+
+/** Cortex. It has its own copy of the code that became dskit. */
+export const cortex: Profile = profileLike(dskit, {
+  product: 'cortex',
+  embeds: 'dskit',
+  marks: /Starting Cortex|Cortex started|error running cortex|\bcortex\.go/,
+  names: /(?:^|[-_./])cortex(?:$|[-_./\d])/,
+  pitfalls: { 'stale-member': RING_READINESS },
+  settings: {
+    queue: 'restart fewer instances at a time',
+    forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),
+    oneReplica: 'set ingester.lifecycler.ring.replication_factor: 1',
+    cluster: 'the Cortex version',
+    ...addressSettings("each ring's instance_addr (address under ingester.lifecycler)"),
+  },
+  byVersion: (since) => labelSince('1.22', since),
+})

@@ -1,19 +1,12 @@
 /** All product profiles, and the choice of one for an input. */
 import type { Product } from '../model/coverage.ts'
-import { alertmanager } from './alertmanager.ts'
+import { alertmanager, grafana } from './alertmanager.ts'
 import { alloy } from './alloy.ts'
-import { consul } from './consul.ts'
-import { cortex } from './cortex.ts'
-import { dskit } from './dskit.ts'
-import { grafana } from './grafana.ts'
-import { loki } from './loki.ts'
+import { cortex, dskit, loki, mimir, tempo } from './dskit.ts'
+import { consul, nomad, serf } from './hashicorp.ts'
 import { metallb } from './metallb.ts'
-import { mimir } from './mimir.ts'
-import { nomad } from './nomad.ts'
 import { GENERIC, type Profile, profileLike } from './profile.ts'
-import { serf } from './serf.ts'
 import { swarm } from './swarm.ts'
-import { tempo } from './tempo.ts'
 
 /** A product comes before those that it embeds, as Consul embeds Serf. */
 const PROFILES: readonly Profile[] = [

@@ -1,5 +1,5 @@
 /** Clustering is on and a member has no peers, or too few for its ring. */
-import { burstsOf, byTime, only, spanOf } from '../history/events.ts'
+import { burstsOf, byTime, only, secondsOf, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf, parseAddress } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
@@ -13,8 +13,8 @@ export const alone: Rule = {
   // The queue of a member without peers fills because no peer takes its messages, so this rule comes before overload.
   detect(investigation) {
     const { history } = investigation
-    const byMember = Map.groupBy(investigation.unexplained('overload'), ({ observer }) => observer)
-    const idleMembers = [...byMember].flatMap(([member, warnings]): Detection[] => {
+    const overloaded = investigation.unexplainedByObserver('overload')
+    const idleMembers = overloaded.flatMap(([member, warnings]): Detection[] => {
       const size = lastSize(member, history)
       if (hasPeers(member, history)) return []
       if (size !== undefined)
@@ -27,18 +27,17 @@ export const alone: Rule = {
       )
       return isIdle ? [{ member, evidence: warnings, isCertain: false }] : []
     })
-    const withoutStore = Map.groupBy(
-      investigation.unexplained('ring:store'),
-      ({ observer }) => observer,
-    )
-    return idleMembers.concat(
-      [...withoutStore].map(([member, evidence]) => ({
-        member,
-        evidence,
-        variant: 'ring-store',
-        isCertain: true,
-      })),
-    )
+    const withoutStore = investigation
+      .unexplainedByObserver('ring:store')
+      .map(
+        ([member, evidence]): Detection => ({
+          member,
+          evidence,
+          variant: 'ring-store',
+          isCertain: true,
+        }),
+      )
+    return idleMembers.concat(withoutStore)
   },
   detectLast(investigation, drafts) {
     const { history } = investigation
@@ -51,18 +50,13 @@ export const alone: Rule = {
     investigation.explain(sizeErrors)
     // Another finding, such as a failed join or a lost member, already explains why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
-    const byMember = Map.groupBy(
-      [
-        ...new Set(
-          sizeErrors.concat(
-            mutuallyIsolatedSizes(history),
-            unjoinedSizes(history),
-            lastingLeaderlessErrors(history),
-          ),
-        ),
-      ].sort(byTime),
-      ({ observer }) => observer,
-    )
+    const signs = new Set([
+      ...sizeErrors,
+      ...mutuallyIsolatedSizes(history),
+      ...unjoinedSizes(history),
+      ...lastingLeaderlessErrors(history),
+    ])
+    const byMember = Map.groupBy([...signs].sort(byTime), ({ observer }) => observer)
     const withoutPeers = [...byMember].flatMap(([member, evidence]): Detection[] => {
       const variant =
         only(evidence, 'ring:few-replicas', 'ring:unhealthy').length > 0
@@ -70,11 +64,12 @@ export const alone: Rule = {
           : only(evidence, 'ring:empty').length > 0
             ? 'empty-ring'
             : undefined
-      const { fromS, toS } = spanOf(evidence)
       if (variant === undefined && hasPeers(member, history)) return []
       // An excerpt may leave out the joins of the other servers.
       const hasDirectEvidence = evidence.some(({ signal }) => signal !== 'leaderless')
-      return [{ member, evidence, variant, isCertain: hasDirectEvidence && toS > fromS }]
+      return [
+        { member, evidence, variant, isCertain: hasDirectEvidence && secondsOf(evidence) > 0 },
+      ]
     })
     return withoutPeers.concat(
       [...history.writers].flatMap((member) =>
@@ -90,16 +85,9 @@ function belowMinimum(member: string, sizeErrors: readonly Event[], history: His
   if (last?.traits.kind !== 'cluster-size' || last.traits.isUnintended !== true) return []
   const warnings = only(sizeErrors, 'cluster-size')
   if (warnings.length < sizeErrors.length || !hasPeers(member, history)) return []
-  const { fromS, toS } = spanOf(warnings)
-  if (last.traits.size === 1 && !(toS - fromS > JOINING_S)) return []
-  return [
-    {
-      member,
-      evidence: warnings.length > 0 ? warnings : [last],
-      variant: 'few-peers',
-      isCertain: false,
-    },
-  ]
+  if (last.traits.size === 1 && secondsOf(warnings) <= JOINING_S) return []
+  const evidence = warnings.length > 0 ? warnings : [last]
+  return [{ member, evidence, variant: 'few-peers', isCertain: false }]
 }
 
 /**
@@ -147,7 +135,7 @@ function unjoinedSizes(history: History): Event[] {
 function lastingLeaderlessErrors(history: History): Event[] {
   if (!history.isAlone) return []
   return burstsOf(only(history.events, 'leaderless'), JOINING_S)
-    .filter((burst) => spanOf(burst).toS - spanOf(burst).fromS > JOINING_S)
+    .filter((burst) => secondsOf(burst) > JOINING_S)
     .flat()
 }
 

@@ -1,7 +1,7 @@
 /** Evidence shared by several rules: a member is running, but no connection to it is answered. */
 import { burstsOf, byTime, during, only, spanOf } from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
-import type { Event } from '../model/event.ts'
+import type { Event, Signal } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 
 /**
@@ -25,14 +25,8 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
   if (hasBeenReplaced(memberFailures)) return undefined
   const span = spanOf(timeouts)
   const concurrentEvents = history.of(member, span)
-  const answers = only(
-    concurrentEvents,
-    'probe:acked',
-    'probe:indirect',
-    'probe:tcp-only',
-    'stream:ok',
-  )
-  if (answers.some(({ subject }) => subject === member)) return undefined
+  const answers: Signal[] = ['probe:acked', 'probe:indirect', 'probe:tcp-only', 'stream:ok']
+  if (only(history.about(member, span), ...answers).length > 0) return undefined
   const signsOfLife = concurrentEvents.filter(
     ({ signal, observer, subject }) =>
       (observer === member && ['refutation', 'stream:ok'].includes(signal)) ||
@@ -47,19 +41,13 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
  * fallback ping that cannot connect, so each logged suspicion without another result stands for one. Loss would let
  * some of them through, and a stalled process would accept them.
  */
-function refutesUnreached({
-  inbound,
-  outbound,
-  symptoms,
-  outages,
-  history,
-  member,
-}: MemberFailures): boolean {
+function refutesUnreached(memberFailures: MemberFailures): boolean {
+  const { inbound, outbound, symptoms, outages, history, member } = memberFailures
   const unanswered = only(inbound, 'stream:connect-timeout', 'stream:no-route')
   const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
   const refutations = history
-    .of(member, spanOf(suspicions))
-    .filter(({ observer, traits }) => observer === member && traits.kind === 'refutation')
+    .by(member, spanOf(suspicions))
+    .filter(({ traits }) => traits.kind === 'refutation')
   return (
     unanswered.length > 0 &&
     unanswered.length < TIMEOUTS_MIN &&

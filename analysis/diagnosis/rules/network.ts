@@ -2,7 +2,7 @@
  * Classifies failures that affect a failure domain (`Place`) or the whole network, treating that scope as if it were
  * one member.
  */
-import { byTime, during, only, spanOf } from '../history/events.ts'
+import { byTime, during, only, runsOf, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { isFailure } from '../locate/investigation.ts'
 import { MEMBERS_MIN, QUIET_S, type Widespread } from '../locate/widespread.ts'
@@ -41,14 +41,9 @@ export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; di
     symptoms.length <= FAINT_MAX &&
     symptoms.every(isFailure) &&
     ['unreachable', 'packet-loss', 'udp-blocked'].includes(draft?.cause ?? '')
-  const waves: Period[][] = []
   const startOf = ({ memberFailures }: Period): number => spanOf(memberFailures.symptoms).fromS
-  let untilS = Number.NEGATIVE_INFINITY
-  for (const period of periods.filter(isFaint).sort((a, b) => startOf(a) - startOf(b))) {
-    if (startOf(period) > untilS) waves.push([])
-    waves.at(-1)?.push(period)
-    untilS = startOf(period) + QUIET_S
-  }
+  const inOrder = periods.filter(isFaint).sort((a, b) => startOf(a) - startOf(b))
+  const waves = runsOf(inOrder, (earlier, later) => startOf(later) <= startOf(earlier) + QUIET_S)
   const multiMemberWaves = waves.filter(
     (wave) => new Set(wave.map(({ memberFailures }) => memberFailures.member)).size > 1,
   )

@@ -39,13 +39,26 @@ export function neverAnswered(investigation: Investigation): Detection[] {
     .flatMap((poolFailures) => failuresSinceJoin(poolFailures, history))
     .sort(byTime)
   if (evidence.length === 0) return []
+  const detection = unreachableTargets(evidence, investigation)
+  const isFew = evidence.length < FAILURES_MIN && detection.member !== undefined
+  return isFew && !detection.symptoms?.some(isDeath) ? [] : [detection]
+}
+
+/** Blames the one member that the evidence is about, or else the network that all its targets are on. */
+export function unreachableTargets(
+  evidence: readonly Event[],
+  investigation: Investigation,
+): Detection {
   const targets = new Set(evidence.map(({ subject }) => subject))
   const symptoms = investigation.unexplained().filter(({ subject }) => targets.has(subject))
-  if (evidence.length < FAILURES_MIN && targets.size < 2 && !symptoms.some(isDeath)) return []
   const member = targets.size === 1 ? [...targets][0] : undefined
-  return [
-    { member, evidence, symptoms, variant: member ? undefined : 'local-network', isCertain: false },
-  ]
+  return {
+    member,
+    evidence,
+    symptoms,
+    variant: member ? undefined : 'local-network',
+    isCertain: false,
+  }
 }
 
 /**
@@ -85,14 +98,8 @@ function failuresSinceJoin(failures: readonly Event[], history: History): Event[
       ? cutOffFailures
       : []
   }
-  const firstJoins = [
-    ...new Map(
-      peers
-        .filter(targetsCutOffHost)
-        .toReversed()
-        .map((join) => [join.subject, join]),
-    ),
-  ]
+  const cutOffJoins = peers.filter(targetsCutOffHost)
+  const firstJoins = [...new Map(cutOffJoins.toReversed().map((join) => [join.subject, join]))]
   const isOutside = seeds.length > 0 || (ownHosts.length > 0 && !ownHosts.some(isCutOff))
   return isOutside &&
     firstJoins.length > 0 &&

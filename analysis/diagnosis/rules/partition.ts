@@ -58,12 +58,10 @@ function isIndependent(
   group: readonly string[],
   history: History,
 ): boolean {
-  const before = history.of(subject, { fromS: atS - SUSPECTED_S, toS: atS })
+  const before = history.about(subject, { fromS: atS - SUSPECTED_S, toS: atS })
   const sameSide = only(before, 'suspicion').filter(
     (event) =>
-      event.subject === subject &&
-      history.isFirstHand(event) &&
-      group.includes(event.observer) === group.includes(subject),
+      history.isFirstHand(event) && group.includes(event.observer) === group.includes(subject),
   )
   return peersIn(sameSide, subject).size >= 2
 }

@@ -1,5 +1,5 @@
 /** A sidecar, mesh gateway or load balancer breaks gossip connections. */
-import { during, hasPurpose, only, spanOf, widened } from '../history/events.ts'
+import { during, hasPurpose, only, secondsOf, spanOf, widened } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import { AFTERMATH_S } from '../locate/locate.ts'
@@ -95,18 +95,11 @@ function detectResets(investigation: Investigation): Detection[] {
       ? persistentPerPeer.length > 1
       : persistentPerPeer.length > 0 || isSpread
   if (!hasEnoughEvidence) return []
-  const [member, ...otherReporters] = new Set(closedByRunningPeers.map(({ observer }) => observer))
-  return [
-    {
-      member: otherReporters.length === 0 ? member : undefined,
-      evidence: closedByRunningPeers,
-      variant: 'resets',
-      isCertain: false,
-    },
-  ]
+  const [reporter, ...otherReporters] = new Set(closedByRunningPeers.map((one) => one.observer))
+  const member = otherReporters.length === 0 ? reporter : undefined
+  return [{ member, evidence: closedByRunningPeers, variant: 'resets', isCertain: false }]
 }
 
 function persists(closings: readonly Event[]): boolean {
-  const { fromS, toS } = spanOf(closings)
-  return closings.length >= CLOSINGS_MIN && toS - fromS > SHUTDOWN_S
+  return closings.length >= CLOSINGS_MIN && secondsOf(closings) > SHUTDOWN_S
 }

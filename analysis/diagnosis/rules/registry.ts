@@ -2,30 +2,24 @@
  * All rules, in priority order. Root causes come first, because each symptom is attributed to the first rule that
  * matches.
  */
-import { addressChange } from './address-change.ts'
+
 import { alone } from './alone.ts'
 import { badSeed } from './bad-seed.ts'
-import { bindFailure } from './bind-failure.ts'
-import { down } from './down.ts'
-import { flapping } from './flapping.ts'
-import { foreignCluster } from './foreign-cluster.ts'
-import { keyMismatch } from './key-mismatch.ts'
+import { down, flapping } from './exits.ts'
+import { bindFailure, overload, sendFailure } from './local-errors.ts'
 import { mergedClusters } from './merged-clusters.ts'
-import { mtu } from './mtu.ts'
-import { nameConflict } from './name-conflict.ts'
-import { overload } from './overload.ts'
+import { addressChange, nameConflict } from './names.ts'
 import { packetLoss } from './packet-loss.ts'
 import { partition } from './partition.ts'
 import { proxy } from './proxy.ts'
+import { foreignCluster, keyMismatch } from './rejections.ts'
 import type { Rule } from './rule.ts'
-import { sendFailure } from './send-failure.ts'
 import { staleMember } from './stale-member.ts'
 import { stalled } from './stalled.ts'
 import { strayTraffic } from './stray-traffic.ts'
-import { tcpBlocked } from './tcp-blocked.ts'
+import { mtu, tcpBlocked } from './streams.ts'
 import { udpBlocked } from './udp-blocked.ts'
-import { unknown } from './unknown.ts'
-import { unreachable } from './unreachable.ts'
+import { unknown, unreachable } from './unreachable.ts'
 import { wrongAddress } from './wrong-address.ts'
 
 export const RULES: readonly Rule[] = [

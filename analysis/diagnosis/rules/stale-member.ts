@@ -43,15 +43,9 @@ export const staleMember: Rule = {
       // In single-binary mode, the running process registers itself in the ring at a loopback or wildcard address.
       const isRunning =
         [isLoopback, isWildcard].some((matches) => matches(hostOf(member))) ||
-        history.of(member, spanOf(evidence)).some(({ observer }) => observer === member)
-      return [
-        {
-          member,
-          evidence,
-          isCertain: !isRunning && !hasSingleReporter,
-          variant: isRunning ? 'running' : undefined,
-        },
-      ]
+        history.by(member, spanOf(evidence)).length > 0
+      const variant = isRunning ? 'running' : undefined
+      return [{ member, evidence, variant, isCertain: !isRunning && !hasSingleReporter }]
     })
     if (errors.length > 0 && namedErrors.length === 0 && isTooSmall(errors, history)) return []
     if (errors.length === 0 || namedErrors.length > 0 || otherFaults.length > 0) {
@@ -63,17 +57,10 @@ export const staleMember: Rule = {
       (draft) => isDeparture(draft) && spanOf(draft.symptoms).fromS <= spanOf(errors).toS,
     )
     const members = [...new Set(departures.flatMap(({ member }) => member ?? []))]
+    const unconfirmed = { evidence: errors, isCertain: false }
     return members.length > 0
-      ? members.map((member) => ({ member, evidence: errors, isCertain: false }))
-      : [
-          {
-            member: undefined,
-            isUnattributed: true,
-            variant: 'unnamed',
-            evidence: errors,
-            isCertain: false,
-          },
-        ]
+      ? members.map((member) => ({ ...unconfirmed, member }))
+      : [{ ...unconfirmed, member: undefined, isUnattributed: true, variant: 'unnamed' }]
   },
 }
 
@@ -86,10 +73,7 @@ function staleRaftPeers(history: History): Detection[] {
   const hasJoins = history.hasRoster || history.events[0]?.signal === 'membership:alive'
   const byPeer = Map.groupBy(only(history.events, 'raft-peer'), ({ subject }) => subject)
   return [...byPeer].flatMap(([member, errors]): Detection[] => {
-    const states = history
-      .of(member)
-      .filter(({ subject, traits }) => subject === member && 'state' in traits)
-    const last = states.at(-1)
+    const last = history.about(member).findLast(({ traits }) => 'state' in traits)
     const isUnlisted = ({ traits }: Event): boolean =>
       traits.kind === 'raft-peer' && traits.isUnlisted === true
     const { fromS, toS } = spanOf(errors)

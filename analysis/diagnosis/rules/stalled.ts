@@ -7,7 +7,7 @@ import {
   only,
   peersIn,
   REFUSALS,
-  spanOf,
+  secondsOf,
   widened,
 } from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
@@ -85,7 +85,7 @@ function writesAfterPause({ member, symptoms }: MemberFailures): Event[] | undef
   )
   return burstsOf(writes, RESUME_S).find(
     (burst) =>
-      spanOf(burst).toS - spanOf(burst).fromS <= RESUME_S &&
+      secondsOf(burst) <= RESUME_S &&
       peersIn(burst, member).size >= REPEATS_MIN + (isSuspected ? 0 : 1),
   )
 }
@@ -131,10 +131,8 @@ function resumedUnaware({ member, history, outages, outbound }: MemberFailures):
     outages.every((outage) => {
       const { end } = outage
       if (end === undefined) return false
-      const around = history.of(member, widened({ fromS: end.atS, toS: end.atS }, RESUME_S))
-      const hasLogged = only(around, 'refutation').some(
-        ({ observer, traits }) => observer === member && traits.isLogged,
-      )
+      const around = history.by(member, widened({ fromS: end.atS, toS: end.atS }, RESUME_S))
+      const hasLogged = only(around, 'refutation').some(({ traits }) => traits.isLogged)
       const { fromS, toS } = durationOf(outage)
       const isIdle = during(outbound, { fromS, toS: toS - RESUME_S }).length === 0
       return isIdle && (hasLogged || history.hasAllProbes)

@@ -115,7 +115,7 @@ function isInGoodStanding(member: string, rejections: readonly Event[], history:
   const { fromS, toS } = spanOf(rejections)
   if (toS - fromS < SUSPECTED_WITHIN_INTERVALS * history.probeIntervalS(rejections[0] as Event))
     return false
-  const eventsAboutMember = history.of(member).filter(({ subject }) => subject === member)
+  const eventsAboutMember = history.about(member)
   const isFailure = ({ signal, traits }: Event): boolean =>
     ['suspicion', 'membership:dead', 'membership:gone'].includes(signal) ||
     traits.kind === 'probe' ||
@@ -135,9 +135,5 @@ function isInGoodStanding(member: string, rejections: readonly Event[], history:
 }
 
 function syncsWith(member: string, history: History): Event[] {
-  return history
-    .of(member)
-    .filter(
-      ({ traits, subject }) => subject === member && traits.kind === 'identity' && traits.isSync,
-    )
+  return history.about(member).filter(({ traits }) => traits.kind === 'identity' && traits.isSync)
 }

@@ -85,11 +85,12 @@ function failsEveryRound(
 ): boolean {
   const missed = only(symptoms, 'probe:no-direct-ack').length
   if (missed > 0) return tcpOnlyAcks.length >= OVER_TCP_SHARE_MIN * missed
+  const intervalS = history.probeIntervalS(tcpOnlyAcks[0] as Event)
   if (!history.hasRoster) {
     const acks = only(history.of(member), 'probe:tcp-only')
     const gapsS = gapsOf(acks).sort((one, other) => one - other)
     const typicalGapS = gapsS[gapsS.length >> 1] ?? 0
-    return typicalGapS <= UNKNOWN_ROUND_MAX * history.probeIntervalS(tcpOnlyAcks[0] as Event)
+    return typicalGapS <= UNKNOWN_ROUND_MAX * intervalS
   }
   const links = Map.groupBy(
     tcpOnlyAcks,
@@ -103,17 +104,12 @@ function failsEveryRound(
     .sort((one, other) => one - other)
   if (rounds.length === 0) {
     const outboundGapsS = gapsOf(tcpOnlyAcks.filter(({ observer }) => observer === member))
-    const maxGapS = OWN_GAP_MAX * history.probeIntervalS(tcpOnlyAcks[0] as Event)
+    const maxGapS = OWN_GAP_MAX * intervalS
     if (outboundGapsS.some((gapS) => gapS > maxGapS)) return false
     // No link failed twice, which is plausible only if there was no time for another round.
     const { fromS, toS } = spanOf(tcpOnlyAcks)
     const observedS = (tcpOnlyAcks.length > 2 ? toS : history.span.toS) - fromS
-    return (
-      observedS <=
-      ROUNDS_MAX *
-        Math.max(history.members.size, ROUND_MEMBERS_MIN) *
-        history.probeIntervalS(tcpOnlyAcks[0] as Event)
-    )
+    return observedS <= ROUNDS_MAX * Math.max(history.members.size, ROUND_MEMBERS_MIN) * intervalS
   }
   const quantile = (share: number): number => rounds[Math.floor(share * rounds.length)] ?? 0
   return (
@@ -139,16 +135,10 @@ function hasOnlyIndirectAcks({ member, inbound, missRate = 0 }: MemberFailures):
 /**
  * Whether the member misses all probes but still answers state syncs, as blocked UDP appears without a TCP fallback.
  */
-function syncsWhileSilent({
-  member,
-  history,
-  probes,
-  inbound,
-  missRate = 0,
-}: MemberFailures): boolean {
+function syncsWhileSilent(memberFailures: MemberFailures): boolean {
+  const { member, history, probes, inbound, missRate = 0 } = memberFailures
   if (missRate < SILENT_MISS_RATE_MIN || probes.some(({ value }) => value !== undefined))
     return false
   if (only(inbound, 'late-ack').length > 0) return false
-  const streams = only(history.of(member, widened(spanOf(probes), -2)), 'stream:ok')
-  return streams.filter(({ subject }) => subject === member).length >= 2
+  return only(history.about(member, widened(spanOf(probes), -2)), 'stream:ok').length >= 2
 }

@@ -1,9 +1,16 @@
-/** A member is silent, and the evidence does not show whether it is down, stalled or cut off. */
-import { burstsOf, hasPurpose, only, SAME_SECOND_S, spanOf, widened } from '../history/events.ts'
+/** The rules for failures whose cause the evidence does not show. */
+import {
+  burstsOf,
+  hasPurpose,
+  only,
+  SAME_SECOND_S,
+  secondsOf,
+  spanOf,
+  widened,
+} from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
-import { isHungUpOn } from './unknown.ts'
 
 /** Fewer failed attempts to connect are normal while a peer starts or restarts. */
 const ATTEMPTS_MIN = 3
@@ -15,6 +22,7 @@ const REFUTATION_S = 5
 /** Input that spans at most this time is an excerpt. A longer log would show that a single failure did not recur. */
 const EXCERPT_S = 10
 
+/** A member is silent, and the evidence does not show whether it is down, stalled or cut off. */
 export const unreachable: Rule = {
   cause: 'unreachable',
   detectLast(investigation, drafts) {
@@ -46,8 +54,8 @@ export const unreachable: Rule = {
     if (!isSuspected && !keepsFailing(memberFailures)) return undefined
     if (outbound.length > inbound.length) return { variant: 'outbound', isCertain: false, evidence }
     const hasAnswered = history
-      .of(member, widened(spanOf(evidence), REFUTATION_S))
-      .some(({ signal, observer }) => signal === 'refutation' && observer === member)
+      .by(member, widened(spanOf(evidence), REFUTATION_S))
+      .some(({ signal }) => signal === 'refutation')
     const variant = hasAnswered ? 'intermittent' : undefined
     return { variant, isCertain: isSuspected && memberFailures.isCorroborated, evidence }
   },
@@ -77,9 +85,8 @@ function isLogExcerpt({ symptoms, history: { events, span } }: MemberFailures): 
 
 /** Whether the failures are only gossip sent to a pod that just left, which is normal during a rollout. */
 function isGossipToDeparted({ symptoms, history }: MemberFailures): boolean {
-  const { fromS, toS } = spanOf(symptoms)
   return (
-    toS - fromS <= GOSSIP_TO_DEAD_S &&
+    secondsOf(symptoms) <= GOSSIP_TO_DEAD_S &&
     symptoms.every((event) => event.signal === 'stream:refused' && hasPurpose(event, 'packet')) &&
     only(history.events, 'stream:ok').some(({ traits }) => traits.isLogged)
   )
@@ -111,4 +118,42 @@ function keepsFailing(memberFailures: MemberFailures): boolean {
       (failures) => burstsOf(failures, SAME_SECOND_S).length >= ATTEMPTS_MIN,
     )
   )
+}
+
+/** The minimum number of failures. A restart or a port scan can break one or two connections. */
+const OCCURRENCES_MIN = 3
+
+/**
+ * The fallback for repeated failures that no other rule explains. Whether most fallback pings were accepted by a peer
+ * and then closed. That peer is running.
+ */
+function isHungUpOn({ symptoms }: MemberFailures): boolean {
+  const closed = only(symptoms, 'stream:closed').filter(
+    (event) => event.traits.isLogged && hasPurpose(event, 'ping'),
+  )
+  // Each may come with a missed direct ack and a suspicion.
+  return closed.length > 1 && closed.length * 3 >= symptoms.length
+}
+
+export const unknown: Rule = {
+  cause: 'unknown',
+  detect(investigation) {
+    return investigation.hubs
+      .find(investigation.unexplained('rejection:garbage'))
+      .filter(({ events }) => events.length >= OCCURRENCES_MIN)
+      .map(({ member, events }) => {
+        return { member, evidence: events, symptoms: [], variant: 'garbage', isCertain: false }
+      })
+  },
+  classify(memberFailures) {
+    const { member, history, symptoms } = memberFailures
+    if (isHungUpOn(memberFailures))
+      return { variant: 'hang-up', isCertain: false, evidence: symptoms }
+    // Health checks and port scans come from outside the cluster.
+    if (!history.members.has(member) && symptoms.every((event) => hasPurpose(event, 'inbound')))
+      return undefined
+    const evidence = only(symptoms, 'stream:failed', 'stream:closed', 'stream:stalled')
+    const isRepeated = burstsOf(evidence, SAME_SECOND_S).length >= OCCURRENCES_MIN
+    return isRepeated ? { isCertain: false, evidence } : undefined
+  },
 }

@@ -19,7 +19,14 @@ import { remoteOf } from '../logs/products/go-errors.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
-import { BRIDGE, BRIDGE_RANGE, HOST_LOCAL, hostsOf, neverAnswered } from './never-answered.ts'
+import {
+  BRIDGE,
+  BRIDGE_RANGE,
+  HOST_LOCAL,
+  hostsOf,
+  neverAnswered,
+  unreachableTargets,
+} from './never-answered.ts'
 import type { Detection, Rule } from './rule.ts'
 
 /**
@@ -136,18 +143,14 @@ function failsOnEveryReturn({ outages, inbound, history }: MemberFailures): bool
 
 function advertisesLoopback({ member, history }: MemberFailures): boolean {
   const isUnspecified = history
-    .of(member)
-    .some(
-      ({ subject, traits }) =>
-        subject === member && traits.kind === 'membership' && isUnusable(traits.address ?? ''),
-    )
+    .about(member)
+    .some(({ traits }) => traits.kind === 'membership' && isUnusable(traits.address ?? ''))
   if (isUnspecified || !hostsOf(member, history).some(isLoopback)) return isUnspecified
   return [...history.members].some((one) => hostsOf(one, history).some((host) => !isLoopback(host)))
 }
 
 function detectUnusableAddress(investigation: Investigation): Detection[] {
-  const byMember = Map.groupBy(investigation.unexplained('unroutable'), ({ observer }) => observer)
-  return [...byMember].map(([member, evidence]) => {
+  return investigation.unexplainedByObserver('unroutable').map(([member, evidence]) => {
     const isFatal = evidence.some(({ traits }) => traits.kind === 'unroutable' && traits.isFatal)
     return { member, evidence, variant: isFatal ? 'no-advertise' : undefined, isCertain: isFatal }
   })
@@ -232,8 +235,7 @@ function detectUnroutableAddress(investigation: Investigation): Detection[] {
 }
 
 function hasRejoined(member: string, history: History): boolean {
-  const changes = only(history.of(member), 'membership:dead', 'membership:alive')
-  const signals = changes.filter(({ subject }) => subject === member).map(({ signal }) => signal)
+  const signals = history.about(member).map(({ signal }) => signal)
   return (
     signals.includes('membership:dead') &&
     signals.indexOf('membership:dead') < signals.lastIndexOf('membership:alive')
@@ -280,19 +282,9 @@ function detectHostLocalAddress(investigation: Investigation): Detection[] {
       (event) =>
         (hasHostLocalAddress(event.subject) && isFromOutside(event)) || isOnOtherBridge(event),
     )
-  const targets = new Set(evidence.map(({ subject }) => subject))
-  if (targets.size === 0) return []
-  const symptoms = investigation.unexplained().filter(({ subject }) => targets.has(subject))
-  const member = targets.size === 1 ? [...targets][0] : undefined
-  return [
-    {
-      member,
-      evidence,
-      symptoms,
-      variant: member ? undefined : 'local-network',
-      isCertain: evidence.length > 2 && joinedFromOutside.size > 0,
-    },
-  ]
+  if (evidence.length === 0) return []
+  const isCertain = evidence.length > 2 && joinedFromOutside.size > 0
+  return [{ ...unreachableTargets(evidence, investigation), isCertain }]
 }
 
 const isLocalHost = (host: string): boolean => isLoopback(host) || HOST_LOCAL.test(host)

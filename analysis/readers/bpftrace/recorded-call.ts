@@ -1,9 +1,9 @@
 /** A system call as recorded by our bpftrace program: one line of numbers, plus one line for each datagram. */
 import { errnoName } from '../errno-names.ts'
+import { uint16 } from '../packets/bytes.ts'
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
 import type { Syscall, SyscallMessage } from '../syscall.ts'
-import { type RecordedMessage, readMessage } from './recorded-message.ts'
 
 const ERRNO_MAX = 4095
 
@@ -67,4 +67,62 @@ export class RecordedCall implements Syscall {
     if (!carries || connectedPeer === undefined) return []
     return [{ peer: connectedPeer, bytes: undefined, sizeBytes: this.result }]
   }
+}
+
+export type RecordedMessage = {
+  /** The datagram's position among those of its call. */
+  readonly index: number
+  readonly sizeBytes: number
+  /** The `sockaddr` followed by the payload, as the decimal 64-bit words that bpftrace prints. */
+  readonly words: readonly string[]
+}
+
+const ADDRESS_WORDS = 3
+const WORD_BYTES = 8
+const AF_INET = 2
+const AF_INET6 = 10
+const IPV6_AT = 8
+
+/** Decodes a datagram recorded by our bpftrace program: its size, three words of address, and its first bytes as words. */
+export function readMessage(message: RecordedMessage, connectedPeer: string): SyscallMessage {
+  const { sizeBytes, words } = message
+  const peer = peerIn(bytesOf(words.slice(0, ADDRESS_WORDS)))
+  const bytes = bytesOf(words.slice(ADDRESS_WORDS))
+  return {
+    peer: peer === '' ? connectedPeer : peer,
+    bytes: bytes.subarray(0, sizeBytes),
+    sizeBytes,
+  }
+}
+
+/** Assumes little-endian words, which holds for every architecture that we have a system call table for. */
+function bytesOf(words: readonly string[]): Uint8Array {
+  const bytes = new Uint8Array(words.length * WORD_BYTES)
+  const view = new DataView(bytes.buffer)
+  for (const [at, word] of words.entries()) {
+    if (word === '0') continue
+    view.setBigUint64(at * WORD_BYTES, BigInt.asUintN(64, BigInt(word)), true)
+  }
+  return bytes
+}
+
+/** Formats a `sockaddr` as `127.0.0.1:9001`. Returns an empty string if it is absent or not an IP address. */
+function peerIn(address: Uint8Array): string {
+  const family = (address[0] ?? 0) | ((address[1] ?? 0) << 8)
+  const port = uint16(address, 2)
+  if (family === AF_INET) return `${address.subarray(4, 8).join('.')}:${port}`
+  if (family === AF_INET6) return `${ipv6Text(address.subarray(IPV6_AT, IPV6_AT + 16))}:${port}`
+  return ''
+}
+
+/**
+ * Follows RFC 5952, as strace does: the first longest run of zero groups becomes `::`, and a mapped IPv4 address is
+ * dotted.
+ */
+function ipv6Text(bytes: Uint8Array): string {
+  const groups = Array.from({ length: 8 }, (_, at) => uint16(bytes, 2 * at).toString(16)).join(':')
+  const isMapped = groups.startsWith('0:0:0:0:0:ffff:')
+  return isMapped
+    ? `[::ffff:${bytes.subarray(12).join('.')}]`
+    : new URL(`http://[${groups}]`).hostname
 }

@@ -1,6 +1,6 @@
-/** Reads IPv4 and IPv6 headers. */
+/** Reads IPv4 and IPv6 headers, and reassembles the fragments that they describe. */
 import { uint8, uint16, uint32 } from './bytes.ts'
-import type { Fragment } from './fragments.ts'
+import { RecentMap } from './recent-map.ts'
 
 export type IpHeader = {
   readonly protocol: number
@@ -18,6 +18,7 @@ export type IpHeader = {
 const IPV6_OPTIONS = [0, 43, 60]
 const IPV6_FRAGMENT = 44
 
+/** Reads IPv4 and IPv6 headers. */
 export function readIpHeader(bytes: Uint8Array): IpHeader | undefined {
   const version = uint8(bytes, 0) >> 4
   if (version === 4 && bytes.length >= 20) return ipv4(bytes)
@@ -56,4 +57,50 @@ function ipv6(bytes: Uint8Array): IpHeader {
   }
   const end = 40 + (uint16(bytes, 4) || bytes.length - 40)
   return { protocol, hostsAt: 8, hostBytes: 16, id: 0, start, end, fragment }
+}
+
+export type Fragment = {
+  /** The same for all fragments of a datagram. */
+  readonly key: string
+  readonly offset: number
+  readonly isLast: boolean
+}
+
+type Datagram = { readonly atS: number; readonly parts: Map<number, Uint8Array>; length: number }
+
+const DATAGRAMS_MAX = 256
+const PARTS_MAX = 256
+const BYTES_MAX = 65_535
+/** Linux's `ipfrag_time`. */
+const TIMEOUT_S = 30
+
+/** Reassembles IP fragments, which may be reordered or captured more than once. */
+export class Reassembler {
+  readonly #datagrams = new RecentMap<string, Datagram>(DATAGRAMS_MAX)
+
+  /** Returns the whole IP payload once its last missing part has been added. */
+  add({ key, offset, isLast }: Fragment, bytes: Uint8Array, atS: number): Uint8Array | undefined {
+    let datagram = this.#datagrams.get(key)
+    if (datagram === undefined || atS - datagram.atS > TIMEOUT_S) {
+      datagram = this.#datagrams.set(key, { atS, parts: new Map(), length: Infinity })
+    }
+    if (offset + bytes.length > BYTES_MAX || datagram.parts.size >= PARTS_MAX) return undefined
+    datagram.parts.set(offset, new Uint8Array(bytes))
+    if (isLast) datagram.length = offset + bytes.length
+    const payload = assemble(datagram)
+    if (payload !== undefined) this.#datagrams.delete(key)
+    return payload
+  }
+}
+
+function assemble({ parts, length }: Datagram): Uint8Array | undefined {
+  if (length === Infinity) return undefined
+  let end = 0
+  for (const [offset, part] of [...parts].sort(([one], [other]) => one - other)) {
+    if (offset > end) return undefined
+    end = Math.max(end, offset + part.length)
+  }
+  const payload = new Uint8Array(end)
+  for (const [offset, part] of parts) payload.set(part, offset)
+  return payload.subarray(0, length)
 }

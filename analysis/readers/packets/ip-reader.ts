@@ -1,8 +1,7 @@
 /** Turns IP packets into UDP datagrams, TCP segments and ICMP errors. Never throws. */
 import { addressAt } from './address.ts'
 import { concatenate, NO_BYTES, uint8, uint16, uint32 } from './bytes.ts'
-import { Reassembler } from './fragments.ts'
-import { type IpHeader, readIpHeader } from './ip-header.ts'
+import { type IpHeader, Reassembler, readIpHeader } from './ip-header.ts'
 import type { IcmpError, Packet } from './packet.ts'
 import { decapsulate } from './tunnels.ts'
 

@@ -5,12 +5,7 @@
 import type { PerfCounter } from '../../records/perf-stat-report.ts'
 
 export function addCounters(counters: readonly PerfCounter[]): PerfCounter[] {
-  const sums = new Map<string, PerfCounter>()
-  for (const counter of counters) {
-    const sum = sums.get(counter.event)
-    sums.set(counter.event, sum === undefined ? counter : add(sum, counter))
-  }
-  return [...sums.values()]
+  return [...Map.groupBy(counters, ({ event }) => event).values()].map((same) => same.reduce(add))
 }
 
 function add(one: PerfCounter, other: PerfCounter): PerfCounter {

@@ -12,8 +12,15 @@ import { CaptureHeader } from '../capture-header.ts'
 import { errnoName } from '../errno-names.ts'
 import { LineCounter, type LineKind } from '../line-counter.ts'
 import { PlainLines } from '../plain-lines.ts'
-import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
-import { descriptorIn, PrintedCall } from './printed-call.ts'
+import { callName } from '../strace/call-name.ts'
+import { internetPeer } from '../strace/datagrams.ts'
+import type {
+  CaptureParser,
+  ParseOutcome,
+  Syscall,
+  SyscallMessage,
+  SyscallSink,
+} from '../syscall.ts'
 
 const LINE =
   /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<body>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
@@ -21,6 +28,8 @@ const CONTINUED = /^ ?\.\.\. \[continued\]: (?<name>\w+)\(\)\) +=(?: (?<result>.
 /** The result is optional: perf prints none for a pid that it has not seen, which `getppid` may return. */
 const COMPLETE_CALL = /^(?<name>\w+)\((?<args>.*)\) +=(?: (?<result>\S.*))?$/
 const INTERRUPTED = /^(?<name>\w+)\((?<args>.*)\) +\.\.\.$/
+/** `fd: 27`, `epfd: 26<anon_inode:[eventpoll]>`. */
+const DESCRIPTOR = /^\w+: (\d+)(?:<([^<>]*)>)?(?:,|$)/
 const FAILED = /^-1 (?<errno>E[A-Z0-9_]+) /
 /** perf has no names for the kernel-internal restart codes, and prints this instead. */
 const NAMELESS = /^-1 \(unknown\) \(INTERNAL ERROR: strerror_r\((?<number>\d+),/
@@ -105,16 +114,19 @@ export class PerfTraceParser implements CaptureParser {
     if (result === '?' && NEVER_RETURNING.has(name)) return 'exits'
     const unnamedErrno = NAMELESS.exec(result)?.groups?.['number']
     const errno = FAILED.exec(result)?.groups?.['errno']
-    const fd = descriptorIn(name, args)
+    const fd = callName(name).takesDescriptor ? Number(DESCRIPTOR.exec(args)?.[1] ?? -1) : -1
     const pid = fd < 0 ? '' : (this.#header.onlyPid ?? '')
-    const call = new PrintedCall({
+    const printedDescriptor = fd < 0 ? '' : (DESCRIPTOR.exec(args)?.[2] ?? '')
+    const descriptor = this.#header.descriptorOf(pid, fd) || printedDescriptor
+    const call: Syscall = {
       ...times,
       name,
-      args,
       result: resultOf(result),
       errno: errno ?? (unnamedErrno === undefined ? '' : errnoName(Number(unnamedErrno))),
-      descriptorText: this.#header.descriptorOf(pid, fd),
-    })
+      fd: () => fd,
+      descriptor: () => descriptor,
+      messages: () => messagesOf(call),
+    }
     this.#sink.call(call)
     if (name === 'close' && call.result === 0) this.#header.forget(pid, fd)
     return 'calls'
@@ -131,4 +143,12 @@ function nanoseconds(ms: string): number {
 function resultOf(text: string): number {
   const number = /^(?:-?\d+|0x[0-9a-f]+)(?= |$)/.exec(text)?.[0]
   return number === undefined ? Number.NaN : Number(number)
+}
+
+/** The peer and size, if the socket is connected. The contents of a sendmmsg or recvmmsg batch are unknown. */
+function messagesOf({ name, result, descriptor }: Syscall): SyscallMessage[] {
+  const { carries } = callName(name)
+  const peer = internetPeer(descriptor())
+  if (carries === 'nothing' || carries === 'vectors' || !(result > 0) || !peer) return []
+  return [{ peer, bytes: undefined, sizeBytes: result }]
 }

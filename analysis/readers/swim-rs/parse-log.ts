@@ -73,9 +73,9 @@ export function parseSwimRsLog(text: string): SwimRsLog {
     if (parsed === undefined) unrecognized += 1
     else if (typeof parsed === 'string') problems.add(index + 1, parsed)
     else if (Number.isNaN(atS)) problems.add(index + 1, 'the line has no valid timestamp')
-    else if (parsed.kind === 'sample') samples.push(parsed.sample)
-    else if (parsed.kind === 'state') states.push(parsed.state)
-    else ticks.push(parsed.tick)
+    else if ('rttS' in parsed) samples.push(parsed)
+    else if ('status' in parsed) states.push(parsed)
+    else ticks.push(parsed)
   }
   return {
     samples,
@@ -87,25 +87,22 @@ export function parseSwimRsLog(text: string): SwimRsLog {
   }
 }
 
-type ParsedMessage =
-  | { readonly kind: 'sample'; readonly sample: SwimRsSample }
-  | { readonly kind: 'state'; readonly state: SwimRsState }
-  | { readonly kind: 'tick'; readonly tick: SwimRsTick }
-
 /** Returns undefined for an irrelevant message, and the reason for a relevant one that cannot be parsed. */
-function readMessage(message: string, atS: number): ParsedMessage | string | undefined {
+function readMessage(
+  message: string,
+  atS: number,
+): SwimRsSample | SwimRsState | SwimRsTick | string | undefined {
   const ack = ACK.exec(message)
   if (ack !== null) {
     const [, sequence = '', from = '', duration = ''] = ack
     const rttS = parseDuration(duration)
     if (rttS === undefined) return `"${duration}" is not a duration`
-    return { kind: 'sample', sample: { atS, sequence: Number(sequence), from, rttS } }
+    return { atS, sequence: Number(sequence), from, rttS }
   }
   const state = STATE.exec(message)
   if (state !== null) {
     const [, member = '', word = ''] = state
-    const status = word.toLowerCase() as SwimRsState['status']
-    return { kind: 'state', state: { atS, member, status } }
+    return { atS, member, status: word.toLowerCase() as SwimRsState['status'] }
   }
   const tickAt = message.indexOf(TICK_START)
   const tick = tickAt < 0 ? null : TICK.exec(message.slice(tickAt))
@@ -118,7 +115,7 @@ function readMessage(message: string, atS: number): ParsedMessage | string | und
       if (parsed === undefined) return `"${figure}" is not a valid name=duration pair`
       seconds[name] = parsed
     }
-    return { kind: 'tick', tick: { atS, count: Number(count), seconds } }
+    return { atS, count: Number(count), seconds }
   }
   return undefined
 }

@@ -1,6 +1,6 @@
 /** The report of `explain` and `watch`: incidents first, then suspicions and what the input covered. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
-import type { Incident } from '../../diagnosis/model/incident.ts'
+import type { Incident } from '../../diagnosis/model/finding.ts'
 import { withoutEchoes } from '../../diagnosis/unread.ts'
 import { formatCount, plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'

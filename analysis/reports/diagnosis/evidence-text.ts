@@ -1,7 +1,7 @@
 /** Formats events as counts, and as references to their location in the input. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
-import type { Reference } from '../../diagnosis/model/observation-base.ts'
+import type { Reference } from '../../diagnosis/model/observation.ts'
 import { plural } from '../../formatting/format.ts'
 import { isoTime } from './time-text.ts'
 

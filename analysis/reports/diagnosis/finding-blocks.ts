@@ -1,6 +1,6 @@
 /** Incidents and injected faults as blocks of a document. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
-import type { Incident } from '../../diagnosis/model/incident.ts'
+import type { Incident } from '../../diagnosis/model/finding.ts'
 import { faultText } from '../../formatting/fault-text.ts'
 import { ABSENT, plural } from '../../formatting/format.ts'
 import type { Fault } from '../../records/fault.ts'

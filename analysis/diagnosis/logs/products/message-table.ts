@@ -3,12 +3,10 @@
  * fields, not the envelope that a log collector adds.
  */
 import type { Product } from '../../model/coverage.ts'
-import type { Observation } from '../../model/observation.ts'
-
-type WithoutContext<Each> = Each extends unknown ? Omit<Each, 'atS' | 'observer' | 'ref'> : never
+import type { ObservationWithout } from '../../model/observation.ts'
 
 /** The content of a message, without its writer and time. */
-export type Fact = WithoutContext<Observation>
+export type Fact = ObservationWithout<'atS' | 'observer' | 'ref'>
 
 export type Message = {
   /** The message, followed by its `err` or `error` field. */

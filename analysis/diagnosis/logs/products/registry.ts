@@ -1,15 +1,13 @@
 /** Every message table. Programs come before the libraries whose errors they quote. */
 import { alertmanager } from './alertmanager.ts'
 import { alloy } from './alloy.ts'
-import { consul } from './consul.ts'
 import { docker } from './docker.ts'
 import { dskit } from './dskit.ts'
+import { consul, nomad, serf } from './hashicorp.ts'
 import { memberlist } from './memberlist.ts'
 import type { MessageTable } from './message-table.ts'
 import { metallb } from './metallb.ts'
-import { nomad } from './nomad.ts'
 import { ring } from './ring.ts'
-import { serf } from './serf.ts'
 import { swimRs } from './swim-rs.ts'
 
 export const MESSAGE_TABLES: readonly MessageTable[] = [

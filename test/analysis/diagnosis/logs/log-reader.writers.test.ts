@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { diagnose } from '../../../../analysis/diagnosis/diagnose.ts'
-import { UNKNOWN_WRITER } from '../../../../analysis/diagnosis/model/observation-base.ts'
+import { UNKNOWN_WRITER } from '../../../../analysis/diagnosis/model/observation.ts'
 import { ObservationStore } from '../../../../analysis/diagnosis/observation-store.ts'
 import {
   COLLECTORS,

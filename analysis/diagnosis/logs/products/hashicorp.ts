@@ -1,7 +1,8 @@
-/** Consul's banner, joins and the leader's view of members, in the formats before and after 1.7. */
-import { hostOf, joinFailures } from './go-errors.ts'
+/** Messages of HashiCorp's products: Serf, and Consul and Nomad, which embed it. */
+import { hostOf, joinFailures, standardAddress } from './go-errors.ts'
 import {
   FOUND_NO_PEERS,
+  harmless,
   invalidKey,
   joined,
   type MessageParser,
@@ -10,8 +11,100 @@ import {
   noAdvertiseAddress,
   seedsIn,
   selfEvent,
+  undecodableState,
   versionIn,
 } from './message-table.ts'
+
+const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } as const
+
+const memberEvent: MessageParser = ([event, name, address], { text }) => {
+  const fact = membership(STATES[event as keyof typeof STATES], name, address)
+  if (fact === undefined || !text.includes('Leave (forced)')) return fact
+  // Serf logs a forced leave only for a member that it considers failed.
+  return [{ kind: 'membership', state: 'dead', subject: name, isRestated: true }, fact]
+}
+
+/** Messages of the Serf library, which Consul and Nomad embed, and of the Serf agent. */
+export const serf: MessageTable = {
+  product: 'serf',
+  hint: /[sS]erf|EventMember|Node name|(?:Bind|Advertise) addr|[jJ]oin|racefully shut|node removal/,
+  gossipLogger: /[ .]serf(?:$| |\.[lw]an)/,
+  rows: [
+    // A name can contain spaces, so the address marks its end.
+    [
+      /EventMember(Join|Failed|Leave|Reap)(?: \(forced\))?: ([^"=\n]{1,256}?) (\d+\.\d+\.\d+\.\d+|[\da-f]*:[\da-f]*:[\da-f:.]+)/,
+      memberEvent,
+    ],
+    [/EventMember(Join|Failed|Leave|Reap)(?: \(forced\))?: ([^\s"]+)/, memberEvent],
+    [
+      /Name conflict for '([^']+)' both (\S+) and (\S+)/,
+      ([subject, ...addresses]) => ({
+        kind: 'name-conflict',
+        subject,
+        addresses: addresses.map(standardAddress),
+      }),
+    ],
+    [
+      /name conflicts with another node at (\S+)\. /,
+      ([address]) => ({
+        kind: 'name-conflict',
+        subject: '',
+        addresses: [standardAddress(address)],
+      }),
+    ],
+    [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
+    [
+      /(?:Intent|Event|Query) queue depth|timed out broadcasting node removal/,
+      () => ({ kind: 'overload', isBacklog: true, subject: '' }),
+    ],
+    // The member is hundreds of events behind its peers.
+    [/received old (?:event|query)/, selfEvent('overload')],
+    // Serf reconnects only to members that it considers failed.
+    [
+      /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
+      ([subject, address]) => ({
+        kind: 'membership',
+        state: 'dead',
+        subject,
+        address,
+        isRestated: true,
+      }),
+    ],
+    [
+      /(?:^|serf: )(?:Error decoding \w|Received message of unknown type|Remote state (?:is zero|has bad)|Failed to decode (?:remote state|tags|coordinate)|Unsupported ping version)/,
+      (groups, message) => (message.isGossipLogger ? undecodableState(groups, message) : undefined),
+    ],
+    [
+      /^joining: (\[\S.{0,2000}\]) replay: /,
+      ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list) }),
+    ],
+    [/Re-joined to previously known node/, joined],
+    [/Starting Serf agent\.|Serf agent starting/, selfEvent('started')],
+    [
+      /Shutdown without a Leave|requesting (?:graceful leave from Serf|serf shutdown)/,
+      selfEvent('stopping'),
+    ],
+    [
+      /^Bind addr: ['"]?([^'"\s]+)/,
+      ([bindAddress]) => ({ kind: 'self', subject: '', bindAddress }),
+    ],
+    [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
+    // Failing to re-join known nodes is harmless, because a new member with an empty snapshot logs it too.
+    [
+      /Serf shutdown detected|re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|Rejected coordinate from/,
+      harmless,
+    ],
+  ],
+  sharedRows: [
+    [/(?:^Node name: |Node name: ['"])([^'"\s]+)/, ([subject]) => ({ kind: 'self', subject })],
+    [/^joined: [1-9]\d* nodes|^Join (?:\w+ )?completed/, joined],
+    [
+      /^error joining: |^[Jj]oin (?:\w+ )?failed|maximum retry join|max join.{0,5} retry exhausted/,
+      joinFailures,
+    ],
+    [/Gracefully shutting down agent/, selfEvent('stopping')],
+  ],
+}
 
 /** The RPC ports of Consul and Nomad. Other programs use the same Raft library without gossip. */
 const RAFT_ADDRESS = /(?:[\d.]{7,15}|\[[\da-f:]{2,45}\]):(?:8300|4647)\b/
@@ -24,6 +117,7 @@ const raftPeer: MessageParser = (_, { text, field }) => {
   return /not find address for server/i.test(text) ? { ...peer, isUnlisted: true } : peer
 }
 
+/** Consul's banner, joins and the leader's view of members, in the formats before and after 1.7. */
 export const consul: MessageTable = {
   product: 'consul',
   // Older versions print `bootstrap_expect` before their banner and without a timestamp. `hint` excludes that line.
@@ -101,6 +195,25 @@ export const consul: MessageTable = {
         ['9', '10', '244'].includes(byte || field('byte'))
           ? { kind: 'bad-seed', reason: 'rpc-port', seed: '', subject: '' }
           : undefined,
+    ],
+  ],
+}
+
+/** Nomad's own messages. Only its servers gossip, through Serf. */
+export const nomad: MessageTable = {
+  product: 'nomad',
+  hint: /Starting Nomad|retry join|advertise to localhost/,
+  logger: /\bnomad\b/,
+  rows: [
+    [/Starting Nomad agent/, selfEvent('started')],
+    [
+      /Failed to (?:resolve|parse) Serf advertise address|Defaulting advertise to localhost is unsafe/,
+      noAdvertiseAddress,
+    ],
+    [
+      /retry join completed/,
+      (groups, message) =>
+        message.field('agent_mode') === 'client' ? undefined : joined(groups, message),
     ],
   ],
 }

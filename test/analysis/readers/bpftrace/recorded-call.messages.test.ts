@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { addressFromBytes } from '../../../../agent/wire/address.ts'
-import { readMessage } from '../../../../analysis/readers/bpftrace/recorded-message.ts'
+import { readMessage } from '../../../../analysis/readers/bpftrace/recorded-call.ts'
 
 function wordsOf(bytes: Uint8Array, count: number): string[] {
   const padded = Buffer.alloc(8 * count)

@@ -1,10 +1,48 @@
-/** A member is repeatedly declared dead and returns, with no evidence of a deeper cause. */
+/** The rules for a member that goes away: once, or again and again. */
 import { isRestart } from '../history/episodes.ts'
-import { burstsOf, only } from '../history/events.ts'
+import { burstsOf, byTime, only, REFUSALS, spanOf } from '../history/events.ts'
 import { withoutRandomSuffix } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import { RECURRENCE_S } from '../periods.ts'
 import type { Rule } from './rule.ts'
+
+/**
+ * How soon a restart must be seen to explain the failures. After an outage, the new process is announced almost at
+ * once. After only a suspicion, it must be back within a suspicion timeout.
+ */
+const [RESTART_AFTER_OUTAGE_S, RESTART_AFTER_SUSPICION_S] = [2, 5]
+/**
+ * How far before the first failure to look for a shutdown. Peers notice one within a few probe intervals, so an earlier
+ * shutdown must have been followed by a start.
+ */
+const SHUTDOWN_S = 10
+
+/** The process is gone: its port is closed, it logged a shutdown, or it came back as a new process. */
+export const down: Rule = {
+  cause: 'down',
+  classify({ member, history, inbound, outages, isCorroborated }) {
+    if (outages.length === 0 && only(inbound, 'suspicion').length === 0) return undefined
+    const { fromS, toS } = spanOf(inbound)
+    const untilS =
+      Math.max(toS, outages.at(-1)?.end?.atS ?? toS) +
+      (outages.length > 0 ? RESTART_AFTER_OUTAGE_S : RESTART_AFTER_SUSPICION_S)
+    const restarts = history
+      .of(member, { fromS, toS: untilS })
+      .filter((event) => isRestart(event) && (event.subject || event.observer) === member)
+    const shutdowns = only(
+      history.of(member, { fromS: fromS - SHUTDOWN_S, toS: fromS }),
+      'stopping',
+    )
+    // Raft listens in the same process, and dials far more often than gossip does.
+    const raftRefusals = history
+      .about(member, { fromS: fromS - SHUTDOWN_S, toS: untilS + SHUTDOWN_S })
+      .filter(({ traits }) => traits.kind === 'raft-peer' && traits.isRefused)
+    const proof = only(inbound, ...REFUSALS).concat(restarts, shutdowns, raftRefusals)
+    if (proof.length === 0) return undefined
+    const evidence = [...new Set(proof.concat(inbound))].sort(byTime)
+    return { isCertain: isCorroborated || outages.length > 0, evidence }
+  },
+}
 
 /** Flapping takes at least this many returns. A single return is just an outage that ended. */
 const RETURNS_MIN = 2
@@ -25,9 +63,9 @@ function uncleanRestarts(events: readonly Event[]): Event[] {
 }
 
 /** The first report of each leave, if the member keeps leaving and rejoining. */
-function repeatedLeaves(member: string, events: readonly Event[]): Event[] {
+function repeatedLeaves(events: readonly Event[]): Event[] {
   const changes = only(events, 'membership:left', 'membership:alive').filter(
-    ({ subject, traits }) => subject === member && traits.isLogged,
+    ({ traits }) => traits.isLogged,
   )
   // Reports of different observers interleave, so only one is followed.
   const observer = only(changes, 'membership:left')[0]?.observer
@@ -39,6 +77,7 @@ function repeatedLeaves(member: string, events: readonly Event[]): Event[] {
     .flat()
 }
 
+/** A member is repeatedly declared dead and returns, with no evidence of a deeper cause. */
 export const flapping: Rule = {
   cause: 'flapping',
   detect({ history, episodes }) {
@@ -49,7 +88,7 @@ export const flapping: Rule = {
         const crashes = burstsOf(uncleanRestarts(history.of(member)), RECURRENCE_S)
           .filter(({ length }) => length > RETURNS_MIN)
           .flat()
-        const evidence = crashes.length > 0 ? crashes : repeatedLeaves(member, history.of(member))
+        const evidence = crashes.length > 0 ? crashes : repeatedLeaves(history.about(member))
         return evidence.length === 0
           ? []
           : ({ member, evidence, symptoms: [], variant: 'crash-loop', isCertain: false } as const)

@@ -1,9 +1,34 @@
-/** A member returned at a new address. Its peers reject it for as long as they still list the old address. */
+/** The rules for one name at two addresses: two members share it, or one member has moved. */
+
 import { byTime, only, spanOf, widened } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf } from '../history/labels.ts'
+import type { Investigation } from '../locate/investigation.ts'
 import type { Event } from '../model/event.ts'
-import type { Rule } from './rule.ts'
+import type { Detection, Rule } from './rule.ts'
+
+/**
+ * Fewer refutations are normal: a restarted member refutes its previous process's state once in each of two gossip
+ * pools.
+ */
+const REFUTATIONS_MIN = 3
+
+/** Two addresses claim the same member name. */
+export const nameConflict: Rule = {
+  cause: 'name-conflict',
+  detect(investigation) {
+    const reported = conflictsByName(investigation).map(([member, evidence]): Detection => {
+      const isReserved = evidence.every(({ traits }) => 'isReserved' in traits && traits.isReserved)
+      return { member, evidence, variant: isReserved ? 'reserved' : undefined, isCertain: true }
+    })
+    // A member that keeps refuting "alive" messages about itself is competing with another member of the same name.
+    const suspectedDuplicates = investigation
+      .unexplainedByObserver('refutation')
+      .filter(([, evidence]) => evidence.length >= REFUTATIONS_MIN)
+      .map(([member, evidence]) => ({ member, evidence, symptoms: [], isCertain: false }))
+    return [...reported, ...suspectedDuplicates]
+  },
+}
 
 /** In probe intervals: a suspicion that no peer confirms lasts up to this long in a small cluster. */
 const DETECTION_INTERVALS = 30
@@ -14,29 +39,24 @@ const DETECTION_INTERVALS = 30
  */
 const SETTLED_S = 120
 
+/** A member returned at a new address. Its peers reject it for as long as they still list the old address. */
 export const addressChange: Rule = {
   cause: 'address-change',
   detect(investigation) {
     const { history } = investigation
-    const byName = Map.groupBy(
-      investigation.unexplained('name-conflict'),
-      ({ observer, subject }) => subject || observer,
-    )
-    return [...byName].flatMap(([member, evidence]) => {
+    return conflictsByName(investigation).flatMap(([member, evidence]) => {
       const span = widened(
         spanOf(evidence),
         DETECTION_INTERVALS * history.probeIntervalS(evidence[0] as Event),
       )
-      const nearbyEvents = history.of(member, span).filter(({ subject }) => subject === member)
+      const nearbyEvents = history.about(member, span)
       if (!hasMoved(member, evidence, nearbyEvents, history)) {
         const endedAtS = spanOf(evidence).toS
         return hasSettled(member, evidence, history)
           ? [{ member, evidence, isCertain: false, endedAtS }]
           : []
       }
-      const lastJoin = history
-        .of(member)
-        .findLast(({ signal, subject }) => signal === 'membership:alive' && subject === member)
+      const lastJoin = only(history.about(member), 'membership:alive').at(-1)
       const endedAtS =
         lastJoin !== undefined && lastJoin.atS >= spanOf(evidence).toS ? lastJoin.atS : undefined
       return [{ member, evidence, isCertain: endedAtS !== undefined, endedAtS }]
@@ -46,14 +66,16 @@ export const addressChange: Rule = {
     const [outage, ...laterOutages] = outages
     if (outage?.end === undefined || laterOutages.length > 0) return undefined
     const moves = history
-      .of(member, widened(spanOf([outage.end]), 1))
-      .filter(
-        ({ subject, traits }) =>
-          subject === member && traits.kind === 'identity' && traits.hasMoved,
-      )
+      .about(member, widened(spanOf([outage.end]), 1))
+      .filter(({ traits }) => traits.kind === 'identity' && traits.hasMoved)
     if (moves.length === 0) return undefined
     return { variant: 'returned', isCertain: true, evidence: symptoms.concat(moves).sort(byTime) }
   },
+}
+
+function conflictsByName(investigation: Investigation): [name: string, conflicts: Event[]][] {
+  const conflicts = investigation.unexplained('name-conflict')
+  return [...Map.groupBy(conflicts, ({ observer, subject }) => subject || observer)]
 }
 
 function hasMoved(
@@ -88,9 +110,7 @@ function hasMoved(
       traits.kind === 'membership' &&
       hostOf(traits.address ?? establishedAddress) === hostOf(establishedAddress),
   )
-  const wasRefuted = history
-    .of(member, spanOf(conflicts))
-    .some(({ signal, observer }) => signal === 'refutation' && observer === member)
+  const wasRefuted = only(history.by(member, spanOf(conflicts)), 'refutation').length > 0
   return conflictTraits.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
 }
 
