@@ -54,6 +54,11 @@ export function logDurationAxis(range: LogRange): ChartOption {
   return tickedAxis(range, 'log-duration-short', 'log-duration')
 }
 
+/** A titled logarithmic axis that holds all of `seconds`. */
+export function durationAxis(title: string, seconds: readonly number[]): ChartOption {
+  return titled(title, logDurationAxis(logRange(seconds)))
+}
+
 /** Tick intervals for time axes, in seconds. */
 const TIME_STEPS_S = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400]
 const TIME_TICKS_MAX = 9
@@ -149,6 +154,11 @@ export function linearAxis(
 export function unanchoredAxis(format: Parameters<typeof linearAxis>[0]): ChartOption {
   const { min: _, ...axis } = linearAxis(format)
   return axis
+}
+
+export function rateAxis(min: number, max: number, format: 'number' | 'count'): ChartOption {
+  const axisLabel = { color: color('muted'), formatter: fn(format) }
+  return { ...axisStyle(), type: 'log', min, max, axisLabel }
 }
 
 /** From 0 to 100 %. */

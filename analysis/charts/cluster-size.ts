@@ -3,9 +3,10 @@
 import { plural } from '../formatting/format.ts'
 import type { ClusterSizes } from '../metrics/views/cluster-sizes.ts'
 import type { Fault } from '../records/fault.ts'
-import { axisEnd, linearAxis, round, timeAxis, titled } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, legend } from './chart.ts'
+import { axisEnd, linearAxis, round, titled } from './axes.ts'
+import { type Chart, type ChartOption, color } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
+import { timeOption } from './layouts.ts'
 import type { ColorName } from './palette.ts'
 import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
@@ -56,7 +57,7 @@ type SizesContent = Pick<Chart, 'summary' | 'table'> & {
 
 export function sizesChart(
   series: readonly ChartOption[],
-  durationS: number,
+  toS: number,
   { summary, yAxis, table, marks = [] }: SizesContent,
 ): Chart {
   return {
@@ -64,12 +65,7 @@ export function sizesChart(
     title: 'Cluster size reported by members',
     summary,
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: titled('Time', timeAxis(0, durationS)),
-      yAxis: titled('Members seen alive', yAxis),
-      series: [...series, ...marks],
-    }),
+    option: timeOption({ fromS: 0, toS }, titled('Members seen alive', yAxis), series, marks),
     table,
   }
 }

@@ -4,9 +4,9 @@ import type { Histogram } from 'hdr-histogram-js'
 import { formatDuration, plural } from '../formatting/format.ts'
 import type { RunHistogram } from '../metrics/comparison/shift-function.ts'
 import { mergeHistograms } from '../metrics/latency/rtt-histogram.ts'
-import { log, logDurationAxis, logRange, round, shareAxis, stepsUpTo, titled } from './axes.ts'
-import { baseOption, type Chart, legend } from './chart.ts'
-import { tailOption } from './cumulative.ts'
+import { log, round, stepsUpTo } from './axes.ts'
+import type { Chart } from './chart.ts'
+import { cumulativeOption, tailOption } from './layouts.ts'
 import { lineSeries } from './series.ts'
 
 /** RTT histograms of each side's runs. */
@@ -52,13 +52,7 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
       `${plural(base.of.totalCount, 'round trip')} of the base and ${plural(candidate.of.totalCount, 'round trip')} of the candidate, all runs together. ` +
       'The curve further left is faster, provided that machine load was the same.',
     heightPx: 280,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: titled('RTT (log scale)', logDurationAxis(logRange(endsS))),
-      yAxis: shareAxis('Cumulative share'),
-      tooltip: { trigger: 'item', confine: true },
-      series,
-    }),
+    option: { ...cumulativeOption(series, endsS), tooltip: { trigger: 'item', confine: true } },
     table: quantileTable(curves),
   }
 }

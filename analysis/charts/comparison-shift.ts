@@ -29,34 +29,33 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
     }),
   ]
   const labels = points.map(({ quantile }) => nameOf(quantile))
-  return [
-    {
-      id: 'comparison-shift',
-      title: 'Change by quantile',
-      summary:
-        (hasBands
-          ? `At ${significantPoints.length} of ${points.length} quantiles the 95 % band excludes zero${quantileRangeText(significantPoints)}. `
-          : 'Too few runs for bands. ') +
-        `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isTruncated ? ' Bands that reach the edge are truncated.' : ''}`,
-      heightPx: 280,
-      option: baseOption({
-        legend: legend(hasBands ? series.slice(1) : series.slice(2)),
-        xAxis: categoryAxis('Percentile', labels, { boundaryGap: false }),
-        yAxis: titled('Change in RTT', { ...unanchoredAxis('percent-short'), scale: true }),
-        series: hasBands ? series : series.slice(2),
-      }),
-      table: {
-        columns: ['quantile', 'base', 'candidate', 'change', '95 % band'],
-        rows: points.map(({ quantile, baseS, candidateS, change, changeBand }) => [
-          nameOf(quantile),
-          formatDuration(baseS),
-          formatDuration(candidateS),
-          changeText(RELATIVE, change),
-          changeIntervalText(RELATIVE, changeBand),
-        ]),
-      },
+  const chart: Chart = {
+    id: 'comparison-shift',
+    title: 'Change by quantile',
+    summary:
+      (hasBands
+        ? `At ${significantPoints.length} of ${points.length} quantiles the 95 % band excludes zero${quantileRangeText(significantPoints)}. `
+        : 'Too few runs for bands. ') +
+      `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isTruncated ? ' Bands that reach the edge are truncated.' : ''}`,
+    heightPx: 280,
+    option: baseOption({
+      legend: legend(hasBands ? series.slice(1) : series.slice(2)),
+      xAxis: categoryAxis('Percentile', labels, { boundaryGap: false }),
+      yAxis: titled('Change in RTT', { ...unanchoredAxis('percent-short'), scale: true }),
+      series: hasBands ? series : series.slice(2),
+    }),
+    table: {
+      columns: ['quantile', 'base', 'candidate', 'change', '95 % band'],
+      rows: points.map(({ quantile, baseS, candidateS, change, changeBand }) => [
+        nameOf(quantile),
+        formatDuration(baseS),
+        formatDuration(candidateS),
+        changeText(RELATIVE, change),
+        changeIntervalText(RELATIVE, changeBand),
+      ]),
     },
-  ]
+  }
+  return [chart]
 }
 
 /** A dashed line through the lower (0) or upper (1) ends of the confidence bands. */

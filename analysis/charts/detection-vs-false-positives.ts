@@ -6,8 +6,9 @@
 import { formatDuration, formatNumber, plural } from '../formatting/format.ts'
 import { labelOf } from '../metrics/comparison/metrics.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { axisEnd, axisStyle, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { axisEnd, rateAxis, round } from './axes.ts'
+import { type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
+import { tradeOffOption } from './layouts.ts'
 import { hueAt } from './palette.ts'
 
 const SYMBOLS = ['circle', 'diamond', 'triangle', 'rect', 'roundRect', 'pin']
@@ -63,45 +64,15 @@ export function detectionVsFalsePositivesChart(
   }
 }
 
-/** Detection time along `xAxis`, and its cost along `yAxis`. The legend names the series of dots. */
-export function tradeOffOption(
-  series: ChartOption[],
-  xAxis: ChartOption,
-  yAxis: ChartOption,
-): ChartOption {
-  return baseOption({
-    grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
-    legend: legend(series.filter(({ type }) => type === 'scatter')),
-    tooltip: { show: false },
-    xAxis: { ...linearAxis('duration-short'), ...xAxis, nameLocation: 'middle', nameGap: 26 },
-    yAxis: {
-      ...yAxis,
-      nameLocation: 'end',
-      nameTextStyle: { align: 'left', color: color('muted') },
-    },
-    series,
-  })
-}
-
-export function rateAxis(min: number, max: number, format: 'number' | 'count'): ChartOption {
-  const axisLabel = { color: color('muted'), formatter: fn(format) }
-  return { ...axisStyle(), type: 'log', min, max, axisLabel }
-}
-
 function plotPointOf(point: MeasuredPoint): PlotPoint[] {
   const { lastVerdict, falseDeaths } = point.figures
   if (lastVerdict === undefined || falseDeaths?.interval === undefined) return []
   const [low, high] = falseDeaths.interval
   const [soonestS, latestS] = lastVerdict.interval ?? [lastVerdict.mean, lastVerdict.mean]
   const isUnseen = falseDeaths.isUnseen === true
-  return [
-    {
-      point,
-      delay: { at: lastVerdict.mean, low: soonestS, high: latestS },
-      falsePositives: { at: isUnseen ? high : falseDeaths.mean, low, high },
-      isUnseen,
-    },
-  ]
+  const delay = { at: lastVerdict.mean, low: soonestS, high: latestS }
+  const falsePositives = { at: isUnseen ? high : falseDeaths.mean, low, high }
+  return [{ point, delay, falsePositives, isUnseen }]
 }
 
 /** Draws one side's points with their error bars, joined by a thin line in order of detection time. */
@@ -116,6 +87,7 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
     heightOf(plotPoint),
   ]
   const hasDefaults = plotted.some(({ point }) => point.isAtDefaults)
+  const isMain = ({ point }: PlotPoint): boolean => point.isAtDefaults || !hasDefaults
   const line: ChartOption = {
     type: 'line',
     symbol: 'none',
@@ -130,12 +102,11 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
     renderItem: fn('cross'),
     itemStyle: { color: color(hue) },
     data: plotted.map((plotPoint): Json => {
-      const { delay, falsePositives, point } = plotPoint
-      const isMain = point.isAtDefaults || !hasDefaults
+      const { delay, falsePositives } = plotPoint
       return [
         ...[round(delay.at), heightOf(plotPoint), round(delay.low), round(delay.high)],
         ...[round(Math.max(min, falsePositives.low)), round(falsePositives.high)],
-        Number(isMain),
+        Number(isMain(plotPoint)),
       ]
     }),
   }
@@ -147,11 +118,10 @@ function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, mi
     itemStyle: { color: color(hue) },
     data: plotted.map((plotPoint): Json => {
       const { point } = plotPoint
-      const isMain = point.isAtDefaults || !hasDefaults
       const settingsLabel = Object.values(point.settings).join(', ')
       return {
         value: coordinatesOf(plotPoint),
-        symbolSize: isMain ? 11 : 6,
+        symbolSize: isMain(plotPoint) ? 11 : 6,
         label: {
           show: !point.isAtDefaults,
           position: 'top',

@@ -1,11 +1,18 @@
-/** How the RTTs are distributed: a histogram on a logarithmic axis, with the probe timeout marked. */
-
-import { formatCount, formatDuration, formatPercent, plural } from '../formatting/format.ts'
+/** How the RTTs of a run are distributed: as a histogram, cumulatively, and in the tail. */
+import {
+  formatCount,
+  formatDuration,
+  formatInterval,
+  formatPercent,
+  plural,
+} from '../formatting/format.ts'
 import { logBins } from '../metrics/latency/log-bins.ts'
+import { quantileInterval } from '../metrics/latency/quantile-interval.ts'
 import type { Ranked } from '../metrics/latency/ranked.ts'
-import { linearAxis, log, logDurationAxis, round, titled } from './axes.ts'
+import { linearAxis, log, logDurationAxis, round, shareAxis, stepsUpTo, titled } from './axes.ts'
 import { baseOption, type Chart, color, type Json } from './chart.ts'
-import { lineSeries } from './series.ts'
+import { tailOption } from './layouts.ts'
+import { boundSeries, lineSeries } from './series.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = {
@@ -17,6 +24,7 @@ export type DistributionInput = {
   readonly probeTimeoutS: number | undefined
 }
 
+/** How the RTTs are distributed: a histogram on a logarithmic axis, with the probe timeout marked. */
 export function distributionChart(input: DistributionInput): Chart {
   const { rtts, probeTimeoutS } = input
   const bins = logBins(rtts)
@@ -70,4 +78,88 @@ function withoutRttText({ relayed, timedOut }: DistributionInput): string {
     relayed === 0 ? '' : `${plural(relayed, 'probe')} received only an indirect ack`,
   ]
   return `${parts.filter((part) => part !== '').join(', ')}. Such probes have no RTT.`
+}
+
+const CURVE_POINTS = 300
+const TABLE_QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9999]
+
+/**
+ * The cumulative distribution of RTTs, and its tail by nines. Probes without a direct ack are censored,
+ * not missing: they count among all probes, so the curve ends below 100 % when there were any.
+ */
+export function cumulativeChart(input: DistributionInput): Chart {
+  const { rtts, relayed, timedOut, probeTimeoutS } = input
+  const { count } = rtts
+  const totalProbes = count + relayed + timedOut
+  const points = Math.min(count, CURVE_POINTS)
+  const data: Json[] = [[log(rtts.at(1)), 0]]
+  for (let point = 1; point <= points; point += 1) {
+    const rank = Math.round((point * count) / points)
+    data.push([log(rtts.at(rank)), round(rank / totalProbes)])
+  }
+  const ends = [rtts.at(1), rtts.at(count)]
+  const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
+  const step = points < CURVE_POINTS ? 'end' : false
+  const series = lineSeries('answered within', 'first', 'percent', { step, data, ...mark })
+  return {
+    id: 'rtt-cumulative',
+    title: 'Cumulative distribution',
+    summary:
+      `Half of the probes are answered within ${formatDuration(rtts.quantile(0.5))}, ` +
+      `nine in ten within ${formatDuration(rtts.quantile(0.9))}. ` +
+      (count === totalProbes
+        ? 'Every probe was answered.'
+        : `The curve ends at ${formatPercent(count / totalProbes)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
+    heightPx: 280,
+    option: baseOption({
+      legend: { show: false },
+      xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
+      yAxis: shareAxis('Share of probes'),
+      series: [series],
+    }),
+    table: quantileTable(rtts),
+  }
+}
+
+/** RTT by percentile on an axis of nines, with the distribution-free interval of every point. */
+export function tailChart({ rtts }: DistributionInput): Chart {
+  const { count } = rtts
+  // The axis ends at the highest percentile that the samples can resolve.
+  const nines = Math.max(1, Math.log10(count))
+  const curve: Json[] = []
+  const lower: Json[] = []
+  const upper: Json[] = []
+  for (const position of stepsUpTo(nines, 120)) {
+    const q = 1 - 10 ** -position
+    curve.push([round(position), log(rtts.quantile(q))])
+    const ranks = q > 0 && q < 1 ? quantileInterval(count, q) : undefined
+    if (ranks === undefined) continue
+    lower.push([round(position), log(rtts.at(ranks.lower))])
+    upper.push([round(position), log(rtts.at(ranks.upper))])
+  }
+  const series = [
+    boundSeries('95 % interval', 'log-duration', lower),
+    boundSeries('95 % interval', 'log-duration', upper),
+    lineSeries('RTT', 'first', 'log-duration', { data: curve }),
+  ]
+  return {
+    id: 'rtt-tail',
+    title: 'Tail latency by percentile',
+    summary:
+      `The highest RTT is ${formatDuration(rtts.at(count))}. Each step to the right is ten times rarer; ` +
+      'where the dashed lines end, there are too few samples for a 95 % interval.',
+    heightPx: 280,
+    option: tailOption(series, nines, [rtts.at(1), rtts.at(count)]),
+    table: quantileTable(rtts),
+  }
+}
+
+function quantileTable(rtts: Ranked): Chart['table'] {
+  const rows = TABLE_QUANTILES.flatMap((q) => {
+    const ranks = quantileInterval(rtts.count, q)
+    if (ranks === undefined) return []
+    const interval = [rtts.at(ranks.lower), rtts.at(ranks.upper)] as const
+    return [[`p${round(q * 100)}`, formatDuration(rtts.quantile(q)), formatInterval(interval)]]
+  })
+  return { columns: ['percentile', 'RTT', '95 % interval'], rows }
 }

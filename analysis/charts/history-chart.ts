@@ -172,16 +172,8 @@ function pointTable({ order, points }: History, series: HistorySeries): Chart['t
     const step = series.steps.find(({ to }) => to === index)
     const change =
       step === undefined ? '' : changeText({ scale: step.scale, unit: series.unit }, step.change)
-    return [
-      [
-        label,
-        at?.slice(0, 10) ?? '',
-        String(spread.runs),
-        metricText(series.unit, spread.median),
-        rangeText(series, index),
-        change,
-      ],
-    ]
+    const [date, median] = [at?.slice(0, 10) ?? '', metricText(series.unit, spread.median)]
+    return [[label, date, String(spread.runs), median, rangeText(series, index), change]]
   })
   const columns = [order === 'given' ? 'run' : 'commit', 'date', 'runs', 'median', 'range', 'step']
   return { columns, rows }

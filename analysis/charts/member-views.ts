@@ -3,18 +3,24 @@
  * left. In large clusters, members that were always seen alive share one strip, so that the chart is as readable at two
  * hundred agents as at four.
  */
-
-import { plural } from '../formatting/format.ts'
+import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import { type Outage, outagesOf } from '../metrics/detection/outages.ts'
 import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/view-counts.ts'
 import { viewIntervals } from '../metrics/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
 import { categoryAxis, round, timeAxis, titled } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, type Json, keyLegend } from './chart.ts'
+import {
+  baseOption,
+  type Chart,
+  type ChartOption,
+  color,
+  type DataTable,
+  type Json,
+  keyLegend,
+} from './chart.ts'
 import { stripSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
-import { statePeriodsTable } from './state-periods-table.ts'
 
 /** In a cluster of up to this many members, every member gets its own strip. */
 const ALL_ROWS_MAX = 16
@@ -190,4 +196,48 @@ function summarize(
   return affected === 0
     ? `Every agent saw ${memberCount === '1 member' ? 'the one member' : `all ${memberCount}`} alive throughout. ${heightNote}`
     : `${affected} of ${memberCount} were marked suspect, dead or left at some point. ${heightNote}`
+}
+
+const ROWS_MAX = 200
+
+/** A chronological table of the periods in which any observer saw a member as suspect, dead or left. */
+function statePeriodsTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): DataTable {
+  const rows: { from: number; cells: string[] }[] = []
+  for (const [member, steps] of counts) {
+    let period:
+      | { fromS: number; toS: number; suspect: number; dead: number; left: number }
+      | undefined
+    const flush = () => {
+      if (period === undefined) return
+      const { fromS, toS, suspect, dead, left } = period
+      const cells = [member, formatDurationShort(fromS), formatDuration(toS - fromS)]
+      rows.push({ from: fromS, cells: [...cells, ...[suspect, dead, left].map(String)] })
+      period = undefined
+    }
+    for (const { fromS, toS, counts: observerCounts } of steps) {
+      const [, suspect, dead, left] = observerCounts
+      if (suspect + dead + left === 0) {
+        flush()
+        continue
+      }
+      period ??= { fromS, toS, suspect: 0, dead: 0, left: 0 }
+      period.toS = toS
+      period.suspect = Math.max(period.suspect, suspect)
+      period.dead = Math.max(period.dead, dead)
+      period.left = Math.max(period.left, left)
+    }
+    flush()
+  }
+  rows.sort((a, b) => a.from - b.from)
+  return {
+    columns: [
+      'member',
+      'start',
+      'duration',
+      'suspected by (max)',
+      'declared dead by (max)',
+      'seen as left by (max)',
+    ],
+    rows: rows.slice(0, ROWS_MAX).map((row) => row.cells),
+  }
 }

@@ -6,17 +6,9 @@ import type { Samples } from '../metrics/latency/samples.ts'
 import { summarizeSamples } from '../metrics/latency/summarize-latency.ts'
 import { rangeOf, rttBuckets, rttsOf } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
-import {
-  log,
-  logDurationAxis,
-  logRange,
-  round,
-  shareAxis,
-  stepsUpTo,
-  timeAxis,
-  titled,
-} from './axes.ts'
-import { baseOption, type Chart, type ChartOption, type Json, legend } from './chart.ts'
+import { durationAxis, log, round, stepsUpTo } from './axes.ts'
+import { type Chart, type ChartOption, type Json, legend } from './chart.ts'
+import { cumulativeOption, timeOption } from './layouts.ts'
 import { HUES, hueAt } from './palette.ts'
 import type { FunctionName } from './revive.ts'
 import { lineSeries } from './series.ts'
@@ -60,12 +52,7 @@ function cumulativeOverlay(measurements: readonly RankedMeasurement[]): Chart {
     id: 'cumulative-together',
     title: 'RTT distribution by input',
     summary: `Cumulative share of round trips at or below each RTT. ${fastestText(measurements)}`,
-    option: baseOption({
-      legend: legendOf(series),
-      xAxis: titled('RTT (log scale)', logDurationAxis(logRange(ends))),
-      yAxis: shareAxis('Cumulative share'),
-      series,
-    }),
+    option: { ...cumulativeOption(series, ends), legend: legendOf(series) },
   }
 }
 
@@ -77,23 +64,20 @@ function medianOverlay(measurements: readonly RankedMeasurement[]): Chart {
     rttBuckets(probes, { fromS, toS }, BUCKETS).filter(({ p50S }) => Number.isFinite(p50S)),
   )
   const series = measurements.map(({ name }, index) => {
-    const data = (buckets[index] ?? []).map((bucket): Json => {
-      return [round((bucket.fromS + bucket.toS) / 2), log(bucket.p50S)]
-    })
+    const data = (buckets[index] ?? []).map((one) => [
+      round((one.fromS + one.toS) / 2),
+      log(one.p50S),
+    ])
     return curve(name, index, 'log-duration', data)
   })
   const mediansS = buckets.flat().map(({ p50S }) => p50S)
+  const yAxis = durationAxis('Median RTT (log scale)', mediansS)
   return {
     ...heightAndTable(measurements),
     id: 'medians-together',
     title: 'Median RTT over time by input',
     summary: `The median RTT per ${formatDuration((toS - fromS) / BUCKETS)}. Time is relative to the start of each measurement.`,
-    option: baseOption({
-      legend: legendOf(series),
-      xAxis: titled('Time', timeAxis(fromS, toS)),
-      yAxis: titled('Median RTT (log scale)', logDurationAxis(logRange(mediansS))),
-      series,
-    }),
+    option: { ...timeOption({ fromS, toS }, yAxis, series), legend: legendOf(series) },
   }
 }
 

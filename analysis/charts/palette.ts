@@ -4,22 +4,7 @@
  * Paul Tol).
  */
 
-export type Palette = {
-  readonly background: string
-  readonly ink: string
-  readonly muted: string
-  readonly grid: string
-  /** Main and second series. */
-  readonly first: string
-  readonly second: string
-  readonly third: string
-  /** Single samples beside a line. */
-  readonly faint: string
-  readonly alive: string
-  readonly suspect: string
-  readonly dead: string
-  readonly left: string
-}
+export type Palette = Readonly<typeof LIGHT>
 
 export type ColorName = keyof Palette
 
@@ -30,14 +15,16 @@ export function hueAt(index: number): ColorName {
   return HUES[index % HUES.length] ?? 'first'
 }
 
-export const LIGHT: Palette = {
+export const LIGHT = {
   background: '#ffffff',
   ink: '#1d2329',
   muted: '#5c6670',
   grid: '#e4e7ea',
+  /** Main and second series. */
   first: '#0b62a8',
   second: '#c2570c',
   third: '#6b4ba3',
+  /** Single samples beside a line. */
   faint: '#7fa8cc',
   alive: '#b9d5ea',
   suspect: '#f0a30a',

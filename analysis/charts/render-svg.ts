@@ -39,6 +39,8 @@ function validXml(svg: string): string {
 export const TITLE_PX = 34
 const MARGIN_PX = 12
 
+type Grid = ChartOption & { top: number; left: number; right: number; bottom?: number }
+
 /** A standalone image needs its own title, background and margins, and has no tooltip. */
 function withTitle(chart: Chart): ChartOption {
   const option = chart.option
@@ -54,21 +56,13 @@ function withTitle(chart: Chart): ChartOption {
       textStyle: { color: { $color: 'ink' }, fontSize: 15, fontWeight: 600 },
     },
     legend: { ...(option['legend'] as ChartOption), left: MARGIN_PX, top: TITLE_PX, itemGap: 28 },
-    grid: grids.map((grid) => {
-      const margins = grid as ChartOption & {
-        top: number
-        left: number
-        right: number
-        bottom?: number
-      }
-      return {
-        ...margins,
-        top: margins.top + TITLE_PX,
-        left: margins.left + MARGIN_PX,
-        right: margins.right + MARGIN_PX,
-        ...(margins.bottom === undefined ? {} : { bottom: margins.bottom + MARGIN_PX }),
-      }
-    }),
+    grid: (grids as Grid[]).map((grid) => ({
+      ...grid,
+      top: grid.top + TITLE_PX,
+      left: grid.left + MARGIN_PX,
+      right: grid.right + MARGIN_PX,
+      ...(grid.bottom === undefined ? {} : { bottom: grid.bottom + MARGIN_PX }),
+    })),
   }
 }
 

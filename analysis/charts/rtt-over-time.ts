@@ -2,8 +2,8 @@
  * RTT over time. A small run shows every sample. A larger one shows the median, p99 and maximum per time bucket, and
  * the highest samples individually.
  */
-
 import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
+import { rollingJitter } from '../metrics/latency/rolling-jitter.ts'
 import {
   highestRtts,
   type Points,
@@ -14,9 +14,10 @@ import {
 } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord, SlowCycle } from '../records/run-record.ts'
-import { log, logDurationAxis, round, timeAxis, titled } from './axes.ts'
+import { durationAxis, log, logDurationAxis, round, timeAxis, titled } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
+import { timeOption } from './layouts.ts'
 import { DOT_STYLE, dotsOf, ringsOf } from './probe-dots.ts'
 import { lineSeries } from './series.ts'
 import { shortNames } from './short-names.ts'
@@ -212,5 +213,52 @@ function bucketTable(buckets: readonly RttBucket[]): Chart['table'] {
   return {
     columns: ['time', 'answered', 'timed out', 'lowest median', 'highest median', 'max'],
     rows,
+  }
+}
+
+const STEPS = 200
+const STEPS_PER_WINDOW = 20
+const SAMPLES_PER_WINDOW_MIN = 5
+
+/** RTT jitter over time: the standard deviation in a sliding window. */
+export function rollingJitterChart({ probes, durationS, faults }: TimeChartInput): Chart {
+  const range = rangeOf(probes, durationS)
+  const points = rollingJitter(probes, range, {
+    steps: STEPS,
+    stepsPerWindow: STEPS_PER_WINDOW,
+    countMin: SAMPLES_PER_WINDOW_MIN,
+  })
+  const window = formatDurationShort(((range.toS - range.fromS) * STEPS_PER_WINDOW) / STEPS)
+  const values = points.map((point) => point.jitterS)
+  const extent =
+    values.length === 0
+      ? 'Too few samples to compute jitter.'
+      : `Between ${formatDuration(Math.min(...values))} and ${formatDuration(Math.max(...values))}.`
+  const series = lineSeries('jitter', 'first', 'log-duration', {
+    symbol: points.length === 1 ? 'circle' : 'none',
+    data: points.map((point) => [round(point.atS), log(point.jitterS)]),
+    lineStyle: { width: 1.5 },
+  })
+  const marks = faultMarks(faults, shortNames(probes.addresses), range)
+  return {
+    id: 'rolling-jitter',
+    title: 'Rolling jitter',
+    summary: `Standard deviation of RTT over a sliding window of ${window}. ${extent}${faultSummary(faults)}`,
+    heightPx: 280,
+    option: {
+      ...timeOption(range, durationAxis('Jitter (log scale)', values), [series], marks),
+      legend: { show: false },
+      grid: { left: 4, right: 18, top: 24, bottom: 8, outerBoundsMode: 'same' },
+    },
+    table: {
+      columns: ['window end', 'samples', 'jitter'],
+      rows: points
+        .filter((_, index) => index % STEPS_PER_WINDOW === 0)
+        .map((point) => [
+          formatDurationShort(point.atS),
+          formatCount(point.count),
+          formatDuration(point.jitterS),
+        ]),
+    },
   }
 }

@@ -12,7 +12,7 @@ import {
   sumOfMedians,
 } from '../metrics/latency/segments.ts'
 import type { Distribution, RunRecord, Segments } from '../records/run-record.ts'
-import { categoryAxis, linearAxis, log, logDurationAxis, logRange, round, titled } from './axes.ts'
+import { categoryAxis, durationAxis, linearAxis, log, round, titled } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, TOOLTIP } from './chart.ts'
 import { segmentTable } from './segment-table.ts'
 
@@ -62,7 +62,7 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
       grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
       xAxis: [
         titled('Cumulative duration', { ...sumAxis, gridIndex: 0 }),
-        titled('Duration (log scale)', { ...logDurationAxis(logRange(valuesS)), gridIndex: 1 }),
+        { ...durationAxis('Duration (log scale)', valuesS), gridIndex: 1 },
       ],
       yAxis: [
         categoryAxis('', [`medians: ${formatDuration(sumS)}`], { gridIndex: 0, inverse: true }),

@@ -1,8 +1,9 @@
 /** The bytes that a whole cluster sent over time, by transport protocol. */
 import { formatBytes } from '../formatting/format.ts'
 import type { TrafficSample } from '../records/timeline.ts'
-import { bytesAxis, round, timeAxis, titled } from './axes.ts'
-import { baseOption, type Chart, color, fn, legend } from './chart.ts'
+import { bytesAxis, round, titled } from './axes.ts'
+import { type Chart, color, fn } from './chart.ts'
+import { timeOption } from './layouts.ts'
 
 const LINES = [
   ['udp', 'first'],
@@ -22,17 +23,13 @@ export function sentTrafficChart(samples: readonly TrafficSample[], durationS: n
     data: intervals.map(([toS, group]) => [round(toS), round(rate(group, protocol))]),
   }))
   const rates = intervals.flatMap(([, group]) => LINES.map(([protocol]) => rate(group, protocol)))
+  const yAxis = titled('Bytes per second', bytesAxis(rates))
   return {
     id: 'sent-traffic',
     title: 'Traffic',
     summary: 'Bytes sent by all members, including IP headers and packets that a fault dropped.',
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: titled('Time', timeAxis(0, durationS)),
-      yAxis: titled('Bytes per second', bytesAxis(rates)),
-      series,
-    }),
+    option: timeOption({ fromS: 0, toS: durationS }, yAxis, series),
     table: {
       columns: ['time', 'UDP per second', 'TCP per second'],
       rows: intervals.map(([toS, group]) => [

@@ -4,16 +4,7 @@ import { printableStrings } from '../formatting/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
 import type { BusiestMoment } from '../records/syscall-report.ts'
 import { categoryAxis, round, timeAxis, titled } from './axes.ts'
-import {
-  baseOption,
-  type Chart,
-  type ChartOption,
-  fn,
-  type Json,
-  keyLegend,
-  TOOLTIP,
-} from './chart.ts'
-import type { ColorName } from './palette.ts'
+import { baseOption, type Chart, type ChartOption, fn, keyLegend, TOOLTIP } from './chart.ts'
 import { stripSeries } from './series.ts'
 
 const ROW_PX = 44
@@ -21,21 +12,14 @@ const ROW_PX = 44
 /** `ready` is a poll or futex call that returned too quickly to count as a wait. */
 type BarKind = CallKind | 'ready'
 
-type BarStyle = {
-  readonly kind: BarKind
-  readonly label: string
-  readonly color: ColorName
-  /** The colour index for the strip renderer. */
-  readonly status: number
-}
-
-const BAR_STYLES: readonly BarStyle[] = [
+/** `status` is the colour index for the strip renderer. */
+const BAR_STYLES = [
   { kind: 'send', label: 'sends and writes', color: 'first', status: 5 },
   { kind: 'receive', label: 'receives and reads', color: 'second', status: 6 },
   { kind: 'other', label: 'other calls', color: 'third', status: 7 },
   { kind: 'ready', label: 'polls and futexes that did not wait', color: 'faint', status: 8 },
   { kind: 'wait', label: 'waits', color: 'left', status: 3 },
-]
+] as const
 
 /** Waits get thin bars, because they are not work. */
 const THIN = [0.4, 0.6] as const
@@ -85,13 +69,13 @@ function kindOf({ kind, isWait }: Bar): BarKind {
 }
 
 function seriesOf(
-  { kind, label, color: hue, status }: BarStyle,
+  { kind, label, color: hue, status }: (typeof BAR_STYLES)[number],
   interval: BusiestMoment,
 ): ChartOption {
   const [low, high] = kind === 'wait' ? THIN : THICK
   const data = interval.bars
     .filter((bar) => kindOf(bar) === kind)
-    .map(({ thread, name, text, startS, durationS }): Json => {
+    .map(({ thread, name, text, startS, durationS }) => {
       const fromS = round(Math.max(0, startS))
       const toS = round(Math.min(interval.lengthS, startS + durationS))
       return {

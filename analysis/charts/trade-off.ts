@@ -8,9 +8,10 @@ import {
 } from '../formatting/format.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import type { Wish } from '../searches/advising/wish.ts'
-import { axisEnd, bytesAxis, round } from './axes.ts'
+import { axisEnd, bytesAxis, rateAxis, round } from './axes.ts'
 import { type Chart, type ChartOption, color, type Json } from './chart.ts'
-import { rateAxis, tradeOffOption } from './detection-vs-false-positives.ts'
+import { tradeOffOption } from './layouts.ts'
+import type { ColorName } from './palette.ts'
 
 type Dot = {
   readonly tried: TriedSettings
@@ -80,34 +81,31 @@ function chartOf(
     ['others', 'muted', 'circle', others.filter(({ tried }) => !tried.isDefault)],
   ] as const
   const longestS = axisEnd(1.1 * Math.max(withinS, ...dots.map(({ seconds }) => seconds)))
+  const dotOf = ({ tried, seconds, cost, isBound }: Dot, hue: ColorName): Json => ({
+    value: [round(seconds), round(cost)],
+    ...(isBound && {
+      itemStyle: { color: color('background'), borderColor: color(hue), borderWidth: 2 },
+    }),
+    label: {
+      show: true,
+      position: seconds > longestS / 2 ? 'left' : 'right',
+      formatter: tried.label.replaceAll(', ', '\n'),
+      color: color(hue === 'muted' ? 'muted' : 'ink'),
+      fontSize: 11,
+      lineHeight: 13,
+    },
+  })
   const series = groups
     .filter(([, , , groupDots]) => groupDots.length > 0)
-    .map(
-      ([group, hue, symbol, groupDots]): ChartOption => ({
-        name: group,
-        type: 'scatter',
-        symbol,
-        symbolSize: group === 'others' ? 9 : 14,
-        itemStyle: { color: color(hue), opacity: 1 },
-        labelLayout: { hideOverlap: true },
-        data: groupDots.map(
-          ({ tried, seconds, cost, isBound }): Json => ({
-            value: [round(seconds), round(cost)],
-            ...(isBound && {
-              itemStyle: { color: color('background'), borderColor: color(hue), borderWidth: 2 },
-            }),
-            label: {
-              show: true,
-              position: seconds > longestS / 2 ? 'left' : 'right',
-              formatter: tried.label.replaceAll(', ', '\n'),
-              color: color(group === 'others' ? 'muted' : 'ink'),
-              fontSize: 11,
-              lineHeight: 13,
-            },
-          }),
-        ),
-      }),
-    )
+    .map(([group, hue, symbol, groupDots]) => ({
+      name: group,
+      type: 'scatter',
+      symbol,
+      symbolSize: group === 'others' ? 9 : 14,
+      itemStyle: { color: color(hue), opacity: 1 },
+      labelLayout: { hideOverlap: true },
+      data: groupDots.map((dot) => dotOf(dot, hue)),
+    }))
   const goal: ChartOption = {
     type: 'line',
     data: [],

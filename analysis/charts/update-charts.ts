@@ -4,17 +4,17 @@ import type { RunRecord } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import {
   axisEnd,
-  linearAxis,
+  durationAxis,
   log,
   logDurationAxis,
   logRange,
   round,
   shareAxis,
-  timeAxis,
   titled,
 } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
+import { timeOption } from './layouts.ts'
 import { type ColorName, hueAt } from './palette.ts'
 import type { FunctionName } from './revive.ts'
 import { lineSeries } from './series.ts'
@@ -66,27 +66,14 @@ export function updatesOverTime({
   readonly perAgent: readonly { readonly agent: string }[]
 }): Chart[] {
   const slices = updates?.overTime ?? []
-  const marks = faultMarks(faults, shortNames(perAgent.map(({ agent }) => agent)), {
-    fromS: 0,
-    toS: durationS,
-  })
-  const chart = (
-    id: string,
-    title: string,
-    y: string,
-    yAxis: ChartOption,
-    series: ChartOption[],
-  ): Chart => ({
+  const range = { fromS: 0, toS: durationS }
+  const marks = faultMarks(faults, shortNames(perAgent.map(({ agent }) => agent)), range)
+  const chart = (id: string, title: string, yAxis: ChartOption, series: ChartOption[]): Chart => ({
     id,
     title,
     summary: `By time of publication.${faultSummary(faults)}`,
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: titled('Time', timeAxis(0, durationS)),
-      yAxis: titled(y, yAxis),
-      series: [...series, ...marks],
-    }),
+    option: timeOption(range, yAxis, series, marks),
     table: {
       columns: ['time', 'mean', 'slowest', 'missed'],
       rows: slices.map(({ atS, meanS, maxS, missed }) => [
@@ -104,23 +91,15 @@ export function updatesOverTime({
   )
   const missedShares = slices.map(({ atS, missed }) => [round(atS), round(missed)])
   const mostMissed = Math.max(0, ...slices.map(({ missed }) => missed))
-  const latency = chart(
-    'update-latency',
-    'Update latency over the run',
-    'Latency',
-    logDurationAxis(logRange(timesS)),
-    [
-      line('slowest', 'second', latencies('maxS'), 'log-duration'),
-      line('mean', 'first', latencies('meanS'), 'log-duration'),
-    ],
-  )
-  const misses = chart(
-    'update-misses',
-    'Missed deliveries over the run',
-    'Missed',
-    { ...linearAxis('percent-short'), max: round(axisEnd(mostMissed)) },
-    [line('missed', 'dead', missedShares, 'percent')],
-  )
+  const latencyAxis = durationAxis('Latency', timesS)
+  const latency = chart('update-latency', 'Update latency over the run', latencyAxis, [
+    line('slowest', 'second', latencies('maxS'), 'log-duration'),
+    line('mean', 'first', latencies('meanS'), 'log-duration'),
+  ])
+  const missedAxis = { ...shareAxis('Missed'), max: round(axisEnd(mostMissed)) }
+  const misses = chart('update-misses', 'Missed deliveries over the run', missedAxis, [
+    line('missed', 'dead', missedShares, 'percent'),
+  ])
   return [...(timesS.length > 0 ? [latency] : []), ...(mostMissed > 0 ? [misses] : [])]
 }
 

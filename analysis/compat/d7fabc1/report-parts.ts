@@ -10,41 +10,15 @@ import * as verdicts from '../../reports/comparison/comparison-verdict.ts'
 import { metricTable } from '../../reports/comparison/metric-table.ts'
 import { segmentChangeBlocks } from '../../reports/comparison/segment-changes.ts'
 import { plainText, type Table } from '../../reports/document.ts'
-import {
-  bisectText,
-  commonText,
-  culpritText,
-  differenceText,
-  stepText,
-  titleOf,
-} from '../../reports/history/history-text.ts'
+import * as history from '../../reports/history/history-text.ts'
 import { bareRttText } from '../../reports/run/bare-rtt-text.ts'
 import * as facts from '../../reports/run/run-facts.ts'
 import * as run from '../../reports/run/run-verdict.ts'
 import * as slow from '../../reports/run/slow-cycle-text.ts'
 import * as thresholds from '../../reports/run/threshold-table.ts'
 import { diffTable, diffTexts } from '../../reports/syscalls/syscall-diff.ts'
-import {
-  callTable,
-  cycleTable,
-  descriptorTable,
-  inferredTable,
-  messageTable,
-  peerTable,
-  threadTable,
-  waitTable,
-} from '../../reports/syscalls/syscall-tables.ts'
-import {
-  answersText,
-  boundaryText,
-  callsText,
-  costText,
-  cyclesText,
-  inferredText,
-  linesText,
-  medianText,
-  wakeUpText,
-} from '../../reports/syscalls/syscall-text.ts'
+import * as tables from '../../reports/syscalls/syscall-tables.ts'
+import * as texts from '../../reports/syscalls/syscall-text.ts'
 import { currentRecord, forBothFormats } from './shapes.ts'
 
 type SegmentChanges = Parameters<typeof segmentChangeBlocks>[0]
@@ -77,27 +51,27 @@ export const syscallDiffTexts = diffTexts
 
 /** @deprecated Use `historyDocument`. */
 export const historyTexts = {
-  bisectText,
-  commonText,
-  culpritText,
-  differenceText,
+  bisectText: history.bisectText,
+  commonText: history.commonText,
+  culpritText: history.culpritText,
+  differenceText: history.differenceText,
   extentText,
   rangeText,
-  stepText,
-  titleOf,
+  stepText: history.stepText,
+  titleOf: history.titleOf,
 }
 
 /** @deprecated Use `syscallDocument`. */
 export const syscallTexts = {
-  answersText,
-  boundaryText,
-  callsText,
-  costText,
-  cyclesText,
-  inferredText,
-  linesText,
-  medianText,
-  wakeUpText,
+  answersText: texts.answersText,
+  boundaryText: texts.boundaryText,
+  callsText: texts.callsText,
+  costText: texts.costText,
+  cyclesText: texts.cyclesText,
+  inferredText: texts.inferredText,
+  linesText: texts.linesText,
+  medianText: texts.medianText,
+  wakeUpText: texts.wakeUpText,
 }
 
 /** @deprecated Use `syscallDocument`. */
@@ -107,13 +81,13 @@ export const syscallTables = {
     (formerCallTable(report)?.rows ?? []).map((row) =>
       row.map((cell) => (typeof cell === 'string' ? undefined : cell.sortBy)),
     ),
-  cycleTable,
-  descriptorTable,
-  inferredTable,
-  messageTable,
-  peerTable,
-  threadTable,
-  waitTable,
+  cycleTable: tables.cycleTable,
+  descriptorTable: tables.descriptorTable,
+  inferredTable: tables.inferredTable,
+  messageTable: tables.messageTable,
+  peerTable: tables.peerTable,
+  threadTable: tables.threadTable,
+  waitTable: tables.waitTable,
 }
 
 /** @deprecated Use `syscallDiffDocument`. */
@@ -162,7 +136,7 @@ export function segmentText(changes: SegmentChanges): string {
 
 /** The call table as in 0.1.0, which had no column for calls per cycle or second. */
 function formerCallTable(report: SyscallReport): Table | undefined {
-  const table = callTable(report)
+  const table = tables.callTable(report)
   return (
     table && {
       ...table,

@@ -9,12 +9,11 @@ import { profileOf } from '../products/registry.ts'
 import { matchWriters } from './anonymous-writers.ts'
 import { type Clocks, clocksOf } from './clock-offsets.ts'
 import { Configuration } from './configuration.ts'
+import { probedAddresses, socketAddresses } from './dskit-addresses.ts'
 import { byMember, compareText, during, overlaps, spanOf } from './events.ts'
 import { Identities } from './identities.ts'
 import { isGeneratedId } from './labels.ts'
 import { placesOf } from './places.ts'
-import { probedAddresses } from './probed-addresses.ts'
-import { socketAddresses } from './socket-addresses.ts'
 
 type MutableEvent = { -readonly [Key in keyof Event]: Event[Key] }
 

@@ -2,19 +2,9 @@
 import { formatDuration, plural } from '../../formatting/format.ts'
 import type { CaptureSummary } from '../../readers/packets/capture-reader.ts'
 import type { CoverageWarning } from '../model/coverage.ts'
+import type { PacketObserver } from './packet-observer.ts'
 
 export type NamedSummary = CaptureSummary & { readonly name: string }
-
-type Totals = {
-  readonly understood: number
-  readonly skipped: Readonly<Record<string, number>>
-  readonly hasKeys: boolean
-  readonly isOneSided: boolean
-  readonly missedPings: number
-  readonly datagrams: number
-  readonly saturatedS: number
-  readonly unsynced: number
-}
 
 /** Gossip must be saturated for this long to cause a warning. A burst of joins or events drains sooner. */
 const SATURATED_S = 30
@@ -23,89 +13,83 @@ const CAPTURE_ADVICE =
 /** Up to this share of undecodable packets is treated as stray traffic, and causes no warning. */
 const MALFORMED_SHARE = 0.01
 
+/** A message and its advice, or false if the warning does not apply. */
+type Problem = false | readonly [message: string, advice: string]
+
+/** `skipped` counts the packets of all captures by reason. */
 export function captureWarnings(
   captures: readonly NamedSummary[],
-  totals: Totals,
+  observer: PacketObserver,
+  skipped: Readonly<Record<string, number>>,
+  hasKeys: boolean,
 ): CoverageWarning[] {
-  const { understood, skipped, hasKeys, isOneSided, saturatedS } = totals
-  const {
-    truncated = 0,
-    encrypted = 0,
-    tls = 0,
-    malformed = 0,
-    'out-of-order': unordered = 0,
-  } = skipped
-  const warnings = captures.flatMap(fileWarnings)
-  const warn = (message: string, advice: string) =>
-    warnings.push({ message, advice, isBlindSpot: true })
+  const { counts, probes, saturation } = observer
+  const { understood, 'out-of-order': unordered } = counts.packets
+  const { truncated = 0, encrypted = 0, tls = 0, malformed = 0 } = skipped
   const snapLength = captures.find((capture) => capture.snapLength !== undefined)?.snapLength
-  if (truncated > 0) {
-    const cause =
-      snapLength === undefined ? 'the snap length' : `a snap length of ${snapLength} bytes`
-    warn(
-      `${plural(truncated, 'packet')} truncated by ${cause}`,
+  const snap = snapLength === undefined ? 'the snap length' : `a snap length of ${snapLength} bytes`
+  const hasGossip = understood + truncated + encrypted + tls > 0
+  const hasOnlyTcp =
+    hasGossip && counts.datagrams.understood + counts.datagrams.unread + tls + truncated === 0
+  const blindSpots: Problem[] = [
+    truncated > 0 && [
+      `${plural(truncated, 'packet')} truncated by ${snap}`,
       'Capture whole packets: tcpdump -s 0',
-    )
-  }
-  if (encrypted > 0) {
-    warn(
+    ],
+    encrypted > 0 && [
       `${plural(encrypted, 'packet')} could not be decrypted${hasKeys ? ' with the given keys' : ''}`,
       `Pass ${hasKeys ? 'every key in the keyring' : 'the gossip key'} with --key-file.`,
-    )
-  }
-  if (tls > 0)
-    warn(`${plural(tls, 'packet')} with TLS cannot be decrypted`, "Use the members' logs instead.")
-  if (malformed > MALFORMED_SHARE * understood) {
-    warn(
+    ],
+    tls > 0 && [
+      `${plural(tls, 'packet')} with TLS cannot be decrypted`,
+      "Use the members' logs instead.",
+    ],
+    malformed > MALFORMED_SHARE * understood && [
       `${plural(malformed, 'packet')} on a gossip port could not be decoded`,
       'Check which other programs send to that port.',
-    )
-  }
-  if (unordered > 0) {
-    warn(
+    ],
+    unordered > 0 && [
       `${plural(unordered, 'packet')} out of time order`,
       "Sort the capture with Wireshark's reordercap.",
-    )
-  }
-  if (saturatedS >= SATURATED_S) {
-    warn(
-      `gossip was full of application messages for ${formatDuration(saturatedS)}; packets cannot show whether queues overflowed`,
+    ],
+    saturation.longestS >= SATURATED_S && [
+      `gossip was full of application messages for ${formatDuration(saturation.longestS)}; packets cannot show whether queues overflowed`,
       'Search the logs for "queue depth" and "queue full".',
-    )
-  }
-  if (isOneSided && truncated === 0) {
-    warn(
-      'most acks have no matching ping: the capture may have only one direction',
-      'Capture without src, dst or -Q filters.',
-    )
-  }
-  if (understood + truncated + encrypted + tls === 0)
-    warn('no gossip packets (memberlist or swimbench) were found', CAPTURE_ADVICE)
-  else if (totals.datagrams + tls + truncated === 0)
-    warn('only TCP connections were captured, so successful probes do not show', CAPTURE_ADVICE)
-  return warnings.some(({ isBlindSpot }) => isBlindSpot)
-    ? warnings
-    : [...warnings, ...caveats(totals)]
+    ],
+    probes.isOneSided &&
+      truncated === 0 && [
+        'most acks have no matching ping: the capture may have only one direction',
+        'Capture without src, dst or -Q filters.',
+      ],
+    !hasGossip && ['no gossip packets (memberlist or swimbench) were found', CAPTURE_ADVICE],
+    hasOnlyTcp && [
+      'only TCP connections were captured, so successful probes do not show',
+      CAPTURE_ADVICE,
+    ],
+  ]
+  const warnings = [...captures.flatMap(fileWarnings), ...warningsOf(blindSpots, true)]
+  const isUsable = !warnings.some(({ isBlindSpot }) => isBlindSpot)
+  return isUsable ? [...warnings, ...warningsOf(caveats(observer), false)] : warnings
 }
 
 /** Limits of a capture that is otherwise usable. */
-function caveats({ missedPings, unsynced }: Totals): CoverageWarning[] {
-  const warnings: CoverageWarning[] = []
-  if (missedPings > 0) {
-    warnings.push({
-      message: `the capture lacks ${plural(missedPings, 'answered ping')}, so a missing ack alone was not counted as a failed probe`,
-      advice: 'If tcpdump reported dropped packets, enlarge its buffer: tcpdump -B 65536',
-      isBlindSpot: false,
-    })
-  }
-  if (unsynced > 0) {
-    warnings.push({
-      message: `no periodic state sync was captured for ${plural(unsynced, 'member')}, so blocked TCP or an MTU problem there would not show`,
-      advice: 'Capture for longer or on those members, or add their logs.',
-      isBlindSpot: false,
-    })
-  }
-  return warnings
+function caveats(observer: PacketObserver): Problem[] {
+  const { missedPings } = observer.probes
+  const unsynced = observer.counts.products.has('memberlist') ? observer.unsyncedMembers() : 0
+  return [
+    missedPings > 0 && [
+      `the capture lacks ${plural(missedPings, 'answered ping')}, so a missing ack alone was not counted as a failed probe`,
+      'If tcpdump reported dropped packets, enlarge its buffer: tcpdump -B 65536',
+    ],
+    unsynced > 0 && [
+      `no periodic state sync was captured for ${plural(unsynced, 'member')}, so blocked TCP or an MTU problem there would not show`,
+      'Capture for longer or on those members, or add their logs.',
+    ],
+  ]
+}
+
+function warningsOf(problems: readonly Problem[], isBlindSpot: boolean): CoverageWarning[] {
+  return problems.flatMap((one) => (one ? { message: one[0], advice: one[1], isBlindSpot } : []))
 }
 
 function fileWarnings({ name, frames, damage, unknownLinkTypes }: NamedSummary): CoverageWarning[] {

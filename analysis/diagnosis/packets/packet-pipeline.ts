@@ -80,7 +80,7 @@ export class PacketPipeline implements FrameSink {
   }
 
   coverage(captures: readonly NamedSummary[]): SourceCoverage {
-    const { counts, probes, saturation } = this.observer
+    const { counts } = this.observer
     const { understood, ...skippedCounts } = counts.packets
     const skipped: Record<string, number> = {}
     for (const byReason of [skippedCounts, ...captures.map((capture) => capture.skipped)]) {
@@ -88,16 +88,7 @@ export class PacketPipeline implements FrameSink {
         if (count > 0) skipped[reason] = (skipped[reason] ?? 0) + count
       }
     }
-    const totals = {
-      understood,
-      skipped,
-      hasKeys: this.#options.hasKeys,
-      isOneSided: probes.isOneSided,
-      missedPings: probes.missedPings,
-      datagrams: counts.datagrams.understood + counts.datagrams.unread,
-      saturatedS: saturation.longestS,
-      unsynced: counts.products.has('memberlist') ? this.observer.unsyncedMembers() : 0,
-    }
+    const warnings = captureWarnings(captures, this.observer, skipped, this.#options.hasKeys)
     return {
       source: captures.length === 1 ? (this.#names[0] ?? '') : plural(captures.length, 'capture'),
       unit: 'packets',
@@ -106,7 +97,7 @@ export class PacketPipeline implements FrameSink {
       skipped,
       products: [...counts.products],
       unrecognized: [],
-      warnings: [...captureWarnings(captures, totals), ...this.#gaps],
+      warnings: [...warnings, ...this.#gaps],
       fromS: this.fromS,
       toS: this.fromS === undefined ? undefined : this.#lastS,
     }

@@ -7,8 +7,8 @@ import type { MemberFailures } from '../locate/member-failures.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
-import { unansweredConnections } from './inbound.ts'
 import type { Rule } from './rule.ts'
+import { unansweredConnections } from './streams.ts'
 
 /**
  * A broken link takes this many failed direct probes. Under 30 % loss, four in a row fail less than once in ten times.

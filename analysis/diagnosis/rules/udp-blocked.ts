@@ -3,8 +3,8 @@ import { gapsOf, only, peersIn, spanOf, widened } from '../history/events.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
-import { unansweredConnections } from './inbound.ts'
 import type { Rule } from './rule.ts'
+import { unansweredConnections } from './streams.ts'
 
 /**
  * The minimum miss rate. A blocked port fails every probe; the margin allows for probes in flight when the block began.

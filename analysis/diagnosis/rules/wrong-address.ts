@@ -18,7 +18,6 @@ import type { MemberFailures } from '../locate/member-failures.ts'
 import { remoteOf } from '../logs/products/go-errors.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
-import { unansweredConnections } from './inbound.ts'
 import {
   BRIDGE,
   BRIDGE_RANGE,
@@ -28,6 +27,7 @@ import {
   unreachableTargets,
 } from './never-answered.ts'
 import type { Detection, Rule } from './rule.ts'
+import { unansweredConnections } from './streams.ts'
 
 /**
  * The minimum number of TCP-only acks per suspicion that the member raises. With a wrong address its own TCP probes all

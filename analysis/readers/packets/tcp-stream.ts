@@ -53,12 +53,9 @@ export class TcpStream {
       const after = this.#outOfOrder.findLastIndex((other) => other.offset <= offset)
       this.#outOfOrder.splice(after + 1, 0, { offset, packet: { ...packet, payload: payloadCopy } })
     }
-    for (
-      let next = this.#outOfOrder[0];
-      next && next.offset <= this.contiguous;
-      next = this.#outOfOrder[0]
-    ) {
-      this.#outOfOrder.shift()
+    const waiting = this.#outOfOrder
+    for (let next = waiting[0]; next && next.offset <= this.contiguous; next = waiting[0]) {
+      waiting.shift()
       this.#append(next.offset, next.packet)
     }
   }

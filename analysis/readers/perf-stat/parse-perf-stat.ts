@@ -2,8 +2,7 @@
 
 import type { PerfCounter, PerfStatReport, PerfThread } from '../../records/perf-stat-report.ts'
 import { addCounters } from './add-counters.ts'
-import type { CounterLine } from './counter-line.ts'
-import { type Run, splitRuns } from './perf-stat-runs.ts'
+import { type CounterLine, type Run, splitRuns } from './perf-stat-runs.ts'
 
 const THREAD = /^(.*)-(\d{1,10})$/s
 const ALIASES = new Map([

@@ -6,9 +6,8 @@ import { PROBE_S_MAX } from '../../diagnosis/history/history.ts'
 import type { Story } from '../../diagnosis/recorded/story.ts'
 import type { Suspicion } from '../../diagnosis/suspicions.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
-import type { UnansweredPing } from '../../records/unanswered-ping.ts'
+import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
 import { type Part, part } from '../document.ts'
-import { pingText, relayTexts } from './ping-steps.ts'
 import { reporterState } from './reporter-state.ts'
 import { timeText } from './time-text.ts'
 
@@ -134,4 +133,60 @@ function rejoinSteps({ episode: { fromS, death, end }, finding }: Suspicion): st
   const wasRunning = !isRestart(end) && ['stalled', 'packet-loss'].includes(finding?.cause ?? '')
   const remedy = `a suspicion timeout of ${formatDuration(end.atS - fromS)} would have avoided this`
   return [wasRunning ? `${rejoinText}: ${remedy}` : rejoinText]
+}
+
+/** An ack sent this soon after the ping arrived was not delayed by the target. */
+const PROMPT_S = 0.01
+
+/**
+ * Describes which packet of an unanswered probe was lost or late: the ping, its ack, or a relay's packet.
+ * `seesArrivals`: whether packets were seen at both ends, and not only in transit.
+ */
+function pingText({ ping, answer }: UnansweredPing, seesArrivals: boolean): string {
+  if (ping.arrivedAtS === null) return 'the ping was lost'
+  if (answer === null) {
+    return seesArrivals ? 'the ping arrived, and was not answered' : 'no ack in the capture'
+  }
+  if (!seesArrivals) {
+    return `the ack came ${formatDuration(answer.sentAtS - ping.sentAtS)} after the ping: too late`
+  }
+  if (answer.arrivedAtS === null) return 'the ping arrived, and the ack was lost'
+  const tookS = answer.sentAtS - ping.arrivedAtS
+  const lateS = formatDuration(answer.arrivedAtS - ping.sentAtS)
+  return tookS > PROMPT_S
+    ? `the ping arrived, and was answered ${formatDuration(tookS)} later: too late`
+    : `the ack took ${lateS}, most of it in transit`
+}
+
+/** Relays with the same outcome share a line. */
+function relayTexts({ relays }: UnansweredPing, seesArrivals: boolean): readonly string[] {
+  const relaysByOutcome = Map.groupBy(relays, (relay) => outcomeOf(relay, seesArrivals))
+  return [...relaysByOutcome].map(
+    ([outcome, group]) => `${listOf(group.map(({ relay }) => relay))}: ${outcome}`,
+  )
+}
+
+type Relay = UnansweredPing['relays'][number]
+
+function outcomeOf(
+  { request, ping, answer, word: relayReply }: Relay,
+  seesArrivals: boolean,
+): string {
+  if (isLost(request)) return 'the request was lost'
+  if (relayReply?.kind === 'ack') {
+    return isLost(relayReply) ? 'its forwarded ack was lost' : 'got an ack too late'
+  }
+  if (ping === null) return seesArrivals ? 'did not ping it in time' : 'was not seen to ping it'
+  if (isLost(ping)) return 'its ping was lost'
+  if (answer === null) return 'got no ack either'
+  return isLost(answer) ? 'the ack to it was lost' : 'got an ack too late'
+}
+
+function isLost({ arrivedAtS }: Hop): boolean {
+  return arrivedAtS === null
+}
+
+function listOf(names: readonly string[]): string {
+  const last = names.at(-1) ?? ''
+  return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`
 }

@@ -2,12 +2,11 @@
 import { alertmanager } from './alertmanager.ts'
 import { alloy } from './alloy.ts'
 import { docker } from './docker.ts'
-import { dskit } from './dskit.ts'
+import { dskit, ring } from './dskit.ts'
 import { consul, nomad, serf } from './hashicorp.ts'
 import { memberlist } from './memberlist.ts'
 import type { MessageTable } from './message-table.ts'
 import { metallb } from './metallb.ts'
-import { ring } from './ring.ts'
 import { swimRs } from './swim-rs.ts'
 
 export const MESSAGE_TABLES: readonly MessageTable[] = [

@@ -1,10 +1,8 @@
-/**
- * Links dskit member names to addresses through failed probes. dskit logs a failed probe twice: the send error has the
- * peer's address, and the suspicion has its name. At info level, little else links a name to an address.
- */
+/** Infers the addresses of dskit members, which log little but their names at info level. */
 import type { Event } from '../model/event.ts'
+import type { Snapshot } from '../observation-store.ts'
 import { byTime, during, hasPurpose, only } from './events.ts'
-import { withoutRandomSuffix } from './labels.ts'
+import { hostOf, isLoopback, withoutRandomSuffix } from './labels.ts'
 
 /** The longest time from a ping to its suspicion: dskit's probe interval, doubled when local health is poor. */
 const PROBE_S = 10
@@ -20,8 +18,10 @@ const LEAD_MIN = 2
 type Pair = { readonly pod: string; readonly address: string; readonly suspicions: Event[] }
 
 /**
- * Returns identity events for each name and address that consistently fail together and have no close competitor.
- * `events` must still have their raw labels, not resolved member names.
+ * Links dskit member names to addresses through failed probes. dskit logs a failed probe twice: the send error has the
+ * peer's address, and the suspicion has its name. At info level, little else links a name to an address. Returns
+ * identity events for each name and address that consistently fail together and have no close competitor. `events`
+ * must still have their raw labels, not resolved member names.
  */
 export function probedAddresses(events: readonly Event[]): Event[] {
   const identifiedLabels = new Set<string>()
@@ -90,4 +90,37 @@ function pairsOf(
     }
   }
   return [...pairs.values()]
+}
+
+const LOCAL_ADDRESS = /(?:read|write) tcp ([\da-f.:[\]]{1,60})->/
+
+/**
+ * Infers a dskit member's own address. At info level, dskit logs its name but not its address. Its socket errors
+ * contain the address, as `LOCAL->REMOTE`. Returns identity events that link writers to their addresses. A writer
+ * qualifies if all its socket errors have the same local host and no other writer has that host.
+ */
+export function socketAddresses({ events, original }: Snapshot): Event[] {
+  const selfEvents = only(events, 'self').filter(({ subject }) => subject !== '')
+  const hostsByWriter = new Map(selfEvents.map(({ observer }) => [observer, new Set<string>()]))
+  for (const event of only(events, 'stream:stalled', 'stream:closed')) {
+    const local = LOCAL_ADDRESS.exec(original(event).ref.text ?? '')?.[1]
+    if (local !== undefined) hostsByWriter.get(event.observer)?.add(hostOf(local))
+  }
+  const writerAddresses = selfEvents.flatMap((event) => {
+    const [address, secondAddress] = hostsByWriter.get(event.observer) ?? []
+    return address === undefined || secondAddress !== undefined || isLoopback(address)
+      ? []
+      : { event, address }
+  })
+  return [...Map.groupBy(writerAddresses, ({ address }) => address).values()]
+    .filter(
+      (sameAddress) =>
+        new Set(sameAddress.map(({ event }) => withoutRandomSuffix(event.subject))).size === 1,
+    )
+    .flat()
+    .map(({ event, address }) => ({
+      ...event,
+      signal: 'identity',
+      traits: { kind: 'identity', address, isLogged: true },
+    }))
 }
