@@ -47,6 +47,8 @@ export const wrongAddress: Rule = {
     if (unusable.length > 0) return [...detectUnusableAddress(investigation), ...unusable]
     const selfPings = detectSelfPings(investigation)
     if (selfPings.length > 0) return [...detectUnusableAddress(investigation), ...selfPings]
+    const unrouted = detectUnroutedMember(investigation)
+    if (unrouted.length > 0) return [...detectUnusableAddress(investigation), ...unrouted]
     const hostLocalDetections = detectHostLocalAddress(investigation)
     return [
       ...detectUnusableAddress(investigation),
@@ -169,6 +171,23 @@ function detectUnusableTarget(investigation: Investigation): Detection[] {
     // On one host the unspecified address leads to loopback, where a refusal can also mean that the member is down.
     return { member, evidence, isCertain: only(evidence, ...REFUSALS).length < evidence.length }
   })
+}
+
+/**
+ * Detects the one member to which its peers have no route. A sender that had lost its own route would fail with other
+ * members too, so it takes several senders, or packets that show the member at another address.
+ */
+function detectUnroutedMember(investigation: Investigation): Detection[] {
+  const { history } = investigation
+  const evidence = investigation.unexplained('send-failure')
+  const [member = '', ...otherTargets] = new Set(evidence.map(({ subject }) => subject))
+  const texts = evidence.flatMap((event) => history.original(event).ref.text ?? [])
+  const hasNoRoute =
+    texts.length > 0 && texts.every((text) => text.includes('network is unreachable'))
+  if (otherTargets.length > 0 || !hasNoRoute || !history.members.has(member)) return []
+  const isElsewhere = only(history.of(member), 'advertises').length > 0
+  const isShown = isElsewhere || peersIn(evidence, member).size > 1
+  return isShown ? [{ member, evidence, isCertain: isElsewhere }] : []
 }
 
 function detectReusedAddress(investigation: Investigation): Detection[] {

@@ -33,3 +33,44 @@ test('a member that cannot rejoin is inconclusive from the tables, and its logs 
     [[member, 'key-mismatch', 5]],
   )
 })
+
+test('peers that have no route to one member are not blamed for its address', () => {
+  const { record } = sampleRun({ agents: 3, durationS: 30 })
+  const [first = '', second = ''] = record.perAgent.map(({ agent }) => agent)
+  const member = '192.0.2.1:9000'
+  const changes = [first, second].map(
+    (agent): ViewChange => ({
+      atS: 0,
+      agent,
+      member,
+      status: 'alive',
+      incarnation: null,
+      why: null,
+      by: null,
+    }),
+  )
+  /** By sender: the addresses that it fails to send to. */
+  const verdicts = (targets: string[][], error = 'network is unreachable') => {
+    const output = new MemberOutput(record)
+    for (const [process, addresses] of targets.entries()) {
+      const failures = addresses.map(
+        (to) => `12 [ERR] memberlist: Failed to send gossip to ${to}: sendto: ${error}`,
+      )
+      for (const text of [`10 [INFO] serf: EventMemberJoin: ${member} 192.0.2.1`, ...failures])
+        output.push(JSON.stringify({ process, line: `2026/03/09 10:00:${text}` }))
+    }
+    const { findings } = diagnoseStory({ label: 'run', changes, doubts: [] }, output.end(changes))
+    return findings.map((one) => `${one.member} ${one.cause}`).sort()
+  }
+  const senders = [`${first} send-failure`, `${second} send-failure`]
+  assert.deepEqual(verdicts([[member], [member]]), [`${member} wrong-address`])
+  assert.deepEqual(verdicts([[member, second], []]), senders.slice(0, 1))
+  assert.deepEqual(
+    verdicts([
+      [member, second],
+      [member, first],
+    ]),
+    senders,
+  )
+  assert.deepEqual(verdicts([[member], [member]], 'operation not permitted'), senders)
+})
