@@ -5,7 +5,7 @@
 import { EntryReader } from '../../readers/logs/entry-reader.ts'
 import { ENTRY_CHARS_MAX, type Section } from '../../readers/logs/framing/framer.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
-import { quotable } from '../../readers/logs/redact.ts'
+import { KeyLines, quotable } from '../../readers/logs/redact.ts'
 import type { Timestamp } from '../../readers/logs/timestamps.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
 import { append } from '../history/events.ts'
@@ -115,6 +115,7 @@ export class LogFile {
   readonly #source: string
   readonly #label: string
   readonly #writerField = new WriterField()
+  readonly #keyLines = new KeyLines()
   readonly #context: Context
   readonly #clock: LogClock
   readonly #origins: Origins
@@ -165,6 +166,7 @@ export class LogFile {
 
   #addEntry(entry: string, line: number, section: Section | undefined): void {
     this.#entryCount += 1
+    this.#keyLines.note(entry)
     const isCandidate = mayBeGossip(entry)
     const isNotable = isCandidate || mayBeWarning(entry)
     if (LOST_LINES.test(entry)) this.#noteLostLines(entry, line)
@@ -189,7 +191,7 @@ export class LogFile {
 
   #parse(entry: string, line: number, isCandidate: boolean, section?: Section): void {
     // The concatenation copies the entry. In V8 a substring keeps the whole chunk that it came from alive.
-    const record = unwrap(` ${entry}`, section)
+    const record = this.#keyLines.masked(unwrap(` ${entry}`, section))
     // A proxy's error page, which a log may quote over many lines, says nothing about the writer.
     this.#isInPage &&= !record.level && !/^(?:panic|fatal error):/.test(record.message)
     this.#isInPage ||= /<(?:!doctype )?html.{0,400}>\s*$/i.test(entry)

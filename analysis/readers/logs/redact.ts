@@ -3,6 +3,8 @@
  * extracted from the redacted text, so host names, ports and the words of error messages must survive, also for a host
  * called `vault-secret`.
  */
+
+import type { LogRecord } from './log-record.ts'
 import { MASK, namedValues, type Span, spanOf } from './secrets/named-values.ts'
 import { SHAPES } from './secrets/shapes.ts'
 
@@ -10,6 +12,12 @@ const QUOTE_CHARS_MAX = 400
 /** A shorter secret is masked only where it was recognized, because it could be part of any word. */
 const REPEATED_CHARS_MIN = 6
 const REPEATED_MAX = 32
+const KEY_MARKER = /-----(?:BEGIN|END) [A-Z ]{0,30}PRIVATE KEY/g
+/** A key that was cut off ends after this many entries. */
+const KEY_ENTRIES_MAX = 200
+/** Base64 at the end of a text. Unlike a word of another entry, it has padding, or an inner capital and other signs. */
+const KEY_LINE =
+  /(?<![^\s"'=:])(?:[A-Za-z\d+/]{2,76}==?|(?![A-Z]+\b)(?=\S{1,75}[A-Z])[A-Za-z\d+/]{4,76})(?=["']?\s*$)/
 
 /** The values in a text that are secret. */
 export function secretsIn(text: string): string[] {
@@ -41,6 +49,27 @@ export function quotable(text: string): string {
     .replace(/ ?\p{Cc}[\p{Cc} ]*/gu, ' ')
     .trim()
   return line.length > QUOTE_CHARS_MAX ? `${line.slice(0, QUOTE_CHARS_MAX)}…` : line
+}
+
+/** Masks the lines of a private key that is spread over several entries. Its last line can have any length. */
+export class KeyLines {
+  #remaining = 0
+
+  /** Takes every entry of a log. Either marker opens a key, because the log may be newest first. */
+  note(entry: string): void {
+    if (this.#remaining > 0) this.#remaining -= 1
+    if (entry.includes('PRIVATE KEY') && (entry.match(KEY_MARKER)?.length ?? 0) % 2 === 1)
+      this.#remaining = this.#remaining > 0 ? 0 : KEY_ENTRIES_MAX
+  }
+
+  /** The record of the entry that was noted last, masked if it is inside a key. */
+  masked(record: LogRecord): LogRecord {
+    if (this.#remaining === 0) return record
+    const fields =
+      record.fields &&
+      new Map([...record.fields].map(([name, value]) => [name, value.replace(KEY_LINE, MASK)]))
+    return { ...record, fields, message: record.message.replace(KEY_LINE, MASK) }
+  }
 }
 
 function spansIn(text: string): Span[] {

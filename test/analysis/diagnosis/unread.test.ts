@@ -272,3 +272,30 @@ test('failed connections are harmless only if their target is known to have left
   assert.equal(harmless('[INFO] serf: EventMemberLeave: elm 192.0.2.2'), 1)
   assert.equal(harmless('level=debug component=cluster received=NotifyLeave node=elm'), 0)
 })
+
+test('the lines of a private key are not quoted', () => {
+  const body = Buffer.from(Array.from({ length: 110 }, (_, at) => (at * 89 + 7) % 256)).toString(
+    'base64',
+  )
+  const lines = body.match(/.{1,64}/g) ?? []
+  const [begin, end] = ['BEGIN', 'END'].map((word) => `-----${word} RSA PRIVATE KEY-----`)
+  const [full = '', last = ''] = [lines[0], lines.at(-1)]
+  const encrypted = [begin, 'Proc-Type: 4,ENCRYPTED', last, end].join('\n')
+  const [info, error] = ['INFO', 'ERROR'].map((level) => (text) => `[${level}] agent: ${text}`)
+  for (const entries of [
+    [info(begin), info(full), error(last), info(end)],
+    [info(end), error(last), info(full), info(begin)],
+    [info(begin), JSON.stringify({ level: 'error', msg: 'bad key', err: last }), info(end)],
+    [JSON.stringify({ level: 'error', msg: encrypted })],
+    // A filter kept one line and neither marker.
+    [error(full)],
+  ]) {
+    const text = log(...[...entries, error('cannot reach DiskCache')].map((entry) => at(5, entry)))
+    const quotes = explained({ log: text })
+      .unread.map(({ message }) => message)
+      .join('\n')
+    assert.ok(!quotes.includes(full) && !quotes.includes(last), quotes)
+    assert.match(quotes, /\[redacted\]/)
+    assert.match(quotes, /cannot reach DiskCache/)
+  }
+})

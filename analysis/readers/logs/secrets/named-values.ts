@@ -46,7 +46,7 @@ const ORDINARY =
   /^(?:lookup|dial|read|write|no|not|EOF|i\/o|connect(?:ion)?|context|address|missing|too|failed|invalid|unknown|unexpected|cannot|error|remote|server|timeout|permission|illegal|tls|x509|rpc|true|false|null|nil|none|<nil>|\[redacted\].*|redacted)$/i
 const ADDRESS = /^(?:[\d.]+|\[?[\da-f]*:[\da-f:.]+\]?|[\w.-]+(?=:\d))(?::\d{1,5})?$/i
 /** The type or code of an exception, such as `KeyError` or `ERR_ASSERTION`. Its message follows. */
-const ERROR_TYPE = /(?:Error|Exception|Warning|Failure)$|^ERR_/
+const ERROR_TYPE = /(?:^|\.)(?:[A-Z]\w*)?(?:Error|Exception|Warning|Failure)$|^ERR_/
 /** What failed, before the name in "error getting key: item not found". The reason follows. */
 const FAILED_ACTION =
   /\b(?:(?:error|failed|while) [a-z]+ing|(?:failed to|unable to|cannot|can't|could not|couldn't) [a-z]+)((?: [a-z]+){0,3}) $/i
@@ -89,7 +89,9 @@ function isErrorText(text: string, [from, to]: Span, { name, separator, before }
   if (/^assertion$/i.test(name) && separator === ' ' && text[from - 1] === '`') return true
   const value = text.slice(from, to)
   if (/pass|pw|\bpin\b|secret/i.test(name) || /[a-z]{16}/i.test(value)) return false
-  if (ERROR_TYPE.test(name)) return !value.split(' ').some(looksGenerated)
+  // A field such as `TokenError=…` or `"TokenError": …` has a value, not a message.
+  if (ERROR_TYPE.test(name) && /^\]?[:( ]\s*$/.test(separator))
+    return !value.split(' ').some(looksGenerated)
   const [, qualifier] = (separator === ': ' && FAILED_ACTION.exec(before)) || []
   if (qualifier === undefined || !/^[A-Za-z][a-z_/.-]{0,30}$/.test(value)) return false
   // A reason has several words. Only after a plain "key" is one word the name of an entry.

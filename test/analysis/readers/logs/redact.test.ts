@@ -182,6 +182,11 @@ test('a word that may be a secret is masked in an error too', () => {
     'failed to use token: hunter',
     'invalid key: hunter',
     'AssertionError: token=hunter',
+    'tokenError=hunter2',
+    'TokenError=hunter2',
+    'tokenError: hunter2',
+    'authFailure="hunter2"',
+    '{"TokenError": "hunter2"}',
     'error getting key=hunter from store',
   ])
     assert.doesNotMatch(redact(text), /hunter/, text)
