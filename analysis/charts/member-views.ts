@@ -3,6 +3,8 @@
  * left. In large clusters, members that were always seen alive share one strip, so that the chart is as readable at two
  * hundred agents as at four.
  */
+
+import { runsOf } from '../diagnosis/history/events.ts'
 import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import { type Outage, outagesOf } from '../metrics/detection/outages.ts'
 import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/view-counts.ts'
@@ -147,21 +149,17 @@ function stripsOf(
   const combinedStrips = memberStrips.filter((strip) => !individualStrips.has(strip))
   const strips: Strip[] = memberStrips.filter((strip) => individualStrips.has(strip))
   if (combinedStrips.length === 0) return strips
-  return [
-    ...strips,
-    {
-      name: `${combinedStrips.length} others`,
-      member: undefined,
-      steps: sumOf(combinedStrips.map((o) => o.steps)),
-    },
-  ]
+  const steps = sumOf(combinedStrips.map((strip) => strip.steps))
+  return [...strips, { name: `${combinedStrips.length} others`, member: undefined, steps }]
 }
 
 /** The time in seconds during which at least one agent did not see the member as alive. */
 function notAliveS(steps: readonly ViewCounts[]): number {
-  return steps
-    .filter(({ counts: [, suspect, dead, left] }) => suspect + dead + left > 0)
-    .reduce((sum, step) => sum + step.toS - step.fromS, 0)
+  return steps.filter(isDoubted).reduce((sum, step) => sum + step.toS - step.fromS, 0)
+}
+
+function isDoubted({ counts: [, suspect, dead, left] }: ViewCounts): boolean {
+  return suspect + dead + left > 0
 }
 
 function sumOf(lists: readonly (readonly ViewCounts[])[]): ViewCounts[] {
@@ -202,33 +200,16 @@ const ROWS_MAX = 200
 
 /** A chronological table of the periods in which any observer saw a member as suspect, dead or left. */
 function statePeriodsTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): DataTable {
-  const rows: { from: number; cells: string[] }[] = []
-  for (const [member, steps] of counts) {
-    let period:
-      | { fromS: number; toS: number; suspect: number; dead: number; left: number }
-      | undefined
-    const flush = () => {
-      if (period === undefined) return
-      const { fromS, toS, suspect, dead, left } = period
-      const cells = [member, formatDurationShort(fromS), formatDuration(toS - fromS)]
-      rows.push({ from: fromS, cells: [...cells, ...[suspect, dead, left].map(String)] })
-      period = undefined
-    }
-    for (const { fromS, toS, counts: observerCounts } of steps) {
-      const [, suspect, dead, left] = observerCounts
-      if (suspect + dead + left === 0) {
-        flush()
-        continue
-      }
-      period ??= { fromS, toS, suspect: 0, dead: 0, left: 0 }
-      period.toS = toS
-      period.suspect = Math.max(period.suspect, suspect)
-      period.dead = Math.max(period.dead, dead)
-      period.left = Math.max(period.left, left)
-    }
-    flush()
-  }
-  rows.sort((a, b) => a.from - b.from)
+  const periods = [...counts].flatMap(([member, steps]) =>
+    runsOf(steps, (earlier, later) => isDoubted(earlier) && isDoubted(later))
+      .filter((run) => run.every(isDoubted))
+      .map((run) => ({ member, run, fromS: run[0]?.fromS ?? 0, toS: run.at(-1)?.toS ?? 0 })),
+  )
+  periods.sort((a, b) => a.fromS - b.fromS)
+  const rows = periods.slice(0, ROWS_MAX).map(({ member, run, fromS, toS }) => {
+    const most = [1, 2, 3].map((status) => Math.max(...run.map((step) => step.counts[status] ?? 0)))
+    return [member, formatDurationShort(fromS), formatDuration(toS - fromS), ...most.map(String)]
+  })
   return {
     columns: [
       'member',
@@ -238,6 +219,6 @@ function statePeriodsTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): 
       'declared dead by (max)',
       'seen as left by (max)',
     ],
-    rows: rows.slice(0, ROWS_MAX).map((row) => row.cells),
+    rows,
   }
 }

@@ -43,11 +43,8 @@ export type TimeChartInput = {
 export function rttOverTime(input: TimeChartInput): Chart {
   const { probes, durationS, probeTimeoutS, faults, slowest = [] } = input
   const range = rangeOf(probes, durationS)
-  const bucketCount = Math.min(
-    BUCKETS_MAX,
-    Math.max(6, Math.floor(probes.length / SAMPLES_PER_BUCKET)),
-  )
-  const buckets = rttBuckets(probes, range, bucketCount)
+  const bucketCount = Math.max(6, Math.floor(probes.length / SAMPLES_PER_BUCKET))
+  const buckets = rttBuckets(probes, range, Math.min(BUCKETS_MAX, bucketCount))
   const showsAllSamples = probes.length <= POINTS_MAX
   const plottedSamples = highestRtts(probes, showsAllSamples ? POINTS_MAX : OUTLIERS_MAX)
   const relayed = sampleWithOutcome(probes, 'acked-indirect', MARKS_MAX)

@@ -19,15 +19,8 @@ function withoutSharedPort(
 }
 
 function withoutSharedHost(addresses: readonly string[]): (address: string) => string {
-  const hosts = new Set<string>()
-  let allHavePorts = true
-  for (const address of addresses) {
-    const colon = address.lastIndexOf(':')
-    if (!/^:\d{1,5}$/.test(address.slice(colon))) allHavePorts = false
-    hosts.add(address.slice(0, colon))
-  }
-  if (hosts.size !== 1 || !allHavePorts) return (address) => address
-  const [host = ''] = hosts
+  const [host, ...otherHosts] = new Set(addresses.map((one) => /^(.*):\d{1,5}$/s.exec(one)?.[1]))
+  if (host === undefined || otherHosts.length > 0) return (address) => address
   return (address) =>
     address.startsWith(`${host}:`) ? address.slice(address.lastIndexOf(':')) : address
 }

@@ -29,13 +29,10 @@ export function sweptMetricChart(
   if (first === undefined || values.length < 2) return undefined
   if (measured.every(({ figure }) => figure.mean === 0)) return undefined
   const { name, short, unit } = first.figure
-  const lineOf = ({ side, settings }: MeasuredPoint) =>
-    [
-      side,
-      ...Object.entries(settings).flatMap(([key, value]) =>
-        key === flag ? [] : `${key} ${value}`,
-      ),
-    ].join(', ')
+  const lineOf = ({ side, settings }: MeasuredPoint): string => {
+    const others = Object.entries(settings).filter(([key]) => key !== flag)
+    return [side, ...others.map(([key, value]) => `${key} ${value}`)].join(', ')
+  }
   const lines = [...Map.groupBy(measured, ({ point }) => lineOf(point))]
   const xIndexOf = (point: MeasuredPoint) => values.indexOf(point.settings[flag] ?? '')
   const series = lines.flatMap(([line, linePoints], index): ChartOption[] => {

@@ -88,14 +88,12 @@ function eventsOf(
     name,
     changes: memberLogs
       .flatMap((log) => log.changes)
-      .map(({ agent, member, by, ...change }) => {
-        return {
-          ...change,
-          agent: canonical(agent),
-          member: canonical(member),
-          by: canonical(by ?? ''),
-        }
-      })
+      .map(({ agent, member, by, ...change }) => ({
+        ...change,
+        agent: canonical(agent),
+        member: canonical(member),
+        by: canonical(by ?? ''),
+      }))
       // A member that was declared dead logs this as its own view of itself, which is dropped here.
       .filter(({ agent, member, status }) => agent !== member || status === 'alive'),
     unreached: memberLogs

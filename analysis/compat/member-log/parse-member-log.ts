@@ -1,9 +1,9 @@
 /** Builds the released `MemberLog` from log records. */
-import { mayBeGossip } from '../../diagnosis/logs/match-message.ts'
+import { matchMessage, mayBeGossip } from '../../diagnosis/logs/match-message.ts'
+import type { Fact } from '../../diagnosis/logs/products/message-table.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
 import type { ViewChange } from '../../records/view-change.ts'
-import { type MemberEvent, memberEventOf, type Timed } from './member-event.ts'
 import { longestSuspicionS, Suspicions } from './suspicions.ts'
 
 export type MemberLog = {
@@ -50,29 +50,31 @@ const NAMES_MAX = 100_000
 const INFO = /\binfo\b/i
 
 export class MemberLogParser {
-  #changes: ViewChange[] = []
-  #isShortened = false
-  readonly #withoutUdp = new Set<string>()
-  #unreached: Unreached[] = []
+  readonly #log = {
+    name: undefined as string | undefined,
+    datacenter: undefined as string | undefined,
+    changes: [] as ViewChange[],
+    objectedS: [] as number[],
+    addresses: new Map<string, string>(),
+    ids: new Set<string>(),
+    withoutUdp: new Set<string>(),
+    unreached: [] as Unreached[],
+    isShortened: false,
+    hasInfo: false,
+    told: 0,
+    untimed: 0,
+    unclear: 0,
+  }
   /** Member names by host, because some lines contain only an address. */
   readonly #namesByHost = new Map<string, string>()
-  #objectedS: number[] = []
-  readonly #addresses = new Map<string, string>()
-  readonly #ids = new Set<string>()
   /** Whether the next member to join is the log's own. Nomad and Alertmanager do not state their name in any other way. */
   #hasStarted = false
-  #hasInfo = false
   readonly #joinedMembers = new Set<string>()
   readonly #suspicions = new Suspicions((member, atS) =>
     this.#add(atS, 'alive', member, '', OWN, ASSUMED),
   )
-  #name: string | undefined
   /** The name that the log states explicitly, as opposed to one inferred from the first join. */
   #statedName: string | undefined
-  #datacenter: string | undefined
-  #memberLines = 0
-  #untimed = 0
-  #unclear = 0
   #lastS = 0
 
   /** Consumes the next line. Returns false if it is the first line of another member's log. */
@@ -83,21 +85,21 @@ export class MemberLogParser {
       this.#statedName = event.member
     }
     this.#lastS = record.time?.atS ?? this.#lastS
-    this.#hasInfo ||= INFO.test(text)
+    this.#log.hasInfo ||= INFO.test(text)
     if (event?.kind === 'started') this.#hasStarted = true
     else if (event !== undefined) this.#recordEvent(event, record.time?.atS)
     return true
   }
 
   #recordEvent(event: Exclude<MemberEvent, { kind: 'started' }>, atS: number | undefined): void {
-    this.#memberLines += 1
+    this.#log.told += 1
     switch (event.kind) {
       case 'name':
-        this.#name ??= event.member
-        if (event.id !== undefined && this.#ids.size < NAMES_MAX) this.#ids.add(event.id)
+        this.#log.name ??= event.member
+        if (event.id !== undefined && this.#log.ids.size < NAMES_MAX) this.#log.ids.add(event.id)
         return
       case 'datacenter':
-        this.#datacenter = event.member
+        this.#log.datacenter = event.member
         return
       case 'address':
         this.#noteAddress(event)
@@ -107,7 +109,7 @@ export class MemberLogParser {
     }
 
     if (atS === undefined) {
-      this.#untimed += 1
+      this.#log.untimed += 1
       return
     }
     if (event.host !== undefined && this.#namesByHost.size < NAMES_MAX) {
@@ -118,50 +120,38 @@ export class MemberLogParser {
 
   end(): MemberLog {
     this.#suspicions.close(this.#lastS)
-    return {
-      name: this.#name,
-      datacenter: this.#datacenter,
-      changes: this.#changes.sort((one, other) => one.atS - other.atS),
-      objectedS: this.#objectedS.sort((one, other) => one - other),
-      addresses: this.#addresses,
-      ids: this.#ids,
-      withoutUdp: this.#withoutUdp,
-      unreached: this.#unreached,
-      isShortened: this.#isShortened,
-      hasInfo: this.#hasInfo,
-      told: this.#memberLines,
-      untimed: this.#untimed,
-      unclear: this.#unclear,
-    }
+    this.#log.changes.sort((one, other) => one.atS - other.atS)
+    this.#log.objectedS.sort((one, other) => one - other)
+    return this.#log
   }
 
   #recordJoin(event: Timed): void {
-    if (this.#hasStarted) this.#name ??= event.address ?? event.member
+    if (this.#hasStarted) this.#log.name ??= event.address ?? event.member
     this.#hasStarted = false
     if (this.#joinedMembers.size < NAMES_MAX) this.#joinedMembers.add(event.member)
     this.#noteAddress(event)
   }
 
   #noteAddress({ member, address }: Pick<Timed, 'member' | 'address'>): void {
-    if (address === undefined || this.#addresses.size >= NAMES_MAX) return
-    this.#addresses.set(member, address)
+    if (address === undefined || this.#log.addresses.size >= NAMES_MAX) return
+    this.#log.addresses.set(member, address)
   }
 
   #applyTimed(event: Timed, atS: number): void {
     switch (event.kind) {
       case 'withoutUdp':
-        this.#withoutUdp.add(event.member)
+        this.#log.withoutUdp.add(event.member)
         return
       case 'unreached': {
         const host = event.member.slice(0, event.member.lastIndexOf(':'))
         const member = this.#namesByHost.get(host) ?? event.member
-        this.#unreached = trimmedIfFull(this.#unreached)
-        this.#unreached.push({ atS, member })
+        this.#log.unreached = trimmedIfFull(this.#log.unreached)
+        this.#log.unreached.push({ atS, member })
         return
       }
       case 'refuted':
-        this.#objectedS = trimmedIfFull(this.#objectedS)
-        this.#objectedS.push(atS)
+        this.#log.objectedS = trimmedIfFull(this.#log.objectedS)
+        this.#log.objectedS.push(atS)
         // The suspicion is recorded along with its refutation, because the reporter's log may be missing.
         if (event.member === '') return
         this.#add(atS, 'suspect', OWN, event.member, event.member)
@@ -177,7 +167,7 @@ export class MemberLogParser {
         const { member, kind } = event
         const inferredStatus = this.#suspicions.isSuspect(member, atS) ? 'dead' : 'left'
         if (kind === 'gone' && inferredStatus === 'left' && !this.#suspicions.isGone(member, atS)) {
-          this.#unclear += 1
+          this.#log.unclear += 1
         }
         this.#suspicions.end(member, atS, kind !== 'alive')
         this.#add(atS, kind === 'gone' ? inferredStatus : kind, member, '')
@@ -193,12 +183,70 @@ export class MemberLogParser {
     agent = OWN,
     why: string | null = null,
   ): void {
-    if (this.#changes.length >= CHANGES_MAX) this.#isShortened = true
-    this.#changes = trimmedIfFull(this.#changes)
-    this.#changes.push({ atS, agent, member, status, incarnation: null, why, by })
+    if (this.#log.changes.length >= CHANGES_MAX) this.#log.isShortened = true
+    this.#log.changes = trimmedIfFull(this.#log.changes)
+    this.#log.changes.push({ atS, agent, member, status, incarnation: null, why, by })
   }
 }
 
 function trimmedIfFull<Item>(list: Item[]): Item[] {
   return list.length < CHANGES_MAX ? list : list.slice(CHANGES_MAX / 2)
+}
+
+export type Timed = {
+  /** `gone`: dead or left. */
+  readonly kind: ViewChange['status'] | 'gone' | 'refuted' | 'withoutUdp' | 'unreached'
+  readonly member: string
+  readonly host?: string | undefined
+  /** Set in place of `host` for members whose name changes at every start. */
+  readonly address?: string | undefined
+  readonly isWide?: boolean
+}
+
+export type MemberEvent =
+  | Timed
+  | { readonly kind: 'name'; readonly member: string; readonly id?: string | undefined }
+  | { readonly kind: 'address'; readonly member: string; readonly address: string }
+  | { readonly kind: 'datacenter'; readonly member: string }
+  | { readonly kind: 'started' }
+
+/** A `MemberLog` lists changes; these messages repeat a state that Serf has already logged. */
+const REPEATED_STATE = /attempting reconnect|marking health|deregistering/
+
+/** Reduces the facts of a log record to the one event that a released `MemberLog` takes from it. */
+function memberEventOf(record: LogRecord): MemberEvent | undefined {
+  const { facts = [], product, isWan = false } = matchMessage(record) ?? {}
+  const fact = facts.find((one) => one.kind !== 'started' && !('version' in one)) ?? facts[0]
+  if (fact === undefined || REPEATED_STATE.test(record.message)) return undefined
+  if (fact.kind === 'identity') {
+    return /^Node /.test(record.message)
+      ? { kind: 'address', member: fact.subject, address: fact.address }
+      : undefined
+  }
+  return convert(fact, product === 'docker' || product === 'alertmanager', isWan)
+}
+
+function convert(fact: Fact, hasRandomNames: boolean, isWide: boolean): MemberEvent | undefined {
+  const member = fact.subject
+  switch (fact.kind) {
+    case 'started':
+      return { kind: 'started' }
+    case 'self':
+      if (fact.datacenter) return { kind: 'datacenter', member: fact.datacenter }
+      return member === '' ? undefined : { kind: 'name', member, id: fact.id }
+    case 'suspicion':
+      return { kind: 'suspect', member, isWide }
+    case 'refutation':
+      return fact.of === 'alive' ? undefined : { kind: 'refuted', member }
+    case 'membership':
+      return { kind: fact.state, member, [hasRandomNames ? 'address' : 'host']: fact.address }
+    case 'probe':
+      return { kind: fact.outcome === 'tcp-only' ? 'withoutUdp' : 'unreached', member }
+    case 'stream':
+      return member !== '' && ['ping', 'sync'].includes(fact.purpose)
+        ? { kind: 'unreached', member }
+        : undefined
+    default:
+      return undefined
+  }
 }

@@ -1,6 +1,6 @@
 /** Estimates the clock offset of each log by comparing the timestamps of events that several logs report. */
 import { firstWhere } from '../../statistics/first-where.ts'
-import type { Event } from '../model/event.ts'
+import type { Event, Signal } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation.ts'
 import { append, compareText } from './events.ts'
 
@@ -34,6 +34,7 @@ const ROUNDS_MAX = 3
 const OCCURRENCES_MAX = 50
 /** The log label used for packet captures and recorded runs. They have a single clock, which is trusted. */
 const CAPTURE = ''
+const DEPARTURES: readonly Signal[] = ['membership:dead', 'membership:left', 'membership:gone']
 
 /**
  * An event that several logs can report, and that can therefore align their clocks. `update`: a death, leave or join
@@ -208,13 +209,8 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
     const { signal, traits, observer, subject, atS } = event
     if (traits.isWan || observer === UNKNOWN_WRITER || 'isRestated' in traits) continue
     const log = traits.isLogged ? observer : CAPTURE
-    if (
-      signal === 'membership:dead' ||
-      signal === 'membership:left' ||
-      signal === 'membership:gone'
-    ) {
-      add(log, `gone ${subject}`, atS, 'update')
-    } else if (signal === 'suspicion') add(log, `${observer} suspects ${subject}`, atS, 'reply')
+    if (DEPARTURES.includes(signal)) add(log, `gone ${subject}`, atS, 'update')
+    else if (signal === 'suspicion') add(log, `${observer} suspects ${subject}`, atS, 'reply')
     else if (log === CAPTURE) continue
     else if (signal === 'refutation') {
       add(log, `${subject} suspects ${observer}`, atS, 'reply')
@@ -260,13 +256,9 @@ function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | unde
     ({ offsetS }) => Math.abs(offsetS - (best?.offsetS ?? 0)) > 2 * SPREAD_S,
   )
   // Clocks usually agree, so a non-zero offset must score more than twice as high as offset 0, plus one point.
-  if (best === undefined || best.support <= 2 * unshiftedMoments + 1)
-    return unshiftedMoments > 0 ? 0 : undefined
-  return best.support > (runnerUp?.support ?? 0)
-    ? snapToTimeZone(best.offsetS)
-    : unshiftedMoments > 0
-      ? 0
-      : undefined
+  const toBeat = Math.max(2 * unshiftedMoments + 1, runnerUp?.support ?? 0)
+  if (best !== undefined && best.support > toBeat) return snapToTimeZone(best.offsetS)
+  return unshiftedMoments > 0 ? 0 : undefined
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Decides which names, ids, addresses and log labels belong to the same member. */
 import type { Event, Signal } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation.ts'
+import { ownJoinsIn } from './anonymous-writers.ts'
 import { append, compareText, hasPurpose } from './events.ts'
 import {
   hostOf,
@@ -10,7 +11,6 @@ import {
   phrasesIn,
   withoutRandomSuffix,
 } from './labels.ts'
-import { ownJoinsIn } from './own-joins.ts'
 
 const TIMEOUTS: readonly Signal[] = ['stream:stalled', 'stream:connect-timeout']
 /**
@@ -65,6 +65,11 @@ export class Identities {
 
   aliasesOf(member: string): readonly string[] {
     return this.#aliases.get(member) ?? []
+  }
+
+  /** The member's name, followed by its aliases. */
+  labelsOf(member: string): string[] {
+    return [member, ...this.aliasesOf(member)]
   }
 
   /** Records a log's writer that was inferred from the events. */

@@ -29,7 +29,7 @@ export function placesOf(
     for (const kind of ['node', 'zone', 'datacenter'] as const) add(kind, traits[kind], subject)
   }
   const hosts = [...members].flatMap((member) => {
-    const labels = [member, ...identities.aliasesOf(member)]
+    const labels = identities.labelsOf(member)
     for (const label of labels) add('zone', ZONE_IN_NAME.exec(label)?.[1], member)
     // In Consul's WAN pool and in Nomad, a name ends with the datacenter or region.
     if (inWanPool.has(member))
@@ -54,12 +54,8 @@ export function placesOf(
       kind !== 'node' && kind !== 'subnet' && placesByKind.get(kind)?.length === 1
     const placeMembers = new Set(isOnlyOfKind ? [] : list.sort())
     const signature = [kind, ...placeMembers].join('\n')
-    if (
-      placeMembers.size < 2 ||
-      placeMembers.size === members.size ||
-      distinctPlaces.has(signature)
-    )
-      continue
+    const isDomain = placeMembers.size >= 2 && placeMembers.size < members.size
+    if (!isDomain || distinctPlaces.has(signature)) continue
     distinctPlaces.set(signature, { kind, name: key.slice(kind.length + 1), members: placeMembers })
   }
   return [...distinctPlaces.values()]

@@ -132,18 +132,11 @@ export class Listings {
       const address = kind === 'ring' ? hostOf(listed.row.address) : listed.row.address
       const text = `${name} ${listed.row.address} ${state === 'dead' ? 'failed' : state}`
       const isWan = kind === 'nomad' || (kind === 'consul' && address.endsWith(':8302'))
+      const isShared = isLoopback(hostOf(address)) && (byAddress.get(address)?.length ?? 0) > 2
+      const isMisaddressed = isUnusable(address) || isShared || undefined
+      const shown = state === 'unhealthy' ? 'suspect' : state
       const facts: Fact[] = [
-        {
-          kind: 'listed',
-          state: state === 'unhealthy' ? 'suspect' : state,
-          hasPeers,
-          isMisaddressed:
-            isUnusable(address) ||
-            (isLoopback(hostOf(address)) && (byAddress.get(address)?.length ?? 0) > 2) ||
-            undefined,
-          subject,
-          isWan,
-        },
+        { kind: 'listed', state: shown, hasPeers, isMisaddressed, subject, isWan },
       ]
       if (state === 'unhealthy') facts.push({ kind: 'ring', reason: 'unhealthy', subject })
       // The address of a departed member may belong to another one now.
@@ -192,13 +185,8 @@ export class Listings {
       const endedS = exit?.atS ?? toS
       if (exit !== undefined && (exit.isDown || !(endedS < fromS - SLACK_S))) {
         const reason = exit.reason === 'OOMKilled' ? 'oom' : 'error'
-        const { isDown } = exit
-        this.#emit(
-          listed,
-          [{ kind: 'terminated', reason, restarts, isDown, subject }],
-          endedS,
-          text,
-        )
+        const fact: Fact = { kind: 'terminated', reason, restarts, isDown: exit.isDown, subject }
+        this.#emit(listed, [fact], endedS, text)
       } else if (restarts > 0) append(notes, RESTARTED, listed)
     }
     for (const [reason, notedPods] of notes) notedPods[0]?.warn(podWarning(reason, notedPods))

@@ -14,9 +14,15 @@ import { type ObservationSink, UNKNOWN_WRITER } from '../model/observation.ts'
 import { namespaceOf } from './kubernetes-origin.ts'
 import { ListReader } from './list-reader.ts'
 import { Listings } from './listings.ts'
-import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
 import { LogCoverage } from './log-coverage.ts'
-import { dropJoinSummaries, isBanner, type LogEvent } from './log-event.ts'
+import {
+  dropJoinSummaries,
+  fillTimes,
+  isBanner,
+  isNewestFirst,
+  LogClock,
+  type LogEvent,
+} from './log-event.ts'
 import { isAboutMembership, matchMessage, mayBeGossip } from './match-message.ts'
 import { memoized } from './memoized.ts'
 import { Origins } from './origins.ts'

@@ -22,21 +22,26 @@ type Failure = {
   readonly learnedFrom: Map<string, string>
 }
 
-type Member = {
+class Member {
   /** Holds the member's name while its address is unknown. */
-  address: string
-  status: MemberStatus
+  address = ''
+  status: MemberStatus = 'alive'
   /** -1 while unknown. */
-  incarnation: number
+  incarnation = -1
   changedNs: number
-  seenNs: number
+  seenNs = 0
   /** Set while the member is suspect or dead. */
   failure: Failure | undefined
   /** The sequence number and time of the member's last ping. */
-  sequence: number
+  sequence = 0
   pingedNs: number
   /** Until this time, reported failures are stale gossip about the process that ran before a restart. */
-  staleUntilNs: number
+  staleUntilNs = -Infinity
+
+  constructor(nowNs: number) {
+    this.changedNs = nowNs
+    this.pingedNs = nowNs
+  }
 }
 
 /** The longest delay by which the network is assumed to reorder pings. */
@@ -72,19 +77,7 @@ export class MemberTable {
   }
 
   see(key: string, address: string, nowNs: number): Member {
-    const member =
-      this.#members.get(key) ??
-      this.#members.set(key, {
-        address,
-        status: 'alive',
-        incarnation: -1,
-        changedNs: nowNs,
-        seenNs: nowNs,
-        failure: undefined,
-        sequence: 0,
-        pingedNs: nowNs,
-        staleUntilNs: -Infinity,
-      })
+    const member = this.#members.get(key) ?? this.#members.set(key, new Member(nowNs))
     member.address = address
     member.seenNs = nowNs
     return member

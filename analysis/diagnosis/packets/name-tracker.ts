@@ -10,8 +10,8 @@ type Name = {
   address: string
   reportedNs: number
   /** The last two addresses whose own packets used the name. */
-  user: string | undefined
-  previousUser: string | undefined
+  user?: string | undefined
+  previousUser?: string | undefined
 }
 /** The name that an address currently uses in its own packets, and when it first and last did so. */
 type Occupant = { readonly name: string; readonly sinceNs: number; lastNs: number }
@@ -34,14 +34,7 @@ export class NameTracker {
 
   /** `observer` states that the name is at this address. */
   mention(observer: string, name: string, address: string, timing: Sighting): Name {
-    const entry =
-      this.#names.get(name) ??
-      this.#names.set(name, {
-        address,
-        reportedNs: -Infinity,
-        user: undefined,
-        previousUser: undefined,
-      })
+    const entry = this.#names.get(name) ?? this.#names.set(name, { address, reportedNs: -Infinity })
     if (entry.address !== address || timing.sentNs - entry.reportedNs > REPEAT_NS) {
       entry.address = address
       entry.reportedNs = timing.sentNs
@@ -61,14 +54,9 @@ export class NameTracker {
     if (entry.user !== address) {
       const isRecent = sentNs - (occupant?.lastNs ?? -Infinity) < CONFLICT_NS
       // A host may be in several clusters under its host name, on different ports.
-      if (
-        entry.user &&
-        hostOf(entry.user) !== hostOf(address) &&
-        entry.previousUser === address &&
-        isRecent
-      ) {
+      const isBack = entry.previousUser === address && isRecent
+      if (isBack && entry.user && hostOf(entry.user) !== hostOf(address))
         this.#conflict(address, name, [address, entry.user], timing)
-      }
       entry.previousUser = entry.user
       entry.user = address
     }
@@ -85,14 +73,9 @@ export class NameTracker {
   ): void {
     const serverEntries = new Map(serverList.map((member) => [member.name, member]))
     for (const { name, address, status } of clientList) {
-      const serverEntry = serverEntries.get(name)
-      if (
-        status === 'alive' &&
-        serverEntry?.status === 'alive' &&
-        serverEntry.address !== address
-      ) {
-        this.#conflict(server, name, [serverEntry.address, address], timing)
-      }
+      const other = serverEntries.get(name)
+      if (status === 'alive' && other?.status === 'alive' && other.address !== address)
+        this.#conflict(server, name, [other.address, address], timing)
     }
   }
 

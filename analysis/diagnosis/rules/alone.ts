@@ -27,16 +27,14 @@ export const alone: Rule = {
       )
       return isIdle ? [{ member, evidence: warnings, isCertain: false }] : []
     })
-    const withoutStore = investigation
-      .unexplainedByObserver('ring:store')
-      .map(
-        ([member, evidence]): Detection => ({
-          member,
-          evidence,
-          variant: 'ring-store',
-          isCertain: true,
-        }),
-      )
+    const withoutStore = investigation.unexplainedByObserver('ring:store').map(
+      ([member, evidence]): Detection => ({
+        member,
+        evidence,
+        variant: 'ring-store',
+        isCertain: true,
+      }),
+    )
     return idleMembers.concat(withoutStore)
   },
   detectLast(investigation, drafts) {
@@ -58,12 +56,9 @@ export const alone: Rule = {
     ])
     const byMember = Map.groupBy([...signs].sort(byTime), ({ observer }) => observer)
     const withoutPeers = [...byMember].flatMap(([member, evidence]): Detection[] => {
-      const variant =
-        only(evidence, 'ring:few-replicas', 'ring:unhealthy').length > 0
-          ? 'few-replicas'
-          : only(evidence, 'ring:empty').length > 0
-            ? 'empty-ring'
-            : undefined
+      const isEmpty = only(evidence, 'ring:empty').length > 0
+      const isSmall = only(evidence, 'ring:few-replicas', 'ring:unhealthy').length > 0
+      const variant = isSmall ? 'few-replicas' : isEmpty ? 'empty-ring' : undefined
       if (variant === undefined && hasPeers(member, history)) return []
       // An excerpt may leave out the joins of the other servers.
       const hasDirectEvidence = evidence.some(({ signal }) => signal !== 'leaderless')
@@ -115,15 +110,10 @@ function unjoinedSizes(history: History): Event[] {
   return [...history.writers].flatMap((member) => {
     const last = lastSize(member, history)
     if (last === undefined || !(history.span.toS - last.atS > JOINING_S)) return []
-    const ownAddresses = [member, ...history.identities.aliasesOf(member)].filter(parseAddress)
-    const hasOtherSeeds = history.configuration
-      .seedsOf(member)
-      .some(
-        (seed) =>
-          parseAddress(seed) &&
-          !ownAddresses.includes(seed) &&
-          !ownAddresses.includes(hostOf(seed)),
-      )
+    const ownAddresses = history.identities.labelsOf(member).filter(parseAddress)
+    const isOwn = (seed: string) =>
+      ownAddresses.includes(seed) || ownAddresses.includes(hostOf(seed))
+    const hasOtherSeeds = !history.configuration.seedsOf(member).filter(parseAddress).every(isOwn)
     return ownAddresses.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
   })
 }

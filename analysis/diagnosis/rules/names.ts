@@ -92,19 +92,16 @@ function hasMoved(
   )
   if (establishedAddress === undefined) return false
   // If peers disagree about which address came first, both addresses have a live member: a name conflict, not a move.
-  if (
-    conflictTraits.some(
-      ({ addresses: [first, second] }) => second !== undefined && first !== establishedAddress,
-    )
-  ) {
-    const isFromNewcomer = conflicts.every(
-      ({ traits, observer }) =>
-        traits.kind !== 'name-conflict' ||
-        traits.addresses[0] === establishedAddress ||
-        observer === member,
-    )
-    if (!isFromNewcomer) return false
-  }
+  const isDisputed = conflictTraits.some(
+    ({ addresses: [first, second] }) => second !== undefined && first !== establishedAddress,
+  )
+  const isFromNewcomer = conflicts.every(
+    ({ traits, observer }) =>
+      traits.kind !== 'name-conflict' ||
+      traits.addresses[0] === establishedAddress ||
+      observer === member,
+  )
+  if (isDisputed && !isFromNewcomer) return false
   const deaths = only(nearbyEvents, 'membership:dead', 'membership:gone', 'membership:left').filter(
     ({ traits }) =>
       traits.kind === 'membership' &&

@@ -26,7 +26,7 @@ export const [BRIDGE, BRIDGE_RANGE] = [
 ]
 
 export function hostsOf(member: string, { identities }: History): string[] {
-  return [member, ...identities.aliasesOf(member)].filter(parseAddress).map(hostOf)
+  return identities.labelsOf(member).filter(parseAddress).map(hostOf)
 }
 
 export function neverAnswered(investigation: Investigation): Detection[] {

@@ -27,17 +27,11 @@ export const proxy: Rule = {
     return [...Map.groupBy(errors, ({ observer }) => observer)].map(([member, evidence]) => {
       const isGateway = only(evidence, 'proxy:gateway').length > 0
       const span = widened(spanOf(evidence), AFTERMATH_S)
+      const detection = { member, evidence, isCertain: evidence.length > 1 }
+      if (!isGateway) return detection
       // A gateway carries the WAN pool only. The members behind it are not at fault.
-      const wanSymptoms = isGateway
-        ? during(wanSymptomsByMember.get(member) ?? [], span)
-        : undefined
-      return {
-        member,
-        evidence,
-        ...(wanSymptoms && { symptoms: wanSymptoms }),
-        variant: isGateway ? 'gateway' : undefined,
-        isCertain: evidence.length > 1,
-      }
+      const symptoms = during(wanSymptomsByMember.get(member) ?? [], span)
+      return { ...detection, symptoms, variant: 'gateway' }
     })
   },
 }

@@ -62,13 +62,8 @@ export const stalled: Rule = {
     const rescuedProbes = only(symptoms, 'probe:tcp-only', 'probe:indirect').length
     if (rescuedProbes > Math.max(outages.length, stalledConnections / 2)) return undefined
     const isPaused = acceptsWithoutAnswering(memberFailures) || resumedUnaware(memberFailures)
-    return isPaused
-      ? {
-          isCertain:
-            isCorroborated && (outages.length > 0 || stalledConnections >= CERTAIN_STALLS_MIN),
-          evidence: inbound,
-        }
-      : undefined
+    const isLasting = outages.length > 0 || stalledConnections >= CERTAIN_STALLS_MIN
+    return isPaused ? { isCertain: isCorroborated && isLasting, evidence: inbound } : undefined
   },
 }
 
@@ -104,13 +99,12 @@ function answersSlowly({ probes }: MemberFailures): boolean {
  * TCP handshakes.
  */
 function acceptsWithoutAnswering({ inbound, outages }: MemberFailures): boolean {
-  const stalledConnections = only(inbound, 'stream:stalled').length
+  const stalls = only(inbound, 'stream:stalled')
   const probes = only(inbound, 'probe:no-direct-ack').length
   const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
   const timeouts = only(inbound, 'stream:connect-timeout').length
-  if (outages.length === 0 && stalledConnections < REPEATS_MIN) return false
+  if (outages.length === 0 && stalls.length < REPEATS_MIN) return false
   if (outages.length === 0 && suspicions.length > 0) {
-    const stalls = only(inbound, 'stream:stalled')
     const suspicionsWithStall = suspicions.filter(({ observer, atS }) =>
       during(stalls, widened({ fromS: atS, toS: atS }, RESUME_S)).some(
         (one) => one.observer === observer,
@@ -118,7 +112,7 @@ function acceptsWithoutAnswering({ inbound, outages }: MemberFailures): boolean 
     )
     if (suspicionsWithStall.length < PAIRED_SHARE_MIN * suspicions.length) return false
   }
-  return stalledConnections > timeouts && stalledConnections * 2 >= (suspicions.length || probes)
+  return stalls.length > timeouts && stalls.length * 2 >= (suspicions.length || probes)
 }
 
 /**

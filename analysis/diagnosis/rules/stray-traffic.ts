@@ -31,24 +31,21 @@ export const strayTraffic: Rule = {
       .filter((event) =>
         event.traits.kind === 'rejection' ? !event.traits.isOutbound : hasPurpose(event, 'inbound'),
       )
-    return [...Map.groupBy(candidates, ({ subject }) => subject)].flatMap(
-      ([source, sourceEvents]) => {
-        // Members never use these protocols on the gossip port.
-        const isForeign = ({ signal }: Event): boolean =>
-          signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
-        const foreignProtocol = sourceEvents.filter(isForeign)
-        const ambiguous = sourceEvents.filter((event) => !isForeign(event))
-        const evidence = [
-          ...foreignProtocol,
-          ...(isStray(source, ambiguous, history) ? ambiguous : []),
-        ].sort(byTime)
-        if (evidence.length === 0) return []
-        // Older versions do not log the client, and the member that logs this is not at fault.
-        const attribution =
-          source === '' ? { member: undefined, isUnattributed: true } : { member: source }
-        return [{ ...attribution, evidence, symptoms: [], isCertain: foreignProtocol.length > 0 }]
-      },
-    )
+    const bySource = Map.groupBy(candidates, ({ subject }) => subject)
+    return [...bySource].flatMap(([source, sourceEvents]) => {
+      // Members never use these protocols on the gossip port.
+      const isForeign = ({ signal }: Event): boolean =>
+        signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
+      const foreignProtocol = sourceEvents.filter(isForeign)
+      const ambiguous = sourceEvents.filter((event) => !isForeign(event))
+      const stray = isStray(source, ambiguous, history) ? ambiguous : []
+      const evidence = [...foreignProtocol, ...stray].sort(byTime)
+      if (evidence.length === 0) return []
+      // Older versions do not log the client, and the member that logs this is not at fault.
+      const attribution =
+        source === '' ? { member: undefined, isUnattributed: true } : { member: source }
+      return [{ ...attribution, evidence, symptoms: [], isCertain: foreignProtocol.length > 0 }]
+    })
   },
 }
 

@@ -40,11 +40,8 @@ export const unreachable: Rule = {
     const { member, history, symptoms: evidence, inbound, outbound, outages } = memberFailures
     if (isHungUpOn(memberFailures)) return undefined
     if (outages.length > 0) {
-      return {
-        variant: hasFallenSilent(memberFailures) ? 'silent' : undefined,
-        isCertain: memberFailures.isCorroborated,
-        evidence,
-      }
+      const variant = hasFallenSilent(memberFailures) ? 'silent' : undefined
+      return { variant, isCertain: memberFailures.isCorroborated, evidence }
     }
     const tcpOnlyAcks = only(memberFailures.symptoms, 'probe:tcp-only')
     if (!usesUdp(history.profile) && tcpOnlyAcks.length > (isLogExcerpt(memberFailures) ? 0 : 1))

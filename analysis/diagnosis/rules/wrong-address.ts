@@ -43,15 +43,15 @@ const DETECTION_INTERVALS = 15
 export const wrongAddress: Rule = {
   cause: 'wrong-address',
   detect(investigation) {
-    const unusable = detectUnusableTarget(investigation)
-    if (unusable.length > 0) return [...detectUnusableAddress(investigation), ...unusable]
-    const selfPings = detectSelfPings(investigation)
-    if (selfPings.length > 0) return [...detectUnusableAddress(investigation), ...selfPings]
-    const unrouted = detectUnroutedMember(investigation)
-    if (unrouted.length > 0) return [...detectUnusableAddress(investigation), ...unrouted]
+    const own = detectUnusableAddress(investigation)
+    // Each of these explains the failures that the later detectors would misread.
+    for (const detect of [detectUnusableTarget, detectSelfPings, detectUnroutedMember]) {
+      const detections = detect(investigation)
+      if (detections.length > 0) return [...own, ...detections]
+    }
     const hostLocalDetections = detectHostLocalAddress(investigation)
     return [
-      ...detectUnusableAddress(investigation),
+      ...own,
       ...detectReusedAddress(investigation),
       ...(hostLocalDetections.length > 0 ? hostLocalDetections : neverAnswered(investigation)),
       ...detectUnroutableAddress(investigation),
@@ -275,7 +275,7 @@ function detectHostLocalAddress(investigation: Investigation): Detection[] {
     }),
   )
   const hasHostLocalAddress = (member: string): boolean =>
-    [member, ...history.identities.aliasesOf(member)].some(isLocal)
+    history.identities.labelsOf(member).some(isLocal)
   const hasRejoinedByMember = new Map<string, boolean>()
   // A log excerpt shows no seeds, so use another sign: a member that keeps rejoining is running, but can only connect
   // outward.

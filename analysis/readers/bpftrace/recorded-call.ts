@@ -84,15 +84,12 @@ const AF_INET6 = 10
 const IPV6_AT = 8
 
 /** Decodes a datagram recorded by our bpftrace program: its size, three words of address, and its first bytes as words. */
-export function readMessage(message: RecordedMessage, connectedPeer: string): SyscallMessage {
-  const { sizeBytes, words } = message
-  const peer = peerIn(bytesOf(words.slice(0, ADDRESS_WORDS)))
-  const bytes = bytesOf(words.slice(ADDRESS_WORDS))
-  return {
-    peer: peer === '' ? connectedPeer : peer,
-    bytes: bytes.subarray(0, sizeBytes),
-    sizeBytes,
-  }
+export function readMessage(
+  { sizeBytes, words }: RecordedMessage,
+  connectedPeer: string,
+): SyscallMessage {
+  const peer = peerIn(bytesOf(words.slice(0, ADDRESS_WORDS))) || connectedPeer
+  return { peer, bytes: bytesOf(words.slice(ADDRESS_WORDS)).subarray(0, sizeBytes), sizeBytes }
 }
 
 /** Assumes little-endian words, which holds for every architecture that we have a system call table for. */

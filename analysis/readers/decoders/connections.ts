@@ -5,15 +5,19 @@ import { Queue } from '../packets/queue.ts'
 import { TcpStream } from '../packets/tcp-stream.ts'
 import type { Decoded, Decoder } from './decoder.ts'
 
-export type Side = {
+export class Side {
   readonly address: string
-  readonly stream: TcpStream
+  readonly stream = new TcpStream()
   decoded: Decoded | undefined
   /** When this side first sent data, and when it sent FIN or RST. */
   dataNs: number | undefined
   closedNs: number | undefined
   /** The length of the stream at the last attempt to decode it. */
-  attempted: number
+  attempted = 0
+
+  constructor(address: string) {
+    this.address = address
+  }
 }
 
 export type Connection = {
@@ -97,8 +101,8 @@ export class Connections {
     }
     const isFromClient = hasSyn || portOf(from) > portOf(to)
     const connection: Connection = {
-      client: newSide(isFromClient ? from : to),
-      server: newSide(isFromClient ? to : from),
+      client: new Side(isFromClient ? from : to),
+      server: new Side(isFromClient ? to : from),
       opened,
       hasSyn,
       isEstablished: false,
@@ -131,17 +135,6 @@ export class Connections {
     }
     if (side.decoded || !mayGrow || stream.isComplete || stream.contiguous > STREAM_BYTES_MAX)
       stream.discard()
-  }
-}
-
-function newSide(address: string): Side {
-  return {
-    address,
-    stream: new TcpStream(),
-    decoded: undefined,
-    dataNs: undefined,
-    closedNs: undefined,
-    attempted: 0,
   }
 }
 

@@ -1,6 +1,5 @@
 /** The decoder for hashicorp/memberlist, over its own transport or dskit's. */
 import { readPlaintext } from '../memberlist/datagram.ts'
-import { DSKIT_DATAGRAM, DSKIT_STREAM, unframeDatagram } from '../memberlist/dskit-framing.ts'
 import {
   decrypt,
   labelOf,
@@ -11,6 +10,7 @@ import {
 } from '../memberlist/envelope.ts'
 import { type MemberlistMessage, TYPES } from '../memberlist/message.ts'
 import { readStreamMessage, type StreamMessage } from '../memberlist/stream.ts'
+import { isAddress } from '../packets/address.ts'
 import { textAt, uint8, uint16, uint32 } from '../packets/bytes.ts'
 import { RecentMap } from '../packets/recent-map.ts'
 import type { Claim, Decoded, Decoder, Message, StreamContext } from './decoder.ts'
@@ -27,6 +27,13 @@ const STREAM_TYPES: readonly number[] = [
   TYPES.compressed,
   TYPES.error,
 ]
+
+/**
+ * The TCP transport of Grafana's dskit (Loki, Mimir, Tempo; `kv/memberlist/tcp_transport.go`). It opens a connection
+ * for every datagram. The first byte says whether a datagram or an ordinary memberlist stream follows.
+ */
+const [DSKIT_DATAGRAM, DSKIT_STREAM] = [1, 2]
+const MD5_BYTES = 16
 
 export class MemberlistDecoder implements Decoder {
   readonly product = 'memberlist'
@@ -151,4 +158,14 @@ export class MemberlistDecoder implements Decoder {
 
 function labelText(label: Uint8Array): string | undefined {
   return label.length === 0 ? undefined : textAt(label, 0, label.length)
+}
+
+/** Takes all bytes of a connection: type, address length, advertised address, datagram, MD5 digest. */
+function unframeDatagram(
+  bytes: Uint8Array,
+): { readonly sender: string; readonly payload: Uint8Array } | undefined {
+  const start = 2 + uint8(bytes, 1)
+  if (bytes.length <= start + MD5_BYTES) return undefined
+  const sender = textAt(bytes, 2, start)
+  return isAddress(sender) ? { sender, payload: bytes.subarray(start, -MD5_BYTES) } : undefined
 }

@@ -102,7 +102,7 @@ function eventOf(text: string): PerfEvent {
     event: isKernelOnly ? spelling : base,
     base,
     spelling,
-    isUserOnly: isUser(modifiers) && !CLOCKS.has(base),
+    isUserOnly: modifiers.includes('u') && !modifiers.includes('k') && !CLOCKS.has(base),
   }
 }
 
@@ -121,7 +121,7 @@ function rowOf({ scope, value, unit, percent }: CounterLine, perfEvent: PerfEven
       value: status === 'counted' ? Number(value) / (isNs ? 1e6 : 1) : null,
       status,
       isUserOnly,
-      countedShare: status === 'counted' ? share(percent) : 0,
+      countedShare: status === 'counted' ? Math.min(1, Math.max(0, percent / 100)) : 0,
     },
   }
 }
@@ -135,25 +135,12 @@ function statusOf(
   return value === 'not-counted' ? value : 'counted'
 }
 
-/** Whether only user space is counted: `u` without `k`. */
-function isUser(modifiers: string): boolean {
-  return modifiers.includes('u') && !modifiers.includes('k')
-}
-
-function share(percent: number): number {
-  return Math.min(1, Math.max(0, percent / 100))
-}
-
 function byThread(rows: readonly Row[]): PerfThread[] {
-  const threads = new Map<string, { tid: number; name: string; counters: PerfCounter[] }>()
-  for (const { thread, counter } of rows) {
-    if (thread === undefined) continue
-    const key = `${thread.tid} ${thread.name}`
-    const entry = threads.get(key) ?? { ...thread, counters: [] }
-    entry.counters.push(counter)
-    threads.set(key, entry)
-  }
-  return [...threads.values()].map((one) => ({ ...one, counters: addCounters(one.counters) }))
+  const groups = Map.groupBy(rows, ({ thread }) => thread && `${thread.tid} ${thread.name}`)
+  return [...groups.values()].flatMap((own) => {
+    const thread = own[0]?.thread
+    return thread ? { ...thread, counters: addCounters(own.map(({ counter }) => counter)) } : []
+  })
 }
 
 function hasRun({ counters }: PerfThread): boolean {

@@ -24,13 +24,9 @@ export function swimRsTables(
   let startS = Number.POSITIVE_INFINITY
   let endS = Number.NEGATIVE_INFINITY
   for (const { log } of logs) {
-    for (const { atS, rttS } of log.samples) {
-      startS = Math.min(startS, atS - rttS)
-      endS = Math.max(endS, atS)
-    }
-    for (const { atS } of [...log.states, ...log.ticks]) {
-      startS = Math.min(startS, atS)
-      endS = Math.max(endS, atS)
+    for (const entry of [...log.samples, ...log.states, ...log.ticks]) {
+      startS = Math.min(startS, entry.atS - ('rttS' in entry ? entry.rttS : 0))
+      endS = Math.max(endS, entry.atS)
     }
   }
   if (startS > endS) startS = endS = 0

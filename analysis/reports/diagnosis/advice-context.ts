@@ -100,15 +100,13 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
   const { version } = history.configuration
   const { settings, pitfalls, wan, transport } = atVersion(history.profile, version)
   const isWan = wan !== undefined && evidence.every(({ traits }) => traits.isWan)
-  const exampleMember = member ?? group[0] ?? ''
-  const labels = [
-    exampleMember,
-    ...(member === undefined ? history.identities.aliasesOf(exampleMember) : aliases),
-  ]
+  const labels =
+    member === undefined ? history.identities.labelsOf(group[0] ?? '') : [member, ...aliases]
   const port = portOf(finding, labels, isWan, history)
   const portName = port === undefined ? 'the gossip port' : `port ${port}`
   const hosts = hostsIn(labels)
   const peers = [...peersIn(evidence, member)].sort()
+  const peerHosts = hostsIn(peers.flatMap((peer) => history.identities.labelsOf(peer)))
   const steps = stepsFor(finding, labels, peers, diagnosis)
   const poolSettings = { ...settings, ...(isWan && wan.settings) }
   return {
@@ -124,11 +122,7 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
     hosts: namesText(hosts),
     port: port ?? 'PORT',
     portName,
-    isIpv6:
-      (
-        hosts[0] ??
-        hostsIn(peers.flatMap((peer) => [peer, ...history.identities.aliasesOf(peer)]))[0]
-      )?.includes(':') === true,
+    isIpv6: (hosts[0] ?? peerHosts[0])?.includes(':') === true,
     transport,
     allow: (protocols = PROTOCOLS[transport]) => `allow ${protocols} on ${portName}`,
     peers: writersText(peers, history),
@@ -283,7 +277,7 @@ function stepsFor(
   const kubectl = `kubectl ${context ? `--context ${pasteable(context, 'CONTEXT')} ` : ''}-n ${namespace}`
   const pod = origin.pod ?? 'POD'
   const peerPod = [...peers.slice(0, SAMPLE_MAX), ...[...writers].slice(0, SAMPLE_MAX)]
-    .map((peer) => kubernetesOf(coverage, [peer, ...history.identities.aliasesOf(peer)])?.pod)
+    .map((peer) => kubernetesOf(coverage, history.identities.labelsOf(peer))?.pod)
     .find((one) => one !== undefined && one !== origin.pod)
   // These products' images have no shell or network tools. A debug container changes the pod, so the command must not
   // fall back on the current context unless the input came from there.

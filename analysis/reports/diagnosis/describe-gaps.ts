@@ -3,7 +3,7 @@ import type { Diagnosis, Gap } from '../../diagnosis/diagnose.ts'
 import type { Harmless } from '../../diagnosis/harmless.ts'
 import { type Unread, withoutEchoes } from '../../diagnosis/unread.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
-import { presentOf, type ReportWarning } from '../document.ts'
+import type { ReportWarning } from '../document.ts'
 import { writersText } from './advice-context.ts'
 import { citationOf, countsText, locationText } from './evidence-text.ts'
 
@@ -45,21 +45,14 @@ function describeClocks({ history }: Diagnosis): ReportWarning[] {
       return `${names}: ${formatDuration(Math.abs(offsetS))} ${offsetS > 0 ? 'ahead' : 'behind'}`
     })
   const omittedOffsets = byOffset.splice(OFFSETS_MAX).length
-  return presentOf([
-    unalignedClocks.length === 0
-      ? undefined
-      : {
-          message: `the times in the ${unalignedClocks.length > 1 ? 'logs' : 'log'} of ${writersText(unalignedClocks, history)} could not be aligned with the others, so durations and the order of events may be wrong`,
-          advice:
-            'Collect logs that cover the same period, with time zones, from hosts with synchronized clocks.',
-        },
-    byOffset.length === 0
-      ? undefined
-      : {
-          message: `the clocks of the logs differ, and all times were converted to the most common one (${byOffset.join('; ')}${omittedOffsets > 0 ? `; ${plural(omittedOffsets, 'smaller offset')}` : ''})`,
-          advice: null,
-        },
-  ])
+  const unaligned = {
+    message: `the times in the ${unalignedClocks.length > 1 ? 'logs' : 'log'} of ${writersText(unalignedClocks, history)} could not be aligned with the others, so durations and the order of events may be wrong`,
+    advice:
+      'Collect logs that cover the same period, with time zones, from hosts with synchronized clocks.',
+  }
+  const message = `the clocks of the logs differ, and all times were converted to the most common one (${byOffset.join('; ')}${omittedOffsets > 0 ? `; ${plural(omittedOffsets, 'smaller offset')}` : ''})`
+  const converted = byOffset.length > 0 ? [{ message, advice: null }] : []
+  return unalignedClocks.length > 0 ? [unaligned, ...converted] : converted
 }
 
 /** Advice on what to collect. It does not ask for more logs if every member's log is already in the input. */

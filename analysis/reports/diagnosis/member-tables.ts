@@ -24,15 +24,9 @@ export function suspicionTable({ suspicions, history }: Diagnosis): Table | unde
       const suspicionsOfMember = suspected.get(member) ?? []
       const refuted = suspicionsOfMember.filter(({ outcome }) => outcome === 'refuted').length
       const deaths = new Set(suspicionsOfMember.flatMap(({ episode }) => episode.death ?? [])).size
-      return [
-        writerText(member, history),
-        ...[
-          suspicionsOfMember.length,
-          refuted,
-          deaths,
-          total(member) - suspicionsOfMember.length,
-        ].map(countCell),
-      ]
+      const { length } = suspicionsOfMember
+      const counts = [length, refuted, deaths, total(member) - length]
+      return [writerText(member, history), ...counts.map(countCell)]
     })
   const columns = ['member', 'suspected', 'refuted', 'declared dead', 'suspected others']
   const table = tableOf('Suspicions', { columns, rows }, { rowsShort: ROWS_SHORT })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { rejectedMembers } from '../../../../analysis/diagnosis/locate/rejected-members.ts'
+import { rejectedMembers } from '../../../../analysis/diagnosis/rules/rejections.ts'
 import {
   capture,
   cluster,
