@@ -121,8 +121,8 @@ function byTime(one: { readonly atS: number }, other: { readonly atS: number }):
 const CLOCK_ERROR_S = 1.1
 
 /**
- * Finds when suspicions were refuted. The reporter's log does not show this, but the suspect's own log does. Returns
- * an `alive` change for each refuted suspicion. A refutation reaches every reporter. Both inputs are in time order.
+ * Returns an `alive` change for each refuted suspicion. The reporter's log does not show a refutation, but the
+ * suspect's own log does, and it reaches every reporter. Both inputs are in time order.
  */
 function refutedSuspicions(
   refutations: readonly { readonly name: string; readonly objectedS: readonly number[] }[],
@@ -159,9 +159,8 @@ const MATCHES_MIN = 2
 const OCCURRENCES_MAX = 50
 
 /**
- * Estimates the offset between the clocks of two logs from the events that both contain. The seconds by which the
- * clock of `localChanges` is ahead of the reference log. This is the offset that aligns the most shared events, or 0
- * if no offset aligns more events than the unshifted clocks do.
+ * The seconds by which the clock of `localChanges` is ahead of the reference log. This is the offset that aligns the
+ * most events that both logs contain, or 0 if no offset aligns more than the unshifted clocks do.
  */
 function clockOffsetS(
   localChanges: readonly ViewChange[],

@@ -20,10 +20,7 @@ import { type Investigation, isFailure } from './investigation.ts'
 const LEAD_INTERVALS = 10
 /** In probe intervals: how far around a death the reporter's other failures are considered. */
 const CONTEXT_INTERVALS = 15
-/**
- * Separates real outages from deaths that a faulty reporter caused. A running member learns of its own death at the
- * next state sync, at the latest.
- */
+/** A running member learns of its own death at the next state sync, at the latest. */
 export const BRIEF_S = 30
 /** Bounds the work for an episode with thousands of reporters. */
 const REPORTERS_MAX = 4
@@ -129,9 +126,8 @@ const PROBES_MIN = 3
 const CHANCE_MAX = 0.01
 
 /**
- * Finds times at which every probe to and from a member failed. This needs captured or recorded probes. Finds the
- * blackouts and adds their failures to `symptoms`. The longest are processed first, because one member's long blackout
- * makes its peers appear to have short ones.
+ * Finds the blackouts, in which every captured or recorded probe to and from a member failed, and adds their failures
+ * to `symptoms`. The longest come first, because one member's long blackout makes its peers appear to have short ones.
  */
 function takeBlackouts(
   investigation: Investigation,

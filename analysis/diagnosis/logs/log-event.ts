@@ -22,7 +22,6 @@ export type LogEvent = {
   gist?: string
 }
 
-/** A parsed gossip log message, before it is turned into observations. */
 export function factOf<Kind extends Fact['kind']>(
   event: LogEvent,
   kind: Kind,
@@ -61,7 +60,7 @@ const DAY_S = 86_400
 /** Time zones differ by multiples of 15 minutes. */
 const ZONE_STEP_S = 900
 
-/** Completes the timestamps of a log from their context, and puts its events oldest first. */
+/** Completes the timestamps of a log from their context. */
 export class LogClock {
   /** A reference time close to the log's timestamps, used to infer a missing year. */
   #nearS: number

@@ -19,10 +19,7 @@ import type { Rule } from './rule.ts'
 /** Refused connections must last this long to indicate a firewall. A short restart also refuses connections. */
 const RESTART_S = 20
 
-/**
- * The rules for TCP connections that fail while probes succeed. TCP connections cannot be opened while UDP probes
- * succeed.
- */
+/** TCP connections cannot be opened while UDP probes succeed. */
 export const tcpBlocked: Rule = {
   cause: 'tcp-blocked',
   classify(memberFailures) {

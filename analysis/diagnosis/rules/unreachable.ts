@@ -120,10 +120,7 @@ function keepsFailing(memberFailures: MemberFailures): boolean {
 /** The minimum number of failures. A restart or a port scan can break one or two connections. */
 const OCCURRENCES_MIN = 3
 
-/**
- * The fallback for repeated failures that no other rule explains. Whether most fallback pings were accepted by a peer
- * and then closed. That peer is running.
- */
+/** Whether most fallback pings were accepted by a peer and then closed. That peer is running. */
 function isHungUpOn({ symptoms }: MemberFailures): boolean {
   const closed = only(symptoms, 'stream:closed').filter(
     (event) => event.traits.isLogged && hasPurpose(event, 'ping'),
@@ -132,6 +129,7 @@ function isHungUpOn({ symptoms }: MemberFailures): boolean {
   return closed.length > 1 && closed.length * 3 >= symptoms.length
 }
 
+/** The fallback for repeated failures that no other rule explains. */
 export const unknown: Rule = {
   cause: 'unknown',
   detect(investigation) {

@@ -115,7 +115,7 @@ const TABLE_LINE = new RegExp(
 )
 const TABLE_PERCENT = new RegExp(String.raw`[([] ?(${DECIMAL})%[)\]]$`)
 
-/** Parses one counter line of `perf stat`: the default table, CSV (`-x`) or JSON (`-j`), in any number locale. */
+/** Parses a counter line of CSV (`-x`) or JSON (`-j`) output. Like the default table, it may use any number locale. */
 function parseCsvOrJsonLine(line: string): CounterLine | undefined {
   if (line.length > LINE_CHARS_MAX) return undefined
   if (line.startsWith('{') && line.includes('"counter-value"')) return parseJsonLine(line)

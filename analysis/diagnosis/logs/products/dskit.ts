@@ -46,7 +46,7 @@ const unknownType: MessageParser = (_, { field, text }) => {
   )
 }
 
-/** Messages of grafana/dskit's memberlist store and TCP transport: Loki, Mimir, Tempo, Pyroscope and Cortex. */
+/** The memberlist store and its TCP transport. */
 export const dskit: MessageTable = {
   product: 'dskit',
   hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started|Starting (?:Loki|Tempo|Cortex|application)|mimir\.go.{0,80}Application started/,

@@ -73,8 +73,8 @@ const FLAG_WITH_VALUE =
   /^(?:-[ncl]|--(?:namespace|container|selector|context|kubeconfig|tail|since|since-time|until))$/
 
 /**
- * Lines that state the origin of the lines below them, when several logs are in one file. The section that applies
- * from this line on. It is empty if its header names no single origin.
+ * The section that applies from this line on. When several logs are in one file, a header states the origin of the
+ * lines below it. The section is empty if its header names no single origin.
  */
 function sectionAfter(line: string, current: Section | undefined): Section | undefined {
   if (line.includes(' logs ')) {
