@@ -46,13 +46,10 @@ export function findCauses(investigation: Investigation): Causes {
   const periods = perMember.flatMap((memberFailures) => periodsOf(memberFailures, classify))
   const { faint, distinct } = faintPeriods(withoutSecondaryReports(periods, drafts))
   for (const { memberFailures, draft } of distinct) addDraft(draft, memberFailures.symptoms)
-  for (const symptoms of faint)
-    addDraft(networkCause({ place: undefined, symptoms, linkShare: 1 }, history, true), symptoms)
-  const clusterWide = networkCause(
-    { place: undefined, symptoms: scattered, linkShare: 1 },
-    history,
-    false,
-  )
+  const clusterCause = (symptoms: readonly Event[], isPattern: boolean): Draft | undefined =>
+    networkCause({ place: undefined, symptoms, linkShare: 1 }, history, isPattern)
+  for (const symptoms of faint) addDraft(clusterCause(symptoms, true), symptoms)
+  const clusterWide = clusterCause(scattered, false)
   const isCollateral =
     clusterWide?.cause === 'unknown' &&
     drafts.some(({ cause, symptoms }) => !isShallow(cause) && coincide(symptoms, scattered))

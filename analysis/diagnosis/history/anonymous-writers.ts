@@ -71,10 +71,8 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   const byWriter = Map.groupBy(contacts, ({ observer }) => observer)
   const peersOf = (label: string): Set<string> =>
     new Set(byWriter.get(label)?.map(({ subject }) => subject))
-  const [failingWriters, unreachedMembers] = [
-    failingIn(contacts, 'observer'),
-    failingIn(contacts, 'subject'),
-  ]
+  const failingWriters = failingIn(contacts, 'observer')
+  const unreachedMembers = failingIn(contacts, 'subject')
   const isComplete = availableMembers.size * COMPLETE_MIN <= pendingLabels.length
   for (const label of pendingLabels) {
     const peers = peersOf(label)
@@ -84,11 +82,8 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
     // If nearly every member has a log, the log that reaches no peer belongs to the member that no peer reaches.
     const isCutOff = isComplete && failingWriters.has(label)
     const cutOffCandidates = candidates.filter((one) => isCutOff && unreachedMembers.has(one))
-    const [match, ...others] = !usesElimination
-      ? votedCandidates
-      : cutOffCandidates.length === 1
-        ? cutOffCandidates
-        : candidates
+    const remaining = cutOffCandidates.length === 1 ? cutOffCandidates : candidates
+    const [match, ...others] = usesElimination ? remaining : votedCandidates
     if (match === undefined || others.length > 0) continue
     members.set(label, match)
     availableMembers.delete(match)

@@ -63,10 +63,8 @@ export class Lifecycle {
 
   /** Whether the member had been stopped on purpose at that time. */
   isAway(member: string, atS: number): boolean {
-    return (
-      this.#plannedAbsences.get(member)?.some(({ fromS, toS }) => fromS <= atS && atS <= toS) ===
-      true
-    )
+    const absences = this.#plannedAbsences.get(member) ?? []
+    return absences.some(({ fromS, toS }) => fromS <= atS && atS <= toS)
   }
 
   /** Whether a departure was classified as a failure. Applies to departures whose log line gives no reason. */

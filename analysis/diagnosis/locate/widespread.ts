@@ -161,10 +161,8 @@ class ObservedLinks {
     const { size } = this.#members
     const outliers = [...countByMember(attempts)].filter(([member, count]) => {
       const observerShare = this.#observers.has(member) ? 1 / this.#observers.size : 0
-      const [share, expectedShare] = [
-        count / attempts.length,
-        observerShare + (this.#isCapture ? 2 : 1) / size,
-      ]
+      const share = count / attempts.length
+      const expectedShare = observerShare + (this.#isCapture ? 2 : 1) / size
       const surprise = attempts.length * divergence(share, expectedShare)
       return share > OUTLIER_FACTOR * expectedShare && surprise > Math.log(size) + SURPRISE_MIN
     })

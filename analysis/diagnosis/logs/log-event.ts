@@ -10,7 +10,7 @@ export type LogEvent = {
   readonly line: number
   readonly text: string
   readonly isWan: boolean
-  readonly product: Product | undefined
+  readonly product?: Product | undefined
   facts: readonly Fact[]
   /**
    * The time in seconds. NaN until `LogClock` has resolved it, and still NaN afterwards if the line has no timestamp.

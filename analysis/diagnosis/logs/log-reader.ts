@@ -335,16 +335,7 @@ export class LogFile {
 function unrelatedEvent(record: LogRecord, line: number, warning?: Warning): LogEvent {
   const unread = warning && { ...warning, isGossip: false }
   const text = record.message
-  return {
-    record,
-    line,
-    text,
-    unread,
-    atS: Number.NaN,
-    isWan: false,
-    product: undefined,
-    facts: [],
-  }
+  return { record, line, text, unread, atS: Number.NaN, isWan: false, facts: [] }
 }
 
 function programOf({ marks }: LogRecord): string {

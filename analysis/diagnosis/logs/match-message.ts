@@ -97,8 +97,12 @@ export function matchMessage(
   const firstRowIndex = firstMatchingRow(text)
   for (const { row, product } of firstRowIndex < 0 ? [] : ROWS.slice(firstRowIndex)) {
     const match = row[0].exec(text)
-    const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
-    if (facts) return result([exhaustion(text) ?? facts].flat(), product)
+    if (match === null) continue
+    const groups = [match[1] ?? '', match[2] ?? '', match[3] ?? ''] as const
+    const content = typeof row[1] === 'function' ? row[1](groups, message) : row[1]
+    if (content === undefined) continue
+    const facts = [exhaustion(text) ?? content].flat().map((fact) => ({ subject: '', ...fact }))
+    return result(facts, product)
   }
   const isTrouble = message.isGossipLogger
     ? CUT_OFF.test(text) || (level === undefined && TROUBLE.test(text))

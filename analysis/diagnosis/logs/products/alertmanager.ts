@@ -14,7 +14,6 @@ import {
   membership,
   noAdvertiseAddress,
   seedsIn,
-  selfEvent,
   startedWithVersion,
   undecodableState,
 } from './message-table.ts'
@@ -39,12 +38,12 @@ export const alertmanager: MessageTable = {
     ],
     [
       /^setting advertise address explicitly/,
-      (_, { field }) => ({ kind: 'self', subject: '', address: field('addr') || undefined }),
+      (_, { field }) => ({ kind: 'self', address: field('addr') || undefined }),
     ],
-    [/^using TLS for gossip/, () => ({ kind: 'self', subject: '', isTcpOnly: true })],
+    [/^using TLS for gossip/, { kind: 'self', isTcpOnly: true }],
     [
       /^resolved peers to following addresses/,
-      (_, { field }) => ({ kind: 'self', subject: '', seeds: seedsIn(field('peers')) }),
+      (_, { field }) => ({ kind: 'self', seeds: seedsIn(field('peers')) }),
     ],
     [/initialize gossip mesh.{0,80}(?:final|invalid) advertise address/, noAdvertiseAddress],
     [/initialize gossip mesh.{0,80}listen address/, bindFailure],
@@ -54,7 +53,7 @@ export const alertmanager: MessageTable = {
     ],
     [
       /deduce an advertise address|advertises itself on an unroutable|will be unreachable in the cluster|provide --cluster\.advertise/,
-      selfEvent('unroutable'),
+      { kind: 'unroutable' },
     ],
     [
       /^(?:refresh|reconnect)\b|^(?:failure|success) (?:refresh|reconnect)/,
@@ -86,10 +85,10 @@ export const alertmanager: MessageTable = {
       /because too many are queued/,
       (_, { field }) => {
         const excess = Number.parseInt(field('current'), 10) - Number.parseInt(field('limit'), 10)
-        return { kind: 'overload', isIdle: excess <= IDLE_EXCESS_MAX || undefined, subject: '' }
+        return { kind: 'overload', isIdle: excess <= IDLE_EXCESS_MAX || undefined }
       },
     ],
-    [/oversized gossip channel full/, selfEvent('overload')],
+    [/oversized gossip channel full/, { kind: 'overload' }],
     [
       /^error reading from connection/,
       (_, { text }) =>
@@ -100,18 +99,16 @@ export const alertmanager: MessageTable = {
     [
       /^gossip not settled/,
       (_, { field }) =>
-        field('now') === ''
-          ? []
-          : { kind: 'cluster-size', size: Number(field('now')), subject: '' },
+        field('now') === '' ? [] : { kind: 'cluster-size', size: Number(field('now')) },
     ],
     [/gossip to settle|^gossip (?:looks )?settled/, harmless],
     [/^(?:decode|merge) broadcast|^merge remote state/, undecodableState],
-    [/unknown state key/, () => ({ kind: 'foreign-state', reason: 'key', subject: '' })],
+    [/unknown state key/, { kind: 'foreign-state', reason: 'key' }],
   ],
   sharedRows: [
     [/^failed to send reliable: /, (_, { text }) => streamFailure('sync', remoteOf(text), text)],
     [/^failed to join cluster/, joinFailures],
     [/^joined cluster$/, joined],
-    [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, selfEvent('stopping')],
+    [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, { kind: 'stopping' }],
   ],
 }

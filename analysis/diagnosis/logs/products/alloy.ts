@@ -8,7 +8,6 @@ import {
   type MessageTable,
   noAdvertiseAddress,
   seedsIn,
-  selfEvent,
   undecodableState,
 } from './message-table.ts'
 
@@ -16,9 +15,9 @@ import {
 const peersChanged: MessageParser = (_, { field }) => {
   const names = (field('peers') || field('new_peers')).split(',').filter((name) => name !== '')
   const size = Number(field('peers_count')) || names.length
-  const sizeFact = { kind: 'cluster-size', size, subject: '' } as const
+  const sizeFact = { kind: 'cluster-size', size } as const
   return areSeparateInstallations(names)
-    ? [sizeFact, { kind: 'foreign-state', reason: 'instance', subject: '' }]
+    ? [sizeFact, { kind: 'foreign-state', reason: 'instance' }]
     : sizeFact
 }
 
@@ -27,14 +26,13 @@ export const alloy: MessageTable = {
   hint: /cluster node|peers|join address|service\W{1,3}cluster|SRV.{0,2} records|failed to listen on/,
   field: ['service', 'cluster'],
   rows: [
-    [/^could not find advertise address using network interfaces/, selfEvent('unroutable')],
+    [/^could not find advertise address using network interfaces/, { kind: 'unroutable' }],
     [
       /^starting cluster node/,
       (_, { field }) => [
-        { kind: 'started', subject: '' },
+        { kind: 'started' },
         {
           kind: 'self',
-          subject: '',
           // Without clustering, Alloy advertises its loopback HTTP address.
           address:
             field('peers') === '' && field('advertise_addr').startsWith('127.')
@@ -72,7 +70,7 @@ export const alloy: MessageTable = {
       }),
     ],
     [/failed to find any valid join addresses|^failed to resolve SRV records: /, joinFailures],
-    [/^found no peers to join|^failed to bootstrap a fresh cluster/, () => FOUND_NO_PEERS],
+    [/^found no peers to join|^failed to bootstrap a fresh cluster/, FOUND_NO_PEERS],
     [/failed to (?:read|lookup|parse) advertise (?:address|port|ip\b)/, noAdvertiseAddress],
     [
       /^failed to (?:parse gossip message|decode state message)|^unexpected gossip message/,
@@ -80,7 +78,7 @@ export const alloy: MessageTable = {
     ],
     [
       /^failed to (?:change state to Terminating|gracefully stop node|broadcast leave message)/,
-      selfEvent('stopping'),
+      { kind: 'stopping' },
     ],
     [
       /^(?:rejoining|discovered) peers|^failed to wait for rate limiter on peers update|^failed to register (?:minimum )?cluster/,

@@ -19,24 +19,21 @@ export const docker: MessageTable = {
     [
       /memberlist node - Node:(\S+) will use memberlist nodeID:(\w+)(?:.{0,400} AdvertiseAddr:(\S+))?/,
       ([subject, id, address]) => [
-        { kind: 'started', subject: '' },
+        { kind: 'started' },
         { kind: 'self', subject, id, address: address || undefined },
       ],
     ],
     [
       /NetworkDB stats ([^\s(]+)\((\w+)\) - healthscore/,
-      ([subject, id]) => [
-        { kind: 'self', subject, id },
-        { kind: 'degraded', subject: '' },
-      ],
+      ([subject, id]) => [{ kind: 'self', subject, id }, { kind: 'degraded' }],
     ],
-    [/NetworkDB stats - healthscore/, () => ({ kind: 'degraded', subject: '' })],
+    [/NetworkDB stats - healthscore/, { kind: 'degraded' }],
     // The count is that of one overlay network, which need not span the cluster.
     [
       /NetworkDB stats ([^\s(]+)\((\w+)\).{0,200} netPeers:([2-9]|\d\d+)\b/,
       ([subject, id, size]) => [
         { kind: 'self', subject, id },
-        { kind: 'cluster-size', size: Number(size), subject: '' },
+        { kind: 'cluster-size', size: Number(size) },
       ],
     ],
     [/NetworkDB stats ([^\s(]+)\((\w+)\)/, ([subject, id]) => ({ kind: 'self', subject, id })],
@@ -84,7 +81,7 @@ export const docker: MessageTable = {
     // A manager that is only demoted also logs "Manager shut down".
     [
       /^Manager shut down$|^Processing signal '(?:terminated|interrupt)'$/,
-      () => ({ kind: 'stopping', mayContinue: true, subject: '' }),
+      { kind: 'stopping', mayContinue: true },
     ],
   ],
 }

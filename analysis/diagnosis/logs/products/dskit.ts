@@ -18,7 +18,6 @@ import {
   type MessageTable,
   noAdvertiseAddress,
   seedsIn,
-  selfEvent,
   undecodableState,
   versionIn,
 } from './message-table.ts'
@@ -56,26 +55,22 @@ export const dskit: MessageTable = {
     [
       /Using memberlist cluster (?:label and )?node name/,
       (_, { field }) => [
-        { kind: 'started', subject: '' },
+        { kind: 'started' },
         { kind: 'self', subject: field('node') || field('name') },
       ],
     ],
     [
       /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher|high latency beacon|^value too long/,
-      selfEvent('overload'),
+      { kind: 'overload' },
     ],
     [
       /^FinalAdvertiseAddr/,
-      (_, { field }) => ({
-        kind: 'self',
-        subject: '',
-        address: field('advertiseaddr') || undefined,
-      }),
+      (_, { field }) => ({ kind: 'self', address: field('advertiseaddr') || undefined }),
     ],
     [/failed to create transport|failed to start (?:TLS )?TCP listener/, bindFailure],
     [
       /^joining memberlist cluster$/,
-      (_, { field }) => ({ kind: 'self', subject: '', seeds: seedsIn(field('join_members')) }),
+      (_, { field }) => ({ kind: 'self', seeds: seedsIn(field('join_members')) }),
     ],
     [/WriteTo failed/, (_, { field, text }) => streamFailure('packet', field('addr'), text)],
     [
@@ -98,10 +93,7 @@ export const dskit: MessageTable = {
       /^(?:TCPTransport: )?(?:unknown message type|not enough data received|packet digest mismatch)/,
       unknownType,
     ],
-    [
-      /(?:received value,|remote state:) unknown codec/,
-      () => ({ kind: 'foreign-state', reason: 'codec', subject: '' }),
-    ],
+    [/(?:received value,|remote state:) unknown codec/, { kind: 'foreign-state', reason: 'codec' }],
     [
       /(?:unmarshal received|received an invalid|failed to parse) KV Pair|enough data left for \w+ KV Pair/,
       undecodableState,
@@ -113,12 +105,9 @@ export const dskit: MessageTable = {
   ],
   sharedRows: [
     [/^Starting (?:Loki|Tempo|Cortex|application)$/, (_, { field }) => versionIn(field('version'))],
-    [/^leaving memberlist cluster/, selfEvent('stopping')],
-    [
-      /^(?:Loki|Tempo|Cortex|Application) started$/,
-      () => ({ kind: 'self', subject: '', isReady: true }),
-    ],
-    [/^using link-local address/, selfEvent('unroutable')],
+    [/^leaving memberlist cluster/, { kind: 'stopping' }],
+    [/^(?:Loki|Tempo|Cortex|Application) started$/, { kind: 'self', isReady: true }],
+    [/^using link-local address/, { kind: 'unroutable' }],
     // Alloy quotes this error, and starts anyway.
     [
       /^(?!could not find advertise).*[Nn]o (?:useable )?address found for (?:interfaces )?\[/,
@@ -157,7 +146,7 @@ const tooFewReplicas: MessageParser = (_, { text }) => {
   // configured, but those versions raise the quorum for each instance that is not active.
   if (listedInstances.length === 0 && /could only find 0|at least [3-9] live/.test(text))
     return unhealthy('')
-  if (listedInstances.length === 0) return { kind: 'ring', reason: 'few-replicas', subject: '' }
+  if (listedInstances.length === 0) return { kind: 'ring', reason: 'few-replicas' }
   return listedInstances.filter(Boolean).slice(0, INSTANCES_MAX).map(unhealthy)
 }
 
@@ -195,28 +184,28 @@ export const ring: MessageTable = {
     // If no key-value store is configured for a ring, it defaults to Consul on localhost.
     [
       /(?:localhost|127\.0\.0\.1):8500\/v1\/kv\/(?:collectors|rulers|alertmanagers|\w{0,20}ring)\b.{0,300}(?:refused|cannot assign)/,
-      () => ({ kind: 'ring', reason: 'store', subject: '' }),
+      { kind: 'ring', reason: 'store' },
     ],
     [/(?:live|healthy) (?:replicas?|ingesters) required/, tooFewReplicas],
     [
       /too many (?:unhealthy instances in the ring|failed ingesters)|(?:instance|ingester)\(s\) with a problem in the ring|autoforget have seen [1-9]/,
-      () => unhealthy(''),
+      unhealthy(''),
     ],
     [
       /(?<!found |in an |from )\bempty ring\b|InstancesCount ?<= ?0|no active partition found/,
-      () => ({ kind: 'ring', reason: 'empty', subject: '' }),
+      { kind: 'ring', reason: 'empty' },
     ],
     // An instance of another product is in the ring, and gets this product's requests.
     [
       /unknown service (?:logproto|cortex|tempopb)\.(?:Pusher|Querier|Ingester)\b/,
-      () => ({ kind: 'foreign-state', reason: 'service', subject: '' }),
+      { kind: 'foreign-state', reason: 'service' },
     ],
     // Only Loki logs this.
     [
       /autoforget removed ingester (\S+)/,
       ([name]) =>
         ['mimir', 'tempo', 'cortex'].includes(productNamedIn(name) ?? '') && !name.includes('loki')
-          ? { kind: 'foreign-state', reason: 'instance', subject: '' }
+          ? { kind: 'foreign-state', reason: 'instance' }
           : [],
     ],
     // A single Loki ingester warns that it has seen no unhealthy ones.

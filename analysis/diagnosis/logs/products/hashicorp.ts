@@ -10,7 +10,6 @@ import {
   membership,
   noAdvertiseAddress,
   seedsIn,
-  selfEvent,
   undecodableState,
   versionIn,
 } from './message-table.ts'
@@ -46,19 +45,15 @@ export const serf: MessageTable = {
     ],
     [
       /name conflicts with another node at (\S+)\. /,
-      ([address]) => ({
-        kind: 'name-conflict',
-        subject: '',
-        addresses: [standardAddress(address)],
-      }),
+      ([address]) => ({ kind: 'name-conflict', addresses: [standardAddress(address)] }),
     ],
-    [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
+    [/minority in name conflict/, { kind: 'name-conflict', addresses: [] }],
     [
       /(?:Intent|Event|Query) queue depth|timed out broadcasting node removal/,
-      () => ({ kind: 'overload', isBacklog: true, subject: '' }),
+      { kind: 'overload', isBacklog: true },
     ],
     // The member is hundreds of events behind its peers.
-    [/received old (?:event|query)/, selfEvent('overload')],
+    [/received old (?:event|query)/, { kind: 'overload' }],
     // Serf reconnects only to members that it considers failed.
     [
       /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
@@ -72,23 +67,17 @@ export const serf: MessageTable = {
     ],
     [
       /(?:^|serf: )(?:Error decoding \w|Received message of unknown type|Remote state (?:is zero|has bad)|Failed to decode (?:remote state|tags|coordinate)|Unsupported ping version)/,
-      (groups, message) => (message.isGossipLogger ? undecodableState(groups, message) : undefined),
+      (_, { isGossipLogger }) => (isGossipLogger ? undecodableState : undefined),
     ],
-    [
-      /^joining: (\[\S.{0,2000}\]) replay: /,
-      ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list) }),
-    ],
+    [/^joining: (\[\S.{0,2000}\]) replay: /, ([list]) => ({ kind: 'self', seeds: seedsIn(list) })],
     [/Re-joined to previously known node/, joined],
-    [/Starting Serf agent\.|Serf agent starting/, selfEvent('started')],
+    [/Starting Serf agent\.|Serf agent starting/, { kind: 'started' }],
     [
       /Shutdown without a Leave|requesting (?:graceful leave from Serf|serf shutdown)/,
-      selfEvent('stopping'),
+      { kind: 'stopping' },
     ],
-    [
-      /^Bind addr: ['"]?([^'"\s]+)/,
-      ([bindAddress]) => ({ kind: 'self', subject: '', bindAddress }),
-    ],
-    [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
+    [/^Bind addr: ['"]?([^'"\s]+)/, ([bindAddress]) => ({ kind: 'self', bindAddress })],
+    [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', address })],
     // Failing to re-join known nodes is harmless, because a new member with an empty snapshot logs it too.
     [
       /Serf shutdown detected|re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|Rejected coordinate from/,
@@ -102,7 +91,7 @@ export const serf: MessageTable = {
       /^error joining: |^[Jj]oin (?:\w+ )?failed|maximum retry join|max join.{0,5} retry exhausted/,
       joinFailures,
     ],
-    [/Gracefully shutting down agent/, selfEvent('stopping')],
+    [/Gracefully shutting down agent/, { kind: 'stopping' }],
   ],
 }
 
@@ -127,13 +116,12 @@ export const consul: MessageTable = {
   topic:
     /(?:agent|consul|nomad)[^\t]*\t.*(?:\b(?:(?<!reconcile )members?|serf|non-server|join(?:ing)?|conflicting)\b|bootstrap (?:mode|cluster)|(?:wrong|another|different) (?:datacenter|region)|(?:remove|add) (?:failed server|raft peer))/,
   rows: [
-    [/Starting Consul agent(?! RPC)/, selfEvent('started')],
-    [/^Datacenter: ['"]?([\w-]+)/, ([datacenter]) => ({ kind: 'self', subject: '', datacenter })],
+    [/Starting Consul agent(?! RPC)/, { kind: 'started' }],
+    [/^Datacenter: ['"]?([\w-]+)/, ([datacenter]) => ({ kind: 'self', datacenter })],
     [
       /^Cluster Addr: (\S+) \(LAN: (\d+)(?:, WAN: (\d+))?/,
       ([host, port, wanPort]) => ({
         kind: 'self',
-        subject: '',
         wanPort: wanPort || undefined,
         address: host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
       }),
@@ -154,7 +142,7 @@ export const consul: MessageTable = {
     [/\([LW]AN\) (?:couldn't join|joined: 0)/, joinFailures],
     [
       /\([LW]AN\) joining: (?:[lw]an_addresses=)?"?(\[.{1,2000}\])/,
-      ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list.replace(/[\\"]/g, '')) }),
+      ([list]) => ({ kind: 'self', seeds: seedsIn(list.replace(/[\\"]/g, '')) }),
     ],
     [/\([LW]AN\) joined/, joined],
     [
@@ -163,7 +151,7 @@ export const consul: MessageTable = {
     ],
     [
       /No known Consul servers|No servers to join|^No servers available$|^bootstrap_expect > 0: expecting (?:[2-9]|\d\d+) servers/,
-      () => FOUND_NO_PEERS,
+      FOUND_NO_PEERS,
     ],
     [
       /Node name (\S+) is reserved by node/,
@@ -180,20 +168,17 @@ export const consul: MessageTable = {
     ],
     // `hint` matches this line only from Consul and Nomad, because other programs use the same Raft library without
     // gossip.
-    [/no known peers, aborting election/, () => FOUND_NO_PEERS],
-    [
-      /Only one node should be in bootstrap mode/,
-      () => ({ kind: 'foreign-state', reason: 'bootstrap', subject: '' }),
-    ],
-    [/No cluster leader/, () => ({ kind: 'leaderless', subject: '' })],
-    [/^(?:server|client) starting leave/, selfEvent('stopping')],
+    [/no known peers, aborting election/, FOUND_NO_PEERS],
+    [/Only one node should be in bootstrap mode/, { kind: 'foreign-state', reason: 'bootstrap' }],
+    [/No cluster leader/, { kind: 'leaderless' }],
+    [/^(?:server|client) starting leave/, { kind: 'stopping' }],
     // These bytes are memberlist's message types for compressed, encrypted and labelled streams, so gossip was sent to
     // the RPC port. Nomad logs this too.
     [
       /unrecognized RPC byte(?:: (\d+))?/,
       ([byte], { field }) =>
         ['9', '10', '244'].includes(byte || field('byte'))
-          ? { kind: 'bad-seed', reason: 'rpc-port', seed: '', subject: '' }
+          ? { kind: 'bad-seed', reason: 'rpc-port', seed: '' }
           : undefined,
     ],
   ],
@@ -205,7 +190,7 @@ export const nomad: MessageTable = {
   hint: /Starting Nomad|retry join|advertise to localhost/,
   logger: /\bnomad\b/,
   rows: [
-    [/Starting Nomad agent/, selfEvent('started')],
+    [/Starting Nomad agent/, { kind: 'started' }],
     [
       /Failed to (?:resolve|parse) Serf advertise address|Defaulting advertise to localhost is unsafe/,
       noAdvertiseAddress,

@@ -18,7 +18,6 @@ import {
   type MessageParser,
   type MessageTable,
   noAdvertiseAddress,
-  selfEvent,
 } from './message-table.ts'
 
 /** Invalid message types that are really the first byte of a TLS handshake, a cluster label or an HTTP message. */
@@ -85,7 +84,7 @@ export const memberlist: MessageTable = {
     [
       /Refuting an alive message(?: for '([^']+)')?/,
       ([name]) => [
-        { kind: 'refutation', of: 'alive', subject: '' },
+        { kind: 'refutation', of: 'alive' },
         ...(name ? [{ kind: 'self', subject: name } as const] : []),
       ],
     ],
@@ -156,10 +155,7 @@ export const memberlist: MessageTable = {
       /^failed to (?:join|resolve) \S{0,300}: /i,
       (groups, message) => (message.isGossipLogger ? joinFailures(groups, message) : undefined),
     ],
-    [
-      /handler queue full|Too many pending push\/pull|Remote node state size/,
-      selfEvent('overload'),
-    ],
+    [/handler queue full|Too many pending push\/pull|Remote node state size/, { kind: 'overload' }],
     [
       /Decrypt packet failed/,
       (_, { text }) => ({ kind: 'rejection', reason: 'key', subject: senderOf(text) }),

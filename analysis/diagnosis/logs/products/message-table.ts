@@ -17,13 +17,20 @@ export type Message = {
   field(name: string): string
 }
 
+/** A fact as a table states it. Without a `subject`, it is about the observer itself, or the message names no member. */
+export type Stated = ObservationWithout<'atS' | 'observer' | 'ref' | 'subject'> & {
+  readonly subject?: string
+}
+type Content = Stated | readonly Stated[]
+
 /** Parses a matched message. Returns undefined to let later rows try. Unmatched capture groups are empty strings. */
 export type MessageParser = (
   groups: readonly [string, string, string],
   message: Message,
-) => Fact | readonly Fact[] | undefined
+) => Content | undefined
 
-export type Row = readonly [pattern: RegExp, parse: MessageParser]
+/** A message that always means the same needs no parser. */
+export type Row = readonly [pattern: RegExp, content: Content | MessageParser]
 
 export type MessageTable = {
   readonly product: Product
@@ -47,7 +54,7 @@ export type MessageTable = {
 }
 
 /** A known message that is not evidence of a fault. */
-export const harmless: MessageParser = () => []
+export const harmless: Content = []
 
 const JOIN_COUNTS = 'joined_nodes reached_nodes number_of_nodes num_agents initial_servers peers'
 
@@ -57,54 +64,31 @@ export const joined: MessageParser = (_, { field, text }) => {
     JOIN_COUNTS.split(' ').map(field).find(Boolean) ??
     /(?:joined:|Synced with) (\d+)/.exec(text)?.[1]
   if (count === '0') return []
-  const join = { kind: 'stream', purpose: 'join', outcome: 'ok', subject: '' } as const
+  const join = { kind: 'stream', purpose: 'join', outcome: 'ok' } as const
   return count === '1' ? { ...join, mayBeSelf: true } : join
 }
 
-/** A message about the observer itself. */
-export function selfEvent(kind: 'started' | 'stopping' | 'overload' | 'unroutable'): MessageParser {
-  return () => ({ kind, subject: '' })
-}
-
 /** The version in a start banner. */
-export function versionIn(text: string): Fact[] {
+export function versionIn(text: string): Stated[] {
   const version = /(?:^|[\s='"])v?(\d{1,3}\.\d{1,3}\.\d{1,4})(?!\.?\d)/.exec(text)?.[1]
-  return version === undefined ? [] : [{ kind: 'self', subject: '', version }]
+  return version === undefined ? [] : [{ kind: 'self', version }]
 }
 
 export const startedWithVersion: MessageParser = (_, { field, text }) => [
-  { kind: 'started', subject: '' },
+  { kind: 'started' },
   ...versionIn(field('version') || text),
 ]
 
 /** The observer did not start, because it has no address to advertise. */
-export const noAdvertiseAddress: MessageParser = () => ({
-  kind: 'unroutable',
-  isFatal: true,
-  subject: '',
-})
+export const noAdvertiseAddress: Stated = { kind: 'unroutable', isFatal: true }
 
-export const invalidKey: MessageParser = () => ({
-  kind: 'rejection',
-  reason: 'key',
-  isInvalid: true,
-  subject: '',
-})
+export const invalidKey: Stated = { kind: 'rejection', reason: 'key', isInvalid: true }
 
 /** Clustering is on, and the observer has found no peers. */
-export const FOUND_NO_PEERS = {
-  kind: 'cluster-size',
-  size: 1,
-  isUnintended: true,
-  subject: '',
-} as const
+export const FOUND_NO_PEERS = { kind: 'cluster-size', size: 1, isUnintended: true } as const
 
 /** memberlist accepted a message, and the program cannot decode its content. */
-export const undecodableState: MessageParser = () => ({
-  kind: 'foreign-state',
-  reason: 'format',
-  subject: '',
-})
+export const undecodableState: Stated = { kind: 'foreign-state', reason: 'format' }
 
 export function membership(
   state: Extract<Fact, { kind: 'membership' }>['state'],

@@ -28,11 +28,8 @@ export const metallb: MessageTable = {
         )
       },
     ],
-    [/^failed to get pod IPs/, () => FOUND_NO_PEERS],
-    [
-      /unable to parse ml-bindport/,
-      () => ({ kind: 'bind-failure', reason: 'other', port: undefined, subject: '' }),
-    ],
+    [/^failed to get pod IPs/, FOUND_NO_PEERS],
+    [/unable to parse ml-bindport/, { kind: 'bind-failure', reason: 'other', port: undefined }],
     [/^partial join/, joinFailures],
     [/memberlist join succes/, joined],
     [/no ml-secret-key set/, harmless],
