@@ -12,6 +12,7 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { shellWord } from '../formatting/shell-word.ts'
+import type { RunsFigure } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import {
   advised,
@@ -25,13 +26,14 @@ import type { MeasuredPoint } from '../searches/survey.ts'
 import { type AdviceReport, caveatsPart, MORE_RUNS, rangeText } from './advice-library.ts'
 import {
   type Block,
-  type Cell,
+  numberColumn,
   part,
   presentOf,
   type ReportWarning,
   type Table,
   type Tone,
-  tableOf,
+  tableFrom,
+  textColumn,
   textOf,
   type Verdict,
   warningsOf,
@@ -166,38 +168,26 @@ function notSignificantWarning(
 }
 
 function triedTable(tried: readonly TriedPoint[]): Table | undefined {
-  const rows = tried.map(({ point, judged: { late, deaths }, standing }): Cell[] => {
-    const { messages, bytes } = point.figures
-    return [
-      ...settingCells(point),
-      RESULT_LABELS[standing],
-      formatPercent(late?.mean),
-      rangeText(late?.interval, formatPercent),
-      rangeText(deaths?.interval),
-      messages ? figureText(messages).mean : ABSENT,
-      bytes ? figureText(bytes).mean : ABSENT,
-    ]
-  })
-  const columns = [
-    'configuration',
-    'suspicion',
-    'result',
-    'late',
-    '95 % CI',
-    'healthy dead/day',
-    'messages/s',
-    'sent/s',
-  ]
-  const look = { texts: [0, 1, 2, 4, 5], ranks: [0, 0, 0, 1, 4, 1, 3, 2] }
-  return tableOf('Configurations in the order tried', { columns, rows }, look)
+  if (tried.length === 0) return undefined
+  const meanText = (figure: RunsFigure | undefined) => (figure ? figureText(figure).mean : ABSENT)
+  return tableFrom('Configurations in the order tried', tried, [
+    textColumn('configuration', 0, ({ point }) => configurationText(point)),
+    textColumn('suspicion', 0, ({ point }) => point.settings['suspicion'] ?? ''),
+    textColumn('result', 0, ({ standing }) => RESULT_LABELS[standing]),
+    numberColumn('late', 1, ({ judged }) => formatPercent(judged.late?.mean)),
+    textColumn('95 % CI', 4, ({ judged }) => rangeText(judged.late?.interval, formatPercent)),
+    textColumn('healthy dead/day', 1, ({ judged }) => rangeText(judged.deaths?.interval)),
+    numberColumn('messages/s', 3, ({ point }) => meanText(point.figures.messages)),
+    numberColumn('sent/s', 2, ({ point }) => meanText(point.figures.bytes)),
+  ])
 }
 
 /**
  * The table cells that identify a configuration. To save width, they omit the settings that vary only between presets.
  */
-function settingCells({ settings }: MeasuredPoint): [string, suspicion: string] {
-  const { preset, suspicion = '', 'probe-interval': interval } = settings
-  return [interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`, suspicion]
+function configurationText({ settings }: MeasuredPoint): string {
+  const { preset, 'probe-interval': interval } = settings
+  return interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`
 }
 
 /**

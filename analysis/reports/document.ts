@@ -279,6 +279,28 @@ export function tableOf(label: string, data: Cells, look: TableLook = {}): Table
   }
 }
 
+/** A column, with the function that gives its cell in the row of an item. */
+export type ColumnOf<Item> = Column & { readonly cell: CellOf<Item> }
+type CellOf<Item> = (item: Item, index: number) => Cell
+
+export function textColumn<Item>(name: string, rank: number, cell: CellOf<Item>): ColumnOf<Item> {
+  return { name, holds: 'text', rank, cell }
+}
+
+export function numberColumn<Item>(name: string, rank: number, cell: CellOf<Item>): ColumnOf<Item> {
+  return { name, holds: 'number', rank, cell }
+}
+
+/** Builds a table block with a row for each item. */
+export function tableFrom<Item>(
+  label: string,
+  items: readonly Item[],
+  columns: readonly ColumnOf<NoInfer<Item>>[],
+): Table {
+  const rows = items.map((item, index) => columns.map(({ cell }) => cell(item, index)))
+  return { kind: 'table', label, columns: columns.map(({ cell: _, ...column }) => column), rows }
+}
+
 /** Cell contents that count as empty. */
 const EMPTY_CELLS: readonly string[] = ['', ABSENT]
 

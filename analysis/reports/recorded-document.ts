@@ -1,4 +1,5 @@
 /** The list of stored results, newest first: the main finding of each, and a link to its report. */
+
 import { type CheckResult, countsText } from '../conformance/result.ts'
 import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import type { Bisection } from '../records/bisection.ts'
@@ -10,11 +11,13 @@ import { decisionOf, VERDICT_WORDS, verdictSentences } from './comparison/compar
 import {
   type Block,
   type Cell,
-  type Column,
+  type ColumnOf,
   type Document,
+  numberColumn,
   part,
   presentOf,
-  type Table,
+  tableFrom,
+  textColumn,
 } from './document.ts'
 import { verdictOf } from './run/run-verdict.ts'
 
@@ -52,21 +55,25 @@ export type Recorded = {
 export function recordedDocument(recorded: Recorded, directory: string): Document {
   const { runs, captures, comparisons, surveys, unfinished, bisections, checks, fields } = recorded
   const sections = presentOf([
-    section('runs', 'run', runs, RUN_COLUMNS, runRow),
-    section('surveys', 'sweep', surveys, progressColumns('runs'), progressRow),
-    section('comparisons', 'comparison', comparisons, COMPARISON_COLUMNS, comparisonRow),
+    section('runs', 'run', runs.map(flattened), RUN_COLUMNS),
+    section('surveys', 'sweep', surveys, progressColumns('runs', 'command')),
+    section('comparisons', 'comparison', comparisons.map(comparisonEntry), COMPARISON_COLUMNS),
     section(
       'unfinished',
       'unfinished comparison',
       unfinished,
-      progressColumns('blocks').slice(0, -1),
-      (one) => progressRow(one).slice(0, -1),
+      progressColumns('blocks'),
       ({ command }) => `swimbench ${command}`,
     ),
-    section('bisections', 'bisection', bisections, BISECTION_COLUMNS, bisectionRow),
-    section('checks', 'check', checks, CHECK_COLUMNS, checkRow),
-    section('fields', 'field result', fields, progressColumns('runs', 'implementations'), fieldRow),
-    section('captures', 'capture', captures, CAPTURE_COLUMNS, captureRow),
+    section('bisections', 'bisection', bisections?.map(flattened), BISECTION_COLUMNS),
+    section('checks', 'check', checks?.map(flattened), CHECK_COLUMNS),
+    section(
+      'fields',
+      'field result',
+      fields?.map(fieldEntry),
+      progressColumns('runs', 'implementations'),
+    ),
+    section('captures', 'capture', captures.map(flattened), CAPTURE_COLUMNS),
   ])
   const hint: Block = {
     kind: 'text',
@@ -80,62 +87,61 @@ export function recordedDocument(recorded: Recorded, directory: string): Documen
   }
 }
 
-type Dated = { readonly startedAt: string }
+/** What every row of the list has. */
+type Listed = Pick<Progress, 'id' | 'startedAt' | 'page'>
 
-function section<Entry extends Dated | StoredResult<Dated>>(
+function flattened<Result>({ record, page }: StoredResult<Result>) {
+  return { ...record, page }
+}
+
+function comparisonEntry({ id, record, page, startedAt }: Recorded['comparisons'][number]) {
+  const sides = `${record.base} → ${record.candidate}`
+  return { id: id ?? sides, startedAt, page, sides, record }
+}
+
+function fieldEntry({ id, record, page }: StoredResult<Field> & { readonly id: string }): Progress {
+  const { startedAt, entries, runs, plannedRuns: planned } = record
+  const command = entries.map(({ name }) => name).join(', ')
+  return { id, page, startedAt, command, finished: runs.length, planned }
+}
+
+function section<Entry extends Listed>(
   id: string,
   noun: string,
   entries: readonly Entry[] | undefined,
-  otherColumns: readonly Column[],
-  row: (entry: Entry) => Cell[],
+  otherColumns: readonly ColumnOf<NoInfer<Entry>>[],
   /** Commands are listed below the table, which would cut them off. */
   resumeCommand?: (entry: Entry) => string,
 ) {
   if (entries === undefined || entries.length === 0) return undefined
-  const dateOf = (one: Dated | StoredResult<Dated>) =>
-    ('startedAt' in one ? one : one.record).startedAt
-  const sorted = entries.toSorted((a, b) => dateOf(b).localeCompare(dateOf(a)))
-  const rows = sorted.map(row)
+  const sorted = entries.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt))
   const commands = resumeCommand && ({ kind: 'code', lines: sorted.map(resumeCommand) } as const)
   const label = `${noun.charAt(0).toUpperCase()}${noun.slice(1)}s`
-  const columns = [{ name: noun, ...text, rank: 0 }, ...otherColumns]
-  const table: Table = { kind: 'table', label, columns, rows, isSortable: true }
+  const link = textColumn<Listed>(noun, 0, (entry) => ({ text: entry.id, leadsTo: entry.page }))
+  const table = { ...tableFrom(label, sorted, [link, ...otherColumns]), isSortable: true }
   return {
     count: plural(entries.length, noun),
     block: part('answer', id, label, [table, commands]),
   }
 }
 
-const text = { holds: 'text' } as const
-const number = { holds: 'number' } as const
-
-const RUN_COLUMNS: readonly Column[] = [
-  { name: 'when', ...text, rank: 5 },
-  { name: 'RTT p50', ...number, rank: 0 },
-  { name: 'RTT p99', ...number, rank: 3 },
-  { name: 'slowest detection', ...number, rank: 1 },
-  { name: 'verdict', ...text, rank: 2, mayBeCut: true },
-  { name: 'scenario', ...text, rank: 8 },
-  { name: 'nodes', ...number, rank: 7 },
-  { name: 'duration', ...number, rank: 6 },
-  { name: 'commit', ...text, rank: 4 },
+const RUN_COLUMNS: readonly ColumnOf<RunRecord>[] = [
+  textColumn('when', 5, whenText),
+  numberColumn('RTT p50', 0, ({ rtt }) => durationCell(rtt?.p50)),
+  numberColumn('RTT p99', 3, ({ rtt }) => durationCell(rtt?.p99)),
+  numberColumn('slowest detection', 1, detectionCell),
+  { ...textColumn('verdict', 2, verdictCell), mayBeCut: true },
+  textColumn('scenario', 8, ({ world, config }) =>
+    world === 'simulated' ? `${config.scenario}, simulated` : config.scenario,
+  ),
+  numberColumn('nodes', 7, ({ config }) => ({ text: String(config.nodes), sortBy: config.nodes })),
+  numberColumn('duration', 6, (run) => lengthCell(run.durationS)),
+  textColumn('commit', 4, commitText),
 ]
 
-function runRow({ record, page }: StoredResult<RunRecord>): Cell[] {
-  const { id, startedAt, config, durationS, rtt, commit } = record
+function verdictCell(record: RunRecord): Cell {
   const verdict = verdictOf(record)
-  return [
-    { text: id, leadsTo: page },
-    whenText(startedAt),
-    { text: formatDuration(rtt?.p50), sortBy: rtt?.p50 ?? undefined },
-    { text: formatDuration(rtt?.p99), sortBy: rtt?.p99 ?? undefined },
-    detectionCell(record),
-    verdict.tone === 'good' ? verdict.text : verdict,
-    record.world === 'simulated' ? `${config.scenario}, simulated` : config.scenario,
-    { text: String(config.nodes), sortBy: config.nodes },
-    { text: formatDurationShort(durationS), sortBy: durationS },
-    commitText(commit),
-  ]
+  return verdict.tone === 'good' ? verdict.text : verdict
 }
 
 /** The longest full detection time. */
@@ -144,103 +150,74 @@ function detectionCell({ detection, falsePositives }: RunRecord): Cell {
   if (falsePositives.deaths === null) return 'unknown'
   const detectionTimes = detection.flatMap(({ allDeadS }) => allDeadS ?? [])
   if (detectionTimes.length < detection.length) return { text: 'missed', tone: 'bad' }
-  const longestS = Math.max(...detectionTimes)
-  return { text: formatDuration(longestS), sortBy: longestS }
+  return durationCell(Math.max(...detectionTimes))
 }
 
-function progressColumns(trials: string, subject = 'command'): Column[] {
+/** The command is shown only if its column has a heading, `subject`. */
+function progressColumns(trials: string, subject?: string): ColumnOf<Progress>[] {
+  const progress = ({ finished, planned }: Progress): Cell => {
+    const text = `${finished} of ${planned}`
+    return finished < planned ? { text, tone: 'attention' } : text
+  }
+  const command = ({ command: text }: Progress): Cell => ({ text, look: 'code' })
   return [
-    { name: 'when', ...text, rank: 2 },
-    { name: trials, ...text, rank: 0 },
-    { name: subject, ...text, rank: 1, mayBeCut: true },
+    textColumn('when', 2, whenText),
+    textColumn(trials, 0, progress),
+    ...(subject ? [{ ...textColumn(subject, 1, command), mayBeCut: true }] : []),
   ]
 }
 
-function fieldRow({ id, record, page }: StoredResult<Field> & { readonly id: string }): Cell[] {
-  const { startedAt, entries, runs, plannedRuns: planned } = record
-  const command = entries.map(({ name }) => name).join(', ')
-  return progressRow({ id, page, startedAt, command, finished: runs.length, planned })
-}
-
-function progressRow({ id, startedAt, command, page, finished, planned }: Progress): Cell[] {
-  const runs = `${finished} of ${planned}`
-  return [
-    { text: id, leadsTo: page },
-    whenText(startedAt),
-    finished < planned ? { text: runs, tone: 'attention' } : runs,
-    { text: command, look: 'code' },
-  ]
-}
-
-const COMPARISON_COLUMNS: readonly Column[] = [
-  { name: 'sides', ...text, rank: 1, mayBeCut: true },
-  { name: 'when', ...text, rank: 3 },
-  { name: 'verdict', ...text, rank: 0 },
-  { name: 'result', ...text, rank: 2, mayBeCut: true },
+const COMPARISON_COLUMNS: readonly ColumnOf<ReturnType<typeof comparisonEntry>>[] = [
+  { ...textColumn('sides', 1, ({ sides }) => sides), mayBeCut: true },
+  textColumn('when', 3, whenText),
+  textColumn('verdict', 0, ({ record }) => ({
+    text: VERDICT_WORDS[record.verdict],
+    tone: decisionOf(record).mark,
+  })),
+  {
+    ...textColumn('result', 2, ({ record }) => verdictSentences(record).join(' ')),
+    mayBeCut: true,
+  },
 ]
 
-function comparisonRow({ id, record, page, startedAt }: Recorded['comparisons'][number]): Cell[] {
-  const { base, candidate, verdict } = record
-  const sides = `${base} → ${candidate}`
-  return [
-    { text: id ?? sides, leadsTo: page },
-    sides,
-    whenText(startedAt),
-    { text: VERDICT_WORDS[verdict], tone: decisionOf(record).mark },
-    verdictSentences(record).join(' '),
-  ]
-}
-
-const BISECTION_COLUMNS: readonly Column[] = [
-  { name: 'when', ...text, rank: 2 },
-  { name: 'metric', ...text, rank: 1 },
-  { name: 'result', ...text, rank: 0 },
+const BISECTION_COLUMNS: readonly ColumnOf<Bisection>[] = [
+  textColumn('when', 2, whenText),
+  textColumn('metric', 1, ({ metric }) => metric),
+  textColumn('result', 0, (one) => one.culprit?.sha.slice(0, 8) ?? one.outcome.replace('-', ' ')),
 ]
 
-function bisectionRow({ record, page }: StoredResult<Bisection>): Cell[] {
-  const { id, startedAt, metric, culprit, outcome } = record
-  const result = culprit?.sha.slice(0, 8) ?? outcome.replace('-', ' ')
-  return [{ text: id, leadsTo: page }, whenText(startedAt), metric, result]
-}
-
-const CHECK_COLUMNS: readonly Column[] = [
-  { name: 'when', ...text, rank: 2 },
-  { name: 'implementation', ...text, rank: 1 },
-  { name: 'cases', ...text, rank: 0 },
+const CHECK_COLUMNS: readonly ColumnOf<CheckResult>[] = [
+  textColumn('when', 2, whenText),
+  textColumn('implementation', 1, ({ implementation }) => implementation.name),
+  textColumn('cases', 0, ({ cases }) => countsText(cases)),
 ]
 
-function checkRow({ record, page }: StoredResult<CheckResult>): Cell[] {
-  const { id, startedAt, implementation, cases } = record
-  return [{ text: id, leadsTo: page }, whenText(startedAt), implementation.name, countsText(cases)]
-}
-
-const CAPTURE_COLUMNS: readonly Column[] = [
-  { name: 'when', ...text, rank: 5 },
-  { name: 'target', ...text, rank: 1 },
-  { name: 'tool', ...text, rank: 4 },
-  { name: 'duration', ...number, rank: 3 },
-  { name: 'outcome', ...text, rank: 2 },
-  { name: 'commit', ...text, rank: 6 },
-]
-
-function captureRow({ record, page }: StoredResult<CaptureRecord>): Cell[] {
-  const { id, startedAt, target, tool, durationS, outcome, commit } = record
-  return [
-    { text: id, leadsTo: page },
-    whenText(startedAt),
-    target.address ?? `pid ${target.pid}`,
-    tool.name,
-    { text: formatDurationShort(Number(durationS.toPrecision(3))), sortBy: durationS },
+const CAPTURE_COLUMNS: readonly ColumnOf<CaptureRecord>[] = [
+  textColumn('when', 5, whenText),
+  textColumn('target', 1, ({ target }) => target.address ?? `pid ${target.pid}`),
+  textColumn('tool', 4, ({ tool }) => tool.name),
+  numberColumn('duration', 3, ({ durationS }) =>
+    lengthCell(durationS, Number(durationS.toPrecision(3))),
+  ),
+  textColumn('outcome', 2, ({ outcome }) =>
     outcome === 'complete' ? outcome : { text: outcome.replace('-', ' '), tone: 'attention' },
-    commitText(commit),
-  ]
+  ),
+  textColumn('commit', 6, commitText),
+]
+
+function durationCell(seconds: number | null | undefined): Cell {
+  return { text: formatDuration(seconds), sortBy: seconds ?? undefined }
 }
 
-function whenText(startedAt: string): string {
+function lengthCell(seconds: number, shownS = seconds): Cell {
+  return { text: formatDurationShort(shownS), sortBy: seconds }
+}
+
+function whenText({ startedAt }: Pick<Listed, 'startedAt'>): string {
   return `${startedAt.slice(0, 10)} ${startedAt.slice(11, 16)}`
 }
 
 /** The short commit hash, followed by `+` if there were uncommitted changes. */
-function commitText(commit: RunRecord['commit']): string {
+function commitText({ commit }: Pick<RunRecord, 'commit'>): string {
   return commit === null ? '' : `${commit.sha.slice(0, 8)}${commit.dirty ? '+' : ''}`
 }

@@ -43,12 +43,16 @@ import {
   asSentence,
   type Block,
   type Cell,
+  type ColumnOf,
   chartsOf,
   type Document,
+  numberColumn,
   part,
   presentOf,
   type Table,
+  tableFrom,
   tableOf,
+  textColumn,
   textOf,
   unlessChartFails,
   type Verdict,
@@ -278,11 +282,8 @@ function metricTable({ figures }: MeasuredPoint): Table | undefined {
     return [figure.name, mean, interval, expected]
   })
   const columns = ['', 'mean', '95 % interval', 'theory']
-  return tableOf(
-    'Metrics over all runs',
-    { columns, rows },
-    { texts: [0, 2, 3], ranks: [0, 0, 1, 2] },
-  )
+  const look = { texts: [0, 2, 3], ranks: [0, 0, 1, 2] }
+  return tableOf('Metrics over all runs', { columns, rows }, look)
 }
 
 /** A row per configuration, and a column for each metric that any of them has. */
@@ -302,44 +303,31 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
   }
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
   const isSimulated = points.every(({ records }) => records[0]?.world === 'simulated')
-  return {
-    kind: 'table',
-    label: 'Metrics by configuration',
-    columns: [
-      {
-        name: '',
-        holds: 'text',
-        rank: 0,
-        mayBeCut: points.some(({ name }) => name.length > NAME_MAX),
-      },
-      ...(hasCrashes
-        ? [{ name: 'missed', holds: 'number' as const, rank: byPriority.length }]
-        : []),
-      ...(isLoaded ? [{ name: 'saturated', holds: 'number' as const, rank: 0 }] : []),
-      ...metricNames.flatMap((name) => {
-        const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
-        const rank =
-          isSimulated && !isLoaded && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
-        return [
-          { name: short, holds: 'number' as const, rank },
-          // A narrow terminal drops the interval of a rate before the rate itself.
-          { name: '95 % CI', holds: 'text' as const, rank: 2 * rankOf(name) + (isLoaded ? 6 : 0) },
-        ]
-      }),
-    ],
-    rows: points.map((point): Cell[] => [
-      point.name,
-      ...(hasCrashes ? [`${point.missed} of ${point.crashes}`] : []),
-      ...(isLoaded ? [`${loadOf(point)?.saturatedRuns ?? 0} of ${point.records.length}`] : []),
-      ...metricNames.flatMap((name) => {
-        const figure = point.figures[name]
-        if (figure === undefined) return [ABSENT, ABSENT]
-        const { mean, interval } = figureText(figure)
-        return [{ text: mean, sortBy: figure.mean }, interval]
-      }),
-    ]),
-    isSortable: true,
-  }
+  const metricColumns = metricNames.flatMap((name): ColumnOf<MeasuredPoint>[] => {
+    const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
+    const rank =
+      isSimulated && !isLoaded && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
+    return [
+      numberColumn(short, rank, ({ figures: { [name]: figure } }) =>
+        figure ? { text: figureText(figure).mean, sortBy: figure.mean } : ABSENT,
+      ),
+      // A narrow terminal drops the interval of a rate before the rate itself.
+      textColumn('95 % CI', 2 * rankOf(name) + (isLoaded ? 6 : 0), ({ figures }) =>
+        figures[name] ? figureText(figures[name]).interval : ABSENT,
+      ),
+    ]
+  })
+  const missed = (point: MeasuredPoint) => `${point.missed} of ${point.crashes}`
+  const saturated = (point: MeasuredPoint) =>
+    `${loadOf(point)?.saturatedRuns ?? 0} of ${point.records.length}`
+  const mayBeCut = points.some(({ name }) => name.length > NAME_MAX)
+  const table = tableFrom('Metrics by configuration', points, [
+    { ...textColumn('', 0, ({ name }) => name), mayBeCut },
+    ...(hasCrashes ? [numberColumn('missed', byPriority.length, missed)] : []),
+    ...(isLoaded ? [numberColumn('saturated', 0, saturated)] : []),
+    ...metricColumns,
+  ])
+  return { ...table, isSortable: true }
 }
 
 /**

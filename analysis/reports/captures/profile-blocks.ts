@@ -9,11 +9,13 @@ import {
   asideOf,
   asSentence,
   type Block,
-  type Cell,
+  numberColumn,
   type Part,
   part,
   presentOf,
+  tableFrom,
   tableOf,
+  textColumn,
   textOf,
   warningsOf,
 } from '../document.ts'
@@ -124,50 +126,46 @@ function functionTable(view: ProfileView, updates: number): Block {
   const { busy } = threads[shown ?? -1] ?? view
   const samples = shownSamples(view)
   const sampled = functions.filter(({ self }) => self > 0)
-  return {
-    kind: 'table',
-    label: 'Hottest functions',
-    columns: [
-      { name: 'function', ...NAME_COLUMN },
-      { name: 'self', holds: 'number', rank: 0 },
-      ...(updates > 0 ? [{ name: 'per update', holds: 'number', rank: 0 } as const] : []),
-      { name: 'total', holds: 'number', rank: 2 },
-      { name: 'layer', holds: 'text', rank: 3 },
-      { name: 'source', holds: 'text', rank: 1, mayBeCut: true, charsWanted: 30, keepsEnd: true },
-      { name: `${WORDS[kind].sample}s`, holds: 'number', rank: 4 },
-    ],
-    rows: sampled.map((entry): Cell[] => [
-      { text: distinctName(entry, sampled), look: 'code' },
-      sampledShare(entry.self, kind, samples),
-      ...(updates > 0 ? [sampledAmount(view, (entry.self * busy) / updates, entry.samples)] : []),
-      sampledShare(entry.total, kind, samples),
-      LAYERS[entry.layer].label,
-      { text: placeOf(entry), look: 'code' },
-      formatCount(entry.samples),
-    ]),
-    rowsShort: Math.min(
-      FUNCTIONS_SHORT,
-      Math.max(OWN_FUNCTIONS_SHORT, sampled.findLastIndex((one) => !isChance(view, one)) + 1),
-    ),
-  }
+  const perUpdate = (entry: ProfileView['functions'][number]) =>
+    sampledAmount(view, (entry.self * busy) / updates, entry.samples)
+  const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
+  const table = tableFrom('Hottest functions', sampled, [
+    {
+      ...textColumn('function', 0, (entry) => ({
+        text: distinctName(entry, sampled),
+        look: 'code',
+      })),
+      ...NAME_COLUMN,
+    },
+    numberColumn('self', 0, ({ self }) => sampledShare(self, kind, samples)),
+    ...(updates > 0 ? [numberColumn('per update', 0, perUpdate)] : []),
+    numberColumn('total', 2, ({ total }) => sampledShare(total, kind, samples)),
+    textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
+    {
+      ...textColumn('source', 1, (one) => ({ text: placeOf(one), look: 'code' })),
+      ...sourceFitting,
+    },
+    numberColumn(`${WORDS[kind].sample}s`, 4, (entry) => formatCount(entry.samples)),
+  ])
+  const significant = sampled.findLastIndex((one) => !isChance(view, one)) + 1
+  const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
+  return { ...table, rowsShort }
 }
 
 function ownCodeTable(view: ProfileView): Block | undefined {
   const { ownFunctions, kind } = view
   if (ownFunctions === undefined) return undefined
-  return {
-    kind: 'table',
-    label: 'Own functions',
-    columns: [
-      { name: 'function', ...NAME_COLUMN },
-      { name: 'share', holds: 'number', rank: 0 },
-    ],
-    rows: ownFunctions.map((entry): Cell[] => [
-      { text: distinctName(entry, ownFunctions), look: 'code' },
-      sampledShare(entry.share, kind, shownSamples(view)),
-    ]),
-    rowsShort: OWN_FUNCTIONS_SHORT,
-  }
+  const table = tableFrom('Own functions', ownFunctions, [
+    {
+      ...textColumn('function', 0, (entry) => ({
+        text: distinctName(entry, ownFunctions),
+        look: 'code',
+      })),
+      ...NAME_COLUMN,
+    },
+    numberColumn('share', 0, ({ share }) => sampledShare(share, kind, shownSamples(view))),
+  ])
+  return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }
 }
 
 function layersText(view: ProfileView): string {

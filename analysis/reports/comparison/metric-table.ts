@@ -4,7 +4,7 @@ import { ABSENT } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import { VERDICT_MARKS } from '../../metrics/comparison/decide.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
-import { type Cell, type Table, tableOf } from '../document.ts'
+import { type Cell, numberColumn, type Table, tableFrom, textColumn } from '../document.ts'
 
 /**
  * The base and candidate columns show means over the compared runs, so they differ by exactly the change shown. Medians
@@ -19,37 +19,17 @@ export function metricTable(
     (metric) =>
       metric.role === role && (role === 'primary' || metric.base.runs + metric.candidate.runs > 0),
   )
-  return tableOf(
-    role === 'primary' ? 'Primary metrics' : 'Other metrics',
-    {
-      columns: [
-        'metric',
-        'base',
-        'candidate',
-        'change',
-        '95 % interval',
-        'verdict',
-        role === 'primary' ? 'p-value' : 'q-value',
-        'runs',
-      ],
-      rows: listedMetrics.map(cellsOf),
-    },
-    { texts: [0, 4, 5, 6], ranks: [0, 2, 2, 0, 3, 1, 4, 5] },
-  )
-}
-
-function cellsOf(metric: MetricComparison): Cell[] {
-  const { unit, base, candidate, baseLevel, candidateLevel } = metric
-  return [
-    metric.title,
-    metricText(unit, baseLevel),
-    metricText(unit, candidateLevel),
-    changeText(metric, metric.change),
-    changeIntervalText(metric, metric.interval),
-    verdictCell(metric),
-    significanceText(metric),
-    `${base.runs} + ${candidate.runs}`,
-  ]
+  if (listedMetrics.length === 0) return undefined
+  return tableFrom(role === 'primary' ? 'Primary metrics' : 'Other metrics', listedMetrics, [
+    textColumn('metric', 0, ({ title }) => title),
+    numberColumn('base', 2, ({ unit, baseLevel }) => metricText(unit, baseLevel)),
+    numberColumn('candidate', 2, ({ unit, candidateLevel }) => metricText(unit, candidateLevel)),
+    numberColumn('change', 0, (metric) => changeText(metric, metric.change)),
+    textColumn('95 % interval', 3, (metric) => changeIntervalText(metric, metric.interval)),
+    textColumn('verdict', 1, verdictCell),
+    textColumn(role === 'primary' ? 'p-value' : 'q-value', 4, significanceText),
+    numberColumn('runs', 5, ({ base, candidate }) => `${base.runs} + ${candidate.runs}`),
+  ])
 }
 
 function significanceText({ role, pAdjusted, q }: MetricComparison): string {

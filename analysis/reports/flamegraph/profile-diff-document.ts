@@ -1,17 +1,20 @@
 /** The report of a profile diff: the functions that grew or shrank, and whether each change is significant. */
+
 import { formatDuration, plural } from '../../formatting/format.ts'
 import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { ProfileKind } from '../../readers/profiles/profile.ts'
 import {
   asideOf,
   type Block,
-  type Cell,
   type Document,
+  numberColumn,
   type Part,
   part,
   presentOf,
   type Table,
   type Tone,
+  tableFrom,
+  textColumn,
   textOf,
 } from '../document.ts'
 import { diffSheetOf } from './graph-sheet.ts'
@@ -56,33 +59,27 @@ function changeTable(
   functions: readonly FunctionChange[],
 ): Table {
   const tone: Tone = direction === 'grew' ? 'attention' : 'good'
-  return {
-    kind: 'table',
-    label: `Functions that ${direction}`,
-    columns: [
-      { name: 'function', ...NAME_COLUMN },
-      { name: 'source', holds: 'text', rank: 2 },
-      { name: 'self before', holds: 'number', rank: 1 },
-      { name: 'after', holds: 'number', rank: 1 },
-      { name: 'change', holds: 'number', rank: 0 },
-      { name: 'total before', holds: 'number', rank: 4 },
-      { name: 'after', holds: 'number', rank: 4 },
-      { name: '', holds: 'text', rank: 3 },
-    ],
-    rows: functions.map(({ frame, self, total }): Cell[] => [
-      { text: frame.name, look: 'code', finds: frame.name },
-      { text: placeOf(frame), look: 'code' },
-      measured(diff, self.before),
-      measured(diff, self.after),
-      self.isBeyondChance === false
-        ? { text: changeText(diff, self), look: 'quiet' }
-        : { text: changeText(diff, self), tone },
-      measured(diff, total.before),
-      measured(diff, total.after),
-      { text: certainty(self), look: 'quiet' },
-    ]),
-    rowsShort: FUNCTIONS_SHORT,
-  }
+  const table = tableFrom(`Functions that ${direction}`, functions, [
+    {
+      ...textColumn('function', 0, ({ frame }) => ({
+        text: frame.name,
+        look: 'code',
+        finds: frame.name,
+      })),
+      ...NAME_COLUMN,
+    },
+    textColumn('source', 2, ({ frame }) => ({ text: placeOf(frame), look: 'code' })),
+    numberColumn('self before', 1, ({ self }) => measured(diff, self.before)),
+    numberColumn('after', 1, ({ self }) => measured(diff, self.after)),
+    numberColumn('change', 0, ({ self }) => ({
+      text: changeText(diff, self),
+      ...(self.isBeyondChance === false ? { look: 'quiet' } : { tone }),
+    })),
+    numberColumn('total before', 4, ({ total }) => measured(diff, total.before)),
+    numberColumn('after', 4, ({ total }) => measured(diff, total.after)),
+    textColumn('', 3, ({ self }) => ({ text: certainty(self), look: 'quiet' })),
+  ])
+  return { ...table, rowsShort: FUNCTIONS_SHORT }
 }
 
 /** `1.21 s busy in 10.0 s, 1,207 samples`. */

@@ -8,23 +8,31 @@ import { plural } from '../../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../../formatting/metric-text.ts'
 import { printableStrings } from '../../formatting/printable.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
-import type { History, HistorySeries, HistoryStep } from '../../metrics/history/history.ts'
+import type {
+  History,
+  HistoryPoint,
+  HistorySeries,
+  HistoryStep,
+} from '../../metrics/history/history.ts'
 import { POINTS_MIN } from '../../metrics/history/steps.ts'
 import { clampOutliers } from '../../metrics/history/strays.ts'
 import {
   asideOf,
   asSentence,
   type Block,
-  type Cell,
+  type ColumnOf,
   chartsOf,
   type Document,
   type Fact,
   type ListItem,
   listOf,
+  numberColumn,
   part,
   presentOf,
   type Styled,
   type Table,
+  tableFrom,
+  textColumn,
   unlessChartFails,
   type Verdict,
   warningsOf,
@@ -202,40 +210,27 @@ function seriesBlock({ points }: History, series: HistorySeries): Block {
 /** A row per commit or run, newest first. */
 function pointTable({ order, points, series }: History): Table {
   const isInInputOrder = order === 'given'
-  const rows = points.map(({ label, at, runs, subject }, index): Cell[] => [
-    label,
-    ...series.flatMap((one): Cell[] => {
+  const count = series.length
+  const metricColumns = series.flatMap((one, rank): ColumnOf<HistoryPoint>[] => {
+    const median = numberColumn(one.id, rank, (_, index) => {
       const step = one.steps.filter(isRelevant).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
-      const value = step && ({ text, tone: step.direction === 'worse' ? 'bad' : 'good' } as const)
-      return isInInputOrder ? [value ?? text] : [value ?? text, rangeText(one, index)]
-    }),
-    ...(isInInputOrder ? [] : [String(runs.length), at?.slice(0, 10) ?? '', subject ?? '']),
+      return step ? { text, tone: step.direction === 'worse' ? 'bad' : 'good' } : text
+    })
+    const range = textColumn('range', 1 + count + rank, (_, index) => rangeText(one, index))
+    return isInInputOrder ? [median] : [median, range]
+  })
+  const commitColumns: ColumnOf<HistoryPoint>[] = [
+    numberColumn('runs', count, ({ runs }) => String(runs.length)),
+    textColumn('date', 3 + 2 * count, ({ at }) => at?.slice(0, 10) ?? ''),
+    { ...textColumn('subject', 2 + 2 * count, ({ subject }) => subject ?? ''), mayBeCut: true },
+  ]
+  const table = tableFrom('Points', points, [
+    textColumn(isInInputOrder ? 'run' : 'commit', 0, ({ label }) => label),
+    ...metricColumns,
+    ...(isInInputOrder ? [] : commitColumns),
   ])
-  const count = series.length
-  const text = (name: string, rank: number) => ({ name, holds: 'text', rank }) as const
-  const number = (name: string, rank: number) => ({ name, holds: 'number', rank }) as const
-  return {
-    kind: 'table',
-    label: 'Points',
-    columns: [
-      text(isInInputOrder ? 'run' : 'commit', 0),
-      ...series.flatMap(({ id }, index) =>
-        isInInputOrder
-          ? [number(id, index)]
-          : [number(id, index), text('range', 1 + count + index)],
-      ),
-      ...(isInInputOrder
-        ? []
-        : [
-            number('runs', count),
-            text('date', 3 + 2 * count),
-            { ...text('subject', 2 + 2 * count), mayBeCut: true },
-          ]),
-    ],
-    rows: rows.reverse(),
-    rowsShort: POINTS_SHORT,
-  }
+  return { ...table, rows: table.rows.toReversed(), rowsShort: POINTS_SHORT }
 }
 
 function excludedGroupItem(group: History['others'][number]): ListItem {

@@ -2,6 +2,7 @@
  * The table of each agent's measurements and resource use. CPU and memory are measured per process, and are split
  * equally among agents that share one, as in the headline numbers.
  */
+
 import {
   formatBytes,
   formatCount,
@@ -12,97 +13,49 @@ import {
 import { processOf } from '../../metrics/process-of.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
+import { numberColumn, tableFrom, textColumn } from '../document.ts'
 
 /** With more agents than this, the table is sorted slowest first and a terminal shows only the top rows. */
 const AGENTS_IN_ORDER_MAX = 16
 const SLOWEST_SHOWN = 8
 
 type Traffic = NonNullable<AgentRecord['messages']>['sent']
-
-type Column = {
-  readonly name: string
-  /** Whether the column is omitted when its value is zero for every agent. */
-  readonly rare?: boolean
-  /** `sharing` is the number of agents in this agent's process. */
-  value(agent: AgentRecord, sharing: number): number | null
-  readonly format: (value: number | null) => string
-  readonly rank: number
-}
-
-const COLUMNS: readonly Column[] = [
-  { name: 'probes', value: ({ probes }) => probes.sent, format: formatCount, rank: 3 },
-  { name: 'timed out', value: ({ probes }) => probes.timedOut, format: formatCount, rank: 1 },
-  { name: 'p50', value: ({ rtt }) => rtt?.p50 ?? null, format: formatDuration, rank: 0 },
-  { name: 'p99', value: ({ rtt }) => rtt?.p99 ?? null, format: formatDuration, rank: 4 },
-  { name: 'max', value: ({ rtt }) => rtt?.max ?? null, format: formatDuration, rank: 0 },
-  { name: 'jitter', value: ({ rtt }) => rtt?.jitter ?? null, format: formatDuration, rank: 7 },
-  { name: 'lag max', value: ({ lag }) => lag?.max ?? null, format: formatDuration, rank: 8 },
-  { name: 'sent', value: ({ messages }) => total(messages?.sent), format: formatCount, rank: 9 },
-  {
-    name: 'received',
-    value: ({ messages }) => total(messages?.received),
-    format: formatCount,
-    rank: 10,
-  },
-  {
-    name: 'refutations',
-    rare: true,
-    value: (agent) => agent.selfRefutations,
-    format: formatCount,
-    rank: 11,
-  },
-  {
-    name: 'local health max',
-    rare: true,
-    value: (agent) => agent.localHealthMax,
-    format: formatCount,
-    rank: 11,
-  },
-  {
-    name: 'CPU',
-    value: ({ cpuCores }, sharing) => perAgent(cpuCores, sharing),
-    format: formatPercent,
-    rank: 5,
-  },
-  {
-    name: 'memory',
-    value: ({ rssBytes }, sharing) => perAgent(rssBytes, sharing),
-    format: formatBytes,
-    rank: 6,
-  },
-]
+type ValueOf = (agent: AgentRecord) => number | null
 
 /** Omits the columns for rare events that did not occur. */
 export function agentTable(agents: readonly AgentRecord[]): Table {
-  const columns = COLUMNS.filter(
-    ({ rare, value }) => rare !== true || agents.some((agent) => (value(agent, 1) ?? 0) > 0),
-  )
   const agentsByProcess = Map.groupBy(agents, processOf)
-  const agentsInProcess = (agent: AgentRecord) => agentsByProcess.get(processOf(agent))?.length ?? 1
+  const shareOf = (agent: AgentRecord, cost: number | null) =>
+    cost === null ? null : cost / (agentsByProcess.get(processOf(agent))?.length ?? 1)
+  const ifAny = (name: string, value: ValueOf) =>
+    agents.some((agent) => (value(agent) ?? 0) > 0) ? [column(name, 11, formatCount, value)] : []
   const isMany = agents.length > AGENTS_IN_ORDER_MAX
-  return {
-    kind: 'table',
-    label: isMany ? 'Agents, slowest first' : 'Agents',
-    columns: [
-      { name: 'agent', holds: 'text', rank: 0 },
-      ...columns.map(({ name, rank }) => ({ name, holds: 'number' as const, rank })),
-      { name: 'exit', holds: 'text', rank: 2 },
-    ],
-    rows: (isMany ? agents.toSorted(slowestFirst) : agents).map((agent, index): Cell[] => [
-      { text: agent.agent, sortBy: index },
-      ...columns.map(({ value, format }) => {
-        const cellValue = value(agent, agentsInProcess(agent))
-        return { text: format(cellValue), sortBy: cellValue ?? undefined }
-      }),
-      exitCell(agent),
-    ]),
-    rowsShort: isMany ? SLOWEST_SHOWN : AGENTS_IN_ORDER_MAX,
-    isSortable: true,
-  }
+  const label = isMany ? 'Agents, slowest first' : 'Agents'
+  const table = tableFrom(label, isMany ? agents.toSorted(slowestFirst) : agents, [
+    textColumn('agent', 0, ({ agent }, index) => ({ text: agent, sortBy: index })),
+    column('probes', 3, formatCount, ({ probes }) => probes.sent),
+    column('timed out', 1, formatCount, ({ probes }) => probes.timedOut),
+    column('p50', 0, formatDuration, ({ rtt }) => rtt?.p50 ?? null),
+    column('p99', 4, formatDuration, ({ rtt }) => rtt?.p99 ?? null),
+    column('max', 0, formatDuration, ({ rtt }) => rtt?.max ?? null),
+    column('jitter', 7, formatDuration, ({ rtt }) => rtt?.jitter ?? null),
+    column('lag max', 8, formatDuration, ({ lag }) => lag?.max ?? null),
+    column('sent', 9, formatCount, ({ messages }) => total(messages?.sent)),
+    column('received', 10, formatCount, ({ messages }) => total(messages?.received)),
+    ...ifAny('refutations', ({ selfRefutations }) => selfRefutations),
+    ...ifAny('local health max', ({ localHealthMax }) => localHealthMax),
+    column('CPU', 5, formatPercent, (agent) => shareOf(agent, agent.cpuCores)),
+    column('memory', 6, formatBytes, (agent) => shareOf(agent, agent.rssBytes)),
+    textColumn('exit', 2, exitCell),
+  ])
+  return { ...table, rowsShort: isMany ? SLOWEST_SHOWN : AGENTS_IN_ORDER_MAX, isSortable: true }
 }
 
-function perAgent(cost: number | null, sharing: number): number | null {
-  return cost === null ? null : cost / sharing
+function column(name: string, rank: number, format: (of: number | null) => string, value: ValueOf) {
+  return numberColumn<AgentRecord>(name, rank, (agent) => ({
+    text: format(value(agent)),
+    sortBy: value(agent) ?? undefined,
+  }))
 }
 
 function slowestFirst(one: AgentRecord, other: AgentRecord): number {

@@ -10,7 +10,16 @@ import {
 import { checkDetection } from '../../metrics/detection/agreement.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type Block, type Cell, part, type Table, tableOf, textOf } from '../document.ts'
+import {
+  type Block,
+  type Cell,
+  numberColumn,
+  part,
+  type Table,
+  tableFrom,
+  textColumn,
+  textOf,
+} from '../document.ts'
 
 const FALSE_POSITIVES_MAX = 200
 
@@ -20,24 +29,18 @@ export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
   const reported = reportedStates(record)
   const delayCell = (afterS: number | null, isReported = reported.membership): Cell =>
     afterS !== null ? formatDuration(afterS) : isReported ? never : 'unknown'
-  const columns = [
-    'crashed',
-    'at',
-    'first suspicion',
-    'first detection',
-    'full detection',
-    'detected by',
-  ]
-  const rows = record.detection.map((crash) => [
-    crash.member,
-    formatDurationShort(crash.goneAtS),
-    delayCell(crash.firstSuspectS, reported.suspicions),
-    delayCell(crash.firstDeadS),
-    delayCell(crash.allDeadS),
-    reported.membership ? `${crash.detectedBy} of ${crash.survivors}` : 'unknown',
+  const table = tableFrom('Crashes', record.detection, [
+    textColumn('crashed', 0, ({ member }) => member),
+    numberColumn('at', 1, ({ goneAtS }) => formatDurationShort(goneAtS)),
+    numberColumn('first suspicion', 2, (one) => delayCell(one.firstSuspectS, reported.suspicions)),
+    numberColumn('first detection', 0, ({ firstDeadS }) => delayCell(firstDeadS)),
+    numberColumn('full detection', 0, ({ allDeadS }) => delayCell(allDeadS)),
+    numberColumn('detected by', 3, ({ detectedBy, survivors }) =>
+      reported.membership ? `${detectedBy} of ${survivors}` : 'unknown',
+    ),
   ])
-  const table = tableOf('Crashes', { columns, rows }, { ranks: [0, 1, 2, 0, 0, 3] })
-  return [textOf(agreementText(checkDetection(record)).replace(/\.$/, '')), table]
+  const agreement = textOf(agreementText(checkDetection(record)).replace(/\.$/, ''))
+  return [agreement, table.rows.length === 0 ? undefined : table]
 }
 
 /** The summary and table of false positives. `accusations` are the recorded suspicions of running members. */
@@ -54,24 +57,15 @@ export function falsePositiveBlocks({
   const storedNote =
     accusations.length < suspicions ? `the first ${formatCount(accusations.length)} ` : ''
   const table: Table = {
-    kind: 'table',
-    label: 'False positives',
-    columns: [
-      { name: 'member', holds: 'text', rank: 0 },
-      { name: 'reporter', holds: 'text', rank: 0 },
-      { name: 'outcome', holds: 'text', rank: 1 },
-      { name: 'at', holds: 'number', rank: 2 },
-      { name: 'duration', holds: 'number', rank: 3 },
-    ],
-    rows: accusations
-      .slice(0, FALSE_POSITIVES_MAX)
-      .map(({ member, by, startedAtS, endedAtS, outcome }) => [
-        member,
-        by,
-        outcome,
-        formatDuration(startedAtS),
+    ...tableFrom('False positives', accusations.slice(0, FALSE_POSITIVES_MAX), [
+      textColumn('member', 0, ({ member }) => member),
+      textColumn('reporter', 0, ({ by }) => by),
+      textColumn('outcome', 1, ({ outcome }) => outcome),
+      numberColumn('at', 2, ({ startedAtS }) => formatDuration(startedAtS)),
+      numberColumn('duration', 3, ({ startedAtS, endedAtS }) =>
         endedAtS === null ? 'open at the end' : formatDuration(endedAtS - startedAtS),
-      ]),
+      ),
+    ]),
     rowsShort: 5,
     ...(omitted > 0 && { more: `and ${formatCount(omitted)} more, ${storedNote}in record.json` }),
   }

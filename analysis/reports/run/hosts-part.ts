@@ -4,11 +4,22 @@ import { formatBytes, formatCount, formatDuration, formatPercent } from '../../f
 import { rttBetweenHosts } from '../../metrics/latency/rtt-between-hosts.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
-import { type Block, type Cell, part, type Table, tableOf, textOf } from '../document.ts'
+import {
+  type Block,
+  type Cell,
+  numberColumn,
+  part,
+  type Table,
+  tableFrom,
+  tableOf,
+  textColumn,
+  textOf,
+} from '../document.ts'
 
 /** A matrix of more hosts would be unreadable. */
 const MATRIX_HOSTS_MAX = 16
 
+type Host = NonNullable<RunRecord['hosts']>[number]
 type CellOf = (from: string, to: string) => Cell
 
 export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Block | undefined {
@@ -31,12 +42,10 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
     const count = byHostPair.get(`${from} ${to}`)?.length ?? 0
     return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
   }
+  const byHost = Map.groupBy(record.perAgent, ({ agent }) => hostOf(agent))
   const boundS = Math.max(...hosts.map(({ clockBoundS }) => clockBoundS))
   return part('detail', 'hosts', 'Hosts', [
-    hostTable(
-      hosts,
-      Map.groupBy(record.perAgent, ({ agent }) => hostOf(agent)),
-    ),
+    hostTable(hosts, byHost),
     textOf(
       `timestamps from different hosts agree within ${formatDuration(boundS)}; each RTT is measured on a single clock`,
     ),
@@ -54,44 +63,26 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
   ])
 }
 
-function hostTable(
-  hosts: NonNullable<RunRecord['hosts']>,
-  membersOf: ReadonlyMap<string, readonly AgentRecord[]>,
-): Table {
-  return {
-    kind: 'table',
-    label: 'Hosts',
-    columns: [
-      { name: 'host', holds: 'text', rank: 0 },
-      { name: 'address', holds: 'text', rank: 1 },
-      { name: 'members', holds: 'number', rank: 0 },
-      { name: 'died', holds: 'number', rank: 2 },
-      { name: 'CPU of members', holds: 'number', rank: 1 },
-      { name: 'memory', holds: 'number', rank: 2 },
-      { name: 'cores', holds: 'number', rank: 3 },
-      { name: 'kernel', holds: 'text', rank: 4 },
-      { name: 'clock', holds: 'number', rank: 3 },
-    ],
-    rows: hosts.map(({ name, address, environment, clockBoundS }): Cell[] => {
-      // Members that share a process each report the whole process's usage, so it is counted once.
-      const members = membersOf.get(name) ?? []
-      const processes = [...new Map(members.map((member) => [member.pid, member])).values()]
-      const died = members.filter(({ outcome }) => outcome === 'died').length
-      return [
-        name,
-        address,
-        formatCount(members.length),
-        died === 0 ? '' : { text: formatCount(died), tone: 'bad' },
-        formatPercent(sumOf(processes.map(({ cpuCores }) => cpuCores))),
-        formatBytes(sumOf(processes.map(({ rssBytes }) => rssBytes))),
-        formatCount(environment.cores),
-        environment.kernel,
-        `± ${formatDuration(clockBoundS)}`,
-      ]
+function hostTable(hosts: readonly Host[], byHost: ReadonlyMap<string, AgentRecord[]>): Table {
+  const membersOf = ({ name }: Host) => byHost.get(name) ?? []
+  // Members that share a process each report the whole process's usage, so it is counted once.
+  const usageOf = (host: Host, key: 'cpuCores' | 'rssBytes') =>
+    sumOf([...new Map(membersOf(host).map((member) => [member.pid, member[key]])).values()])
+  const table = tableFrom('Hosts', hosts, [
+    textColumn('host', 0, ({ name }) => name),
+    textColumn('address', 1, ({ address }) => address),
+    numberColumn('members', 0, (host) => formatCount(membersOf(host).length)),
+    numberColumn('died', 2, (host) => {
+      const died = membersOf(host).filter(({ outcome }) => outcome === 'died').length
+      return died === 0 ? '' : { text: formatCount(died), tone: 'bad' }
     }),
-    rowsShort: MATRIX_HOSTS_MAX,
-    isSortable: true,
-  }
+    numberColumn('CPU of members', 1, (host) => formatPercent(usageOf(host, 'cpuCores'))),
+    numberColumn('memory', 2, (host) => formatBytes(usageOf(host, 'rssBytes'))),
+    numberColumn('cores', 3, ({ environment }) => formatCount(environment.cores)),
+    textColumn('kernel', 4, ({ environment }) => environment.kernel),
+    numberColumn('clock', 3, ({ clockBoundS }) => `± ${formatDuration(clockBoundS)}`),
+  ])
+  return { ...table, rowsShort: MATRIX_HOSTS_MAX, isSortable: true }
 }
 
 function sumOf(values: readonly (number | null)[]): number | null {

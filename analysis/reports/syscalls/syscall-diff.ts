@@ -1,4 +1,5 @@
 /** Two captures of system calls side by side, as a table and in words. */
+
 import {
   ABSENT,
   formatCount,
@@ -13,14 +14,15 @@ import type {
   SyscallDiff,
   TimeVerdict,
 } from '../../metrics/syscalls/diff.ts'
-
 import {
   type Block,
   type Cell,
   type Document,
+  numberColumn,
   presentOf,
   type Table,
-  tableOf,
+  tableFrom,
+  textColumn,
   textOf,
 } from '../document.ts'
 
@@ -73,28 +75,17 @@ export function diffBlocks(diff: SyscallDiff, names: DiffNames, tools: DiffTools
 
 /** Lists call counts first, then durations. */
 export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
-  const data = {
-    columns: [
-      'call',
-      `A per ${per}`,
-      `B per ${per}`,
-      'change',
-      '',
-      `active time per ${per}, A → B`,
-      'p50, A → B',
-    ],
-    rows: rows.map((row) => [
-      row.name,
-      formatNumber(row.calls.a),
-      formatNumber(row.calls.b),
-      changeText(row.calls),
-      verdictCell(row),
-      bothDurationsText(row.workS),
-      timeText(row),
-    ]),
-  }
-  const look = { texts: [0, 4, 6], ranks: [0, 0, 0, 1, 0, 3, 2], rowsShort: ROWS_SHORT }
-  return tableOf('System calls in A and B', data, look)
+  if (rows.length === 0) return undefined
+  const table = tableFrom('System calls in A and B', rows, [
+    textColumn('call', 0, ({ name }) => name),
+    numberColumn(`A per ${per}`, 0, ({ calls }) => formatNumber(calls.a)),
+    numberColumn(`B per ${per}`, 0, ({ calls }) => formatNumber(calls.b)),
+    numberColumn('change', 1, ({ calls }) => changeText(calls)),
+    textColumn('', 0, verdictCell),
+    numberColumn(`active time per ${per}, A → B`, 3, ({ workS }) => bothDurationsText(workS)),
+    textColumn('p50, A → B', 2, timeText),
+  ])
+  return { ...table, rowsShort: ROWS_SHORT }
 }
 
 /** Highlights increases and decreases in different tones. */

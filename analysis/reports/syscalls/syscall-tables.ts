@@ -1,4 +1,5 @@
 /** The tables of a capture of system calls. */
+
 import type { DataTable } from '../../charts/chart.ts'
 import { threadName } from '../../charts/syscall-timeline.ts'
 import {
@@ -18,6 +19,7 @@ import type {
   Traffic,
 } from '../../records/syscall-report.ts'
 import type { Cell, Table } from '../document.ts'
+import { type ColumnOf, numberColumn, tableFrom, textColumn } from '../document.ts'
 
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 
@@ -31,43 +33,30 @@ export function callTable(report: SyscallReport, updates?: number): Table | unde
     : count
       ? ['per cycle', count]
       : ['per second', spanS]
-  const durationHistogram = histogramColumn(bySyscall)
-  const times = ['meanS', 'p50S', 'p90S', 'p99S', 'maxS'] as const
-  return {
-    kind: 'table',
-    label: 'System calls',
-    columns: [
-      { name: 'call', holds: 'text', rank: 0 },
-      { name: 'calls', holds: 'number', rank: 0 },
-      { name: rateName, holds: 'number', rank: 0 },
-      { name: 'active', holds: 'number', rank: 3 },
-      { name: 'share', holds: 'number', rank: 1 },
-      { name: 'waiting', holds: 'number', rank: 5 },
-      { name: 'mean', holds: 'number', rank: 9 },
-      { name: 'p50', holds: 'number', rank: 2 },
-      { name: 'p90', holds: 'number', rank: 10 },
-      { name: 'p99', holds: 'number', rank: 4 },
-      { name: 'max', holds: 'number', rank: 7 },
-      { name: durationHistogram.heading, holds: 'text', rank: 8 },
-      { name: 'errors', holds: 'text', rank: 6 },
-    ],
-    rows: bySyscall.map((row): Cell[] => [
-      row.name,
-      { text: formatCount(row.calls), sortBy: row.calls },
-      { text: units === null ? '' : formatNumber(row.calls / units), sortBy: row.calls },
-      { text: formatDuration(workS(row)), sortBy: workS(row) ?? -1 },
-      { text: formatPercent(row.timeShare), sortBy: row.timeShare ?? 0 },
-      { text: row.waitS === 0 ? '' : formatDuration(row.waitS), sortBy: row.waitS },
-      ...times.map((key) => ({
-        text: formatDuration(row.timing[key]),
-        sortBy: row.timing[key] ?? -1,
-      })),
-      { text: durationHistogram.of(row), look: 'code' },
-      { text: errorsText(row), sortBy: failures(row) },
-    ]),
-    rowsShort: 6,
-    isSortable: true,
-  }
+  const timeColumn = (name: 'mean' | 'p50' | 'p90' | 'p99' | 'max', rank: number) =>
+    numberColumn<SyscallRow>(name, rank, ({ timing }) => durationCell(timing[`${name}S`]))
+  const rateText = (calls: number) => (units === null ? '' : formatNumber(calls / units))
+  const table = tableFrom('System calls', bySyscall, [
+    textColumn('call', 0, ({ name }) => name),
+    numberColumn('calls', 0, ({ calls }) => ({ text: formatCount(calls), sortBy: calls })),
+    numberColumn(rateName, 0, ({ calls }) => ({ text: rateText(calls), sortBy: calls })),
+    numberColumn('active', 3, (row) => durationCell(workS(row))),
+    numberColumn('share', 1, ({ timeShare }) => ({
+      text: formatPercent(timeShare),
+      sortBy: timeShare ?? 0,
+    })),
+    numberColumn('waiting', 5, ({ waitS }) =>
+      waitS ? durationCell(waitS) : { text: '', sortBy: 0 },
+    ),
+    timeColumn('mean', 9),
+    timeColumn('p50', 2),
+    timeColumn('p90', 10),
+    timeColumn('p99', 4),
+    timeColumn('max', 7),
+    histogramColumn(bySyscall),
+    textColumn('errors', 6, (row) => ({ text: errorsText(row), sortBy: failures(row) })),
+  ])
+  return { ...table, rowsShort: 6, isSortable: true }
 }
 
 export function waitTable({ waits, waitS }: SyscallReport): DataTable {
@@ -183,6 +172,10 @@ function workS({ timing, waitS }: SyscallRow): number | null {
   return timing.count === 0 ? null : timing.totalS - waitS
 }
 
+function durationCell(seconds: number | null): Cell {
+  return { text: formatDuration(seconds), sortBy: seconds ?? -1 }
+}
+
 function failures({ errors }: SyscallRow): number {
   return Object.values(errors).reduce((sum, count) => sum + count, 0)
 }
@@ -203,22 +196,21 @@ function trafficCells({ calls, datagrams, bytes }: Traffic): [string, string] {
 }
 
 /** Draws every call's histogram over the same range. */
-function histogramColumn(rows: readonly SyscallRow[]): {
-  heading: string
-  of(row: SyscallRow): string
-} {
+function histogramColumn(rows: readonly SyscallRow[]): ColumnOf<SyscallRow> {
   const bins = rows.flatMap(({ histogram }) => histogram)
   const edges = [...new Set(bins.map(({ fromS }) => fromS))].sort((a, b) => a - b)
   const longestS = Math.max(0, ...bins.map(({ toS }) => toS))
   const range = `${formatDurationShort(edges[0])} – ${formatDurationShort(longestS)}`
-  return {
-    heading: edges.length === 0 ? 'histogram' : `histogram, ${range}`,
-    of({ histogram }) {
+  return textColumn(
+    edges.length === 0 ? 'histogram' : `histogram, ${range}`,
+    8,
+    ({ histogram }) => {
       const maxCount = Math.max(...histogram.map(({ count }) => count))
       const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
-      return edges
-        .map((edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '')
-        .join('')
+      const bars = edges.map(
+        (edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '',
+      )
+      return { text: bars.join(''), look: 'code' }
     },
-  }
+  )
 }

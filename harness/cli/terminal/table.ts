@@ -2,23 +2,14 @@
  * Aligned tables that fit the terminal. If the columns are too wide, truncatable texts are shortened first, and then
  * less important columns are omitted. Cells are never wrapped.
  */
+import type { Column as DocumentColumn } from '../../../analysis/reports/document.ts'
 import { type Paint, type PaintFormat, plain } from './paint.ts'
 import { truncate, truncateStart, widthOf } from './text.ts'
 
-export type Column = {
+/** The properties that fit a column to the terminal are those of a document's column. The rank defaults to 0. */
+export type Column = Partial<Omit<DocumentColumn, 'name' | 'holds'>> & {
   readonly header: string
   readonly align: 'left' | 'right'
-  /**
-   * Columns with a lower rank get their room first. Columns of one rank are kept or omitted together, and those of rank
-   * 0 are always kept.
-   */
-  readonly rank?: number
-  /** The text may be truncated. */
-  readonly mayBeCut?: boolean
-  /** With `mayBeCut`: columns of a higher rank are omitted before this one is cut below this length. */
-  readonly charsWanted?: number | undefined
-  /** With `mayBeCut`: the beginning of a text is cut off instead of its end. */
-  readonly keepsEnd?: boolean | undefined
 }
 
 export type Cell = string | { readonly text: string; readonly format: PaintFormat }
