@@ -8,11 +8,14 @@ const RULE = '='.repeat(18)
 /** Other goroutines may log in the middle of a report. */
 const REPORT_LINE = /^(?:$| {2}|Goroutine \d|(?:Previous )?(?:atomic )?(?:read|write) at 0x)/i
 const SUMMARY = /^Found \d+ data race\(s\)$/
+/** The detector may print thousands of frames for one access. */
+const STACK_LINES_MAX = 60
 const LINES_MAX = 500
 
 export class RaceReader {
   readonly #onReport: (report: string) => void
   #lines: string[] | undefined
+  #stackLines = 0
 
   constructor(onReport: (report: string) => void) {
     this.#onReport = onReport
@@ -23,9 +26,12 @@ export class RaceReader {
     if (line === START) this.#lines = []
     else if (this.#lines === undefined) return line === RULE || SUMMARY.test(line)
     else if (line !== RULE && !REPORT_LINE.test(line)) return false
-    if (line === RULE || this.#lines.push(line) >= LINES_MAX) {
+    this.#stackLines = line.startsWith(' ') ? this.#stackLines + 1 : 0
+    if (line === RULE) {
       this.#onReport(this.#lines.join('\n'))
       this.#lines = undefined
+    } else if (this.#stackLines <= STACK_LINES_MAX && this.#lines.length < LINES_MAX) {
+      this.#lines.push(line)
     }
     return true
   }

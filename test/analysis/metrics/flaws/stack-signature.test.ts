@@ -38,7 +38,10 @@ test('a Rust panic is named after its function, unless the backtrace starts in a
 })
 
 test('a race report is taken out of the log, and its signature ignores the order of the accesses', () => {
-  const stacks = [goStack('bytes.(*Buffer).Len', 'a.io/lib.get'), goStack('a.io/lib.put.func1')]
+  const stacks = [
+    goStack('bytes.(*Buffer).Len', 'a.io/lib.get'),
+    goStack('a.io/lib.put.func1', ...Array(900).fill('a.io/lib.loop')),
+  ]
   for (const [first, second] of [stacks, stacks.toReversed()]) {
     const output = `==================\nWARNING: DATA RACE\nRead at 0x00c0 by goroutine 8:\n${first}[ERR] other
 \nPrevious write at 0x00c0 by goroutine 7:\n${second}\nGoroutine 8 (running) created at:
