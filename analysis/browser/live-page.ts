@@ -1,27 +1,24 @@
 /** The script of the live page. It renders the updates that the server sends for a running cluster. */
 import type { LiveUpdate } from '../reports/live/live-update.ts'
-import { LiveAside } from './live/aside.ts'
+import { refreshAside } from './live/aside.ts'
 import { showControls } from './live/controls.ts'
 import { countDownFrom, showFinishing } from './live/countdown.ts'
-import { LivePlots } from './live/plots.ts'
+import { drawPlots } from './live/plots.ts'
 import { isPressed, whenReleased } from './live/press.ts'
 import { replaceChanged } from './live/replace-changed.ts'
 import { elementOf } from './page-element.ts'
 
 const container = elementOf('live', HTMLElement)
 const connectionLostNotice = elementOf('lost', HTMLParagraphElement)
-const aside = new LiveAside(elementOf('about', HTMLElement))
-const plots = new LivePlots(container, (member, panel) => aside.open(`${panel}-${member}`))
 let latestUpdate: LiveUpdate | undefined
 
 function render(): void {
   // While the tab is hidden or a click is in progress, rendering is deferred.
   if (latestUpdate === undefined || document.hidden || isPressed()) return
-  const { html, charts, members } = latestUpdate
-  replaceChanged(container, html)
-  plots.draw(charts, members)
+  replaceChanged(container, latestUpdate.html)
+  drawPlots(container, latestUpdate)
   showControls(latestUpdate)
-  aside.refresh()
+  void refreshAside()
 }
 
 const events = new EventSource('events')

@@ -14,11 +14,11 @@ export function dataOf<T>(id: string): T {
 
 export function newElement<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
-  text = '',
+  content: string | readonly (Node | string)[] = [],
   className = '',
 ): HTMLElementTagNameMap[Name] {
   const element = document.createElement(name)
-  if (text !== '') element.textContent = text
+  element.append(...[content].flat())
   if (className !== '') element.className = className
   return element
 }

@@ -32,11 +32,9 @@ export function showFunctions(): void {
     )
     .slice(0, isRanked ? FUNCTIONS_MAX : undefined)
     .map(({ frame, self, total, selfSamples }) => {
-      const nameCell = newElement('th', '', 'text')
+      const nameCell = newElement('th', [newButton(frame.name, () => find(frame.name))], 'text')
       nameCell.scope = 'row'
-      nameCell.append(newButton(frame.name, () => find(frame.name)))
-      const row = newElement('tr')
-      row.append(
+      return newElement('tr', [
         nameCell,
         newElement('td', placeOf(frame), 'text'),
         newElement('td', LAYERS[frame.layer].label, 'text'),
@@ -44,8 +42,7 @@ export function showFunctions(): void {
         newElement('td', share(total)),
         newElement('td', sampledAmount(view, self, selfSamples)),
         newElement('td', formatCount(selfSamples)),
-      )
-      return row
+      ])
     })
   elementOf('functions', HTMLTableElement).tBodies[0]?.replaceChildren(...rows)
   const caption = functionsOf(arrangement.threadLabel, view.kind, busySamples)

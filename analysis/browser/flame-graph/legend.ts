@@ -27,13 +27,7 @@ export function showLegend(): void {
     button.append(swatch, `${label} `, newElement('span', shareIn(state.arrangement, share)))
     return button
   })
-  list.replaceChildren(
-    ...buttons.map((button) => {
-      const item = newElement('li')
-      item.append(button)
-      return item
-    }),
-  )
+  list.replaceChildren(...buttons.map((button) => newElement('li', [button])))
   buttons[focusedIndex]?.focus()
 }
 

@@ -8,17 +8,11 @@ import { state } from './state.ts'
 const CRUMBS_MAX = 5
 
 export function showPosition(zoomTo: (node: number) => void): void {
-  const { arrangement, selected } = state
+  const { arrangement, selected, zoom } = state
   const name = newElement('strong', nameAt(arrangement, selected))
-  elementOf('told', HTMLElement).replaceChildren(
-    name,
-    ` ${factsAt(arrangement, selected).join(' · ')}`,
-  )
-  showCrumbs(zoomTo)
-}
+  const facts = factsAt(arrangement, selected).join(' · ')
+  elementOf('told', HTMLElement).replaceChildren(name, ` ${facts}`)
 
-function showCrumbs(zoomTo: (node: number) => void): void {
-  const { arrangement, zoom } = state
   const path = pathTo(arrangement, zoom)
   const isTruncated = path.length > CRUMBS_MAX + 1
   const crumbNodes = isTruncated ? [0, ...path.slice(-CRUMBS_MAX)] : path
@@ -28,9 +22,7 @@ function showCrumbs(zoomTo: (node: number) => void): void {
       button.className = 'current'
       button.setAttribute('aria-current', 'true')
     }
-    const crumb = newElement('li')
-    crumb.append(button)
-    return crumb
+    return newElement('li', [button])
   })
   if (isTruncated) crumbs[0]?.classList.add('cut')
   elementOf('crumbs', HTMLElement).replaceChildren(...crumbs)

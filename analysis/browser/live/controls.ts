@@ -31,11 +31,9 @@ export function showControls({ members, underWay }: LiveUpdate): void {
   if (list.dataset['shown'] === key) return
   list.dataset['shown'] = key
   list.replaceChildren(
-    ...underWay.map(({ id, text, undo }) => {
-      const item = newElement('li', text)
-      item.append(newButton(undo, () => void send({ kind: 'undo', id })))
-      return item
-    }),
+    ...underWay.map(({ id, text, undo }) =>
+      newElement('li', [text, newButton(undo, () => void send({ kind: 'undo', id }))]),
+    ),
   )
 }
 

@@ -15,7 +15,13 @@ import {
 } from '../../readers/profiles/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
 import { ANY_SYSTEM_CALL } from '../../readers/profiles/system-calls.ts'
-import { type Hot, mainThread, type ProfileSummary, summarizeProfile } from './hottest.ts'
+import {
+  type Hot,
+  mainThread,
+  NOT_SAMPLED,
+  type ProfileSummary,
+  summarizeProfile,
+} from './hottest.ts'
 import { regroup } from './merge-profiles.ts'
 import { beyondChance, type Counts, type Exposure } from './sampling-error.ts'
 
@@ -92,6 +98,7 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   const judge = (counts: readonly Counts[]) =>
     isSampled ? beyondChance(counts, exposure) : counts.map(() => undefined)
   const { frames, threads } = mergeThreadTrees(before, after, judge)
+  const withLine = lineRestorer([b, a])
   return {
     ok: true,
     diff: {
@@ -100,9 +107,9 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
       measure,
       before: before.about,
       after: after.about,
-      frames: withLines(frames, [b, a]),
+      frames: frames.map(withLine),
       threads,
-      functions: changedFunctions(before, after, judge, [b, a]),
+      functions: changedFunctions(before, after, judge, withLine),
     },
   }
 }
@@ -194,22 +201,20 @@ function keyOf({ name, file }: Pick<Frame, 'name' | 'file'>): string {
 }
 
 /** Restores each function's line number from the first profile that contains the function. */
-function withLines(frames: readonly Frame[], profiles: readonly Profile[]): Frame[] {
+function lineRestorer(profiles: readonly Profile[]): (frame: Frame) => Frame {
   const lines = new Map<string, number>()
   for (const frame of profiles.flatMap((profile) => profile.frames)) {
     const key = keyOf(frame)
     if (!lines.has(key)) lines.set(key, frame.line)
   }
-  return frames.map((frame) => ({ ...frame, line: lines.get(keyOf(frame)) ?? 0 }))
+  return (frame) => ({ ...frame, line: lines.get(keyOf(frame)) ?? 0 })
 }
-
-const NOT_SAMPLED: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
 
 function changedFunctions(
   before: Side,
   after: Side,
   judge: Judge,
-  profiles: readonly Profile[],
+  withLine: (frame: Frame) => Frame,
 ): FunctionChange[] {
   const pairs = new Map<string, { frame: Frame; before: Hot; after: Hot }>()
   for (const { frame, ...hot } of before.summary.functions) {
@@ -220,29 +225,20 @@ function changedFunctions(
     pairs.set(keyOf(frame), { frame, before: existing?.before ?? NOT_SAMPLED, after: hot })
   }
   const functionPairs = [...pairs.values()]
-  const changes = (of: 'self' | 'total'): Change[] => {
-    const samples = `${of}Samples` as const
-    const significant = judge(
+  const judgeBy = (samples: 'selfSamples' | 'totalSamples') =>
+    judge(
       functionPairs.map((pair) => ({ before: pair.before[samples], after: pair.after[samples] })),
     )
-    return functionPairs.map((pair, index) => ({
-      before: pair.before[of] * before.scale,
-      after: pair.after[of] * after.scale,
-      isBeyondChance: significant[index],
-    }))
-  }
-  const [self, total] = [changes('self'), changes('total')]
-  const frames = withLines(
-    functionPairs.map(({ frame }) => frame),
-    profiles,
-  )
+  const significant = { self: judgeBy('selfSamples'), total: judgeBy('totalSamples') }
   const growth = ({ before, after }: Change) => Math.abs(after - before)
-  return frames
-    .flatMap((frame, index) => {
-      const [selfChange, totalChange] = [self[index], total[index]]
-      return selfChange === undefined || totalChange === undefined
-        ? []
-        : { frame, self: selfChange, total: totalChange }
+  return functionPairs
+    .map((pair, index) => {
+      const change = (of: 'self' | 'total'): Change => ({
+        before: pair.before[of] * before.scale,
+        after: pair.after[of] * after.scale,
+        isBeyondChance: significant[of][index],
+      })
+      return { frame: withLine(pair.frame), self: change('self'), total: change('total') }
     })
     .sort((x, y) => growth(y.self) - growth(x.self) || growth(y.total) - growth(x.total))
 }

@@ -20,6 +20,7 @@ export type Hot = {
   readonly selfSamples: number
   readonly totalSamples: number
 }
+type HotSum = { -readonly [Key in keyof Hot]: number }
 export type HotFunction = Hot & { readonly frame: Frame }
 export type HotLayer = Hot & { readonly layer: Layer }
 
@@ -34,6 +35,8 @@ export type ProfileSummary = {
   readonly layers: readonly HotLayer[]
 }
 
+export const NOT_SAMPLED: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
+
 type ThreadStacks = Pick<ProfileThread, 'tree'>
 
 /** Summarizes the given threads, or all threads by default. */
@@ -44,8 +47,8 @@ export function summarizeProfile(
   }: { readonly frames: readonly Frame[]; readonly threads: readonly ThreadStacks[] },
   selectedThreads: readonly ThreadStacks[] = threads,
 ): ProfileSummary {
-  const byFrame = new Tally(frames.length)
-  const byLayer = new Tally(LAYER_NAMES.length)
+  const byFrame = frames.map((frame) => ({ frame, ...NOT_SAMPLED }))
+  const byLayer = LAYER_NAMES.map((layer) => ({ layer, ...NOT_SAMPLED }))
   const layers = frames.map(({ layer }) => LAYER_NAMES.indexOf(layer))
   let busy = 0
   let busySamples = 0
@@ -55,13 +58,10 @@ export function summarizeProfile(
     const isWaiting = waitingNodes(tree, frames)
     const self = tree.self.map((weight, node) => (isWaiting[node] ? 0 : weight))
     const hits = tree.samples.map((count, node) => (isWaiting[node] ? 0 : count))
-    byFrame.add(tree, tree.frames, self, hits)
-    byLayer.add(
-      tree,
-      tree.frames.map((frame) => layers[frame] ?? -1),
-      self,
-      hits,
-    )
+    const busyTree = { ...tree, self, samples: hits }
+    const layerByNode = tree.frames.map((frame) => layers[frame] ?? -1)
+    addByGroup(byFrame, busyTree, tree.frames)
+    addByGroup(byLayer, busyTree, layerByNode)
     busy += sum(self)
     busySamples += sum(hits)
     waiting += sum(tree.self)
@@ -72,13 +72,10 @@ export function summarizeProfile(
     busy,
     busySamples,
     waiting: Math.max(0, waiting - busy),
-    functions: frames
-      .map((frame, id) => ({ frame, ...byFrame.of(id) }))
+    functions: byFrame
       .filter(({ totalSamples }) => totalSamples > 0)
       .sort((a, b) => b.self - a.self || b.total - a.total),
-    layers: LAYER_NAMES.map((layer, id) => ({ layer, ...byLayer.of(id) })).filter(
-      ({ totalSamples }) => totalSamples > 0,
-    ),
+    layers: byLayer.filter(({ totalSamples }) => totalSamples > 0),
   }
 }
 
@@ -148,50 +145,22 @@ export function mainThread({ frames, threads }: Profile): ProfileThread | undefi
 }
 
 /**
- * Adds up nodes of a stack tree by group, such as functions. Where a group calls itself, its total counts
- * that time once.
+ * Adds the nodes of a stack tree to the sums of their groups, such as functions. Where a group calls itself, its total
+ * counts that time once.
  */
-class Tally {
-  readonly #self: number[]
-  readonly #total: number[]
-  readonly #selfSamples: number[]
-  readonly #totalSamples: number[]
-
-  constructor(groups: number) {
-    const zeros = () => new Array<number>(groups).fill(0)
-    this.#self = zeros()
-    this.#total = zeros()
-    this.#selfSamples = zeros()
-    this.#totalSamples = zeros()
-  }
-
-  add(
-    tree: StackTree,
-    groups: readonly number[],
-    self: readonly number[],
-    samples: readonly number[],
-  ): void {
-    const totals = totalsOf(tree, self)
-    const totalSamples = totalsOf(tree, samples)
-    const outermost = outermostNodes(tree, groups)
-    groups.forEach((group, node) => {
-      if (group < 0) return
-      this.#self[group] = (this.#self[group] ?? 0) + (self[node] ?? 0)
-      this.#selfSamples[group] = (this.#selfSamples[group] ?? 0) + (samples[node] ?? 0)
-      if (!outermost[node]) return
-      this.#total[group] = (this.#total[group] ?? 0) + (totals[node] ?? 0)
-      this.#totalSamples[group] = (this.#totalSamples[group] ?? 0) + (totalSamples[node] ?? 0)
-    })
-  }
-
-  of(group: number): Hot {
-    return {
-      self: this.#self[group] ?? 0,
-      total: this.#total[group] ?? 0,
-      selfSamples: this.#selfSamples[group] ?? 0,
-      totalSamples: this.#totalSamples[group] ?? 0,
-    }
-  }
+function addByGroup(sums: readonly HotSum[], tree: StackTree, groups: readonly number[]): void {
+  const totals = totalsOf(tree, tree.self)
+  const totalSamples = totalsOf(tree, tree.samples)
+  const outermost = outermostNodes(tree, groups)
+  groups.forEach((group, node) => {
+    const hot = sums[group]
+    if (hot === undefined) return
+    hot.self += tree.self[node] ?? 0
+    hot.selfSamples += tree.samples[node] ?? 0
+    if (!outermost[node]) return
+    hot.total += totals[node] ?? 0
+    hot.totalSamples += totalSamples[node] ?? 0
+  })
 }
 
 /** For each node, whether none of its ancestors belongs to the same group. */

@@ -3,7 +3,7 @@
  * functions.
  */
 
-import { type Profile, type ProfileThread, waitingNodes } from '../../readers/profiles/profile.ts'
+import { type Profile, waitingNodes } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   chargeOwnFunctions,
@@ -54,7 +54,11 @@ export function viewOf(profile: Profile): ProfileView {
     unit,
     durationS,
     ...amountsOf(overall),
-    threads: ranked.map(({ thread, summary }) => ({ ...nameOf(thread), ...amountsOf(summary) })),
+    threads: ranked.map(({ thread: { name, tid = null }, summary }) => ({
+      name,
+      tid,
+      ...amountsOf(summary),
+    })),
     shown: shown < 0 ? null : shown,
     ...hottest(summary),
     ...(ownFunctions.length > 0 && { ownFunctions }),
@@ -90,13 +94,6 @@ function hottest(summary: ProfileSummary): Pick<ProfileView, 'layers' | 'functio
     return { name, file, line, layer, ...shares, samples: hot.selfSamples }
   })
   return { layers, functions }
-}
-
-function nameOf({
-  name,
-  tid,
-}: ProfileThread): Pick<ProfileView['threads'][number], 'name' | 'tid'> {
-  return { name, tid: tid ?? null }
 }
 
 function amountsOf({ samples, busySamples, busy, waiting }: ProfileSummary) {

@@ -20,8 +20,8 @@ export const ERROR_RATE = 0.05
 /** For each difference, whether it is significant after Holm's adjustment for multiple testing. */
 export function beyondChance(counts: readonly Counts[], exposure: Exposure): boolean[] {
   const tested = counts
-    .map((count, index) => ({ index, p: chanceOf(count, exposure) }))
-    .filter(({ index }) => samplesOf(counts[index]) >= SAMPLES_MIN)
+    .map((count, index) => ({ ...count, index, p: chanceOf(count, exposure) }))
+    .filter(({ before, after }) => before + after >= SAMPLES_MIN)
     .sort((a, b) => a.p - b.p)
   const firstByChance = tested.findIndex(({ p }, rank) => p > ERROR_RATE / (tested.length - rank))
   const significant = new Set(
@@ -39,8 +39,4 @@ export function chanceOf({ before, after }: Counts, exposure: Exposure): number 
   const difference = Math.abs(after / exposure.after - before / exposure.before)
   if (!(error > 0)) return difference > 0 && exposure.per === 'share' && share < 1 ? 0 : 1
   return Math.max(0, 1 - errorFunction(difference / error / Math.SQRT2))
-}
-
-function samplesOf(counts: Counts | undefined): number {
-  return counts === undefined ? 0 : counts.before + counts.after
 }

@@ -24,6 +24,8 @@ export type MomentCall = {
   text: string
 }
 
+type Timed = Readonly<Pick<MomentCall, 'tid' | 'startNs' | 'durationNs'>>
+
 /** A range [from, to) of calls by sequence number. `work` is the number of them that are not waits. */
 type Window = { readonly from: number; readonly to: number; readonly work: number }
 
@@ -38,7 +40,7 @@ export class BusiestWindow {
   #bestCallsCopy: readonly MomentCall[] | undefined
 
   /** Takes calls roughly in the order in which they ended; their times must be known. */
-  add(call: Readonly<MomentCall>): void {
+  add(call: Timed, name: string, kind: CallKind, isWait: boolean, text: string): void {
     const endNs = call.startNs + call.durationNs
     // A jump back in time by more than one window marks the start of the next file in a multi-file capture.
     if (endNs < this.#newestNs - LENGTH_NS) this.#restart()
@@ -48,9 +50,17 @@ export class BusiestWindow {
     if (this.#bestCallsCopy === undefined && this.#next - this.#best.from === RING) {
       this.#bestCallsCopy = this.#copyOf(this.#best)
     }
-    copy(call, this.#at(this.#next))
+    // Field by field, because this runs for every call and Object.assign takes ten times as long.
+    const slot = this.#at(this.#next)
+    slot.tid = call.tid
+    slot.name = name
+    slot.kind = kind
+    slot.startNs = call.startNs
+    slot.durationNs = call.durationNs
+    slot.isWait = isWait
+    slot.text = text
     this.#next += 1
-    if (call.isWait) return
+    if (isWait) return
     this.#activeCalls += 1
     if (this.#activeCalls > this.#best.work) {
       this.#best = { from: this.#from, to: this.#next, work: this.#activeCalls }
@@ -119,26 +129,7 @@ export class BusiestWindow {
   }
 }
 
-/** Copies field by field, because this runs for every call and Object.assign takes ten times as long. */
-function copy(call: Readonly<MomentCall>, into: MomentCall): void {
-  into.tid = call.tid
-  into.name = call.name
-  into.kind = call.kind
-  into.startNs = call.startNs
-  into.durationNs = call.durationNs
-  into.isWait = call.isWait
-  into.text = call.text
-}
-
 /** A call object whose fields are filled in later. */
-export function emptyCall(): MomentCall {
-  return {
-    tid: 0,
-    name: '',
-    kind: 'other',
-    startNs: 0,
-    durationNs: 0,
-    isWait: false,
-    text: '',
-  }
+function emptyCall(): MomentCall {
+  return { tid: 0, name: '', kind: 'other', startNs: 0, durationNs: 0, isWait: false, text: '' }
 }

@@ -21,36 +21,26 @@ const NS_MAX = 2 ** BITS_MAX - 1
 const FAR_BITS = 20
 const NEAR_NS = 2 ** 31
 
-const QUANTILES = { p50: 0.5, p90: 0.9, p99: 0.99 } as const
-
 export class DurationHistogram {
   readonly #counts = new Uint32Array((BITS_MAX - OCTAVE_BITS + 1) * BINS_PER_OCTAVE)
-  #count = 0
-  #totalNs = 0
+  count = 0
+  totalNs = 0
   #minNs = Number.POSITIVE_INFINITY
   #maxNs = 0
-
-  get count(): number {
-    return this.#count
-  }
-
-  get totalNs(): number {
-    return this.#totalNs
-  }
 
   /** A negative duration, caused by a clock adjustment, counts as zero. The duration must not be NaN. */
   record(durationNs: number): void {
     const ns = durationNs < 0 ? 0 : durationNs
     const bin = binOf(ns)
     this.#counts[bin] = (this.#counts[bin] as number) + 1
-    this.#count += 1
-    this.#totalNs += ns
+    this.count += 1
+    this.totalNs += ns
     if (ns < this.#minNs) this.#minNs = ns
     if (ns > this.#maxNs) this.#maxNs = ns
   }
 
   timing(): CallTiming {
-    const count = this.#count
+    const count = this.count
     const seconds = (ns: number) => (count === 0 ? null : ns / NANOSECONDS)
     const quantile = (q: number) =>
       count < samplesNeeded(q) ? null : this.#atRank(Math.ceil(q * count - 1e-9))
@@ -60,18 +50,14 @@ export class DurationHistogram {
     }
     return {
       count,
-      totalS: this.#totalNs / NANOSECONDS,
-      meanS: seconds(this.#totalNs / count),
+      totalS: this.totalNs / NANOSECONDS,
+      meanS: seconds(this.totalNs / count),
       minS: seconds(this.#minNs),
-      p50S: quantile(QUANTILES.p50),
-      p90S: quantile(QUANTILES.p90),
-      p99S: quantile(QUANTILES.p99),
+      p50S: quantile(0.5),
+      p90S: quantile(0.9),
+      p99S: quantile(0.99),
       maxS: seconds(this.#maxNs),
-      intervals: {
-        p50: intervalOf(QUANTILES.p50),
-        p90: intervalOf(QUANTILES.p90),
-        p99: intervalOf(QUANTILES.p99),
-      },
+      intervals: { p50: intervalOf(0.5), p90: intervalOf(0.9), p99: intervalOf(0.99) },
     }
   }
 

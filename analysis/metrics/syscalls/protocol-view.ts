@@ -181,39 +181,31 @@ export class ProtocolView {
     }
     if (kind === 'ack') {
       if (openCycle === undefined) this.#unmatchedAcks += 1
-      else
-        this.#onAckReceived(state, openCycle, { peer, sequence, endNs: call.endNs, socket }, ended)
+      else {
+        state.pings.delete(sequence)
+        if (this.#onAckReceived(call, openCycle, peer, sequence)) ended.push(openCycle)
+      }
     }
     // A request to a relay, and the relay's answer, have the same sequence as the ping.
     return openCycle
   }
 
-  #onAckReceived(
-    state: SocketPings,
-    cycle: Cycle,
-    ack: {
-      readonly peer: string
-      readonly sequence: number
-      readonly endNs: number
-      readonly socket: DescriptorTally
-    },
-    ended: Cycle[],
-  ): void {
-    state.pings.delete(ack.sequence)
-    if (cycle.peer !== '' && ack.peer !== '' && cycle.peer !== ack.peer) {
+  /** Returns whether the ack came from the probed peer itself, and not from a relay. */
+  #onAckReceived(call: DatagramCall, cycle: Cycle, peer: string, sequence: number): boolean {
+    if (cycle.peer !== '' && peer !== '' && cycle.peer !== peer) {
       this.#relayed += 1
       cycle.thread.end(cycle)
-      return
+      return false
     }
     this.#answered += 1
-    ended.push(cycle)
-    const rttNs = ack.endNs - cycle.startNs
-    if (Number.isNaN(rttNs)) return
+    const rttNs = call.endNs - cycle.startNs
+    if (Number.isNaN(rttNs)) return true
     this.#rtts.record(rttNs)
-    const agentNs = this.#reportedRtt(ack.peer, ack.sequence, ack.socket.ownAddress)
-    if (agentNs === undefined) return
+    const agentNs = this.#reportedRtt(peer, sequence, call.socket.ownAddress)
+    if (agentNs === undefined) return true
     this.#agentRtts.record(agentNs)
     this.#boundaryRtts.record(rttNs)
+    return true
   }
 
   #end(cycle: Cycle): void {
@@ -244,12 +236,10 @@ export class ProtocolView {
 
   #count(kind: string, direction: Direction, sizeBytes: number): void {
     const rows = this.#messages[direction]
-    const row = rows.get(kind)
-    if (row === undefined) rows.set(kind, { kind, direction, count: 1, bytes: sizeBytes })
-    else {
-      row.count += 1
-      row.bytes += sizeBytes
-    }
+    const row = rows.get(kind) ?? { kind, direction, count: 0, bytes: 0 }
+    row.count += 1
+    row.bytes += sizeBytes
+    rows.set(kind, row)
   }
 
   #pingsOf(socket: DescriptorTally): SocketPings {

@@ -5,7 +5,7 @@
 
 import type { ParseOutcome, Syscall, SyscallSink } from '../../readers/syscall.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
-import { BusiestWindow, emptyCall } from './busiest-moment.ts'
+import { BusiestWindow } from './busiest-moment.ts'
 import { CallTally, NAMES_MAX, OTHERS, ThreadTally } from './call-tally.ts'
 import { CappedMap } from './capped-map.ts'
 import { DataCalls } from './data-calls.ts'
@@ -44,16 +44,13 @@ export class SyscallSummary implements SyscallSink {
   readonly #waits = new Waits()
   readonly #data: DataCalls
   readonly #busiest = new BusiestWindow()
-  /** One object is reused for every call. */
-  readonly #momentCall = emptyCall()
-  #thread: ThreadTally
+  #thread = this.#threads.rest
   #firstNs = Number.POSITIVE_INFINITY
   #lastNs = Number.NEGATIVE_INFINITY
   #inOrder = true
 
   constructor({ decode = () => undefined, reportedRtt = () => undefined }: SummaryOptions = {}) {
     this.#data = new DataCalls(decode, reportedRtt)
-    this.#thread = this.#threads.rest
   }
 
   call(call: Syscall): void {
@@ -87,7 +84,8 @@ export class SyscallSummary implements SyscallSink {
 
     const text = this.#data.take(call, thread, tally, workNs, waitNs)
     if (startNs >= 0) this.#span(startNs, isTimed ? startNs + durationNs : startNs)
-    if (startNs >= 0 && isTimed) this.#trackBusiest(call, tally, isWait, text)
+    if (startNs >= 0 && isTimed)
+      this.#busiest.add(call, tally.name, tally.nature.kind, isWait, text)
   }
 
   summary({ outcome, threadNames }: SummaryContext = {}): SyscallReport {
@@ -150,23 +148,5 @@ export class SyscallSummary implements SyscallSink {
     if (startNs < this.#firstNs) this.#firstNs = startNs
     if (endNs > this.#lastNs) this.#lastNs = endNs
     else if (endNs < this.#lastNs - DISORDER_NS) this.#inOrder = false
-  }
-
-  /** Passes the call to the search for the busiest moment. */
-  #trackBusiest(
-    { tid, startNs, durationNs }: Syscall,
-    tally: CallTally,
-    isWait: boolean,
-    text: string,
-  ) {
-    const call = this.#momentCall
-    call.tid = tid
-    call.name = tally.name
-    call.kind = tally.nature.kind
-    call.startNs = startNs
-    call.durationNs = durationNs
-    call.isWait = isWait
-    call.text = text
-    this.#busiest.add(call)
   }
 }

@@ -42,30 +42,25 @@ export class DescriptorTally {
   }
 }
 
-/** All files and sockets that one descriptor number has referred to. */
-type Slot = { last: DescriptorTally; readonly all: Map<string, DescriptorTally> }
-
 export class Descriptors {
   readonly #rest = new DescriptorTally(-1, '')
-  readonly #slots = new Map<number, Slot>()
-  #size = 0
+  /** By descriptor number: all files and sockets that it has referred to. */
+  readonly #byNumber = new Map<number, Map<string, DescriptorTally>>()
+  readonly #all: DescriptorTally[] = []
 
   at(fd: number, what: string): DescriptorTally {
-    const slot = this.#slots.get(fd)
-    if (slot?.last.what === what) return slot.last
-    const tally = slot?.all.get(what) ?? this.#make(fd, what)
-    if (tally === this.#rest) return tally
-    if (slot === undefined) this.#slots.set(fd, { last: tally, all: new Map([[what, tally]]) })
-    else {
-      slot.all.set(what, tally)
-      slot.last = tally
-    }
+    const known = this.#byNumber.get(fd)?.get(what)
+    if (known !== undefined) return known
+    if (this.#all.length >= DESCRIPTORS_MAX) return this.#rest
+    const tally = new DescriptorTally(fd, what)
+    this.#all.push(tally)
+    this.#byNumber.set(fd, (this.#byNumber.get(fd) ?? new Map()).set(what, tally))
     return tally
   }
 
   /** Returns the busiest descriptors first. `rest` is the number of calls on the remaining ones. */
   rows(): { readonly rows: DescriptorRow[]; readonly rest: number } {
-    const all = [...this.#slots.values()].flatMap((slot) => [...slot.all.values()])
+    const all = [...this.#all]
     all.sort((a, b) => b.calls - a.calls || a.fd - b.fd || (a.what < b.what ? -1 : 1))
     const rest = [...all.slice(ROWS_MAX), this.#rest].reduce((sum, { calls }) => sum + calls, 0)
     const rows = all.slice(0, ROWS_MAX).map(({ fd, what, calls, errors, sent, received }) => {
@@ -73,34 +68,19 @@ export class Descriptors {
     })
     return { rows, rest }
   }
-
-  #make(fd: number, what: string): DescriptorTally {
-    if (this.#size >= DESCRIPTORS_MAX) return this.#rest
-    this.#size += 1
-    return new DescriptorTally(fd, what)
-  }
 }
 
-export class Peers {
-  readonly #peers = new CappedMap<string, Record<Direction, TrafficSum> & { address: string }>(
-    PEERS_MAX,
-    '',
-    (address) => ({ address, sent: noTraffic(), received: noTraffic() }),
-  )
-
-  at(address: string): Record<Direction, TrafficSum> {
-    return this.#peers.at(address)
+export class Peers extends CappedMap<string, Record<Direction, TrafficSum> & { address: string }> {
+  constructor() {
+    super(PEERS_MAX, '', (address) => ({ address, sent: noTraffic(), received: noTraffic() }))
   }
 
   /** Returns the busiest peers first. `rest` is the number of calls for the remaining ones. */
   rows(): { readonly rows: PeerRow[]; readonly rest: number } {
     const calls = ({ sent, received }: PeerRow) => sent.calls + received.calls
-    const all = this.#peers.values()
+    const all = this.values()
     all.sort((a, b) => calls(b) - calls(a) || (a.address < b.address ? -1 : 1))
-    const rest = [...all.slice(ROWS_MAX), this.#peers.rest].reduce(
-      (sum, one) => sum + calls(one),
-      0,
-    )
+    const rest = [...all.slice(ROWS_MAX), this.rest].reduce((sum, one) => sum + calls(one), 0)
     return { rows: all.slice(0, ROWS_MAX).map(rowOf), rest: Math.round(rest) }
   }
 }

@@ -2,6 +2,7 @@
  * Parses V8's `.cpuprofile`, which describes one thread. A sample lasts until the next one, as in Chromium's tools.
  * Any input yields a profile, and the parts that could not be used are counted in its problems.
  */
+import { parseJson } from '../logs/fields.ts'
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import type { Profile } from './profile.ts'
 import { type FrameInput, ProfileBuilder, type ThreadBuilder } from './profile-builder.ts'
@@ -23,7 +24,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   const { title = options.thread } = options
   const thread = builder.thread(options.thread, options.tid)
   const input = parseProfileJson(text)
-  if (input === undefined || !Array.isArray(input['nodes'])) {
+  if (!Array.isArray(input['nodes'])) {
     builder.problem('not a V8 CPU profile')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
@@ -103,6 +104,7 @@ function readNodes(
   locate: SourceLocator = (position) => position,
 ): Nodes {
   const systemCalls = new Map<number, FrameInput | undefined>()
+  const nativeNodes: Node[] = []
   const nodes: Nodes = new Map()
   for (const each of input) {
     const { id, callFrame, hitCount, parent } = record(each)
@@ -119,23 +121,22 @@ function readNodes(
       continue
     }
     // V8 counts lines from zero, and uses −1 for code without a position.
-    const {
-      url: source,
-      line,
-      className,
-    } = locate({
+    const source = locate({
       url: typeof url === 'string' ? url : '',
       line: Math.max(0, Math.floor(finite(lineNumber)) + 1),
       column: finite(columnNumber) + 1,
     })
-    systemCalls.set(id, systemCallFrom(name, source))
-    const file = shortFile(source)
+    systemCalls.set(id, systemCallFrom(name, source.url))
+    const file = shortFile(source.url)
     const frame = builder.frame({
-      name: withClass(name, className) || ANONYMOUS,
+      name: withClass(name, source.className) || ANONYMOUS,
       file,
-      line: file === '' ? 0 : line,
+      line: file === '' ? 0 : source.line,
     })
-    nodes.set(id, { frame, hits, parent: parentId })
+    const node = { frame, hits, parent: parentId }
+    nodes.set(id, node)
+    // V8's own entries, such as `(garbage collector)`, are in parentheses and do not match.
+    if (url === '' && name === functionName && /^(?:[a-z]\w*)?$/.test(name)) nativeNodes.push(node)
   }
   for (const each of input) {
     const { id, children } = record(each)
@@ -144,37 +145,18 @@ function readNodes(
       if (node !== undefined && typeof id === 'number') node.parent = id
     }
   }
-  nameSystemCalls(input, nodes, systemCalls, builder)
+  for (const node of nativeNodes) {
+    const call = systemCalls.get(node.parent ?? Number.NaN)
+    if (call !== undefined) node.frame = builder.frame(call)
+  }
   return nodes
 }
 
-function nameSystemCalls(
-  input: readonly unknown[],
-  nodes: Nodes,
-  callsByCaller: ReadonlyMap<number, FrameInput | undefined>,
-  builder: ProfileBuilder,
-): void {
-  for (const each of input) {
-    const { id, callFrame } = record(each)
-    const { url, functionName } = record(callFrame)
-    const node = nodes.get(typeof id === 'number' ? id : Number.NaN)
-    // V8's own entries, such as `(garbage collector)`, are in parentheses and do not match.
-    const isNative =
-      url === '' && typeof functionName === 'string' && /^(?:[a-z]\w*)?$/.test(functionName)
-    const call = callsByCaller.get(node?.parent ?? Number.NaN)
-    if (node !== undefined && isNative && call !== undefined) node.frame = builder.frame(call)
-  }
-}
-
-function parseProfileJson(text: string): Record<string, unknown> | undefined {
-  try {
-    const value = record(JSON.parse(text))
-    // The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`.
-    const inner = record(record(value['result'])['profile'] ?? value['profile'])
-    return Array.isArray(inner['nodes']) ? inner : value
-  } catch {
-    return undefined
-  }
+function parseProfileJson(text: string): Record<string, unknown> {
+  const value = record(parseJson(text))
+  // The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`.
+  const inner = record(record(value['result'])['profile'] ?? value['profile'])
+  return Array.isArray(inner['nodes']) ? inner : value
 }
 
 function record(value: unknown): Record<string, unknown> {

@@ -118,7 +118,7 @@ function parseFrame(text: string): PlainFrame {
     return { name: unescaped(name), file: unescaped(file), line: Number(line) }
   }
   const script = scriptSymbol(withJsPrefix(text))
-  if (script !== undefined) return { name: script.name, file: script.file, line: script.line }
+  if (script !== undefined) return script
   // Brendan Gregg's marks: kernel, JIT, inlined, waker.
   const [, bare = text, mark] = /^(.*)_\[([kjiw])\]$/s.exec(text) ?? []
   if (mark === 'k') return { name: nativeName(bare), file: KERNEL_FILE, line: 0 }

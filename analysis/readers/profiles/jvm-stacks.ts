@@ -3,7 +3,7 @@ import { linesOf } from '../../records/text-lines.ts'
 import { JVM_FILE } from './code-origin.ts'
 import { javaName, nativeName } from './frame-name.ts'
 import { KERNEL_FILE } from './layers.ts'
-import { KERNEL_ENTRY, type NamedFrame } from './perf-frames.ts'
+import { KERNEL_ENTRY, type NamedFrame, native } from './perf-frames.ts'
 import type { Profile, Tier } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
 
@@ -44,18 +44,14 @@ export function parseJvmStacks(text: string, frequencyHz: number, durationS: num
 
 function frameOf(text: string): NamedFrame | undefined {
   const [, bare = text, mark] = /^(.*)_\[([01jik])\]$/.exec(text) ?? []
-  const frame = { line: 0, tier: undefined }
   if (mark === 'k')
-    return KERNEL_ENTRY.test(bare)
-      ? undefined
-      : { ...frame, name: nativeName(bare), file: KERNEL_FILE }
+    return KERNEL_ENTRY.test(bare) ? undefined : native(nativeName(bare), KERNEL_FILE)
   if (mark !== undefined)
     return { name: javaName(bare), file: JVM_FILE, line: 0, tier: TIERS[mark] }
   const [, object, symbol = ''] = /^([^`]*)`(.*)$/.exec(text) ?? []
-  if (object !== undefined) return { ...frame, name: nativeName(symbol), file: object }
+  if (object !== undefined) return native(nativeName(symbol), object)
   // An address without a symbol is printed as the path of its object.
-  if (text.startsWith('/'))
-    return { ...frame, name: '[unknown]', file: text.slice(text.lastIndexOf('/') + 1) }
-  if (text === '[vdso]') return { ...frame, name: '[unknown]', file: text }
-  return { ...frame, name: text, file: text.startsWith('[') ? '' : JVM_FILE }
+  if (text.startsWith('/')) return native('[unknown]', text.slice(text.lastIndexOf('/') + 1))
+  if (text === '[vdso]') return native('[unknown]', text)
+  return native(text, text.startsWith('[') ? '' : JVM_FILE)
 }

@@ -97,7 +97,7 @@ function javaOrPythonFrame(symbol: string): NamedFrame | undefined {
 
 const INTERPRETER = '(interpreter)'
 
-function native(name: string, file: string): NamedFrame {
+export function native(name: string, file: string): NamedFrame {
   return { name, file, line: 0, tier: undefined }
 }
 

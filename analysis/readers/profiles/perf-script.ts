@@ -4,7 +4,6 @@
  */
 import { TextLines } from '../../records/text-lines.ts'
 import { KERNEL_FILE } from './layers.ts'
-import { OffCpuClock, type Wait } from './off-cpu.ts'
 import { nameStack } from './perf-frames.ts'
 import { type PerfFrame, type PerfHead, perfFrame, perfHead } from './perf-line.ts'
 import { countSamples, type Profile } from './profile.ts'
@@ -48,7 +47,8 @@ export class PerfScriptParser {
   readonly #offCpu = new ProfileBuilder('off-cpu')
   readonly #waits = new Map<string, Tally>()
   readonly #knownFrames = new Map<string, { readonly id: number; readonly frame: PerfFrame }>()
-  readonly #clock = new OffCpuClock<Stack>()
+  /** By thread. A wait lasts from being switched out until the thread is next seen running, and counts for that stack. */
+  readonly #openWaits = new Map<number, { readonly stack: Stack; readonly sinceS: number }>()
   readonly #comms = new Map<number, string>()
   #head: PerfHead | undefined
   #frames: PerfFrame[] = []
@@ -71,7 +71,8 @@ export class PerfScriptParser {
   stacks(): Frames[] {
     for (const line of this.#lines.end()) this.#line(line)
     this.#finishSample()
-    for (const [tid] of this.#clock.cut(this.#lastS)) this.#onRunning(tid, this.#lastS)
+    // Waits that are still open are cut off at the end of the capture.
+    for (const tid of this.#openWaits.keys()) this.#onRunning(tid, this.#lastS)
     const tallies = [this.#waits, ...[...this.#events.values()].map((event) => event.tallies)]
     return tallies.flatMap((byStack) => [...byStack.values()].map(({ stack }) => stack.frames))
   }
@@ -197,33 +198,26 @@ export class PerfScriptParser {
     // In a container these ids are the host's, and mean other threads.
     if (Number(previous) === tid) this.#onRunning(Number(next), timeS)
     if (tid === 0) return
-    const unendedWait = this.#clock.running(tid, timeS)
-    if (unendedWait !== undefined) {
-      this.#addWait(tid, unendedWait)
+    if (this.#openWaits.has(tid)) {
+      this.#onRunning(tid, timeS)
       this.#offCpu.problem('waits with no recorded end, which include the CPU time that followed')
     }
     const isPreempted = /\bprev_state=R/.test(detail)
-    this.#clock.switchedOut(tid, timeS, { ...stack, isPreempted })
+    this.#openWaits.set(tid, { stack: { ...stack, isPreempted }, sinceS: timeS })
   }
 
   #onRunning(tid: number, timeS: number): void {
-    const wait = this.#clock.running(tid, timeS)
-    if (wait !== undefined) this.#addWait(tid, wait)
-  }
-
-  #addWait(tid: number, { stack, sinceS, untilS }: Wait<Stack>): void {
-    count(this.#waits, tid, stack, untilS - sinceS)
+    const wait = this.#openWaits.get(tid)
+    if (wait === undefined) return
+    this.#openWaits.delete(tid)
+    count(this.#waits, tid, wait.stack, Math.max(0, timeS - wait.sinceS))
   }
 
   #add(builder: ProfileBuilder, tally: Tally, complete: (frames: Frames) => Frames): void {
     const { tid, stack, weight, count } = tally
     const thread = builder.thread(this.#comms.get(tid) ?? '', tid)
-    let node = 0
-    for (const frame of nameStack(complete(stack.frames))) {
-      const id = builder.frame(frame)
-      if (frame.tier !== undefined) builder.ran(id, frame.tier, count)
-      node = thread.child(node, id)
-    }
+    const frames = nameStack(complete(stack.frames))
+    let node = thread.stack(frames.map((frame) => builder.sampledFrame(frame, count)))
     if (stack.isPreempted) node = thread.child(node, builder.frame(PREEMPTED))
     if (node === 0) node = thread.child(0, builder.frame({ name: '[unknown]', file: '', line: 0 }))
     thread.hit(node, weight, count)

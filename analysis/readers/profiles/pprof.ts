@@ -1,6 +1,6 @@
 /** Encodes a profile in Google's pprof format, without compression. Grafana, Parca and speedscope can read it. */
 import { Function as PprofFunction, Profile as PprofProfile, StringTable } from 'pprof-format'
-import type { Profile, ProfileKind } from './profile.ts'
+import { type Profile, type ProfileKind, stackOf } from './profile.ts'
 
 /** pprof's names for the count and the weight of a sample. */
 const SAMPLE_TYPES: Readonly<Record<ProfileKind, readonly [string, string]>> = {
@@ -28,7 +28,7 @@ export function encodePprof(profile: Profile): Uint8Array {
       if (count === 0) return []
       const weight = Math.round((tree.self[node] ?? 0) * (isTimed ? 1e9 : 1))
       return {
-        locationId: locationsOf(node, tree.parents, tree.frames),
+        locationId: stackOf(tree, node).map((frame) => frame + 1),
         value: hasWeights ? [count, weight] : [count],
         label: ids,
       }
@@ -55,15 +55,4 @@ export function encodePprof(profile: Profile): Uint8Array {
     durationNanos: Math.round((profile.durationS ?? 0) * 1e9),
     comment: [text(profile.title)],
   }).encode()
-}
-
-/** Innermost first, as pprof wants them. */
-function locationsOf(
-  node: number,
-  parents: readonly number[],
-  frames: readonly number[],
-): number[] {
-  const locations: number[] = []
-  for (let at = node; at > 0; at = parents[at] ?? 0) locations.push((frames[at] ?? 0) + 1)
-  return locations
 }

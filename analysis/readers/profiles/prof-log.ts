@@ -2,6 +2,7 @@
  * Parses the ticks of one thread from a `--prof` log that `node --prof-process --preprocess` has converted to JSON, which
  * is the format that 0x uses. It never throws, and counts the input that it could not use.
  */
+import { parseJson } from '../logs/fields.ts'
 import { nameStack } from './perf-frames.ts'
 import type { PerfFrame } from './perf-line.ts'
 import type { Profile } from './profile.ts'
@@ -48,16 +49,17 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
   const { title, fromS = 0, toS = Number.POSITIVE_INFINITY } = options
   const builder = new ProfileBuilder('wall')
   const thread = builder.thread(options.thread)
-  const log = parseLogJson(text)
-  if (log === undefined) {
+  const log: Record<string, unknown> = Object(parseJson(text))
+  const { code, ticks: entries } = log
+  if (!Array.isArray(code) || !Array.isArray(entries)) {
     builder.problem('not a preprocessed --prof log')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
-  const symbols = log.code
+  const symbols = code
     .map(symbolOf)
     .map((frame) => frame && { ...frame, symbol: locateSymbol(frame.symbol, options.locate) })
-  const ticks = log.ticks.filter(isTick)
-  builder.problem('ticks without a time or a stack', log.ticks.length - ticks.length)
+  const ticks = entries.filter(isTick)
+  builder.problem('ticks without a time or a stack', entries.length - ticks.length)
   const timed = ticks
     .map((tick) => ({ ...tick, atS: tick.tm / 1e6 }))
     .filter(({ atS }) => atS >= fromS && !(atS > toS))
@@ -66,16 +68,8 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     const tickS = (timed[index + 1]?.atS ?? atS + SAMPLING_S) - atS
     const frames = stack
       .filter((_, at) => at % 2 === 0)
-      .flatMap((code): PerfFrame[] => {
-        const symbol = typeof code === 'number' ? symbols[code] : undefined
-        return symbol === undefined ? [] : [symbol]
-      })
-    let node = 0
-    for (const frame of nameStack(frames)) {
-      const id = builder.frame(frame)
-      if (frame.tier !== undefined) builder.ran(id, frame.tier)
-      node = thread.child(node, id)
-    }
+      .flatMap((entry) => (typeof entry === 'number' ? (symbols[entry] ?? []) : []))
+    let node = thread.stack(nameStack(frames).map((frame) => builder.sampledFrame(frame, 1)))
     const state = STATES.get(vm) ?? (node === 0 ? '[unknown]' : undefined)
     if (state !== undefined) {
       node = thread.child(node, builder.frame({ name: state, file: '', line: 0 }))
@@ -116,15 +110,4 @@ function textIn(code: unknown, key: string): string {
 function isTick(value: unknown): value is Tick {
   const { tm, s: stack } = Object(value) as Partial<Tick>
   return Number.isFinite(tm) && Array.isArray(stack)
-}
-
-function parseLogJson(
-  text: string,
-): { readonly code: readonly unknown[]; readonly ticks: readonly unknown[] } | undefined {
-  try {
-    const { code, ticks } = Object(JSON.parse(text)) as Record<string, unknown>
-    return Array.isArray(code) && Array.isArray(ticks) ? { code, ticks } : undefined
-  } catch {
-    return undefined
-  }
 }

@@ -3,15 +3,7 @@
  * of distinct stacks and not with the length of the capture.
  */
 import { layerOf } from './layers.ts'
-import type {
-  Frame,
-  Profile,
-  ProfileKind,
-  ProfileProblem,
-  ProfileThread,
-  StackTree,
-  Tier,
-} from './profile.ts'
+import type { Frame, Profile, ProfileKind, ProfileThread, StackTree, Tier } from './profile.ts'
 import { isWaitingIn } from './waiting.ts'
 
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] }
@@ -52,9 +44,16 @@ export class ProfileBuilder {
   }
 
   /** Records that the frame was sampled in this JIT tier. */
-  ran(frame: number, tier: Tier, count = 1): void {
+  ran(frame: number, tier: Tier, count: number): void {
     const tiers = this.#frames[frame]?.tiers
     if (tiers !== undefined) tiers[tier] = (tiers[tier] ?? 0) + count
+  }
+
+  /** Like `frame`, and records the frame's JIT tier for `count` samples. */
+  sampledFrame(frame: FrameInput & { readonly tier: Tier | undefined }, count: number): number {
+    const id = this.frame(frame)
+    if (frame.tier !== undefined) this.ran(id, frame.tier, count)
+    return id
   }
 
   /** Returns the builder for a thread, which is identified by both its name and its id. */
@@ -82,12 +81,8 @@ export class ProfileBuilder {
     if (count > 0) this.#problems.set(what, (this.#problems.get(what) ?? 0) + count)
   }
 
-  build(metadata: {
-    readonly title: string
-    readonly unit: Profile['unit']
-    readonly durationS: number | undefined
-  }): Profile {
-    const problems: ProfileProblem[] = [...this.#problems].map(([what, count]) => ({ what, count }))
+  build(metadata: Pick<Profile, 'title' | 'unit' | 'durationS'>): Profile {
+    const problems = [...this.#problems].map(([what, count]) => ({ what, count }))
     return {
       ...metadata,
       kind: this.#kind,
@@ -99,21 +94,17 @@ export class ProfileBuilder {
 }
 
 export class ThreadBuilder {
-  /** Mutable, because a tool may learn a thread's name after its first samples. */
-  name: string
+  readonly #name: string
   readonly #tid: number | undefined
-  readonly #frames: number[] = [-1]
-  readonly #parents: number[] = [-1]
-  readonly #self: number[] = [0]
-  readonly #samples: number[] = [0]
+  readonly #tree = { frames: [-1], parents: [-1], self: [0], samples: [0] }
   readonly #children: Map<number, number>[] = []
   /** Shared by the threads of a profile. */
   readonly #size: { nodes: number }
 
-  constructor(name: string, tid: number | undefined, size = { nodes: 0 }) {
+  constructor(name: string, tid: number | undefined, size: { nodes: number }) {
     this.#size = size
     size.nodes += 1
-    this.name = name
+    this.#name = name
     this.#tid = tid
   }
 
@@ -123,13 +114,13 @@ export class ThreadBuilder {
     const children = this.#children[parent]
     let node = children.get(frame)
     if (node === undefined) {
-      node = this.#frames.length
+      node = this.#tree.frames.length
       children.set(frame, node)
       this.#size.nodes += 1
-      this.#frames.push(frame)
-      this.#parents.push(parent)
-      this.#self.push(0)
-      this.#samples.push(0)
+      this.#tree.frames.push(frame)
+      this.#tree.parents.push(parent)
+      this.#tree.self.push(0)
+      this.#tree.samples.push(0)
     }
     return node
   }
@@ -140,8 +131,8 @@ export class ThreadBuilder {
   }
 
   hit(node: number, weight: number, samples: number): void {
-    this.#self[node] = (this.#self[node] ?? 0) + weight
-    this.#samples[node] = (this.#samples[node] ?? 0) + samples
+    this.#tree.self[node] = (this.#tree.self[node] ?? 0) + weight
+    this.#tree.samples[node] = (this.#tree.samples[node] ?? 0) + samples
   }
 
   /** Merges in another tree with its weights. Its frame n corresponds to frame `ids[n]` here. */
@@ -162,12 +153,6 @@ export class ThreadBuilder {
   }
 
   build(): ProfileThread {
-    const tree: StackTree = {
-      frames: this.#frames,
-      parents: this.#parents,
-      self: this.#self,
-      samples: this.#samples,
-    }
-    return { name: this.name, tid: this.#tid, tree }
+    return { name: this.#name, tid: this.#tid, tree: this.#tree }
   }
 }

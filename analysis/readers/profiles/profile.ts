@@ -72,6 +72,13 @@ export function totalsOf(tree: Pick<StackTree, 'parents'>, self: readonly number
   return totals
 }
 
+/** The frames of the stack that ends in `node`, innermost first. */
+export function stackOf({ frames, parents }: StackTree, node: number): number[] {
+  const stack: number[] = []
+  for (let at = node; at > 0; at = parents[at] ?? 0) stack.push(frames[at] ?? 0)
+  return stack
+}
+
 /** For each node, whether it is idle time: its own frame or any caller is a waiting frame. */
 export function waitingNodes(
   tree: Pick<StackTree, 'frames' | 'parents'>,

@@ -1,5 +1,7 @@
 /** Reads speedscope JSON: sampled and evented profiles of any tool, and all kinds of profile in our own files. */
+
 import { z } from 'zod'
+import { parseJson } from '../logs/fields.ts'
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import type { Profile, ProfileKind } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
@@ -45,7 +47,7 @@ export function isSpeedscope(json: string): boolean {
 
 /** One profile for each thread. Empty if the text is not valid. */
 export function parseSpeedscope(text: string, title: string): Profile[] {
-  const input = speedscopeFile.safeParse(jsonOf(text)).data
+  const input = speedscopeFile.safeParse(parseJson(text)).data
   if (input === undefined) return []
   return input.profiles.map((one) => {
     const own = input.exporter === 'swimbench' ? OWN_NAME.exec(one.name) : null
@@ -100,12 +102,4 @@ function hitsOf(
     const node = open.at(-1)
     return node === undefined ? [] : [{ node, weight: (one.events[position + 1]?.at ?? at) - at }]
   })
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

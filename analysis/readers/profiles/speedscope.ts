@@ -1,5 +1,5 @@
 /** Exports profiles as speedscope JSON (speedscope.app), with one speedscope profile per thread. */
-import type { Profile, StackTree } from './profile.ts'
+import { type Profile, stackOf } from './profile.ts'
 
 const SCHEMA = 'https://www.speedscope.app/file-format-schema.json'
 
@@ -12,6 +12,7 @@ export function speedscopeJson(title: string, profiles: readonly Profile[]): str
     }
     return profile.threads.map(({ name, tid, tree }) => {
       const nodes = tree.self.flatMap((weight, node) => (weight > 0 ? [node] : []))
+      const stacks = nodes.map((node) => stackOf(tree, node).reverse())
       const weights = nodes.map((node) => tree.self[node] ?? 0)
       return {
         type: 'sampled',
@@ -19,7 +20,7 @@ export function speedscopeJson(title: string, profiles: readonly Profile[]): str
         unit: profile.unit === 'samples' ? 'none' : profile.unit,
         startValue: 0,
         endValue: weights.reduce((all, weight) => all + weight, 0),
-        samples: nodes.map((node) => framesOf(tree, node).map((frame) => frame + offset)),
+        samples: stacks.map((stack) => stack.map((frame) => frame + offset)),
         weights,
         // Not part of the format. With it, swimbench can read its own files back without loss.
         sampleCounts: nodes.map((node) => tree.samples[node] ?? 0),
@@ -34,11 +35,4 @@ export function speedscopeJson(title: string, profiles: readonly Profile[]): str
     shared: { frames },
     profiles: threads,
   })
-}
-
-/** Outermost first. */
-function framesOf({ frames, parents }: StackTree, node: number): number[] {
-  const stack: number[] = []
-  for (let at = node; at > 0; at = parents[at] ?? 0) stack.push(frames[at] ?? 0)
-  return stack.reverse()
 }

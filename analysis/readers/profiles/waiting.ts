@@ -17,15 +17,8 @@ const NATIVE_WAIT =
   /^uv_cond_(?:timed)?wait$|^__futex_abstimed_wait_common$|^pthread_cond_\w*wait$|^sem_\w*wait$|^uv__io_poll$|BlockingPop$|SamplingEventsProcessor::Run$|WorkerThreadsTaskRunner::GetNext$/
 
 export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): boolean {
-  switch (kind) {
-    case 'wall':
-      return name === IDLE || (name === 'wait' && OWN_WAIT.test(file))
-    case 'on-cpu':
-      return name === IDLE
-    case 'heap':
-    case 'allocations':
-      return false
-    case 'off-cpu':
-      return file === KERNEL_FILE ? KERNEL_WAIT.test(name) : name === IDLE || NATIVE_WAIT.test(name)
-  }
+  if (kind === 'heap' || kind === 'allocations') return false
+  if (kind === 'off-cpu')
+    return file === KERNEL_FILE ? KERNEL_WAIT.test(name) : name === IDLE || NATIVE_WAIT.test(name)
+  return name === IDLE || (kind === 'wall' && name === 'wait' && OWN_WAIT.test(file))
 }

@@ -30,6 +30,13 @@ export const LETTER_X = 0x78
 export const OPEN_BRACE = 0x7b
 export const CLOSE_BRACE = 0x7d
 
+/** A lookup table with 1 for each of these characters, and 0 for all other bytes. */
+export function byteSet(characters: string): Uint8Array {
+  const set = new Uint8Array(256)
+  for (const character of characters) set[character.charCodeAt(0)] = 1
+  return set
+}
+
 export function isDigit(byte: number): boolean {
   return byte >= ZERO && byte <= NINE
 }
@@ -69,6 +76,12 @@ export function asciiText(bytes: Uint8Array, from: number, to: number): string {
 export function isDecimalMark(byte: number): boolean {
   return byte === DOT || byte === COMMA
 }
+
+/**
+ * The value in nanoseconds of the last digit, indexed by the number of digits after the decimal point. The values are
+ * stored as doubles, because products of machine integers would overflow.
+ */
+export const UNIT_NS = new Float64Array([1e9, 1e8, 1e7, 1e6, 1e5, 1e4, 1e3, 100, 10, 1])
 
 /** Where `bytes[from..to]` ends without trailing whitespace. */
 export function trimmedEnd(bytes: Uint8Array, from: number, to: number): number {

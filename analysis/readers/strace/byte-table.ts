@@ -2,7 +2,7 @@
  * A cache keyed by byte ranges, so that a name which occurs a million times is converted to a string only once. Its size
  * is bounded: once it is full, values for new keys are computed on every lookup.
  */
-import { asciiText } from './ascii.ts'
+import { asciiText, matchesText } from './ascii.ts'
 
 /** Slots per entry, so that most lookups succeed at the first probe. */
 const SPARSENESS = 4
@@ -39,7 +39,8 @@ export class ByteTable<Value> {
     for (let probe = 0; probe < PROBES_MAX; probe++) {
       const entry = (slots[slot] as number) - 1
       if (entry < 0) return this.#add(slot, asciiText(bytes, from, to))
-      if (equalsBytes(this.#texts[entry] as string, bytes, from, to))
+      const text = this.#texts[entry] as string
+      if (text.length === to - from && matchesText(bytes, from, text))
         return this.#values[entry] as Value
       slot = (slot + 1) & mask
     }
@@ -54,12 +55,4 @@ export class ByteTable<Value> {
     }
     return value
   }
-}
-
-function equalsBytes(text: string, bytes: Uint8Array, from: number, to: number): boolean {
-  if (text.length !== to - from) return false
-  for (let index = 0; index < text.length; index++) {
-    if (text.charCodeAt(index) !== bytes[from + index]) return false
-  }
-  return true
 }

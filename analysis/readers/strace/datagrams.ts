@@ -4,6 +4,7 @@
  */
 import type { SyscallMessage } from '../syscall.ts'
 import {
+  byteSet,
   CLOSE_BRACE,
   EQUALS,
   isDigit,
@@ -23,8 +24,7 @@ const NO_MESSAGES: readonly SyscallMessage[] = []
 const IPV4 = '{sa_family=AF_INET, sin_port=htons('
 
 /** The bytes that the scanner stops at: those that open a string, struct or decoration, and the `=` that ends a key. */
-const IS_DELIMITER = new Uint8Array(256)
-for (const byte of [QUOTE, EQUALS, OPEN_BRACE, LESS]) IS_DELIMITER[byte] = 1
+const IS_DELIMITER = byteSet('"{<=')
 
 /** A message that is being parsed. */
 class MessageDraft {
@@ -68,20 +68,12 @@ export class Datagrams {
   ): readonly SyscallMessage[] {
     if (!(result >= 0)) return NO_MESSAGES
     this.#hasDecorations = true
-    if (carries === 'vectors') return this.#readBatch(bytes, from, to, result, connectedPeer)
-    const draft = new MessageDraft()
-    draft.sizeBytes = result
-    this.#readMessage(draft, carries, bytes, from, to)
-    return [this.#toMessage(draft, connectedPeer)]
-  }
-
-  #readBatch(
-    bytes: Uint8Array,
-    from: number,
-    to: number,
-    result: number,
-    connectedPeer: string,
-  ): readonly SyscallMessage[] {
+    if (carries !== 'vectors') {
+      const draft = new MessageDraft()
+      draft.sizeBytes = result
+      this.#readMessage(draft, carries, bytes, from, to)
+      return [this.#toMessage(draft, connectedPeer)]
+    }
     const messages: SyscallMessage[] = []
     let at = from
     while (at < to && messages.length < result) {
@@ -227,8 +219,7 @@ function peerOf(text: string): string {
   const port = PORT.exec(text)?.[1]
   const host = HOST.exec(text)?.[1]
   if (port === undefined || host === undefined) return ''
-  const bytes = Uint8Array.from(host, (character) => character.charCodeAt(0))
-  const plain = unescapedText(bytes, 0, bytes.length)
+  const plain = unescapedText(host)
   return plain.includes(':') ? `[${plain}]:${port}` : `${plain}:${port}`
 }
 

@@ -5,6 +5,7 @@
  */
 import {
   BACKSLASH,
+  byteSet,
   CLOSE_BRACKET,
   COLON,
   DOT,
@@ -18,9 +19,9 @@ import {
   OPEN_PAREN,
   PLUS,
   SPACE,
+  UNIT_NS,
   ZERO,
 } from './ascii.ts'
-import { UNIT_NS } from './decimal.ts'
 
 /** The largest pid that Linux allows. A Unix time is far larger, so the two cannot be confused. */
 const PID_MAX = 4_194_304
@@ -31,10 +32,7 @@ const DIGITS_MAX = 12
 const DAY_S = 86_400
 
 /** Bytes that can start the body of a line but not any part of a leader. */
-const BEGINS_BODY = new Uint8Array(256)
-for (const character of 'abcdefghijklmnopqrstuvwxyz_?<+-') {
-  BEGINS_BODY[character.charCodeAt(0)] = 1
-}
+const BEGINS_BODY = byteSet('abcdefghijklmnopqrstuvwxyz_?<+-')
 
 export class Leader {
   /** The thread of the last line read, or 0 if unknown. */

@@ -1,5 +1,5 @@
 /** Recognizes the lines of a strace capture that are not calls: strace's own messages, signals and exits. */
-import { asciiText } from './ascii.ts'
+import { asciiText, byteSet } from './ascii.ts'
 
 /** A message from strace itself, possibly prefixed with its path. Some of the forms are from older versions. */
 export const NOTICE =
@@ -19,10 +19,7 @@ export const CUT =
   /^(?:\[?(?:p(?:i(?:d[ \d]*)?)?)?$|[\d.:]+$|\(\+[ \d.]*$|[a-z_]\w*$|<[^<>"]*>?.*$|---? ?.*$|\+\+?\+? ?.*$| [|>*=]?.*$|\[.*$|[^\s:]*strace:?.*$)/
 
 /** The bytes allowed in a system call's name. strace prints ???? for a call that it could not identify. */
-export const IS_NAME = new Uint8Array(256)
-for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_?') {
-  IS_NAME[character.charCodeAt(0)] = 1
-}
+export const IS_NAME = byteSet('abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_?')
 
 /** The maximum length of a message from strace. */
 const MESSAGE_BYTES_MAX = 1024

@@ -104,8 +104,9 @@ function isOctal(byte: number): boolean {
 
 const UTF8 = new TextDecoder()
 
-/** Unescapes the bytes and decodes them as UTF-8. */
-export function unescapedText(bytes: Uint8Array, from: number, to: number): string {
-  const plain = new Uint8Array(to - from)
-  return UTF8.decode(plain.subarray(0, unescapeInto(plain, 0, bytes, from, to)))
+/** Unescapes text that has one character per byte, and decodes it as UTF-8. */
+export function unescapedText(escaped: string): string {
+  const bytes = Uint8Array.from(escaped, (character) => character.charCodeAt(0))
+  // Unescaping never lengthens the text, so it can work in place.
+  return UTF8.decode(bytes.subarray(0, unescapeInto(bytes, 0, bytes, 0, bytes.length)))
 }

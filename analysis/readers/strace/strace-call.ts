@@ -13,6 +13,8 @@ type Descriptor = {
   readonly peer: string | undefined
 }
 
+type Arguments = Pick<Beginning, 'bytes' | 'from' | 'to'>
+
 /** The longest path that Linux allows. */
 const PATH_CHARS_MAX = 4096
 /** A character has up to four bytes, and each byte can be escaped as four characters. */
@@ -31,9 +33,10 @@ export class StraceCall implements Syscall {
   called: CallName = callName('')
   /** For a resumed call, its unfinished first part. The arguments then continue in `bytes`. */
   beginning: Beginning | undefined
+  /** The arguments on the call's last line are `bytes[from..to]`. */
   bytes: Uint8Array = new Uint8Array(0)
-  argsFrom = 0
-  argsTo = 0
+  from = 0
+  to = 0
 
   readonly #descriptors = new ByteTable<Descriptor>(4096, descriptorOf)
   readonly #datagrams = new Datagrams()
@@ -45,9 +48,8 @@ export class StraceCall implements Syscall {
 
   fd(): number {
     if (!this.called.takesDescriptor) return -1
-    const bytes = this.#firstArgumentBytes()
-    const from = this.#firstArgumentStart()
-    const to = this.#firstArgumentLimit()
+    const { bytes, from: start, to } = this.#firstPart()
+    const from = valueStart(bytes, start, to)
     let value = 0
     let at = from
     for (; at < to && isDigit(bytes[at] ?? 0); at++) value = value * 10 + (bytes[at] ?? 0) - ZERO
@@ -63,75 +65,55 @@ export class StraceCall implements Syscall {
     if (carries === 'nothing' || this.errno !== '') return NO_MESSAGES
     const { peer } = this.#descriptor()
     // Files and pipes have no peer, so their reads and writes are not messages.
-    if (peer === undefined && !ONLY_SOCKETS.has(text)) return NO_MESSAGES
+    if (peer === undefined && !isSocketCall(text)) return NO_MESSAGES
     const args = this.#args()
     return this.#datagrams.read(carries, args.bytes, args.from, args.to, this.result, peer ?? '')
   }
 
   #descriptor(): Descriptor {
-    const bytes = this.#firstArgumentBytes()
-    const to = this.#firstArgumentLimit()
-    let at = this.#firstArgumentStart()
+    const { bytes, from, to } = this.#firstPart()
+    let at = valueStart(bytes, from, to)
     while (at < to && isDigit(bytes[at] ?? 0)) at++
     if (at >= to || bytes[at] !== LESS) return NO_DESCRIPTOR
     const after = decorationEnd(bytes, at, to)
     return after === at + 1 ? NO_DESCRIPTOR : this.#descriptors.get(bytes, at + 1, after - 1)
   }
 
-  /** The buffer that holds the first argument, which is never split across lines. */
-  #firstArgumentBytes(): Uint8Array {
-    return this.#nonEmptyBeginning()?.bytes ?? this.bytes
-  }
-
-  #firstArgumentLimit(): number {
-    return this.#nonEmptyBeginning()?.to ?? this.argsTo
-  }
-
-  #nonEmptyBeginning(): Beginning | undefined {
+  /** The part of the arguments that holds the first one, which is never split across lines. */
+  #firstPart(): Arguments {
     const { beginning } = this
-    return beginning !== undefined && beginning.from < beginning.to ? beginning : undefined
+    return beginning !== undefined && beginning.from < beginning.to ? beginning : this
   }
 
-  /** The index of the first argument's value: the `9` in `9, ` or in `fd=9, `. */
-  #firstArgumentStart(): number {
-    const bytes = this.#firstArgumentBytes()
-    const from = this.#nonEmptyBeginning()?.from ?? this.argsFrom
-    const to = Math.min(this.#firstArgumentLimit(), from + ARGUMENT_NAME_BYTES_MAX)
-    if (isDigit(bytes[from] ?? 0)) return from
-    for (let at = from; at < to; at++) {
-      const byte = bytes[at]
-      if (byte === EQUALS) return at + 1
-      if (byte === COMMA || byte === LESS) break
-    }
-    return from
-  }
-
-  #args(): { readonly bytes: Uint8Array; readonly from: number; readonly to: number } {
-    const head = this.#nonEmptyBeginning()
-    if (head === undefined) return { bytes: this.bytes, from: this.argsFrom, to: this.argsTo }
+  #args(): Arguments {
+    const head = this.#firstPart()
+    if (head === this) return head
     const headLength = head.to - head.from
-    const length = headLength + this.argsTo - this.argsFrom
+    const length = headLength + this.to - this.from
     if (this.#joined.length < length) this.#joined = new Uint8Array(2 * length)
     this.#joined.set(head.bytes.subarray(head.from, head.to))
-    this.#joined.set(this.bytes.subarray(this.argsFrom, this.argsTo), headLength)
+    this.#joined.set(this.bytes.subarray(this.from, this.to), headLength)
     return { bytes: this.#joined, from: 0, to: length }
   }
 }
 
-const ONLY_SOCKETS: ReadonlySet<string> = new Set([
-  'send',
-  'sendto',
-  'sendmsg',
-  'sendmmsg',
-  'recv',
-  'recvfrom',
-  'recvmsg',
-  'recvmmsg',
-])
+/** The index of the value of the argument at `from`: the `9` in `9, ` or in `fd=9, `. */
+function valueStart(bytes: Uint8Array, from: number, to: number): number {
+  if (isDigit(bytes[from] ?? 0)) return from
+  for (let at = from; at < Math.min(to, from + ARGUMENT_NAME_BYTES_MAX); at++) {
+    const byte = bytes[at]
+    if (byte === EQUALS) return at + 1
+    if (byte === COMMA || byte === LESS) break
+  }
+  return from
+}
+
+function isSocketCall(name: string): boolean {
+  return name.startsWith('send') || name.startsWith('recv')
+}
 
 function descriptorOf(escaped: string): Descriptor {
   const truncated = escaped.slice(0, PATH_CHARS_MAX * ESCAPED_CHARS_MAX)
-  const bytes = Uint8Array.from(truncated, (character) => character.charCodeAt(0))
-  const text = unescapedText(bytes, 0, bytes.length).slice(0, PATH_CHARS_MAX)
+  const text = unescapedText(truncated).slice(0, PATH_CHARS_MAX)
   return { text, peer: internetPeer(text) }
 }

@@ -3,7 +3,7 @@
  * thread, name, time and result of each call. The arguments are parsed when a sink asks for them. Every line is counted
  * by its kind.
  */
-import type { CaptureParser, LineCounts, ParseOutcome, SyscallSink } from '../syscall.ts'
+import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import {
   asciiText,
   LESS,
@@ -93,9 +93,8 @@ export class StraceParser implements CaptureParser {
     this.#lines.end((bytes, from, to) => this.#line(bytes, from, to, true))
     const { originS } = this.#leader
     const { first } = this.#unprefixed
-    const counts: LineCounts = { ...this.#counts }
     return {
-      counts,
+      counts: { ...this.#counts },
       ...(first !== undefined && { firstTid: first }),
       unrecognized: this.#unrecognized,
       unfinished: this.#unfinished.count,
@@ -119,7 +118,7 @@ export class StraceParser implements CaptureParser {
       this.#counts.continuations++
       return
     }
-    if (this.#table.isOpen && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))) {
+    if (this.#table.isOpen && this.#table.take(messageAt(bytes, from, to))) {
       this.#counts.notices++
       return
     }
@@ -139,7 +138,8 @@ export class StraceParser implements CaptureParser {
       if (bytes[at] !== OPEN_PAREN || at >= to || at - body > NAME_BYTES_MAX) return false
       const called = this.#names.get(bytes, body, at)
       if (this.#parseCall(called, bytes, at + 1, to, isCut)) return true
-      this.#keepTornLine(called, bytes, from, at + 1, to)
+      this.#countUnrecognized(bytes, from, to)
+      this.#keepTornLine(called, new Uint8Array(bytes.subarray(at + 1, to)))
       return true
     }
     const byte = bytes[body]
@@ -183,22 +183,9 @@ export class StraceParser implements CaptureParser {
   /**
    * Keeps a call's line that broke off because another program wrote to the same file. It may continue on a later line.
    */
-  #keepTornLine(
-    called: CallName,
-    bytes: Uint8Array,
-    lineFrom: number,
-    from: number,
-    to: number,
-  ): void {
+  #keepTornLine(called: CallName, args: Uint8Array): void {
     const { tid, timeNs } = this.#leader
-    this.#countUnrecognized(bytes, lineFrom, to)
-    this.#torn = {
-      line: this.#counts.lines,
-      tid,
-      called,
-      startNs: timeNs,
-      args: new Uint8Array(bytes.subarray(from, to)),
-    }
+    this.#torn = { line: this.#counts.lines, tid, called, startNs: timeNs, args }
     this.#lastLine = this.#counts.lines
   }
 
@@ -333,8 +320,8 @@ export class StraceParser implements CaptureParser {
     call.errno = tail.errno
     call.beginning = beginning
     call.bytes = bytes
-    call.argsFrom = argsFrom
-    call.argsTo = tail.argsTo
+    call.from = argsFrom
+    call.to = tail.argsTo
     if (tail.durationNs >= 0) this.#hasDurations = true
     this.#counts.calls++
     this.#sink.call(call)
@@ -365,7 +352,7 @@ export class StraceParser implements CaptureParser {
 
   /** Handles the remaining lines: strace's messages, tables, dumps, unmarked continuations and unrecognized text. */
   #parseOtherLine(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): void {
-    const message = asciiText(bytes, body, Math.min(to, body + MESSAGE_BYTES_MAX))
+    const message = messageAt(bytes, body, to)
     if (NOTICE.test(message) || this.#isTable(bytes, from, to)) {
       this.#counts.notices++
       this.#unprefixed.notice(message)
@@ -379,7 +366,7 @@ export class StraceParser implements CaptureParser {
   #isTable(bytes: Uint8Array, from: number, to: number): boolean {
     const first = bytes[from] ?? 0
     const mayBeTable = first === PERCENT || first === SPACE || IS_NAME[first] === 1
-    return mayBeTable && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))
+    return mayBeTable && this.#table.take(messageAt(bytes, from, to))
   }
 
   /** Allows the most recent call to continue after this line too. */
@@ -396,7 +383,7 @@ export class StraceParser implements CaptureParser {
   }
 }
 
-/** Limits the end of a line to the longest possible table row. */
-function tableRowEnd(from: number, to: number): number {
-  return Math.min(to, from + MESSAGE_BYTES_MAX)
+/** The text up to the end of the line, limited to the longest message or table row. */
+function messageAt(bytes: Uint8Array, from: number, to: number): string {
+  return asciiText(bytes, from, Math.min(to, from + MESSAGE_BYTES_MAX))
 }

@@ -5,6 +5,7 @@
  */
 import {
   asciiText,
+  byteSet,
   CLOSE_PAREN,
   DOT,
   EQUALS,
@@ -22,10 +23,10 @@ import {
   QUESTION,
   QUOTE,
   SPACE,
+  UNIT_NS,
   ZERO,
 } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
-import { UNIT_NS } from './decimal.ts'
 import { closingQuote, decorationEnd } from './quoted.ts'
 
 /** `open`: the call is marked as unfinished and may resume. `abandoned`: it will never resume. */
@@ -43,10 +44,7 @@ const GUESSES_MAX = 8
  * The bytes allowed in an error description or a remark such as (Timeout). Quotes and brackets, as in arguments, are
  * not.
  */
-const PLAIN = new Uint8Array(256)
-for (const character of "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 /-,'_|:.") {
-  PLAIN[character.charCodeAt(0)] = 1
-}
+const PLAIN = byteSet("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 /-,'_|:.")
 
 export class Tail {
   /** Where the arguments end. */
@@ -161,7 +159,8 @@ export class Tail {
       byte = bytes[--at] ?? 0
     }
     if (byte === SPACE && at < last) {
-      this.result = bytes[at + 1] === ZERO && at + 1 < last ? octal(bytes, at + 1, last) : value
+      this.result =
+        bytes[at + 1] === ZERO && at + 1 < last ? valueIn(8, bytes, at + 1, last) : value
       return at
     }
     if (byte === MINUS && at < last) {
@@ -170,7 +169,7 @@ export class Tail {
     }
     while (at > from && hexDigit(bytes[at] ?? 0) >= 0) at--
     if (bytes[at] !== LETTER_X || bytes[at - 1] !== ZERO || at === last) return -1
-    this.result = hex(bytes, at + 1, last)
+    this.result = valueIn(16, bytes, at + 1, last)
     return at - 2
   }
 
@@ -264,14 +263,9 @@ function isNumberByte(byte: number): boolean {
   return byte === MINUS || byte === QUESTION || byte === LETTER_X || hexDigit(byte) >= 0
 }
 
-function octal(bytes: Uint8Array, from: number, last: number): number {
+/** The value of the digits from `from` up to and including `last`. */
+function valueIn(radix: number, bytes: Uint8Array, from: number, last: number): number {
   let value = 0
-  for (let at = from; at <= last; at++) value = value * 8 + (bytes[at] ?? 0) - ZERO
-  return value
-}
-
-function hex(bytes: Uint8Array, from: number, last: number): number {
-  let value = 0
-  for (let at = from; at <= last; at++) value = value * 16 + hexDigit(bytes[at] ?? 0)
+  for (let at = from; at <= last; at++) value = value * radix + hexDigit(bytes[at] ?? 0)
   return value
 }

@@ -115,8 +115,7 @@ export class UnfinishedCalls {
   forget(tid: number): void {
     const call = this.#threads.get(tid)
     if (call === undefined) return
-    if (call.isOpen) this.#abandoned++
-    call.isOpen = false
+    this.abandon(tid)
     this.#keptBytes -= call.buffer.length
     this.#threads.delete(tid)
   }

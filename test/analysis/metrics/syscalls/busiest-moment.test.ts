@@ -19,7 +19,7 @@ const call = (fake: Partial<MomentCall>): MomentCall => ({
 
 function momentOf(calls: readonly MomentCall[]) {
   const window = new BusiestWindow()
-  for (const one of calls) window.add(one)
+  for (const one of calls) window.add(one, one.name, one.kind, one.isWait, one.text)
   return window.moment(0, () => null)
 }
 
