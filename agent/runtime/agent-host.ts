@@ -172,16 +172,16 @@ export class AgentHost {
           this.#options.report(effect.event)
           break
         case 'exchange':
-          this.#transport.exchange(effect.to, this.#encodeState(effect.members))
+          this.#transport.streams().exchange(effect.to, this.#encodeState(effect.members))
           break
         case 'exchange-reply':
-          this.#transport.reply(effect.stream, this.#encodeState(effect.members))
+          this.#transport.streams().reply(effect.stream, this.#encodeState(effect.members))
           break
         case 'tcp-ping':
           this.#tcpPing(effect)
           break
         case 'tcp-ping-end':
-          this.#transport.endTcpPing(effect.id)
+          this.#transport.streams().endTcpPing(effect.id)
           break
         case 'stop':
           this.#stop(effect.why)
@@ -203,7 +203,7 @@ export class AgentHost {
   }
 
   #tcpPing({ id, to, members, checksUdpPort }: Effect & { readonly kind: 'tcp-ping' }): void {
-    this.#transport.tcpPing({
+    this.#transport.streams().tcpPing({
       id,
       to,
       checksUdpPort,
@@ -275,7 +275,7 @@ export class AgentHost {
     const decoded = decodeState(state)
     if (!decoded.ok) {
       this.#traffic.malformed(decoded.problem.kind)
-      this.#transport.refuse(stream)
+      this.#transport.streams().refuse(stream)
       return
     }
     const { from, members } = decoded.value

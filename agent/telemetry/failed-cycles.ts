@@ -11,20 +11,13 @@ export class FailedCycles {
   readonly #byAgent = new Map<Address, Map<number, SpanContext>>()
 
   remember(agent: Address, cycle: number, span: SpanContext): void {
-    let cycles = this.#byAgent.get(agent)
-    if (cycles === undefined) {
-      cycles = new Map()
-      this.#byAgent.set(agent, cycles)
-    }
-    cycles.set(cycle, span)
-    if (cycles.size <= CYCLES_PER_AGENT_MAX) return
-    for (const oldest of cycles.keys()) {
-      cycles.delete(oldest)
-      return
-    }
+    const cycles = this.#byAgent.get(agent) ?? new Map<number, SpanContext>()
+    this.#byAgent.set(agent, cycles.set(cycle, span))
+    const [oldest = cycle] = cycles.keys()
+    if (cycles.size > CYCLES_PER_AGENT_MAX) cycles.delete(oldest)
   }
 
-  recall(agent: Address, cycle: number): SpanContext | undefined {
-    return this.#byAgent.get(agent)?.get(cycle)
+  recall(agent: Address, cycle: number | undefined): SpanContext | undefined {
+    return cycle === undefined ? undefined : this.#byAgent.get(agent)?.get(cycle)
   }
 }

@@ -2,9 +2,9 @@
  * The agent's metrics, in seconds and bytes. Histograms are filled event by event; counters are read from the
  * agents' totals whenever metrics are collected.
  */
-import type { BatchObservableResult, Meter, Observable } from '@opentelemetry/api'
+import type { Meter } from '@opentelemetry/api'
 import { AggregationType, type ViewOptions } from '@opentelemetry/sdk-metrics'
-import type { TelemetryTotals, Traffic } from '../contract.ts'
+import type { TelemetryTotals } from '../contract.ts'
 import type { ProbeCycleEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import type { HostTotals } from '../runtime/agent-host.ts'
@@ -57,8 +57,17 @@ export class Metrics {
       (result) => {
         for (const [agent, totals] of this.#totals) {
           const base = { [ATTRIBUTES.agent]: agent }
-          observeTraffic(result, messages, io, agent, 'sent', totals.messages.sent)
-          observeTraffic(result, messages, io, agent, 'received', totals.messages.received)
+          for (const direction of ['sent', 'received'] as const) {
+            for (const [kind, { count, bytes }] of Object.entries(totals.messages[direction])) {
+              const attributes = {
+                ...base,
+                [ATTRIBUTES.messageKind]: kind,
+                [ATTRIBUTES.messageDirection]: direction,
+              }
+              result.observe(messages, count, attributes)
+              result.observe(io, bytes, attributes)
+            }
+          }
           for (const [state, count] of Object.entries(totals.members)) {
             result.observe(members, count, { ...base, [ATTRIBUTES.memberState]: state })
           }
@@ -97,24 +106,5 @@ export class Metrics {
   /** The totals of an agent, for the next collection. */
   observe(agent: Address, totals: HostTotals): void {
     this.#totals.set(agent, totals)
-  }
-}
-
-function observeTraffic(
-  result: BatchObservableResult,
-  messages: Observable,
-  io: Observable,
-  agent: Address,
-  direction: 'sent' | 'received',
-  traffic: Readonly<Record<string, Traffic>>,
-): void {
-  for (const [kind, { count, bytes }] of Object.entries(traffic)) {
-    const attributes = {
-      [ATTRIBUTES.agent]: agent,
-      [ATTRIBUTES.messageKind]: kind,
-      [ATTRIBUTES.messageDirection]: direction,
-    }
-    result.observe(messages, count, attributes)
-    result.observe(io, bytes, attributes)
   }
 }

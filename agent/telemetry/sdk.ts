@@ -6,7 +6,7 @@ import { context, metrics, propagation, trace } from '@opentelemetry/api'
 import { JsonTraceSerializer, ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer'
 import { defaultResource, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { NodeSDK } from '@opentelemetry/sdk-node'
-import { BatchSpanProcessor, type ReadableSpan, type SpanProcessor } from '@opentelemetry/sdk-trace'
+import type { ReadableSpan } from '@opentelemetry/sdk-trace'
 import type { TelemetryTotals } from '../contract.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
@@ -68,17 +68,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
   const ids = new PrimedIds()
   const spanProblem = firstOnly(options.problem)
   const sender = spanSender(environment, options.problem)
-  const spanProcessors: SpanProcessor[] = []
-  if (sender !== undefined) {
-    const batchProcessor = new BatchSpanProcessor({
-      exporter: accountedExporter(sender, ledger, spanProblem),
-      maxQueueSize: batch.queueSizeMax,
-      maxExportBatchSize: batch.batchSizeMax,
-      scheduledDelayMillis: batch.delayMs,
-      exportTimeoutMillis: batch.timeoutMs,
-    })
-    spanProcessors.push(new AccountedProcessor(batchProcessor, ledger, batch.queueSizeMax))
-  }
+  const exporter = sender && accountedExporter(sender, ledger, spanProblem)
   const commit = environment['SWIMBENCH_COMMIT']
   const sdk = new NodeSDK({
     resource: defaultResource().merge(
@@ -95,7 +85,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
       ? { resourceDetectors: [envDetector] }
       : {}),
     idGenerator: ids,
-    spanProcessors,
+    spanProcessors: exporter ? [new AccountedProcessor(exporter, ledger, batch)] : [],
     metricReaders: metricReaders(environment, firstOnly(options.problem)),
     logRecordProcessors: [],
     instrumentations: [],

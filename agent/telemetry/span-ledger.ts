@@ -2,13 +2,12 @@
  * Accounts for every span: started = exported + dropped + queued, at all times. The SDK's batch processor silently
  * drops spans when its queue is full, so this file tracks the queue's length and never adds to a full one.
  */
+
 import { TraceFlags } from '@opentelemetry/api'
 import { ExportResultCode } from '@opentelemetry/core'
-import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace'
+import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from '@opentelemetry/sdk-trace'
+import type { BatchSettings } from './environment.ts'
 import type { OtlpSender } from './otlp/sender.ts'
-
-type StartedSpan = Parameters<SpanProcessor['onStart']>[0]
-type StartedContext = Parameters<SpanProcessor['onStart']>[1]
 
 export class SpanLedger {
   started = 0
@@ -77,33 +76,30 @@ export function accountedExporter(
   }
 }
 
-/** Wraps a processor, to count spans and to keep them out of a full queue. */
-export class AccountedProcessor implements SpanProcessor {
-  readonly #inner: SpanProcessor
+/** The SDK's batch processor, which also counts spans and keeps them out of a full queue. */
+export class AccountedProcessor extends BatchSpanProcessor {
   readonly #ledger: SpanLedger
   readonly #queueSizeMax: number
 
-  constructor(inner: SpanProcessor, ledger: SpanLedger, queueSizeMax: number) {
-    this.#inner = inner
+  constructor(exporter: SpanExporter, ledger: SpanLedger, batch: BatchSettings) {
+    super({
+      exporter,
+      maxQueueSize: batch.queueSizeMax,
+      maxExportBatchSize: batch.batchSizeMax,
+      scheduledDelayMillis: batch.delayMs,
+      exportTimeoutMillis: batch.timeoutMs,
+    })
     this.#ledger = ledger
-    this.#queueSizeMax = queueSizeMax
+    this.#queueSizeMax = batch.queueSizeMax
   }
 
-  onStart(span: StartedSpan, context: StartedContext): void {
-    this.#inner.onStart(span, context)
-  }
-
-  onEnd(span: ReadableSpan): void {
+  override onEnd(span: ReadableSpan): void {
     if ((span.spanContext().traceFlags & TraceFlags.SAMPLED) === 0) return
-    if (this.#ledger.admit(this.#queueSizeMax)) this.#inner.onEnd(span)
+    if (this.#ledger.admit(this.#queueSizeMax)) super.onEnd(span)
   }
 
-  forceFlush(): Promise<void> {
-    return this.#inner.forceFlush()
-  }
-
-  shutdown(): Promise<void> {
+  override shutdown(): Promise<void> {
     // The ledger has counted the failure. A rejection would stop the SDK from waiting for the last metrics.
-    return this.#inner.shutdown().catch(() => {})
+    return super.shutdown().catch(() => {})
   }
 }

@@ -4,7 +4,6 @@
  */
 import {
   type Attributes,
-  type Context,
   type Link,
   ROOT_CONTEXT,
   type SpanContext,
@@ -30,7 +29,6 @@ import type { Address, TraceContext } from '../protocol/message.ts'
 import { nanoseconds } from '../runtime/clock.ts'
 import { ATTRIBUTES, SPAN_EVENTS, SPAN_NAMES } from './attributes.ts'
 import { FailedCycles } from './failed-cycles.ts'
-import { PeerAttributes } from './peer-attributes.ts'
 import type { PrimedIds } from './primed-ids.ts'
 import type { WallTime } from './wall-time.ts'
 
@@ -39,11 +37,12 @@ type SpanFields = {
   readonly kind: SpanKind
   readonly startMs: number
   readonly endMs: number
-  readonly parent: Context
+  /** Omitted for the root of a trace. */
+  readonly parent?: SpanContext | undefined
   readonly attributes: Attributes
   readonly traceId?: string | undefined
   readonly spanId?: string | undefined
-  readonly links?: readonly Link[]
+  readonly links?: Link[]
   readonly events?: readonly SpanEvent[] | undefined
   /** The span failed, with this `error.type`. */
   readonly error?: string | undefined
@@ -55,14 +54,11 @@ type SpanEvent = {
   readonly attributes?: Attributes
 }
 
-const NO_ATTRIBUTES: Attributes = {}
-
 export class SpanRecorder {
   readonly #tracer: Tracer
   readonly #ids: PrimedIds
   readonly #wallTime: WallTime
   readonly #failedCycles = new FailedCycles()
-  readonly #peers = new PeerAttributes()
 
   constructor(tracer: Tracer, ids: PrimedIds, wallTime: WallTime) {
     this.#tracer = tracer
@@ -71,26 +67,12 @@ export class SpanRecorder {
   }
 
   record(agent: Address, event: ProtocolEvent): void {
-    switch (event.kind) {
-      case 'probe-cycle':
-        this.#probeCycle(agent, event)
-        return
-      case 'late-ack':
-        this.#lateAck(agent, event)
-        return
-      case 'answered':
-        this.#answered(agent, event)
-        return
-      case 'relayed':
-        this.#relayed(agent, event)
-        return
-      case 'suspicion':
-        this.#suspicion(agent, event)
-        return
-      case 'suspicion-stage':
-        this.#suspicionStage(agent, event)
-        return
-    }
+    if (event.kind === 'probe-cycle') this.#probeCycle(agent, event)
+    else if (event.kind === 'late-ack') this.#lateAck(agent, event)
+    else if (event.kind === 'answered') this.#answered(agent, event)
+    else if (event.kind === 'relayed') this.#relayed(agent, event)
+    else if (event.kind === 'suspicion') this.#suspicion(agent, event)
+    else if (event.kind === 'suspicion-stage') this.#suspicionStage(agent, event)
   }
 
   #probeCycle(agent: Address, event: ProbeCycleEvent): void {
@@ -99,7 +81,7 @@ export class SpanRecorder {
     const isTimedOut = event.outcome === 'timed-out'
     const sentNs = nanoseconds(event.sentMs)
     const attributes: Attributes = {
-      ...this.#commonAttributes(agent, event.target),
+      ...commonAttributes(agent, event.target),
       [ATTRIBUTES.cycle]: event.cycle,
       [ATTRIBUTES.sequence]: event.sequence,
       [ATTRIBUTES.outcome]: event.outcome,
@@ -109,17 +91,15 @@ export class SpanRecorder {
     if (event.ackMs !== undefined) {
       attributes[ATTRIBUTES.rtt] = (nanoseconds(event.ackMs) - sentNs) / 1e9
     }
-    const root = this.#recordSpan(SPAN_NAMES.probe, {
+    const parent = this.#recordSpan(SPAN_NAMES.probe, {
       kind: SpanKind.INTERNAL,
       startMs: event.intendedMs,
       endMs: event.endedMs,
-      parent: ROOT_CONTEXT,
       attributes,
       traceId: context?.traceId,
       error: isTimedOut ? 'timeout' : undefined,
     })
-    if (event.outcome !== 'acked') this.#failedCycles.remember(agent, event.cycle, root)
-    const parent = trace.setSpanContext(ROOT_CONTEXT, root)
+    if (event.outcome !== 'acked') this.#failedCycles.remember(agent, event.cycle, parent)
     const isDirect = event.outcome === 'acked'
     this.#recordSpan(SPAN_NAMES.ping, {
       kind: SpanKind.CLIENT,
@@ -127,7 +107,7 @@ export class SpanRecorder {
       // A ping without an ack ends when relays were asked instead.
       endMs: (isDirect ? event.ackMs : (event.relays[0] ?? event.tcp)?.sentMs) ?? event.endedMs,
       parent,
-      attributes: this.#commonAttributes(agent, event.target),
+      attributes: commonAttributes(agent, event.target),
       spanId: context?.spanId,
       events: arrivalEvents(event.arrival),
       error: isDirect ? undefined : 'timeout',
@@ -136,7 +116,7 @@ export class SpanRecorder {
     if (event.tcp !== undefined) this.#tcpPing(agent, event, event.tcp, parent)
   }
 
-  #tcpPing(agent: Address, event: ProbeCycleEvent, attempt: TcpAttempt, parent: Context): void {
+  #tcpPing(agent: Address, event: ProbeCycleEvent, attempt: TcpAttempt, parent: SpanContext): void {
     const { sentMs, connectedMs, endedMs, result } = attempt
     this.#recordSpan(SPAN_NAMES.tcpPing, {
       kind: SpanKind.CLIENT,
@@ -144,7 +124,7 @@ export class SpanRecorder {
       endMs: endedMs ?? event.endedMs,
       parent,
       attributes: {
-        ...this.#commonAttributes(agent, event.target),
+        ...commonAttributes(agent, event.target),
         [ATTRIBUTES.transport]: 'tcp',
         [ATTRIBUTES.tcpResult]: result ?? 'none',
       },
@@ -154,32 +134,33 @@ export class SpanRecorder {
   }
 
   #suspicionStage(agent: Address, event: SuspicionStageEvent): void {
-    const cycle =
-      event.cycle === undefined ? undefined : this.#failedCycles.recall(agent, event.cycle)
-    this.#recordSpan(
-      event.stage === 'pause-grace' ? SPAN_NAMES.pauseGrace : SPAN_NAMES.witnessCheck,
-      {
-        kind: SpanKind.INTERNAL,
-        startMs: event.startedMs,
-        endMs: event.endedMs,
-        parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
-        attributes: {
-          ...this.#commonAttributes(agent, event.member),
-          [ATTRIBUTES.suspicionOutcome]: event.outcome,
-          ...(event.nacks !== undefined && { [ATTRIBUTES.witnessNacks]: event.nacks }),
-        },
+    const name = event.stage === 'pause-grace' ? SPAN_NAMES.pauseGrace : SPAN_NAMES.witnessCheck
+    this.#recordSpan(name, {
+      kind: SpanKind.INTERNAL,
+      startMs: event.startedMs,
+      endMs: event.endedMs,
+      parent: this.#failedCycles.recall(agent, event.cycle),
+      attributes: {
+        ...commonAttributes(agent, event.member),
+        [ATTRIBUTES.suspicionOutcome]: event.outcome,
+        ...(event.nacks !== undefined && { [ATTRIBUTES.witnessNacks]: event.nacks }),
       },
-    )
+    })
   }
 
-  #pingReq(agent: Address, event: ProbeCycleEvent, attempt: RelayAttempt, parent: Context): void {
+  #pingReq(
+    agent: Address,
+    event: ProbeCycleEvent,
+    attempt: RelayAttempt,
+    parent: SpanContext,
+  ): void {
     this.#recordSpan(SPAN_NAMES.pingReq, {
       kind: SpanKind.CLIENT,
       startMs: attempt.sentMs,
       endMs: attempt.answeredMs ?? Math.max(attempt.sentMs, event.endedMs),
       parent,
       attributes: {
-        ...this.#commonAttributes(agent, attempt.relay),
+        ...commonAttributes(agent, attempt.relay),
         [ATTRIBUTES.relayAnswer]: attempt.answer ?? 'none',
       },
       spanId: attempt.spanId,
@@ -190,17 +171,13 @@ export class SpanRecorder {
   #lateAck(agent: Address, event: LateAckEvent): void {
     const { context } = event
     if (context?.sampled === false) return
-    const cycle =
-      context === undefined
-        ? this.#failedCycles.recall(agent, event.cycle)
-        : remoteSpanContext(context)
     this.#recordSpan(SPAN_NAMES.lateAck, {
       kind: SpanKind.CLIENT,
       startMs: event.ackMs,
       endMs: event.ackMs,
-      parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
+      parent: remoteSpanContext(context) ?? this.#failedCycles.recall(agent, event.cycle),
       attributes: {
-        ...this.#commonAttributes(agent, event.target),
+        ...commonAttributes(agent, event.target),
         [ATTRIBUTES.cycle]: event.cycle,
         [ATTRIBUTES.rtt]: (nanoseconds(event.ackMs) - nanoseconds(event.sentMs)) / 1e9,
       },
@@ -212,26 +189,22 @@ export class SpanRecorder {
       kind: SpanKind.SERVER,
       startMs: event.receivedMs,
       endMs: event.sentMs,
-      parent: trace.setSpanContext(ROOT_CONTEXT, remoteSpanContext(event.context)),
-      attributes: this.#commonAttributes(agent, event.from),
+      parent: remoteSpanContext(event.context),
+      attributes: commonAttributes(agent, event.from),
       // These events come before the span begins, which is when the ping was read from the socket.
       events: arrivalEvents(event.arrival),
     })
   }
 
   #relayed(agent: Address, event: RelayedEvent): void {
-    const { context } = event
     const answer = event.ackMs !== undefined ? 'ack' : event.nackMs !== undefined ? 'nack' : 'none'
     this.#recordSpan(SPAN_NAMES.relay, {
       kind: SpanKind.SERVER,
       startMs: event.receivedMs,
       endMs: event.endedMs,
-      parent:
-        context === undefined
-          ? ROOT_CONTEXT
-          : trace.setSpanContext(ROOT_CONTEXT, remoteSpanContext(context)),
+      parent: remoteSpanContext(event.context),
       attributes: {
-        ...this.#commonAttributes(agent, event.target),
+        ...commonAttributes(agent, event.target),
         [ATTRIBUTES.relayRequester]: event.requester,
         [ATTRIBUTES.relayAnswer]: answer,
       },
@@ -243,10 +216,7 @@ export class SpanRecorder {
   #suspicion(agent: Address, event: SuspicionEvent): void {
     const links: Link[] = []
     for (const { by, cycle, evidence, context } of event.accusers) {
-      const localCycleSpan =
-        cycle === undefined ? undefined : this.#failedCycles.recall(agent, cycle)
-      const evidenceContext =
-        localCycleSpan ?? (context === undefined ? undefined : remoteSpanContext(context))
+      const evidenceContext = this.#failedCycles.recall(agent, cycle) ?? remoteSpanContext(context)
       if (evidenceContext === undefined) continue
       const attributes = { [ATTRIBUTES.accuser]: by, [ATTRIBUTES.evidence]: evidence }
       links.push({ context: evidenceContext, attributes })
@@ -255,9 +225,8 @@ export class SpanRecorder {
       kind: SpanKind.INTERNAL,
       startMs: event.startedMs,
       endMs: event.endedMs,
-      parent: ROOT_CONTEXT,
       attributes: {
-        ...this.#commonAttributes(agent, event.member),
+        ...commonAttributes(agent, event.member),
         [ATTRIBUTES.incarnation]: event.incarnation,
         [ATTRIBUTES.suspicionOutcome]: event.outcome,
         [ATTRIBUTES.suspicionAccusers]: event.accusers.map(({ by }) => by),
@@ -272,37 +241,35 @@ export class SpanRecorder {
     })
   }
 
-  #commonAttributes(agent: Address, peer: Address): Attributes {
-    const { host, port } = this.#peers.of(peer)
-    return {
-      [ATTRIBUTES.agent]: agent,
-      [ATTRIBUTES.peerAddress]: host,
-      [ATTRIBUTES.peerPort]: port,
-      [ATTRIBUTES.transport]: 'udp',
-    }
-  }
-
   #recordSpan(name: string, fields: SpanFields): SpanContext {
     const startNs = nanoseconds(fields.startMs)
     fields.attributes[ATTRIBUTES.monotonicNs] = startNs
     if (fields.error !== undefined) fields.attributes[ATTRIBUTES.errorType] = fields.error
     this.#ids.prime(fields.traceId, fields.spanId)
+    const { kind, attributes, links = [], parent } = fields
     const span = this.#tracer.startSpan(
       name,
-      {
-        kind: fields.kind,
-        startTime: this.#wallTime.at(startNs),
-        attributes: fields.attributes,
-        ...(fields.links === undefined ? {} : { links: [...fields.links] }),
-      },
-      fields.parent,
+      { kind, startTime: this.#wallTime.at(startNs), attributes, links },
+      parent === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, parent),
     )
     if (fields.error !== undefined) span.setStatus({ code: SpanStatusCode.ERROR })
-    for (const { name: eventName, attributes, atMs } of fields.events ?? []) {
-      span.addEvent(eventName, attributes ?? NO_ATTRIBUTES, this.#wallTime.at(nanoseconds(atMs)))
+    for (const event of fields.events ?? []) {
+      span.addEvent(event.name, event.attributes ?? {}, this.#wallTime.at(nanoseconds(event.atMs)))
     }
     span.end(this.#wallTime.at(nanoseconds(fields.endMs)))
     return span.spanContext()
+  }
+}
+
+function commonAttributes(agent: Address, peer: Address): Attributes {
+  const colon = peer.lastIndexOf(':')
+  return {
+    [ATTRIBUTES.agent]: agent,
+    [ATTRIBUTES.peerAddress]: peer.startsWith('[')
+      ? peer.slice(1, colon - 1)
+      : peer.slice(0, colon),
+    [ATTRIBUTES.peerPort]: Number(peer.slice(colon + 1)),
+    [ATTRIBUTES.transport]: 'udp',
   }
 }
 
@@ -314,7 +281,8 @@ function arrivalEvents(arrival: Arrival | undefined): readonly SpanEvent[] | und
   ]
 }
 
-function remoteSpanContext(context: TraceContext): SpanContext {
+function remoteSpanContext(context: TraceContext | undefined): SpanContext | undefined {
+  if (context === undefined) return undefined
   return {
     traceId: context.traceId,
     spanId: context.spanId,

@@ -15,21 +15,7 @@ const EVENTS_MAX = 65_536
 /** The limit on delay and pause measurements kept while the SDK loads. Far fewer occur in practice. */
 const EARLY_MEASUREMENTS_MAX = 4096
 
-export interface Telemetry {
-  record(agent: Address, event: ProtocolEvent): void
-  /** An agent's counters, for the metrics. */
-  observe(agent: Address, totals: HostTotals): void
-  /** How long a batch of events waited for the telemetry thread. */
-  delayed(durationMs: number): void
-  /** A garbage collection stopped a thread. */
-  paused(thread: ThreadName, pause: GcPause): void
-  /** Adds events that were dropped by the protocol thread. */
-  droppedElsewhere(events: number): void
-  totals(): TelemetryTotals
-  /** Exports everything within `timeoutMs`. Spans and events that remain after that time count as dropped. */
-  shutdown(timeoutMs: number): Promise<void>
-}
-
+export type Telemetry = Pick<QueuedTelemetry, keyof QueuedTelemetry>
 export type TelemetryOptions = Omit<SdkOptions, 'totals' | 'settled'>
 
 /** Used when telemetry is disabled. */
@@ -48,7 +34,7 @@ export function openTelemetry(options: TelemetryOptions): Telemetry {
   return new QueuedTelemetry(options)
 }
 
-class QueuedTelemetry implements Telemetry {
+class QueuedTelemetry {
   readonly #queue: [Address, ProtocolEvent][] = []
   /** Events before this index have been processed. */
   #head = 0
@@ -75,19 +61,23 @@ class QueuedTelemetry implements Telemetry {
     }
   }
 
+  /** An agent's counters, for the metrics. */
   observe(agent: Address, totals: HostTotals): void {
     if (this.#sdk === undefined) this.#earlyTotals.set(agent, totals)
     else this.#sdk.metrics.observe(agent, totals)
   }
 
+  /** How long a batch of events waited for the telemetry thread. */
   delayed(durationMs: number): void {
     this.#measure((metrics) => metrics.delayed(durationMs))
   }
 
+  /** A garbage collection stopped a thread. */
   paused(thread: ThreadName, pause: GcPause): void {
     this.#measure((metrics) => metrics.paused(thread, pause))
   }
 
+  /** Adds events that were dropped by the protocol thread. */
   droppedElsewhere(events: number): void {
     this.#eventsDropped += events
   }
@@ -102,11 +92,10 @@ class QueuedTelemetry implements Telemetry {
     }
   }
 
+  /** Exports everything within `timeoutMs`. Spans and events that remain after that time count as dropped. */
   async shutdown(timeoutMs: number): Promise<void> {
-    let timer: NodeJS.Timeout | undefined
-    const expired = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, timeoutMs)
-    })
+    const { promise: expired, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, timeoutMs)
     await Promise.race([this.#flush(), expired])
     clearTimeout(timer)
     this.#closed = true

@@ -12,8 +12,8 @@ type Stream = { readonly host: string; fail(reason: string): void }
 export class Admission {
   /** Streams that have not yet proved the cluster key, the oldest first. */
   readonly #unauthenticated = new Set<Stream>()
+  /** The host of each admitted stream. */
   readonly #admitted = new Map<Stream, string>()
-  readonly #countByHost = new Map<string, number>()
 
   add(stream: Stream): void {
     const [oldest] = this.#unauthenticated
@@ -25,23 +25,15 @@ export class Admission {
   admit(stream: Stream): void {
     this.#unauthenticated.delete(stream)
     const { host } = stream
-    const streamsFromHost = this.#countByHost.get(host) ?? 0
+    const streamsFromHost = [...this.#admitted.values()].filter((other) => other === host).length
     if (this.#admitted.size >= STREAMS_MAX) stream.fail('too-many-streams')
     else if (streamsFromHost >= STREAMS_PER_HOST_MAX) stream.fail('too-many-streams-of-a-host')
-    else {
-      this.#admitted.set(stream, host)
-      this.#countByHost.set(host, streamsFromHost + 1)
-    }
+    else this.#admitted.set(stream, host)
   }
 
   /** Removes a stream that has closed. */
   forget(stream: Stream): void {
     this.#unauthenticated.delete(stream)
-    const host = this.#admitted.get(stream)
-    if (host === undefined) return
     this.#admitted.delete(stream)
-    const remainingStreams = (this.#countByHost.get(host) ?? 1) - 1
-    if (remainingStreams === 0) this.#countByHost.delete(host)
-    else this.#countByHost.set(host, remainingStreams)
   }
 }

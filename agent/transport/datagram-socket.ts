@@ -2,7 +2,9 @@
  * A UDP socket on node:dgram. Node may read a datagram's bytes after `send` has returned, so buffers come from a pool
  * and return to it when their send completes.
  */
+
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram'
+import { once } from 'node:events'
 import { isIPv6 } from 'node:net'
 import type { Address } from '../protocol/message.ts'
 import type { AddressBook } from './address-book.ts'
@@ -32,13 +34,10 @@ export class DatagramSocket {
       ipv6Only: isIPv6(host),
       lookup: numericLookup as Lookup,
     })
-    await new Promise<void>((resolve, reject) => {
-      socket.once('error', reject)
-      socket.bind({ address: host, port, exclusive: true }, () => {
-        socket.off('error', reject)
-        resolve()
-      })
-    })
+    // With a numeric lookup, `bind` emits its result before it returns.
+    const bound = once(socket, 'listening')
+    socket.bind({ address: host, port, exclusive: true })
+    await bound
     return new DatagramSocket(socket, options)
   }
 

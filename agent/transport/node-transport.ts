@@ -21,11 +21,7 @@ export async function openNodeTransport(options: TransportOptions): Promise<Tran
     send: (sizeBytes, to) => datagrams.send(sizeBytes, to),
     // `send` sends at once.
     flush: () => true,
-    exchange: (to, state) => streams.exchange(to, state),
-    tcpPing: (ping) => streams.tcpPing(ping),
-    endTcpPing: (id) => streams.endTcpPing(id),
-    reply: (stream, state) => streams.reply(stream, state),
-    refuse: (stream) => streams.refuse(stream),
+    streams: () => streams,
     close: async () => {
       await Promise.all([datagrams.close(), streams.close()])
     },

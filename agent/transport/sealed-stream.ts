@@ -24,16 +24,9 @@ const RANDOM_BYTES = 8
 const TAG_BYTES = 8
 const SIZE_BYTES = 4
 
-/** The failure of a stream. */
+/** The failure of a stream. Its message is a short code by which failures are counted. */
 export class StreamFailure extends Error {
   override readonly name = 'StreamFailure'
-  /** A short code by which failures are counted. */
-  readonly reason: string
-
-  constructor(reason: string) {
-    super(reason)
-    this.reason = reason
-  }
 }
 
 export class SealedStream {

@@ -3,6 +3,7 @@
  * prove that they have the cluster key (`sealed-stream.ts`). Failures reach the receiver as a reason, never as an
  * exception.
  */
+import { once } from 'node:events'
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net'
 import type { Address } from '../protocol/message.ts'
 import type { SipHash } from '../wire/siphash.ts'
@@ -10,7 +11,7 @@ import type { AddressBook } from './address-book.ts'
 import { Admission } from './admission.ts'
 import { codeOf } from './datagram-socket.ts'
 import { SealedStream, StreamFailure } from './sealed-stream.ts'
-import type { Receiver, TcpPing } from './transport.ts'
+import type { Receiver, Streams, TcpPing } from './transport.ts'
 import { checkUdpPort } from './udp-port-check.ts'
 
 const DEADLINE_MS = 5000
@@ -33,7 +34,7 @@ export type StreamOptions = {
   readonly deadlineMs?: number
 }
 
-export class StreamExchange {
+export class StreamExchange implements Streams {
   readonly #server: Server
   readonly #host: string
   readonly #options: StreamOptions
@@ -51,13 +52,7 @@ export class StreamExchange {
   /** Listens; rejects with the system's error. */
   static async listen(host: string, port: number, options: StreamOptions): Promise<StreamExchange> {
     const server = createServer({ noDelay: true })
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject)
-      server.listen({ host, port, exclusive: true, ipv6Only: isIPv6(host) }, () => {
-        server.off('error', reject)
-        resolve()
-      })
-    })
+    await once(server.listen({ host, port, exclusive: true, ipv6Only: isIPv6(host) }), 'listening')
     return new StreamExchange(server, host, options)
   }
 
@@ -178,6 +173,6 @@ export class StreamExchange {
 
 /** Rethrows anything but a `StreamFailure`, because it is a bug. */
 function reasonOf(error: unknown): string {
-  if (error instanceof StreamFailure) return error.reason
+  if (error instanceof StreamFailure) return error.message
   throw error
 }

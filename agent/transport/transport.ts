@@ -34,6 +34,13 @@ export interface Transport {
    * datagrams leave together, and datagrams from a timer leave once all due timers have run.
    */
   flush(): boolean
+  /** Call this for each use, because the transport's loop then gives Node's sockets a turn. */
+  streams(): Streams
+  close(): Promise<void>
+}
+
+/** The TCP half of a transport. */
+export interface Streams {
   /** Opens a stream to `to`, sends `state`, and passes the reply or the failure to the receiver. */
   exchange(to: Address, state: Uint8Array): void
   /** Like `exchange`, but reports each step to `ping`. Its sockets stay open until `endTcpPing`. */
@@ -43,7 +50,6 @@ export interface Transport {
   reply(stream: number, state: Uint8Array): void
   /** Closes an inbound stream without an answer. */
   refuse(stream: number): void
-  close(): Promise<void>
 }
 
 export type TcpPing = {

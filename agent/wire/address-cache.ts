@@ -26,10 +26,8 @@ export function bytesOf(address: Address): Uint8Array | undefined {
 export function ipv4Address(hostAndPort: number): Address {
   const cached = ipv4ByNumber.get(hostAndPort)
   if (cached !== undefined) return cached
-  const bytes = new Uint8Array(6)
-  for (let at = 5, rest = hostAndPort; at >= 0; at--, rest = Math.floor(rest / 256)) {
-    bytes[at] = rest % 256
-  }
+  const bytes = Buffer.alloc(6)
+  bytes.writeUIntBE(hostAndPort, 0, 6)
   const address = addressFromBytes(bytes)
   if (ipv4ByNumber.size >= ENTRIES_MAX) ipv4ByNumber.clear()
   ipv4ByNumber.set(hostAndPort, address)

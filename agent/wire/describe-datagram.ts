@@ -22,19 +22,18 @@ export function describeDatagram(
   if (bytes.length < HEADER_BYTES || bytes[0] !== MARK || bytes[1] !== VERSION) return undefined
   const isWhole = sizeBytes <= bytes.length
   const decoded = readMessage(bytes, '', isWhole)
-  if (!decoded.ok) return undefined
-  const { kind, updates } = decoded.value
-  const sequenceField = decoded.value.kind === 'gossip' ? {} : { sequence: decoded.value.sequence }
-  const targetField = decoded.value.kind === 'ping-req' ? { target: decoded.value.target } : {}
-  return { kind, ...sequenceField, ...targetField, text: textOf(decoded.value, isWhole), updates }
+  return decoded.ok ? describeMessage(decoded.value, isWhole) : undefined
 }
 
-function textOf(message: Message, isWhole: boolean): string {
+export function describeMessage(message: Message, isWhole: boolean): DatagramDescription {
   const { kind, updates } = message
+  const sequenceField = kind === 'gossip' ? {} : { sequence: message.sequence }
+  const targetField = kind === 'ping-req' ? { target: message.target } : {}
   const number = kind === 'gossip' ? '' : ` #${message.sequence}`
   const targetText = kind === 'ping-req' ? ` for ${message.target}` : ''
   const atLeast = isWhole ? '' : 'at least '
   const noun = updates.length === 1 ? 'update' : 'updates'
   const updatesText = updates.length === 0 && isWhole ? '' : `, ${atLeast}${updates.length} ${noun}`
-  return `${kind}${number}${targetText}${updatesText}`
+  const text = `${kind}${number}${targetText}${updatesText}`
+  return { kind, ...sequenceField, ...targetField, text, updates }
 }

@@ -8,7 +8,7 @@
  * The rest is as in version 2, except that an incarnation takes four bytes.
  */
 import type { MemberUpdate } from '../protocol/message.ts'
-import type { DatagramDescription } from './describe-datagram.ts'
+import { type DatagramDescription, describeMessage } from './describe-datagram.ts'
 import { Reader } from './reader.ts'
 import { readFormedAddress, readUpdate } from './update-codec.ts'
 
@@ -62,13 +62,7 @@ function describe(bytes: Uint8Array, isWhole: boolean): DatagramDescription | un
     else if (isWhole) return undefined
     else break
   }
-  const count = `${updates.length} ${updates.length === 1 ? 'update' : 'updates'}`
-  const text = [
-    kind === 'gossip' ? kind : `${kind} #${sequence}`,
-    target && ` for ${target}`,
-    isWhole && updates.length === 0 ? '' : `, ${isWhole ? '' : 'at least '}${count}`,
-  ].join('')
-  return { kind, ...(kind !== 'gossip' && { sequence }), ...(target && { target }), text, updates }
+  return describeMessage({ kind, sequence, target, updates }, isWhole)
 }
 
 /** The checksum function: FNV-1a with MurmurHash3's finalizer. */

@@ -6,7 +6,7 @@ import type { Address } from '../../protocol/message.ts'
 import type { SipHash } from '../../wire/siphash.ts'
 import { listen } from '../listen.ts'
 import type { StreamExchange } from '../stream-exchange.ts'
-import type { EarlyAnswer, Receiver, TcpPing, Transport } from '../transport.ts'
+import type { EarlyAnswer, Receiver, Streams, Transport } from '../transport.ts'
 import { bindUdp, type UdpSocket } from './bind-udp.ts'
 import type { LinuxThread } from './linux-thread.ts'
 import type { HeldSend } from './native-loop.ts'
@@ -91,29 +91,9 @@ class LinuxTransport implements Transport {
     return true
   }
 
-  exchange(to: Address, state: Uint8Array): void {
+  streams(): Streams {
     this.#thread.loop.letLibuvRun()
-    this.#streams.exchange(to, state)
-  }
-
-  tcpPing(ping: TcpPing): void {
-    this.#thread.loop.letLibuvRun()
-    this.#streams.tcpPing(ping)
-  }
-
-  endTcpPing(id: number): void {
-    this.#thread.loop.letLibuvRun()
-    this.#streams.endTcpPing(id)
-  }
-
-  reply(stream: number, state: Uint8Array): void {
-    this.#thread.loop.letLibuvRun()
-    this.#streams.reply(stream, state)
-  }
-
-  refuse(stream: number): void {
-    this.#thread.loop.letLibuvRun()
-    this.#streams.refuse(stream)
+    return this.#streams
   }
 
   async close(): Promise<void> {

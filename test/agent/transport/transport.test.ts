@@ -122,8 +122,8 @@ for (const kind of KINDS) {
     test('carry a large state there and another back', async (t) => {
       const [a, b] = [await side(t, kind), await side(t, kind)]
       const request = new Uint8Array(1_000_000).fill(7)
-      b.told.onRequest = (stream) => b.transport.reply(stream, Uint8Array.of(1, 2, 3))
-      a.transport.exchange(b.address, request)
+      b.told.onRequest = (stream) => b.transport.streams().reply(stream, Uint8Array.of(1, 2, 3))
+      a.transport.streams().exchange(b.address, request)
       const [asked] = await b.told.until('request')
       assert.ok(asked !== undefined)
       assert.equal(Buffer.compare(asked.state, request), 0)
@@ -135,12 +135,12 @@ for (const kind of KINDS) {
     test('fail with a reason if they are refused or the port is closed', async (t) => {
       const [a, b, gone] = [await side(t, kind), await side(t, kind), await side(t, kind)]
       await gone.transport.close()
-      a.transport.exchange(gone.address, Uint8Array.of(1))
-      a.transport.exchange('localhost:9', Uint8Array.of(1))
+      a.transport.streams().exchange(gone.address, Uint8Array.of(1))
+      a.transport.streams().exchange('localhost:9', Uint8Array.of(1))
       const failed = await a.told.until('exchangeFailed', 2)
       assert.deepEqual(failed.map(({ reason }) => reason).sort(), ['ECONNREFUSED', 'ERR_ADDRESS'])
-      b.told.onRequest = (stream) => b.transport.refuse(stream)
-      a.transport.exchange(b.address, Uint8Array.of(1))
+      b.told.onRequest = (stream) => b.transport.streams().refuse(stream)
+      a.transport.streams().exchange(b.address, Uint8Array.of(1))
       const [, , refused] = await a.told.until('exchangeFailed', 3)
       assert.equal(refused?.to, b.address)
     })
@@ -157,7 +157,9 @@ for (const kind of KINDS) {
         }
         const state = Uint8Array.of(1)
         const answered = (answer: Uint8Array) => add([...answer])
-        transport.tcpPing({ id: 1, to, state, checksUdpPort: true, progressed: add, answered })
+        transport
+          .streams()
+          .tcpPing({ id: 1, to, state, checksUdpPort: true, progressed: add, answered })
       })
     }
 
@@ -170,13 +172,13 @@ for (const kind of KINDS) {
 
     test('are connected, then answered', async (t) => {
       const [a, b] = [await side(t, kind), await side(t, kind)]
-      b.told.onRequest = (stream) => b.transport.reply(stream, Uint8Array.of(2))
+      b.told.onRequest = (stream) => b.transport.streams().reply(stream, Uint8Array.of(2))
       assert.deepEqual(await ping(a, b.address, 2), ['connected', [2]])
     })
 
     test('refuse an answer above 64 KiB', async (t) => {
       const [a, b] = [await side(t, kind), await side(t, kind)]
-      b.told.onRequest = (stream) => b.transport.reply(stream, new Uint8Array(65_537))
+      b.told.onRequest = (stream) => b.transport.streams().reply(stream, new Uint8Array(65_537))
       assert.deepEqual(await ping(a, b.address, 2), ['connected', 'failed'])
     })
 
@@ -191,7 +193,7 @@ for (const kind of KINDS) {
       await ping(a, await listener(t, accepted.resolve), 1)
       const socket = (await accepted.promise).on('error', () => {}).resume()
       const closed = new Promise((resolve) => socket.on('close', resolve))
-      a.transport.endTcpPing(1)
+      a.transport.streams().endTcpPing(1)
       await closed
       assert.ok(socket.destroyed)
     })
@@ -230,11 +232,12 @@ describe('the two transports', { skip: FFI.skip }, () => {
     fast.told.onDatagram = (text, from) => send(fast, `${text}, fast`, from)
     send(portable, 'hello', fast.address)
     assert.equal((await portable.told.until('datagram', 2))[1]?.text, 'hello, fast')
-    fast.told.onRequest = (stream) => fast.transport.reply(stream, Uint8Array.of(2))
-    portable.transport.exchange(fast.address, Uint8Array.of(1))
+    fast.told.onRequest = (stream) => fast.transport.streams().reply(stream, Uint8Array.of(2))
+    portable.transport.streams().exchange(fast.address, Uint8Array.of(1))
     assert.deepEqual([...((await portable.told.until('answer'))[0]?.state ?? [])], [2])
-    portable.told.onRequest = (stream) => portable.transport.reply(stream, Uint8Array.of(4))
-    fast.transport.exchange(portable.address, Uint8Array.of(3))
+    portable.told.onRequest = (stream) =>
+      portable.transport.streams().reply(stream, Uint8Array.of(4))
+    fast.transport.streams().exchange(portable.address, Uint8Array.of(3))
     assert.deepEqual([...((await fast.told.until('answer'))[0]?.state ?? [])], [4])
   })
 })
