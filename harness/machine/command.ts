@@ -250,6 +250,11 @@ export class RunningCommand implements AsyncDisposable {
   }
 }
 
+/** The last few lines of a process's stderr, as one line for an error message. */
+export function stderrSummary({ stderrTail }: Pick<RunningCommand, 'stderrTail'>): string {
+  return stderrTail.trim().split('\n').slice(-3).join('; ')
+}
+
 /** Waits for a process to end by itself, wherever it runs, and kills it after `graceMs`. */
 export async function endWithin(
   process: Pick<RunningCommand, 'signal' | 'exited'>,

@@ -1,11 +1,7 @@
-/** Detects processes that are CPU-bound: running or waiting for a core nearly all the time. */
-import { nowNs } from './now-ns.ts'
-import { readTreeTimes, type ThreadTimes } from './thread-times.ts'
+import { readTreeTimes, type TreeTimes } from './thread-times.ts'
 
 /** Averages over the observed time; 1 is one core. */
 export type Saturation = { readonly usedCores: number; readonly waitingCores: number }
-
-type Reading = ThreadTimes & { readonly atS: number }
 
 const INTERVAL_MS = 1000
 /** The minimum observation time, because every program is briefly busy after it starts. */
@@ -15,12 +11,12 @@ const SATURATED_CORES = 0.8
 const PROCESSES_MAX = 16
 
 export class CpuDemand implements Disposable {
-  readonly #readings = new Map<number, { readonly first: Reading; last: Reading }>()
+  readonly #readings = new Map<number, { readonly first: TreeTimes; last: TreeTimes }>()
   #timer: NodeJS.Timeout | undefined
 
   watch(pid: number): void {
     if (this.#readings.has(pid) || this.#readings.size >= PROCESSES_MAX) return
-    const first = takeReading(pid)
+    const first = readTreeTimes(pid)
     if (first === undefined) return
     this.#readings.set(pid, { first, last: first })
     this.#timer ??= setInterval(() => this.#sample(), INTERVAL_MS)
@@ -46,14 +42,9 @@ export class CpuDemand implements Disposable {
 
   #sample(): void {
     for (const [pid, readings] of this.#readings) {
-      const reading = takeReading(pid)
+      const reading = readTreeTimes(pid)
       // The sum drops when threads exit, as they do in a process that is shutting down.
       if (reading !== undefined && reading.usedS >= readings.last.usedS) readings.last = reading
     }
   }
-}
-
-function takeReading(pid: number): Reading | undefined {
-  const times = readTreeTimes(pid)
-  return times && { ...times, atS: nowNs() / 1e9 }
 }

@@ -2,14 +2,13 @@
  * Measures how long processes waited for a CPU in the last few seconds. Reading one thread takes about twenty
  * microseconds, so readings per second are limited. With many processes, each result covers a longer period instead.
  */
-import { readTreeTimes, type ThreadTimes } from './thread-times.ts'
+import { nowNs } from './now-ns.ts'
+import { readTreeTimes, type ThreadTimes, type TreeTimes } from './thread-times.ts'
 
 export type CpuWait = Pick<ThreadTimes, 'usedS' | 'waitedS'> & {
   /** The length of the period that these times cover. */
   readonly withinS: number
 }
-
-type Sample = ThreadTimes & { readonly atS: number }
 
 const INTERVAL_MS = 1000
 /** The maximum number of threads read per second. Half of this budget is reserved for calls to `of`. */
@@ -20,7 +19,7 @@ const SAMPLE_GAP_S_MIN = 2.5
 export class CpuWaits {
   readonly #pids: () => readonly number[]
   /** The last two samples of each process. */
-  readonly #samplesByPid = new Map<number, readonly [older: Sample, newer: Sample]>()
+  readonly #samplesByPid = new Map<number, readonly [older: TreeTimes, newer: TreeTimes]>()
   #threadBudget = 0
   #timer: NodeJS.Timeout | undefined
 
@@ -59,7 +58,7 @@ export class CpuWaits {
     const newPids = [...pids].filter((pid) => !this.#samplesByPid.has(pid))
     for (const pid of [...newPids, ...this.#samplesByPid.keys()]) {
       const newer = this.#samplesByPid.get(pid)?.[1]
-      const isDue = newer === undefined || nowS() - newer.atS >= SAMPLE_GAP_S_MIN
+      const isDue = newer === undefined || nowNs() / 1e9 - newer.atS >= SAMPLE_GAP_S_MIN
       if (!isDue || this.#threadBudget <= THREADS_PER_SECOND_MAX / 2) return
       const sample = this.#sample(pid)
       if (sample === undefined) continue
@@ -68,14 +67,10 @@ export class CpuWaits {
     }
   }
 
-  #sample(pid: number): Sample | undefined {
+  #sample(pid: number): TreeTimes | undefined {
     if (this.#threadBudget <= 0) return undefined
     const times = readTreeTimes(pid)
     this.#threadBudget -= times?.threads ?? 1
-    return times && { ...times, atS: nowS() }
+    return times
   }
-}
-
-function nowS(): number {
-  return performance.now() / 1000
 }

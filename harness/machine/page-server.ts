@@ -84,7 +84,7 @@ export class PageServer implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const stream of this.#eventStreams) stream.end()
     const closeAll = () => this.#server.closeAllConnections()
-    const timer = setTimeout(closeAll, LAST_ANSWERS_MS_MAX)
+    using _timer = setTimeout(closeAll, LAST_ANSWERS_MS_MAX)
     const closed = new Promise((resolve) => this.#server.close(resolve))
     const answers = [...this.#openResponses].map(
       (one) => new Promise((done) => one.on('close', done)),
@@ -93,7 +93,6 @@ export class PageServer implements AsyncDisposable {
     // Browsers keep idle connections open.
     closeAll()
     await closed
-    clearTimeout(timer)
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {

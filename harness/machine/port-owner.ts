@@ -104,10 +104,8 @@ export async function commandOf(pid: number): Promise<string> {
     : command
 }
 
-type InodeReader = (pid: number) => Promise<ReadonlySet<string>>
-
 async function holdersBy(
-  readInodes: InodeReader,
+  readInodes: (pid: number) => Promise<ReadonlySet<string>>,
   sockets: readonly BoundSocket[],
 ): Promise<Holder[]> {
   const holders: Holder[] = []

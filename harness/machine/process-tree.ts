@@ -14,6 +14,7 @@ import {
   readProcess,
   readProcessTableVersion,
   readVariable,
+  unlessGone,
 } from './process-info.ts'
 
 export const TREE_MARKER = 'SWIMBENCH_PROCESS_TREE'
@@ -114,11 +115,7 @@ export class ProcessTree {
     const isWindows = process.platform === 'win32'
     // Windows reuses the pid of an exited process quickly.
     if (isWindows && this.#hasRootExited) return
-    try {
-      process.kill(isWindows ? this.#rootPid : -this.#rootPid, signal)
-    } catch {
-      // The group is empty.
-    }
+    unlessGone(false, () => process.kill(isWindows ? this.#rootPid : -this.#rootPid, signal))
   }
 
   #add(info: ProcessInfo): void {

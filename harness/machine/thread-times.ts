@@ -1,4 +1,5 @@
 /** Reads the scheduler's per-thread counters (schedstat), which have nanosecond resolution. */
+import { nowNs } from './now-ns.ts'
 import { namesIn, readText } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'
 
@@ -10,6 +11,9 @@ export type ThreadTimes = {
   /** The number of threads, and so of files, that were read. */
   readonly threads: number
 }
+
+/** `atS` is when they were read, on CLOCK_MONOTONIC. */
+export type TreeTimes = ThreadTimes & { readonly atS: number }
 
 /** The counters of one thread. `slices` is how often it was given a CPU. */
 export type Schedule = {
@@ -30,11 +34,16 @@ export function readThreadTimes(pid: number): ThreadTimes | undefined {
 }
 
 /** The sum over the process tree whose root is `pid`. */
-export function readTreeTimes(pid: number): ThreadTimes | undefined {
+export function readTreeTimes(pid: number): TreeTimes | undefined {
   const all = pidsOfTree(pid).flatMap((one) => readThreadTimes(one) ?? [])
   if (all.length === 0) return undefined
   const sum = (key: keyof ThreadTimes) => all.reduce((total, times) => total + times[key], 0)
-  return { usedS: sum('usedS'), waitedS: sum('waitedS'), threads: sum('threads') }
+  return {
+    usedS: sum('usedS'),
+    waitedS: sum('waitedS'),
+    threads: sum('threads'),
+    atS: nowNs() / 1e9,
+  }
 }
 
 /** The counters of every thread in the process trees with these roots, by thread id. */

@@ -1,4 +1,5 @@
 /** Sends requests that already exist as OTLP/JSON, such as the lines of a stored run, over any OTLP protocol. */
+
 import type { Attributes } from '@opentelemetry/api'
 import {
   JsonTraceSerializer,
@@ -7,9 +8,13 @@ import {
 } from '@opentelemetry/otlp-transformer'
 import { detectResources, envDetector } from '@opentelemetry/resources'
 import type { Destination } from './destination.ts'
-import { type JsonResourceMetrics, resourceMetrics } from './json-metrics.ts'
-import { type JsonResourceSpans, readableSpans } from './json-spans.ts'
-import type { WithResource } from './json-values.ts'
+import {
+  type JsonResourceMetrics,
+  type JsonResourceSpans,
+  readableSpans,
+  resourceMetrics,
+  type WithResource,
+} from './from-json.ts'
 import { OtlpSender } from './sender.ts'
 
 type JsonRequest = {

@@ -54,21 +54,15 @@ export class DataCalls {
     workNs: number,
     waitNs: number,
   ): string {
-    const { name } = tally
-    const callDatagrams = this.#countAndGetDatagrams(call, thread, tally)
-    if (callDatagrams !== undefined) {
-      const { startNs, durationNs } = call
-      const cost = { name, workNs, waitNs }
-      const endNs = startNs + durationNs
-      return this.#protocol.datagrams({
-        ...callDatagrams,
-        thread: thread.cycles,
-        cost,
-        startNs,
-        endNs,
-      })
-    }
-    if (thread.cycles.size > 0) thread.cycles.share({ name, workNs, waitNs }, call.startNs)
+    const datagrams = this.#countAndGetDatagrams(call, thread, tally)
+    const { cycles } = thread
+    if (datagrams === undefined && cycles.size === 0) return ''
+    const { startNs, durationNs } = call
+    const cost = { name: tally.name, workNs, waitNs }
+    const endNs = startNs + durationNs
+    if (datagrams !== undefined)
+      return this.#protocol.datagrams({ ...datagrams, thread: cycles, cost, startNs, endNs })
+    cycles.share(cost, startNs)
     return ''
   }
 
@@ -92,11 +86,6 @@ export class DataCalls {
     }
   }
 
-  #countReceive(errno: string): void {
-    this.#receives.calls += 1
-    if (errno === 'EAGAIN' || errno === 'EWOULDBLOCK') this.#receives.nothing += 1
-  }
-
   /** Counts the call for its descriptor, and returns the call's datagrams if the capture shows any. */
   #countAndGetDatagrams(
     call: Syscall,
@@ -111,7 +100,10 @@ export class DataCalls {
     if (errno !== '') socket.errors += 1
     if (!nature.carries) return undefined
     const direction = nature.kind === 'send' ? 'sent' : 'received'
-    if (direction === 'received') this.#countReceive(errno)
+    if (direction === 'received') {
+      this.#receives.calls += 1
+      if (errno === 'EAGAIN' || errno === 'EWOULDBLOCK') this.#receives.nothing += 1
+    }
     if (errno !== '' || !(result > 0)) return undefined
     if (!nature.isOfSockets && !socket.isSocket) {
       add(socket[direction], 1, 0, result)

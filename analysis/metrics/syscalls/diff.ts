@@ -95,14 +95,9 @@ function callDiff(
 function countDiff(a: number, b: number, units: SyscallDiff['units']): CallDiff['calls'] {
   const [rateA, rateB] = [a / units.a, b / units.b]
   const deviation = Math.sqrt(a / units.a ** 2 + b / units.b ** 2)
-  const verdict =
-    Math.max(a, b) < COUNT_MIN
-      ? 'too-few'
-      : Math.abs(rateB - rateA) <= Z * deviation
-        ? 'same'
-        : rateB > rateA
-          ? 'more'
-          : 'less'
+  const isSame = Math.abs(rateB - rateA) <= Z * deviation
+  const direction = rateB > rateA ? 'more' : 'less'
+  const verdict = Math.max(a, b) < COUNT_MIN ? 'too-few' : isSame ? 'same' : direction
   return { a: a === 0 ? null : rateA, b: b === 0 ? null : rateB, verdict }
 }
 
@@ -111,13 +106,8 @@ function timeDiff(
   b: CallTiming | undefined,
 ): Sides & { readonly verdict: DiffVerdict } {
   const [inA, inB] = [a?.intervals.p50 ?? null, b?.intervals.p50 ?? null]
-  const verdict =
-    inA === null || inB === null
-      ? 'too-few'
-      : inB[0] > inA[1]
-        ? 'more'
-        : inB[1] < inA[0]
-          ? 'less'
-          : 'same'
-  return { a: a?.p50S ?? null, b: b?.p50S ?? null, verdict }
+  const medians = { a: a?.p50S ?? null, b: b?.p50S ?? null }
+  if (inA === null || inB === null) return { ...medians, verdict: 'too-few' }
+  if (inB[0] > inA[1]) return { ...medians, verdict: 'more' }
+  return { ...medians, verdict: inB[1] < inA[0] ? 'less' : 'same' }
 }

@@ -18,6 +18,7 @@ export type CpuProfileOptions = {
 
 type Node = { frame: number; readonly hits: number; parent: number | undefined }
 type Nodes = Map<number, Node>
+type Hit = (id: number, weight: number, samples: number) => void
 
 export function parseCpuProfile(text: string, options: CpuProfileOptions): Profile {
   const builder = new ProfileBuilder('wall')
@@ -28,14 +29,15 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
     builder.problem('not a V8 CPU profile')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
-  const stacks = new Stacks(readNodes(input['nodes'], builder, options.locate), thread, builder)
+  const nodes = readNodes(input['nodes'], builder, options.locate)
+  const hit = hitRecorder(nodes, thread, builder)
   const startUs = finite(input['startTime'])
   const endUs = Math.max(startUs, finite(input['endTime']))
   const durationS = (endUs - startUs) / 1e6
   const samples = numbers(input['samples'])
   const deltas = numbers(input['timeDeltas'])
   if (samples.length === 0 || samples.length !== deltas.length) {
-    const unit = addHits(stacks, durationS)
+    const unit = addHits(nodes, hit, durationS)
     return builder.build({ title, unit, durationS: durationS || undefined })
   }
   let timeUs = startUs
@@ -45,56 +47,41 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
     const nextUs = deltas[index + 1] ?? Math.max(0, endUs - timeUs)
     // V8 does not always emit samples in time order.
     if (nextUs < 0) outOfOrderCount += 1
-    stacks.hit(id, Math.max(0, nextUs) / 1e6, 1)
+    hit(id, Math.max(0, nextUs) / 1e6, 1)
   })
   builder.problem('samples out of time order', outOfOrderCount)
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
 }
 
 /** Falls back on each node's hit count if the profile has no usable samples. Every hit gets the same duration. */
-function addHits(stacks: Stacks, durationS: number): Profile['unit'] {
+function addHits(nodes: Nodes, hit: Hit, durationS: number): Profile['unit'] {
   let hits = 0
-  for (const node of stacks.nodes.values()) hits += node.hits
+  for (const node of nodes.values()) hits += node.hits
   const seconds = durationS > 0 && hits > 0 ? durationS / hits : undefined
-  for (const [id, node] of stacks.nodes) stacks.hit(id, node.hits * (seconds ?? 1), node.hits)
+  for (const [id, node] of nodes) hit(id, node.hits * (seconds ?? 1), node.hits)
   return seconds === undefined ? 'samples' : 'seconds'
 }
 
 /** Maps V8's nodes to nodes of the thread's stack tree. Each is resolved when it is first hit. */
-class Stacks {
-  readonly nodes: Nodes
-  readonly #thread: ThreadBuilder
-  readonly #builder: ProfileBuilder
-  readonly #treeNodeById = new Map<number, number>()
-
-  constructor(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilder) {
-    this.nodes = nodes
-    this.#thread = thread
-    this.#builder = builder
-  }
-
-  hit(id: number, weight: number, samples: number): void {
+function hitRecorder(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilder): Hit {
+  const treeNodeById = new Map<number, number>()
+  return (id, weight, samples) => {
     if (samples === 0) return
-    if (!this.nodes.has(id)) this.#builder.problem('samples that refer to a missing stack')
-    else this.#thread.hit(this.#treeNodeOf(id), weight, samples)
-  }
-
-  #treeNodeOf(id: number): number {
-    const path: number[] = []
-    const visited = new Set<number>()
+    if (!nodes.has(id)) return builder.problem('samples that refer to a missing stack')
+    // A set, because the parents of a damaged profile may form a cycle.
+    const path = new Set<number>()
     let at: number | undefined = id
-    while (at !== undefined && !this.#treeNodeById.has(at) && !visited.has(at)) {
-      visited.add(at)
-      path.push(at)
-      at = this.nodes.get(at)?.parent
+    while (at !== undefined && !treeNodeById.has(at) && !path.has(at)) {
+      path.add(at)
+      at = nodes.get(at)?.parent
     }
-    let treeNode = this.#treeNodeById.get(at ?? Number.NaN) ?? 0
-    for (const each of path.reverse()) {
-      const frame = this.nodes.get(each)?.frame ?? -1
-      if (frame >= 0) treeNode = this.#thread.child(treeNode, frame)
-      this.#treeNodeById.set(each, treeNode)
+    let treeNode = treeNodeById.get(at ?? Number.NaN) ?? 0
+    for (const each of [...path].reverse()) {
+      const frame = nodes.get(each)?.frame ?? -1
+      if (frame >= 0) treeNode = thread.child(treeNode, frame)
+      treeNodeById.set(each, treeNode)
     }
-    return treeNode
+    thread.hit(treeNode, weight, samples)
   }
 }
 

@@ -207,12 +207,15 @@ export class StraceParser implements CaptureParser {
     if (!isComplete && kind !== 'open' && kind !== 'abandoned' && !isCut) return false
     const beginning = this.#beginningOf(bytes, nameFrom, nameTo)
     const called = beginning?.called ?? this.#names.get(bytes, nameFrom, nameTo)
+    const { tid, hasPid, timeNs } = this.#leader
     if (isComplete) {
-      this.#finishResumed(called, beginning, bytes, from)
+      // Without a beginning, the call began before the capture started.
+      const startNs = beginning?.startNs ?? timeNs - this.#tail.durationNs
+      const callerTid = hasPid ? tid : (beginning?.tid ?? tid)
+      this.#finish(called, callerTid, startNs, beginning, bytes, from)
       return true
     }
     this.#counts.continuations++
-    const { tid } = this.#leader
     const { argsTo } = this.#tail
     if (beginning !== undefined) this.#unfinished.extend(beginning, bytes, from, argsTo)
     this.#remember(
@@ -254,24 +257,6 @@ export class StraceParser implements CaptureParser {
     return last
   }
 
-  #finishResumed(
-    called: CallName,
-    beginning: Beginning | undefined,
-    bytes: Uint8Array,
-    from: number,
-  ): void {
-    const { tid, hasPid, timeNs } = this.#leader
-    if (beginning === undefined) {
-      // The call began before the capture started.
-      const startNs = timeNs - this.#tail.durationNs
-      this.#finish(called, tid, startNs, undefined, bytes, from)
-    } else {
-      beginning.isOpen = false
-      const callerTid = hasPid ? tid : beginning.tid
-      this.#finish(called, callerTid, beginning.startNs, beginning, bytes, from)
-    }
-  }
-
   /** Tries to parse the line as an unmarked continuation of the most recent call. */
   #parseContinuation(bytes: Uint8Array, from: number, to: number): boolean {
     if (this.#lastLine !== this.#counts.lines - 1) return false
@@ -282,7 +267,6 @@ export class StraceParser implements CaptureParser {
     if (beginning === undefined) return false
     if (kind === 'complete') {
       const { called, tid, startNs } = beginning
-      beginning.isOpen = false
       this.#finish(called, tid, startNs, beginning, bytes, from)
       return true
     }
@@ -312,6 +296,7 @@ export class StraceParser implements CaptureParser {
   ): void {
     const call = this.#call
     const tail = this.#tail
+    if (beginning !== undefined) beginning.isOpen = false
     call.called = called
     call.tid = tid
     call.startNs = startNs

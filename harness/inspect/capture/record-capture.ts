@@ -28,14 +28,13 @@ import {
   openTargetOrCluster,
   type TargetOrClusterOptions,
 } from '../target/target-or-cluster.ts'
-import { captureCost } from './capture-cost.ts'
 import {
   type CaptureObserver,
   type WaitResult,
   waitWithProgress,
   withProgress,
 } from './capture-progress.ts'
-import { UsageWindow, type WindowUsage } from './usage-window.ts'
+import { captureCost, UsageWindow, type WindowUsage } from './usage-window.ts'
 
 export type CaptureOptions = {
   readonly durationMs: number

@@ -2,6 +2,9 @@
  * Measures a process over a time window: its CPU time from /proc and, if swimbench started it, its RTTs. One window
  * without a tool and one with it give the tool's overhead.
  */
+
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
+import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { ProcessSampler, readTicksPerSecond } from '../../machine/process-sampler.ts'
 import type { Target } from '../target/target.ts'
@@ -57,4 +60,29 @@ export class UsageWindow implements Disposable {
   [Symbol.dispose](): void {
     this.close()
   }
+}
+
+/** The overhead of a tool: the CPU use and RTT of the inspected process, with and without the tool. */
+export function captureCost(
+  control: WindowUsage | undefined,
+  watched: WindowUsage,
+  rttSource: string,
+): CaptureCost {
+  const withAndWithout = (measure: (usage: WindowUsage) => number | null | undefined) => ({
+    control: control === undefined ? null : (measure(control) ?? null),
+    watched: measure(watched) ?? null,
+  })
+  return {
+    durationS: withAndWithout(({ durationS }) => durationS),
+    cpuCores: withAndWithout(({ cpuCores }) => cpuCores),
+    rttP50S: withAndWithout(({ rttS }) => medianS(rttS)),
+    rttSamples: withAndWithout(({ rttS }) => rttS?.length),
+    rttSource: watched.rttS === undefined ? null : rttSource,
+  }
+}
+
+function medianS(rttS: readonly number[] | undefined): number | null {
+  return rttS === undefined || rttS.length === 0
+    ? null
+    : summarizeLatency([Float64Array.from(rttS)]).p50
 }

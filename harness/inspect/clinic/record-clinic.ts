@@ -3,6 +3,7 @@
  * so the built-in agent runs its protocol in the main thread, over node:dgram. The member starts in the capture's own
  * folder, because clinic fails if its working directory has earlier traces.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,6 +11,7 @@ import { parseClinicConclusion } from '../../../analysis/readers/clinic-doctor.t
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
+import { stderrSummary } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
@@ -19,7 +21,6 @@ import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
 import { type Captured, type CaptureOptions, recordCapture } from '../capture/record-capture.ts'
-import type { StartedMember } from '../target/started-member.ts'
 import type { Target } from '../target/target.ts'
 import type { MemberLauncher, TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { CLINIC_TOOLS, type ClinicTool } from './clinic-tools.ts'
@@ -32,7 +33,6 @@ type ClinicRecord = CaptureRecord & { readonly kind: 'clinic' }
 const FILE_PREFIX = 'agent'
 /** clinic bundles its page for every capture, which is slow on a busy machine. */
 const PAGE_MS_MAX = 180_000
-const ERROR_LINES = 3
 
 export async function recordClinic(
   options: ClinicOptions,
@@ -120,7 +120,7 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
         await Promise.race([agent.process.exited, sleep(PAGE_MS_MAX, undefined, { ref: false })])
       }
       await agent.stop(PAGE_MS_MAX)
-      return errorOutput(agent)
+      return stderrSummary(agent.process) || 'no error output'
     },
     [Symbol.asyncDispose]: () => agent[Symbol.asyncDispose](),
   }
@@ -128,11 +128,6 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
 
 function isBuiltIn({ program }: Target): boolean {
   return program?.isOurs !== false
-}
-
-function errorOutput({ process: { stderrTail } }: StartedMember): string {
-  const output = stderrTail.trim().split('\n').slice(-ERROR_LINES).join('; ')
-  return output === '' ? 'no error output' : output
 }
 
 const ONE_THREAD_WARNING: Warning = {

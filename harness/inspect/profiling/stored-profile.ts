@@ -63,15 +63,11 @@ async function readCapture(
   }
 }
 
-async function textOf(path: string): Promise<string> {
-  try {
-    return await readText(path)
-  } catch (error) {
-    throw new UserError(`${path} cannot be read: ${messageOf(error)}`, {
-      suggestion: 'Comparing a capture requires its files in traces/.',
-      cause: error,
-    })
-  }
+function textOf(path: string): Promise<string> {
+  return readText(path).catch((cause: unknown) => {
+    const suggestion = 'Comparing a capture requires its files in traces/.'
+    throw new UserError(`${path} cannot be read: ${messageOf(cause)}`, { suggestion, cause })
+  })
 }
 
 function statOf(path: string): Promise<Stats | undefined> {

@@ -9,7 +9,7 @@ import type { CallTiming, SyscallReport } from '../../../analysis/records/syscal
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { bpftrace } from '../../machine/tools/bpftrace.ts'
 import { NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
-import type { Attachment, ToolName } from '../../machine/tools/tool.ts'
+import type { ToolName } from '../../machine/tools/tool.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import type { Capturing } from '../capture/record-capture.ts'
 import type { WindowUsage } from '../capture/usage-window.ts'
@@ -30,27 +30,18 @@ export async function measureControl(
   signal: AbortSignal,
 ): Promise<Control> {
   const capturePath = join(capture.folders.traces, CONTROL_NAME)
-  const skipsBpftrace = target.agent !== undefined || tool !== 'strace'
-  await using attachment = skipsBpftrace
-    ? undefined
-    : await attachBpftrace(target, capturePath, signal)
+  const needsBpftrace = target.agent === undefined && tool === 'strace'
+  const options = { pids: [target.pid], calls: NETWORK_CALLS, capturePath, signal }
+  // If bpftrace cannot be used, the baseline has no RTTs.
+  await using attachment =
+    needsBpftrace && (await bpftrace.availability(thisMachine())).ok
+      ? await bpftrace.attach(options).catch(() => undefined)
+      : undefined
   const usage = await capture.measureBaseline(target)
   if (attachment === undefined) return { usage }
   await attachment.stop()
   const { report } = await analyzeFiles([capturePath])
   return { usage, rtt: roundTripsOf(report) }
-}
-
-/** Undefined if bpftrace cannot be used. */
-async function attachBpftrace(
-  { pid }: Target,
-  capturePath: string,
-  signal: AbortSignal,
-): Promise<Attachment | undefined> {
-  const available = await bpftrace.availability(thisMachine())
-  if (!available.ok) return undefined
-  const options = { pids: [pid], calls: NETWORK_CALLS, capturePath, signal }
-  return bpftrace.attach(options).catch(() => undefined)
 }
 
 /** For processes that report no RTTs themselves: adds the RTTs from system calls to the tool's overhead. */

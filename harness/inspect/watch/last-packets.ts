@@ -12,7 +12,8 @@ const FILE_BYTES_MAX = 256 * 1024 * 1024
 
 export class LastPackets implements AsyncDisposable {
   readonly path: string
-  #isRotated = false
+  /** The older one first. */
+  paths: readonly string[]
   readonly #previousPath: string
   readonly #fileBytesMax: number
   #file: Capture
@@ -23,13 +24,9 @@ export class LastPackets implements AsyncDisposable {
   constructor(folder: string, fileBytesMax = FILE_BYTES_MAX) {
     this.path = join(folder, 'packets.pcap')
     this.#previousPath = join(folder, 'packets-before.pcap')
+    this.paths = [this.path]
     this.#fileBytesMax = fileBytesMax
     this.#file = new Capture(this.path)
-  }
-
-  /** The older one first. */
-  get paths(): readonly string[] {
-    return this.#isRotated ? [this.#previousPath, this.path] : [this.path]
   }
 
   /** Takes tcpdump's output in chunks of any size. Only complete packets are written to disk. */
@@ -62,7 +59,7 @@ export class LastPackets implements AsyncDisposable {
   async #rotate(): Promise<void> {
     await this.#file[Symbol.asyncDispose]()
     await finishFile(this.path, this.#previousPath)
-    this.#isRotated = true
+    this.paths = [this.#previousPath, this.path]
     this.#file = new Capture(this.path)
     this.#writtenBytes = 0
     await this.#append(this.#header)

@@ -1,10 +1,12 @@
 /** Examines this machine for `swimbench doctor`: runs every check once. */
+
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
 import { availableParallelism, freemem, loadavg, totalmem } from 'node:os'
 import { runCommand } from '../command.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import { findPackage } from '../npm-package.ts'
 import { linuxAdvice } from '../platform.ts'
+import { unlessGone } from '../process-info.ts'
 import { isInContainer } from './container.ts'
 import { type Finding, finding, type Machine } from './finding.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
@@ -75,7 +77,7 @@ export function thisMachine(): Machine {
  * Reads the beginning of a file. Some files in /sys are megabytes long, and those in /proc have no size.
  */
 function read(path: string): string | undefined {
-  try {
+  return unlessGone(undefined, () => {
     if (path.startsWith('/proc')) return readFileSync(path, 'utf8').trimEnd()
     const descriptor = openSync(path, 'r')
     try {
@@ -84,7 +86,5 @@ function read(path: string): string | undefined {
     } finally {
       closeSync(descriptor)
     }
-  } catch {
-    return undefined
-  }
+  })
 }

@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type RunningCommand, startCommand } from '../command.ts'
+import { type RunningCommand, startCommand, stderrSummary } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
 import { isRegular } from '../files/read.ts'
 import { rewriteLines } from '../files/rewrite-lines.ts'
@@ -20,7 +20,6 @@ const POLL_MS = 10
 const DETACH_MS = 3000
 /** How long a tool gets to notice that all its targets have exited. */
 const SELF_EXIT_MS = 500
-const ERROR_LINES = 3
 /** Process states, as /proc reports them. */
 const STOPPED = ['T', 't']
 const GONE = ['Z', 'X']
@@ -135,9 +134,8 @@ async function mask({ maskLine }: AttachedCommand, path: string): Promise<readon
   )
 }
 
-function errorSummary({ stderrTail, exit }: RunningCommand): string {
-  const text = stderrTail.trim().split('\n').slice(-ERROR_LINES).join('; ')
-  return text === '' ? `exit code ${exit?.code ?? exit?.signal}` : text
+function errorSummary(running: RunningCommand): string {
+  return stderrSummary(running) || `exit code ${running.exit?.code ?? running.exit?.signal}`
 }
 
 /** The kernel's letter for the state of a process; `X` when there is no such process. */

@@ -46,9 +46,7 @@ export async function analyzeFiles(
 ): Promise<AnalyzedTrace> {
   const datagrams = new DatagramWatch(address)
   const { decode } = datagrams
-  const summary = new SyscallSummary(
-    rtts === undefined ? { decode } : { decode, reportedRtt: rtts.lookup },
-  )
+  const summary = new SyscallSummary({ decode, ...(rtts && { reportedRtt: rtts.lookup }) })
   const { tool, outcome, warnings } = await readCapture(paths, summary, readOptions)
   const report = summary.summary(threadNames === undefined ? { outcome } : { outcome, threadNames })
   const reportWarnings = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
@@ -104,7 +102,6 @@ export class DatagramWatch {
   readonly #describeMemberlist = memberlistDescriber()
   readonly #tracedMember: string | undefined
   readonly #updateCounts = { suspect: 0, dead: 0 }
-  #hasDecoded = false
 
   /** `tracedMember` is the address of the traced member. */
   constructor(tracedMember: string | undefined) {
@@ -117,7 +114,6 @@ export class DatagramWatch {
       this.#describeVersion1(bytes, sizeBytes) ??
       this.#describeMemberlist(bytes)
     if (described === undefined) return undefined
-    this.#hasDecoded = true
     for (const { member, status } of described.updates) {
       if (member !== this.#tracedMember) continue
       if (status === 'suspect' || status === 'dead') this.#updateCounts[status] += 1
@@ -128,7 +124,7 @@ export class DatagramWatch {
   /** Warns if peers suspected the member, or declared it dead, while it was traced. */
   warnings(tool: string): Warning[] {
     const { suspect, dead } = this.#updateCounts
-    if (!this.#hasDecoded || suspect + dead === 0) return []
+    if (suspect + dead === 0) return []
     const outcomeText =
       dead > 0
         ? `was declared dead (in ${plural(dead, 'datagram')}${suspect > 0 ? `; suspected in ${formatCount(suspect)}` : ''})`

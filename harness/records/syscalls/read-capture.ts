@@ -20,6 +20,7 @@ import { Uncoloured } from '../../../analysis/readers/uncoloured.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { decodeText, TextNormalizer } from '../../../analysis/records/text-decoding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
 import { type CaptureFile, captureFiles } from './capture-files.ts'
 
@@ -60,12 +61,15 @@ export async function readCapture(
     const part = await parseFile(file, sink, { stdin, signal, originS, warnings })
     if (part === undefined) continue
     const [first = part] = parts
-    if (first.tool !== part.tool) throw mixedToolsError(first, part)
+    if (first.tool !== part.tool) {
+      const message = `${nameOf(first.path)} is from ${first.tool}, but ${nameOf(part.path)} is from ${part.tool}`
+      refuse(message, 'Their clocks differ, so analyze them separately.')
+    }
     parts.push(part)
   }
   const [first] = parts
   if (first === undefined) throw noDataError(warnings)
-  const outcome = files.length === 1 ? first.outcome : mergeOutcomes(parts)
+  const outcome = files.length === 1 ? first.outcome : mergeOutcomes(first, parts)
   warnings.push(...formatWarnings(outcome, parts))
   return { outcome, tool: first.tool, warnings }
 }
@@ -138,22 +142,16 @@ function firstSecond(files: readonly CaptureFile[]): number | undefined {
   return validSeconds.length === 0 ? undefined : Math.min(...validSeconds)
 }
 
-function mergeOutcomes(parts: readonly ParsedFile[]): ParseOutcome {
+function mergeOutcomes(first: ParsedFile, parts: readonly ParsedFile[]): ParseOutcome {
   const outcomes = parts.map(({ outcome }) => outcome)
   const sum = (of: (outcome: ParseOutcome) => number) =>
     outcomes.reduce((total, outcome) => total + of(outcome), 0)
-  const count = (kind: keyof LineCounts) => sum(({ counts }) => counts[kind])
+  const counts = { ...first.outcome.counts }
+  for (const kind of Object.keys(counts) as (keyof LineCounts)[])
+    counts[kind] = sum((outcome) => outcome.counts[kind])
   const hasLost = outcomes.some(({ lost }) => lost !== undefined)
   return {
-    counts: {
-      lines: count('lines'),
-      calls: count('calls'),
-      signals: count('signals'),
-      exits: count('exits'),
-      notices: count('notices'),
-      continuations: count('continuations'),
-      unrecognized: count('unrecognized'),
-    },
+    counts,
     unrecognized: parts
       .flatMap(({ path, outcome }) =>
         outcome.unrecognized.map(({ line, text }) => ({
@@ -199,13 +197,6 @@ function noDataError(warnings: readonly Warning[]): UserError {
     {
       suggestion: first?.advice ?? 'Check that the process made system calls while it was traced.',
     },
-  )
-}
-
-function mixedToolsError(one: ParsedFile, other: ParsedFile): UserError {
-  return new UserError(
-    `${nameOf(one.path)} is from ${one.tool}, but ${nameOf(other.path)} is from ${other.tool}`,
-    { exitCode: 2, suggestion: 'Their clocks differ, so analyze them separately.' },
   )
 }
 

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { boundSockets, heldBy, portOwner } from '../../../machine/port-owner.ts'
-import { addressOf, isWildcard } from '../../../machine/socket-table.ts'
+import { addressOf, type BoundSocket, isWildcard } from '../../../machine/socket-table.ts'
 import { requireNode } from './node-process.ts'
 
 export type InspectorPort = {
@@ -20,6 +20,7 @@ const OPEN_MS_MAX = 5000
 const CLOSE_MS_MAX = 2000
 const ANSWER_MS_MAX = 10_000
 const POLL_MS = 10
+const USE_PERF = 'Use --backend perf, which does not need the inspector.'
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
 export async function openInspector(pid: number, signal: AbortSignal): Promise<InspectorPort> {
@@ -43,16 +44,14 @@ export async function openInspector(pid: number, signal: AbortSignal): Promise<I
   throw await openFailure(pid, inspectorPort)
 }
 
-type ListeningSocket = Awaited<ReturnType<typeof listeningSockets>>[number]
-
-async function listeningSockets(pid: number) {
+async function listeningSockets(pid: number): Promise<BoundSocket[]> {
   const sockets = await heldBy(pid, await boundSockets())
   return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
 }
 
 async function portAt(
   pid: number,
-  { host, port, inode }: ListeningSocket,
+  { host, port, inode }: BoundSocket,
   wasOpen: boolean,
   signal: AbortSignal,
 ): Promise<InspectorPort> {
@@ -84,21 +83,17 @@ async function askForUrl(pid: number, address: string, signal: AbortSignal): Pro
     signal.throwIfAborted()
     throw new UserError(
       `the inspector of process ${pid} does not answer on ${address}: ${messageOf(error)}`,
-      { suggestion: 'Use --backend perf, which does not need the inspector.', cause: error },
+      { suggestion: USE_PERF, cause: error },
     )
   }
 }
 
 async function openFailure(pid: number, port: number): Promise<UserError> {
   const owner = await portOwner(port)
-  return owner === undefined || owner.pid === pid
-    ? new UserError(`process ${pid} did not open its inspector`, {
-        suggestion: 'Use --backend perf, which does not need the inspector.',
-      })
-    : new UserError(
-        `process ${pid} could not open its inspector: port ${port} is held by process ${owner.pid} (${owner.command})`,
-        {
-          suggestion: `Free that port, start the agent with ${PICK_A_PORT}, or use --backend perf.`,
-        },
-      )
+  if (owner === undefined || owner.pid === pid)
+    return new UserError(`process ${pid} did not open its inspector`, { suggestion: USE_PERF })
+  return new UserError(
+    `process ${pid} could not open its inspector: port ${port} is held by process ${owner.pid} (${owner.command})`,
+    { suggestion: `Free that port, start the agent with ${PICK_A_PORT}, or use --backend perf.` },
+  )
 }

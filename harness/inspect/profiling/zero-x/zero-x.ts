@@ -9,6 +9,7 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseProfLog } from '../../../../analysis/readers/profiles/prof-log.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
+import { stderrSummary } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
 import { findPackage } from '../../../machine/npm-package.ts'
@@ -88,8 +89,7 @@ async function finish(
   const outputFolder = join(folder, OUTPUT)
   const log = namesIn(outputFolder).find((name) => name.endsWith('-v8.log.json'))
   if (log === undefined) {
-    const output = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
-    throw new UserError(`0x recorded no samples: ${output}`, {
+    throw new UserError(`0x recorded no samples: ${stderrSummary(agent.process)}`, {
       suggestion: 'Try --backend inspector or --backend perf.',
     })
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { JsonMetricsSerializer } from '@opentelemetry/otlp-transformer'
-import { resourceMetrics } from '../../../../agent/telemetry/otlp/json-metrics.ts'
+import { resourceMetrics } from '../../../../agent/telemetry/otlp/from-json.ts'
 
 test('the stored metrics of a real run survive conversion to SDK types and back', () => {
   for (const line of readFileSync('traces/reference-crash/metrics.jsonl', 'utf8')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { JsonTraceSerializer } from '@opentelemetry/otlp-transformer'
-import { readableSpans } from '../../../../agent/telemetry/otlp/json-spans.ts'
+import { readableSpans } from '../../../../agent/telemetry/otlp/from-json.ts'
 
 test('the stored spans of a real run survive conversion to SDK types and back', () => {
   for (const line of readFileSync('traces/reference-crash/spans.jsonl', 'utf8')
