@@ -36,8 +36,6 @@ export interface WatchMetrics {
 export type WatchMetricsOptions = {
   /** The address on which to serve Prometheus scrapes. */
   readonly prometheus: { readonly host: string; readonly port: number } | undefined
-  /** Whether the `OTEL_*` variables select an exporter. */
-  readonly isExported: boolean
   readonly environment: Environment
   readonly onProblem?: (message: string) => void
   readonly version: string
@@ -54,7 +52,7 @@ const BUCKETS = [
 ]
 
 export async function startWatchMetrics(options: WatchMetricsOptions): Promise<WatchMetrics> {
-  const { prometheus, isExported, environment, version, standing, onProblem = () => {} } = options
+  const { prometheus, environment, version, standing, onProblem = () => {} } = options
   const resource = defaultResource()
     .merge(
       resourceFromAttributes({
@@ -65,10 +63,7 @@ export async function startWatchMetrics(options: WatchMetricsOptions): Promise<W
     .merge(detectResources({ detectors: [envDetector] }))
   const server = prometheus && new PrometheusServer({ ...prometheus, withoutScopeInfo: true })
   await server?.startServer()
-  const readers = [
-    ...(server ? [server] : []),
-    ...(isExported ? metricReaders(environment, onProblem) : []),
-  ]
+  const readers = [...(server ? [server] : []), ...metricReaders(environment, onProblem)]
   const provider = new MeterProvider({ resource, readers })
   const meter = provider.getMeter(WATCHER_NAME, version)
   observeStanding(meter, standing)

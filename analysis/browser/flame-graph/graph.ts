@@ -1,9 +1,10 @@
 /** Manages the graph's scrolling pane: draws the visible part, and selects and zooms to nodes. */
-import { elementOf } from '../page-element.ts'
+
+import { elementOf, newButton, newElement } from '../page-element.ts'
 import { pathTo } from './arrangement.ts'
 import { drawGraph } from './draw-graph.ts'
 import { boxAt } from './layout.ts'
-import { showPosition } from './position.ts'
+import { factsAt, nameAt } from './node-text.ts'
 import { ROW_PX, shownRows } from './shown-boxes.ts'
 import { state } from './state.ts'
 
@@ -12,10 +13,12 @@ const HEIGHT_MAX_SHARE = 0.72
 const HEIGHT_MIN_PX = 160
 /** `reveal` zooms into a node that is narrower than this. */
 const REVEALED_MIN_PX = 30
+/** The number of breadcrumbs shown in addition to the root. */
+const CRUMBS_MAX = 5
 
 export const canvas = elementOf('graph', HTMLCanvasElement)
 const pane = elementOf('pane', HTMLElement)
-const darkScheme = matchMedia('(prefers-color-scheme: dark)')
+export const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 let rows = 1
 let isDrawScheduled = false
 let isPrinting = false
@@ -59,7 +62,7 @@ export function showArrangement(): void {
   if (!hasBox(state.selected)) state.selected = state.zoom
   fitPaneHeight()
   pane.scrollTop = state.isFlame ? pane.scrollHeight : 0
-  showPosition(zoomTo)
+  showPosition()
   draw()
 }
 
@@ -71,7 +74,7 @@ export function select(node: number): void {
   const bottom = top + ROW_PX
   if (top < pane.scrollTop) pane.scrollTop = top
   if (bottom > pane.scrollTop + pane.clientHeight) pane.scrollTop = bottom - pane.clientHeight
-  showPosition(zoomTo)
+  showPosition()
   draw()
 }
 
@@ -97,6 +100,29 @@ export function nodeAt({ offsetX, offsetY }: MouseEvent): number {
   const from = layout.lefts[layout.boxes[state.zoom] ?? 0] ?? 0
   const weight = from + (offsetX / canvas.clientWidth) * (layout.totals[state.zoom] ?? 0)
   return layout.nodes[boxAt(layout, depth, weight)] ?? -1
+}
+
+/** Shows the selected node and the zoom breadcrumbs. */
+function showPosition(): void {
+  const { arrangement, selected, zoom } = state
+  const name = newElement('strong', nameAt(arrangement, selected))
+  const facts = factsAt(arrangement, selected).join(' · ')
+  elementOf('told', HTMLElement).replaceChildren(name, ` ${facts}`)
+
+  const path = pathTo(arrangement, zoom)
+  const isTruncated = path.length > CRUMBS_MAX + 1
+  const crumbNodes = isTruncated ? [0, ...path.slice(-CRUMBS_MAX)] : path
+  const crumbs = crumbNodes.map((node) => {
+    const button = newButton(nameAt(arrangement, node), () => zoomTo(node))
+    if (node === zoom) {
+      button.className = 'current'
+      button.setAttribute('aria-current', 'true')
+    }
+    return newElement('li', [button])
+  })
+  if (isTruncated) crumbs[0]?.classList.add('cut')
+  elementOf('crumbs', HTMLElement).replaceChildren(...crumbs)
+  elementOf('reset', HTMLButtonElement).disabled = zoom === 0
 }
 
 function setPrinting(isActive: boolean): void {

@@ -2,13 +2,13 @@
 
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
+import { darkScheme } from './graph.ts'
 import { layerShares } from './node-layers.ts'
 import { shareIn } from './node-text.ts'
 import { search } from './searching.ts'
 import { state } from './state.ts'
 
 const list = elementOf('legend', HTMLElement)
-const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 
 /** Does nothing for a diff, which has a static legend in the page. */
 export function showLegend(): void {

@@ -6,12 +6,12 @@
 
 import { SYSTEM_CALL_FILE } from '../../readers/profiles/layers.ts'
 import {
+  busyPart,
   countSamples,
   type Frame,
   type Profile,
   type ProfileKind,
   totalsOf,
-  waitingNodes,
 } from '../../readers/profiles/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
 import { ANY_SYSTEM_CALL } from '../../readers/profiles/system-calls.ts'
@@ -249,21 +249,17 @@ function mergeThreadTrees(
   judge: Judge,
 ): Pick<ProfileDiff, 'frames' | 'threads'> {
   const builder = new ProfileBuilder(before.profile.kind)
-  const parts = [before, after].map(({ profile, scale }) => {
+  const place = ({ profile, scale }: Side) => {
     const ids = profile.frames.map((frame) => builder.frame(frame))
-    return profile.threads.map(({ name, tree }) => {
-      const isWaiting = waitingNodes(tree, profile.frames)
-      const samples = tree.samples.map((count, node) => (isWaiting[node] ? 0 : count))
-      return {
-        name,
-        nodes: builder.thread(name).place(tree, ids),
-        weights: tree.self.map((weight) => weight * scale),
-        samples: totalsOf(tree, samples),
-      }
-    })
-  })
+    return profile.threads.map(({ name, tree }) => ({
+      name,
+      nodes: builder.thread(name).place(tree, ids),
+      weights: tree.self.map((weight) => weight * scale),
+      samples: totalsOf(tree, busyPart(tree, profile.frames).samples),
+    }))
+  }
+  const [ofBefore, ofAfter] = [place(before), place(after)]
   const { frames, threads } = builder.build({ title: '', unit: 'samples', durationS: undefined })
-  const [ofBefore = [], ofAfter = []] = parts
   const mainThreadName = mainThread(after.profile)?.name
   const mergedThreads = threads
     .map(({ name, tree }) => {
@@ -275,29 +271,25 @@ function mergeThreadTrees(
         })
         return result
       }
-      return {
-        name,
-        frames: tree.frames,
-        parents: tree.parents,
+      const samplesAfter = valuesByNode(ofAfter, 'samples')
+      const counts = valuesByNode(ofBefore, 'samples').map((count, node) => ({
+        before: count,
+        after: samplesAfter[node] ?? 0,
+      }))
+      const weights = {
         before: valuesByNode(ofBefore, 'weights'),
         after: valuesByNode(ofAfter, 'weights'),
-        samplesBefore: valuesByNode(ofBefore, 'samples'),
-        samplesAfter: valuesByNode(ofAfter, 'samples'),
       }
+      return { name, counts, tree: { frames: tree.frames, parents: tree.parents, ...weights } }
     })
     .sort((x, y) => Number(y.name === mainThreadName) - Number(x.name === mainThreadName))
-  const significant = judge(
-    mergedThreads.flatMap(({ samplesBefore, samplesAfter }) =>
-      samplesBefore.map((count, node) => ({ before: count, after: samplesAfter[node] ?? 0 })),
-    ),
-  )
-  let at = 0
+  // The nodes of all threads are tested together, and each thread then takes its own results.
+  const significant = judge(mergedThreads.flatMap(({ counts }) => counts))
   return {
     frames,
-    threads: mergedThreads.map(({ name, samplesBefore, samplesAfter: _, ...tree }) => {
-      const start = at
-      at += samplesBefore.length
-      return { name, tree: { ...tree, isBeyondChance: significant.slice(start, at) } }
-    }),
+    threads: mergedThreads.map(({ name, counts, tree }) => ({
+      name,
+      tree: { ...tree, isBeyondChance: significant.splice(0, counts.length) },
+    })),
   }
 }

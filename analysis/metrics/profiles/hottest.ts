@@ -4,12 +4,12 @@
  */
 
 import {
+  busyPart,
   type Frame,
   type Profile,
   type ProfileThread,
   type StackTree,
   totalsOf,
-  waitingNodes,
 } from '../../readers/profiles/profile.ts'
 import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
 
@@ -55,15 +55,12 @@ export function summarizeProfile(
   let waiting = 0
   let samples = 0
   for (const { tree } of selectedThreads) {
-    const isWaiting = waitingNodes(tree, frames)
-    const self = tree.self.map((weight, node) => (isWaiting[node] ? 0 : weight))
-    const hits = tree.samples.map((count, node) => (isWaiting[node] ? 0 : count))
-    const busyTree = { ...tree, self, samples: hits }
+    const busyTree = busyPart(tree, frames)
     const layerByNode = tree.frames.map((frame) => layers[frame] ?? -1)
     addByGroup(byFrame, busyTree, tree.frames)
     addByGroup(byLayer, busyTree, layerByNode)
-    busy += sum(self)
-    busySamples += sum(hits)
+    busy += sum(busyTree.self)
+    busySamples += sum(busyTree.samples)
     waiting += sum(tree.self)
     samples += sum(tree.samples)
   }
@@ -109,12 +106,12 @@ export function chargeOwnFunctions(
       layer === 'own' || (layer === 'script' && !isOurAgent && !NOT_OWN_SCRIPT.test(file)),
   )
   for (const { tree } of threads) {
-    const isWaiting = waitingNodes(tree, frames)
+    const { self } = busyPart(tree, frames)
     const owners: (Frame | undefined)[] = []
     tree.frames.forEach((id, node) => {
       const owner = isOwn[id] ? frames[id] : owners[tree.parents[node] ?? -1]
       owners.push(owner)
-      const weight = isWaiting[node] ? 0 : (tree.self[node] ?? 0)
+      const weight = self[node] ?? 0
       if (owner !== undefined && weight > 0) weights.set(owner, (weights.get(owner) ?? 0) + weight)
     })
   }
@@ -127,18 +124,14 @@ export function chargeOwnFunctions(
 export function mainThread({ frames, threads }: Profile): ProfileThread | undefined {
   const ranked = threads.map((thread) => {
     const { tree } = thread
-    const isWaiting = waitingNodes(tree, frames)
+    const { self } = busyPart(tree, frames)
     const inAgent: boolean[] = []
-    const score = { agent: 0, named: Number(thread.name === PROTOCOL_THREAD), busy: 0, any: 0 }
     tree.frames.forEach((frame, node) => {
       inAgent.push(inAgent[tree.parents[node] ?? -1] === true || isAgent(frames[frame]?.layer))
-      const weight = tree.self[node] ?? 0
-      score.any += weight
-      if (isWaiting[node]) return
-      score.busy += weight
-      if (inAgent[node]) score.agent += weight
     })
-    return { thread, ...score }
+    const agent = sum(self.filter((_, node) => inAgent[node]))
+    const named = Number(thread.name === PROTOCOL_THREAD)
+    return { thread, agent, named, busy: sum(self), any: sum(tree.self) }
   })
   ranked.sort((a, b) => b.agent - a.agent || b.named - a.named || b.busy - a.busy || b.any - a.any)
   return ranked[0]?.thread

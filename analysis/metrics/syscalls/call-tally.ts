@@ -13,17 +13,13 @@ export const NAMES_MAX = 512
 const MOSTLY_MAX = 3
 const THREAD_SUMS = ['calls', 'errors', 'workNs', 'waitNs', 'wakeUps', 'datagramsReceived'] as const
 /** The label for all call names, or errors, beyond the limit. */
-export const OTHERS = '(others)'
+export const OTHERS: string = '(others)'
 
 export class CallTally {
   readonly name: string
   readonly nature: CallNature
   readonly durations = new DurationHistogram()
-  readonly errors = new CappedMap<string, { readonly errno: string; count: number }>(
-    ERRNOS_MAX,
-    OTHERS,
-    (errno) => ({ errno, count: 0 }),
-  )
+  readonly errors = new CappedMap(ERRNOS_MAX, OTHERS, (errno) => ({ errno, count: 0 }))
   calls = 0
   workNs = 0
   waitNs = 0

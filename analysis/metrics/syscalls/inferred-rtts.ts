@@ -55,14 +55,11 @@ export class CycleInference {
   /** If any part of the trace is ambiguous, the total is unknown. */
   #infer(datagrams: readonly Datagram[]): void {
     // Without the senders' addresses, all peers count as one.
-    const withoutPeerAddress = (end: string): string => (end === SELF ? end : '')
-    const transfers = datagrams.some(({ peer }) => peer === '')
-      ? datagrams.map((one) => ({
-          ...one,
-          from: withoutPeerAddress(one.from),
-          to: withoutPeerAddress(one.to),
-        }))
-      : datagrams
+    const hasAddresses = datagrams.every(({ peer }) => peer !== '')
+    const bare = (end: string): string => (end === SELF ? end : '')
+    const transfers = hasAddresses
+      ? datagrams
+      : datagrams.map((one) => ({ ...one, from: bare(one.from), to: bare(one.to) }))
     const inference = inferCycles(transfers, SELF)
     if ('withheld' in inference) {
       this.#withheld ??= inference.withheld

@@ -31,16 +31,8 @@ export type SummaryContext = {
 }
 
 export class SyscallSummary implements SyscallSink {
-  readonly #tallies = new CappedMap<string, CallTally>(
-    NAMES_MAX,
-    OTHERS,
-    (name) => new CallTally(name),
-  )
-  readonly #threads = new CappedMap<number, ThreadTally>(
-    THREADS_MAX,
-    -1,
-    (tid) => new ThreadTally(tid, this.#tallies),
-  )
+  readonly #tallies = new CappedMap(NAMES_MAX, OTHERS, (name) => new CallTally(name))
+  readonly #threads = new CappedMap(THREADS_MAX, -1, (tid) => new ThreadTally(tid, this.#tallies))
   readonly #waits = new Waits()
   readonly #data: DataCalls
   readonly #busiest = new BusiestWindow()

@@ -51,14 +51,7 @@ export function isWaiting(
 
 /** Counts waits by their length. */
 export class Waits {
-  readonly #bins = LENGTHS.map(({ length, toNs }, index) => ({
-    length,
-    fromNs: LENGTHS[index - 1]?.toNs ?? 0,
-    toNs,
-    calls: 0,
-    totalNs: 0,
-    timedOut: 0,
-  }))
+  readonly #bins = LENGTHS.map((bin) => ({ ...bin, calls: 0, totalNs: 0, timedOut: 0 }))
 
   add(durationNs: number, timedOut: boolean): void {
     for (const bin of this.#bins) {
@@ -71,9 +64,9 @@ export class Waits {
   }
 
   rows(): WaitRow[] {
-    return this.#bins.map(({ length, fromNs, toNs, calls, totalNs, timedOut }) => ({
+    return this.#bins.map(({ length, toNs, calls, totalNs, timedOut }, index) => ({
       length,
-      fromS: fromNs / 1e9,
+      fromS: (LENGTHS[index - 1]?.toNs ?? 0) / 1e9,
       toS: Number.isFinite(toNs) ? toNs / 1e9 : null,
       calls,
       totalS: totalNs / 1e9,

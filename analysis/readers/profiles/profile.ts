@@ -72,6 +72,13 @@ export function totalsOf(tree: Pick<StackTree, 'parents'>, self: readonly number
   return totals
 }
 
+/** The tree with the weights and samples of idle time set to zero. */
+export function busyPart(tree: StackTree, frames: readonly Frame[]): StackTree {
+  const isWaiting = waitingNodes(tree, frames)
+  const ifBusy = (value: number, node: number) => (isWaiting[node] ? 0 : value)
+  return { ...tree, self: tree.self.map(ifBusy), samples: tree.samples.map(ifBusy) }
+}
+
 /** The frames of the stack that ends in `node`, innermost first. */
 export function stackOf({ frames, parents }: StackTree, node: number): number[] {
   const stack: number[] = []

@@ -41,7 +41,7 @@ export async function findByAddress(
     if (foreign !== undefined) throw otherUserError(foreign)
     if (holder === undefined) return undefined
   }
-  if (holders.length > 1) throw severalOwnersError(targetAddress, holders)
+  if (holders.length > 1) refuseSeveralOwners(targetAddress, holders)
   const info = readProcess(holder.pid)
   if (info === undefined) return undefined
   requireInspectable(info)
@@ -85,12 +85,10 @@ async function findSockets(targetAddress: TargetAddress): Promise<BoundSocket[]>
       : isLoopback(host) || (await hasAddress('self', host))
   if (isLocal) return localSockets
   const networks = await otherNetworks()
-  const socketsOf = async (some: readonly OtherNetwork[]): Promise<BoundSocket[]> =>
-    (
-      await Promise.all(
-        some.map(async ({ pid }) => socketsAt(await boundSockets(pid), targetAddress)),
-      )
-    ).flat()
+  const socketsOf = async (some: readonly OtherNetwork[]): Promise<BoundSocket[]> => {
+    const tables = await Promise.all(some.map(({ pid }) => boundSockets(pid)))
+    return tables.flatMap((table) => socketsAt(table, targetAddress))
+  }
   const owns = await Promise.all(
     networks.map(({ pid }) => host !== undefined && hasAddress(pid, host)),
   )
@@ -108,15 +106,10 @@ function socketsAt(sockets: readonly BoundSocket[], targetAddress: TargetAddress
   )
   const { host } = targetAddress
   if (host === undefined) return socketsOnPort
-  const exact = socketsOnPort.filter((socket) => socket.host === host)
-  if (exact.length > 0) return exact
   // An IPv6 wildcard accepts IPv4 too, unless IPV6_V6ONLY is set, which the socket tables do not show.
-  const wildcardSockets = socketsOnPort.filter(
-    (one) => one.host === (host.includes(':') ? '::' : '0.0.0.0'),
-  )
-  return wildcardSockets.length > 0
-    ? wildcardSockets
-    : socketsOnPort.filter((one) => one.host === '::')
+  const byPrecedence = host.includes(':') ? [host, '::'] : [host, '0.0.0.0', '::']
+  const best = byPrecedence.find((bound) => socketsOnPort.some((one) => one.host === bound))
+  return socketsOnPort.filter((one) => one.host === best)
 }
 
 /** The address to show for the process: that of a datagram socket if it has one, and never a wildcard. */
@@ -150,18 +143,15 @@ function otherUserError(socket: BoundSocket): UserError {
   )
 }
 
-function severalOwnersError(targetAddress: TargetAddress, holders: readonly Holder[]): UserError {
+function refuseSeveralOwners(targetAddress: TargetAddress, holders: readonly Holder[]): never {
   const descriptions = holders.slice(0, SHOWN_MAX).map(({ pid, command, sockets }) => {
     const bound = sockets.map((one) => `${one.protocol} ${addressOf(one)}`)
     return `pid ${pid} (${[...new Set(bound)].join(', ')}: ${command})`
   })
   const more = holders.length > SHOWN_MAX ? ` and ${holders.length - SHOWN_MAX} more` : ''
-  return new UserError(
+  refuse(
     `${describe(targetAddress)} is bound by ${holders.length} processes: ${descriptions.join('; ')}${more}`,
-    {
-      suggestion: `Select one, for example: --pid ${holders[0]?.pid}`,
-      exitCode: 2,
-    },
+    `Select one, for example: --pid ${holders[0]?.pid}`,
   )
 }
 

@@ -128,17 +128,12 @@ function datagrams(pointee: Pointee): string {
   const find = (message: number) =>
     `$message = $call.2 + ${message * MESSAGE_BYTES}; $name = *(uint64*)uptr($message);` +
     `$iov = *(uint64*)uptr($message + ${IOV_OFFSET}); $data = *(uint64*)uptr($iov);`
-  switch (pointee) {
-    case 'buffer':
-      return `$data = $call.2; $name = $call.3; ${datagram(0, '$result')}`
-    case 'message':
-      return `${find(0)} ${datagram(0, '$result')}`
-    case 'messages':
-      return Array.from({ length: DATAGRAMS_RECORDED }, (_, message) => {
-        const size = `$size = (int64)*(uint32*)uptr($message + ${LENGTH_OFFSET});`
-        return `if ($result > ${message}) { ${find(message)} ${size} ${datagram(message, '$size')} }`
-      }).join(' ')
-  }
+  if (pointee === 'buffer') return `$data = $call.2; $name = $call.3; ${datagram(0, '$result')}`
+  if (pointee === 'message') return `${find(0)} ${datagram(0, '$result')}`
+  return Array.from({ length: DATAGRAMS_RECORDED }, (_, message) => {
+    const size = `$size = (int64)*(uint32*)uptr($message + ${LENGTH_OFFSET});`
+    return `if ($result > ${message}) { ${find(message)} ${size} ${datagram(message, '$size')} }`
+  }).join(' ')
 }
 
 /** The statement that records one datagram as a fixed number of words. Words beyond the end of the data are zero. */

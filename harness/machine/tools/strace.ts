@@ -49,7 +49,8 @@ export const strace: Tool = {
     const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
     if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
       const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`
-      return unavailable(reason, scopeAdvice(scope))
+      if (scope >= 3) return unavailable(reason, 'Level 3 cannot be lowered without a reboot.')
+      return unavailable(reason, 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0')
     }
     return { ok: true, version }
   },
@@ -87,12 +88,6 @@ function filterArguments(calls: CallFilter): string[] {
   return calls === undefined
     ? []
     : ['-e', `trace=${[...calls].map((name) => `?${name}`).join(',')}`]
-}
-
-function scopeAdvice(scope: number): string {
-  return scope >= 3
-    ? 'Level 3 cannot be lowered without a reboot.'
-    : 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0'
 }
 
 /** Whether `tracer` traces every thread of the process. Threads that have ended do not matter. */
