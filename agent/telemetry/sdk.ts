@@ -56,15 +56,12 @@ export interface RunningSdk {
 export function startSdk(options: SdkOptions): RunningSdk {
   const { environment } = options
   const batch = batchSettings(environment)
-  let waiter: (() => void) | undefined
+  let exportEnd = Promise.withResolvers<void>()
   const ledger = new SpanLedger(() => {
-    waiter?.()
+    exportEnd.resolve()
+    exportEnd = Promise.withResolvers()
     options.settled()
   })
-  const nextExportEnd = (): Promise<void> =>
-    new Promise((resolve) => {
-      waiter = resolve
-    })
   const ids = new PrimedIds()
   const spanProblem = firstOnly(options.problem)
   const sender = spanSender(environment, options.problem)
@@ -109,10 +106,10 @@ export function startSdk(options: SdkOptions): RunningSdk {
       recorder.record(agent, event)
     },
     async shutdown() {
-      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.batchSizeMax) await nextExportEnd()
+      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.batchSizeMax) await exportEnd.promise
       // When one batch fails, the SDK no longer waits for the other batches, so the loop below waits for them.
       await sdk.shutdown().catch(() => {})
-      while (ledger.queued > 0) await nextExportEnd()
+      while (ledger.queued > 0) await exportEnd.promise
     },
     close() {
       if (sender !== undefined && ledger.queued > 0) spanProblem(sender.pendingProblem)

@@ -28,7 +28,6 @@ import type {
 import type { Address, TraceContext } from '../protocol/message.ts'
 import { nanoseconds } from '../runtime/clock.ts'
 import { ATTRIBUTES, SPAN_EVENTS, SPAN_NAMES } from './attributes.ts'
-import { FailedCycles } from './failed-cycles.ts'
 import type { PrimedIds } from './primed-ids.ts'
 import type { WallTime } from './wall-time.ts'
 
@@ -54,11 +53,14 @@ type SpanEvent = {
   readonly attributes?: Attributes
 }
 
+const FAILED_CYCLES_PER_AGENT_MAX = 256
+
 export class SpanRecorder {
   readonly #tracer: Tracer
   readonly #ids: PrimedIds
   readonly #wallTime: WallTime
-  readonly #failedCycles = new FailedCycles()
+  /** The spans of recently failed probe cycles by agent and cycle, so that late acks and suspicions can refer to them. */
+  readonly #failedCycles = new Map<Address, Map<number | undefined, SpanContext>>()
 
   constructor(tracer: Tracer, ids: PrimedIds, wallTime: WallTime) {
     this.#tracer = tracer
@@ -99,8 +101,12 @@ export class SpanRecorder {
       traceId: context?.traceId,
       error: isTimedOut ? 'timeout' : undefined,
     })
-    if (event.outcome !== 'acked') this.#failedCycles.remember(agent, event.cycle, parent)
     const isDirect = event.outcome === 'acked'
+    if (!isDirect) {
+      const cycles = this.#failedCycles.get(agent) ?? new Map()
+      this.#failedCycles.set(agent, cycles.set(event.cycle, parent))
+      if (cycles.size > FAILED_CYCLES_PER_AGENT_MAX) cycles.delete(cycles.keys().next().value)
+    }
     this.#recordSpan(SPAN_NAMES.ping, {
       kind: SpanKind.CLIENT,
       startMs: event.sentMs,
@@ -139,7 +145,7 @@ export class SpanRecorder {
       kind: SpanKind.INTERNAL,
       startMs: event.startedMs,
       endMs: event.endedMs,
-      parent: this.#failedCycles.recall(agent, event.cycle),
+      parent: this.#failedCycles.get(agent)?.get(event.cycle),
       attributes: {
         ...commonAttributes(agent, event.member),
         [ATTRIBUTES.suspicionOutcome]: event.outcome,
@@ -175,7 +181,7 @@ export class SpanRecorder {
       kind: SpanKind.CLIENT,
       startMs: event.ackMs,
       endMs: event.ackMs,
-      parent: remoteSpanContext(context) ?? this.#failedCycles.recall(agent, event.cycle),
+      parent: remoteSpanContext(context) ?? this.#failedCycles.get(agent)?.get(event.cycle),
       attributes: {
         ...commonAttributes(agent, event.target),
         [ATTRIBUTES.cycle]: event.cycle,
@@ -216,7 +222,8 @@ export class SpanRecorder {
   #suspicion(agent: Address, event: SuspicionEvent): void {
     const links: Link[] = []
     for (const { by, cycle, evidence, context } of event.accusers) {
-      const evidenceContext = this.#failedCycles.recall(agent, cycle) ?? remoteSpanContext(context)
+      const evidenceContext =
+        this.#failedCycles.get(agent)?.get(cycle) ?? remoteSpanContext(context)
       if (evidenceContext === undefined) continue
       const attributes = { [ATTRIBUTES.accuser]: by, [ATTRIBUTES.evidence]: evidence }
       links.push({ context: evidenceContext, attributes })

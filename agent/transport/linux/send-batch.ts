@@ -42,10 +42,6 @@ export class SendBatch {
     }
   }
 
-  get count(): number {
-    return this.#count
-  }
-
   get isFull(): boolean {
     return this.#count === SENDS_MAX
   }

@@ -31,17 +31,13 @@ export async function draftFinding(
 ): Promise<Finding> {
   const draft = startingAdapter(command, examples)
   const guesses = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
-  const edits = [
-    ...(/^ {2}build:/m.test(draft) ? [] : await buildAdvice(commandWords(command))),
-    ...(isMasked(draft)
-      ? ['A secret in the command was left out: replace *** before you use it.']
-      : []),
-    ...(guesses.length > 0
-      ? [
-          `No log line showed a peer as ${guesses.join(' or ')}, so edit the pattern. ${QUIET_ADVICE}`,
-        ]
-      : []),
-  ]
+  const edits = /^ {2}build:/m.test(draft) ? [] : await buildAdvice(commandWords(command))
+  if (isMasked(draft))
+    edits.push('A secret in the command was left out: replace *** before you use it.')
+  if (guesses.length > 0) {
+    const unseen = guesses.join(' or ')
+    edits.push(`No log line showed a peer as ${unseen}, so edit the pattern. ${QUIET_ADVICE}`)
+  }
   if (saves) await writeNew(ADAPTER_FILE, `${draft}\n`)
   const next = `${saves ? 'Check it' : `Save this adapter as ${ADAPTER_FILE}, or add --save. Then check it`} with: swimbench doctor .`
   const advice = `${[...edits, next].join(' ')}\n\n${draft}`

@@ -137,14 +137,10 @@ function linkLocalFindings(line: string | undefined): Finding[] {
 }
 
 function notReady(error: unknown, serverAdapter: Adapter | undefined, hasExited = false): Finding {
+  const howToBeReady = serverAdapter ? 'See docs/your-implementation.md.' : '{"event": "ready"}'
+  const fallback = hasExited ? FIX_EXIT : howToBeReady
   const advice = error instanceof UserError ? error.suggestion : undefined
-  const fallback = serverAdapter ? 'See docs/your-implementation.md.' : '{"event": "ready"}'
-  return requiredCheck(
-    'ready',
-    false,
-    messageOf(error),
-    advice ?? (hasExited ? FIX_EXIT : fallback),
-  )
+  return requiredCheck('ready', false, messageOf(error), advice ?? fallback)
 }
 
 function notConverged(

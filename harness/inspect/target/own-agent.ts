@@ -22,6 +22,8 @@ export type StartAgent = ToolLaunch & {
 }
 
 const SEED_MAX = 2 ** 32 - 1
+const EARLY_EXIT_ADVICE =
+  'Check that the address is free, that the --join members are running, and that --key-file is their key.'
 
 /** Resolves when the agent listens and, if it has seeds, has joined. */
 export async function startOwnAgent(address: string, options: StartAgent): Promise<StartedMember> {
@@ -30,8 +32,10 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   const listeners = new Set<MemberListener>([
     { event: ({ event }) => event === 'joined' && joined.resolve() },
   ])
-  const ended = (agentProcess: LaunchedProcess): void =>
-    joined.reject(earlyExitError(address, agentProcess))
+  const ended = (agentProcess: LaunchedProcess): void => {
+    const message = `the agent on ${address} exited during start-up (${agentProcess.describeEnd()})`
+    joined.reject(new UserError(message, { suggestion: EARLY_EXIT_ADVICE }))
+  }
   joined.promise.catch(() => {})
   const program = launchedFor(ownAgent(), options)
   let agent: StartedMember | undefined
@@ -46,14 +50,4 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
     await agent?.kill()
     throw signal.aborted ? interrupted(`interrupted while an agent started on ${address}`) : error
   }
-}
-
-function earlyExitError(address: string, agentProcess: LaunchedProcess): UserError {
-  return new UserError(
-    `the agent on ${address} exited during start-up (${agentProcess.describeEnd()})`,
-    {
-      suggestion:
-        'Check that the address is free, that the --join members are running, and that --key-file is their key.',
-    },
-  )
 }

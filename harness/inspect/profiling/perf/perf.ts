@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
+import { presentOf } from '../../../../analysis/reports/document.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
@@ -140,19 +141,15 @@ async function stop(
   const profiles = existsSync(capturePath) ? await readPerfData(capturePath, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
   const refusal = mapRequests.find((one) => one.status === 'rejected')
-  const extraWarnings = [
+  const ownWarnings = presentOf([
     runtime === 'jvm' && jvms.length === 0 && map === undefined
       ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
     perfSeesKernel(thisMachine()) ? undefined : NO_KERNEL_SAMPLES,
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
-  ]
-  return {
-    profiles,
-    raw,
-    warnings: [...warnings, ...extraWarnings.filter((one) => one !== undefined)],
-  }
+  ])
+  return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
 }
 
 const NO_KERNEL_SAMPLES: Warning = {
