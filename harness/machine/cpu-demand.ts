@@ -1,3 +1,4 @@
+/** Detects processes that are CPU-bound: running or waiting for a core nearly all the time. */
 import { readTreeTimes, type TreeTimes } from './thread-times.ts'
 
 /** Averages over the observed time; 1 is one core. */
