@@ -40,11 +40,17 @@ export function decideCheck(check: CheckResult): CheckDecision {
     const names = namesOf(cases.filter((one) => one.against?.status === status))
     return names === '' ? [] : `${status === 'known' ? 'Known' : 'Fixed'}: ${names}`
   })
+  const fixed = cases.filter(({ random }) => random === undefined)
+  const counts = [
+    ...(fixed.length > 0 ? [countsText(fixed)] : []),
+    ...cases.flatMap(({ random }) => (random ? plural(random.runs, 'random run') : [])),
+  ]
   const sentences = [
+    fixed.length === 0 && outcome === 'passed' && !against ? 'No failure' : [],
     first ? failureText(failed, exit, against?.name) : (doubt ?? []),
     isClean ? `No new failure since ${against.name}` : [],
     listed,
-    `${countsText(cases)} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`,
+    `${counts.join(', and ')} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`,
   ]
   return {
     outcome: interrupted && outcome !== 'failed' ? 'inconclusive' : outcome,
@@ -79,7 +85,9 @@ function doubtAbout(check: CheckResult, undecided: readonly CaseResult[]): strin
     (one) => one.against?.status === 'inconclusive' || one.against?.status === 'flaky',
   )
   if (unclear?.against && against)
-    return `${unclear.name} ${attributionText(unclear.against, against.name)}, which neither blames nor clears this commit`
+    return `${unclear.random ? `${unclear.observed}: it` : unclear.name} ${attributionText(unclear.against, against.name)}, which neither blames nor clears this commit`
+  const caveat = cases.find(({ random }) => random)?.random?.caveat
+  if (caveat) return caveat
   const exit = unexplainedExit(check)
   if (exit !== undefined) return `In ${exit.run}, ${exitText(exit)}`
   if (against?.problem !== undefined)
@@ -123,5 +131,11 @@ function isRunOf(run: string, { runs }: CaseResult): boolean {
 
 function namesOf(cases: readonly CaseResult[]): string {
   if (cases.length > NAMES_MAX) return plural(cases.length, 'case')
-  return new Intl.ListFormat('en-GB').format(cases.map(({ name }) => name))
+  return new Intl.ListFormat('en-GB').format(
+    cases.map(({ name, random }) =>
+      random && cases[0]?.against?.status === 'known'
+        ? plural(random.failures.length, 'random failure')
+        : name,
+    ),
+  )
 }

@@ -96,6 +96,8 @@ const random = z.object({
   features: runsByName,
   /** The run-time checks that the members were built with. */
   checks: text.nullable(),
+  /** Why the case has no ✓ even if it passed. */
+  caveat: text.nullable(),
   /** Worst first. */
   failures: z.array(randomFailure).readonly(),
 })

@@ -1,6 +1,6 @@
 /** Judges one run of the random case from its record. Unlike a fixed case, a run can have several failures. */
 import { flawOf } from '../../metrics/flaws/assess-run.ts'
-import { exitSignature } from '../../metrics/flaws/signature.ts'
+import { exitSignature, lineSignature } from '../../metrics/flaws/signature.ts'
 import { exitsOf } from '../../metrics/member-exits.ts'
 import { isCrash } from '../../readers/crash-report.ts'
 import type { MemberError } from '../../records/member-errors.ts'
@@ -27,7 +27,7 @@ export type JudgedRun = {
 /** Names of the marks that only the random case sets. The kind of a step follows `step`. */
 export const RANDOM_MARKS = { step: 'step:', healed: 'healed' } as const
 
-/** The start of the signature of a logged error. */
+/** The start of a signature that means something only if the base lacks it. */
 export const ERROR_PREFIX = 'error: '
 
 /** Bursts of updates and calls may cause this much more traffic than an idle cluster is allowed. */
@@ -69,8 +69,8 @@ export function judgeRun(
   }
 }
 
-/** A run's failures by signature, and its errors in the same form. */
-export function findingsOf({ failures, errors }: JudgedRun): Map<string, Failure> {
+/** A run's failures by signature. Its errors have the same form, and so has a run that did not get to its end. */
+export function findingsOf({ failures, errors, doubt }: JudgedRun): Map<string, Failure> {
   const logged = errors.map(
     ({ signature, example }): Failure => ({
       ...INTERRUPTED,
@@ -82,7 +82,18 @@ export function findingsOf({ failures, errors }: JudgedRun): Map<string, Failure
       quote: [example],
     }),
   )
+  if (doubt?.reason === 'not-formed' || doubt?.reason === 'incomplete') {
+    const signature = ERROR_PREFIX + lineSignature(doubt.observed.split(/[:;] /, 2).join(': '))
+    logged.push({ ...doubt, result: 'failed', signature, quote: [] })
+  }
   return new Map([...failures, ...logged].map((one) => [one.signature, one]))
+}
+
+/** Whether the run would have shown this signature. An early end hides all, and a shortage of CPU hides deadlines. */
+export function couldShow({ failures, doubt }: JudgedRun, signature: string): boolean {
+  if (failures.some(({ reason }) => reason === 'exited' || reason === 'flood')) return false
+  const needsNoDeadline = /^(?:exited|flood|race|violation|error):/.test(signature)
+  return doubt === undefined || (doubt.reason === 'cpu-shortage' && needsNoDeadline)
 }
 
 /** The limit of the fixed cases applies once all faults and loads have ended. */

@@ -48,7 +48,7 @@ export function coverageFacts(random: RandomResult): Fact[] {
       .map((kind) => NAMES[kind] ?? kind),
     ...(checks === null ? ["the language's run-time checks"] : []),
   ]
-  const rest = judged < schedules ? '; the others only for crashes, races and violations' : ''
+  const rest = judged < schedules ? '; the others were short of CPU or did not finish' : ''
   return presentOf<Fact>([
     ['Judged', `${judged} of ${plural(schedules, 'schedule')} in full${rest}`],
     ['Runs with', counted(exercised)],

@@ -1,7 +1,7 @@
 /** What a bisection needs of the random case: a schedule to follow, and its runs at each commit. */
 import { join } from 'node:path'
 import { INTERRUPTED } from '../../../analysis/conformance/judge.ts'
-import { findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import { couldShow, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
 import {
   parseSchedule,
   reseeded,
@@ -80,15 +80,10 @@ export async function repeatSchedule(
 /** Another crash may have hidden the sought failure, and counts as a different one. Other findings hide nothing. */
 function judgementOf(outcome: Outcome, sought: string | undefined): Judgement {
   const { failures, doubt } = outcome
-  const failure =
-    sought === undefined
-      ? failures[0]
-      : (findingsOf(outcome).get(sought) ??
-        failures.find(({ reason }) => reason === 'exited' || reason === 'flood'))
-  // A shortage of CPU keeps only deadlines from being judged.
-  const isBlind =
-    doubt?.reason !== 'cpu-shortage' || !/^(?:exited|race|violation|error):/.test(sought ?? '')
+  const failure = sought === undefined ? failures[0] : findingsOf(outcome).get(sought)
+  if (failure !== undefined) return failure
+  if (couldShow(outcome, sought ?? '')) return { ...INTERRUPTED, result: 'passed', reason: null }
   return (
-    failure ?? (isBlind ? doubt : undefined) ?? { ...INTERRUPTED, result: 'passed', reason: null }
+    failures.find(({ reason }) => reason === 'exited' || reason === 'flood') ?? doubt ?? INTERRUPTED
   )
 }

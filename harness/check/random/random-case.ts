@@ -23,6 +23,9 @@ export const RANDOM_SUMMARY =
 
 /** A pass needs this share of the runs to be judged in full. */
 const JUDGED_SHARE_MIN = 0.25
+const BROKEN_SHARE_MAX = 0.1
+/** A run has stalled if it takes longer than both. */
+const STALLED = { ms: 30_000, factor: 4 }
 const WORST_FIRST = [undefined, 'new', 'inconclusive', 'flaky', 'known']
 
 /** What the drawn schedules have covered. */
@@ -97,7 +100,7 @@ export async function performRandomCase(
     for (const folder of Object.values(folders)) await removeFolder(join(folder, id))
   const [first] = failures
   const { judged, doubts, exercised, features } = coverage
-  const schedules = judged + doubts.length + search.unfinished
+  const schedules = judged + doubts.length + search.timesMs.cut.length
   const isFailed = suspects[0] !== undefined && suspects[0].status !== 'known'
   const isDecided = isFailed && (suspects[0]?.status ?? 'new') === 'new'
   const doubt = signal.aborted ? INTERRUPTED : doubtAbout(coverage, schedules)
@@ -121,6 +124,7 @@ export async function performRandomCase(
       features,
       checks,
       failures,
+      caveat: caveatOf(search, coverage, plan),
     },
   }
 }
@@ -147,6 +151,24 @@ function doubtAbout({ judged, doubts }: Coverage, schedules: number): Judgement 
     ...cause,
     observed: `only ${judged} of ${plural(schedules, 'run')} could be judged in full: ${cause.observed}`,
   }
+}
+
+/** Runs that fail slowly, or that never get going, must not leave a ✓ to the others. */
+function caveatOf(
+  { timesMs }: Search,
+  { judged, doubts }: Coverage,
+  { base }: RandomPlan,
+): string | null {
+  const usualMs = timesMs.finished.toSorted((a, b) => a - b)[timesMs.finished.length >> 1] ?? 0
+  const stalled = timesMs.cut.filter(
+    (ms) => ms > Math.max(STALLED.ms, STALLED.factor * usualMs),
+  ).length
+  if (stalled > 0)
+    return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`
+  // With a base, such runs are compared like errors.
+  const broken = base ? [] : doubts.filter(({ reason }) => reason !== 'cpu-shortage')
+  if (broken.length <= BROKEN_SHARE_MAX * judged) return null
+  return `${plural(broken.length, 'random run')} could not be judged: ${broken[0]?.observed}`
 }
 
 async function storeFailure(

@@ -12,7 +12,11 @@ import {
   wantsPairs,
 } from '../../../analysis/conformance/random/evidence.ts'
 import { drawSchedule } from '../../../analysis/conformance/random/generate.ts'
-import { ERROR_PREFIX, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import {
+  couldShow,
+  ERROR_PREFIX,
+  findingsOf,
+} from '../../../analysis/conformance/random/judge-run.ts'
 import { reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
 import { Shrinker } from '../../../analysis/conformance/random/shrink.ts'
 import type { Attribution } from '../../../analysis/conformance/result.ts'
@@ -72,8 +76,8 @@ export class Search {
   }
   /** The runs whose folders were kept. */
   readonly kept: string[] = []
-  /** Drawn schedules that the end of the budget cut short. */
-  unfinished = 0
+  /** How long the drawn schedules took, and how long those had run that the end of the search cut short. */
+  readonly timesMs: Record<'finished' | 'cut', number[]> = { finished: [], cut: [] }
   readonly #plan: SearchPlan
   readonly #runSchedule: RunSchedule
   readonly #observer: SearchObserver
@@ -131,12 +135,13 @@ export class Search {
   async #explore(schedule: Schedule, onStart: () => void): Promise<void> {
     const isNews = (signature: string): boolean =>
       !this.suspects.has(signature) && !this.#isOrdinary(signature)
-    let hasStarted = false
+    let startedMs: number | undefined
     const outcome = await this.#run('commit', schedule, isNews, this.#signal, () => {
-      hasStarted = true
+      startedMs ??= performance.now()
       onStart()
     })
-    if (outcome === undefined && hasStarted) this.unfinished++
+    if (startedMs !== undefined)
+      this.timesMs[outcome ? 'finished' : 'cut'].push(performance.now() - startedMs)
     if (outcome === undefined) return
     this.#count('commit', outcome)
     this.#observer.explored(outcome)
@@ -228,8 +233,8 @@ export class Search {
     suspect.paired.base.push(ofBase)
     suspect.paired.candidate.push(ofCommit)
     if (isOnCommit && isOnBase) suspect.both++
-    // A run that was not judged in full may have missed it.
-    else if (isOnCommit && ofBase.doubt?.reason !== 'not-formed') suspect.commitOnly++
+    // A commit that fixes a crash is not to blame for what that crash has hidden.
+    else if (isOnCommit && couldShow(ofBase, signature)) suspect.commitOnly++
     else if (isOnBase) suspect.baseOnly++
   }
 
@@ -237,7 +242,7 @@ export class Search {
     if (this.#plan.base === undefined || suspect.status === 'new') return
     suspect.isOnBase ||= this.tallies.base.shown.has(suspect.signature)
     const status = statusOf(suspect, Math.max(1, suspect.rank))
-    if (status === 'new' && suspect.isError) {
+    if (status === 'new' && failureOf(suspect).reason === 'new-error') {
       const unpaired = newErrors(new Map([['steady', suspect.paired]]))
       // The base has a reworded message under another signature.
       suspect.isOnBase = !unpaired.some((one) => ERROR_PREFIX + one.signature === suspect.signature)

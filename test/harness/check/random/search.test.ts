@@ -28,7 +28,7 @@ async function search(commit, base, { runsMax = 600, seed = 1 } = {}) {
       .map((signature) => ({ signature, level: 'error', count: 1 }))
     const failures = shown
       .filter((name) => !name.startsWith('log '))
-      .map((signature) => ({ signature }))
+      .map((signature) => ({ signature, reason: signature }))
     return { schedule, failures, errors, exercised: [] }
   }
   const plan = { commit: sideOf(commit), base: sideOf(base), seed, budgetMs: 3_600_000 }
@@ -70,6 +70,11 @@ test('a new error is blamed among ordinary ones, and a reworded one is not', asy
     [['log failed to decode', hasKind('updates')]],
   )
   assert.deepEqual(reworded.statuses, { 'error: log cannot decode': 'known' })
+})
+
+test('a commit that fixes a crash is not blamed for the error that it hid', async () => {
+  const { statuses } = await search([['log late', always]], [['exited', always]])
+  assert.deepEqual(statuses, { 'error: log late': 'flaky' })
 })
 
 test('without a base, errors fail nothing, and every failure is shrunk', async () => {
