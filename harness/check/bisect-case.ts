@@ -110,7 +110,7 @@ export async function bisectCase(
       request,
     ))
   if (request.random && schedule === undefined) {
-    const reason = `The random case found no failure that ${range.bad.name} has and ${range.good.name} lacks. A longer --budget may find one.`
+    const reason = `${range.bad.name}: within its --budget, the random case found no failure that ${range.good.name} lacks`
     if (!request.signal.aborted) Object.assign(bisection, { outcome: 'undecided', reason })
     await writeStored(folder, BISECTION_FILE, bisection)
     return { result: bisection, folder }

@@ -14,14 +14,14 @@ import {
 } from '../machine/option.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
+import type { MeasurementHandle } from './measurement.ts'
 import {
   caseAmong,
   checkOptions,
   expectationsOf,
   NAMED_CASES,
   refuseImpossibleGuarantees,
-} from './check.ts'
-import type { MeasurementHandle } from './measurement.ts'
+} from './options/conformance.ts'
 import { methodOptions, projectFrom } from './options/interleaved.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import type { Session } from './session.ts'
@@ -133,7 +133,7 @@ async function planFor(
   // The user asked about this case, so it is judged even if the subject is exempt from it.
   const guaranteed = name === RANDOM ? [] : [name]
   const { warmupMs, ...expectations } = expectationsOf({ ...given, guaranteed }, subject)
-  const side = randomSide(run, subject, (one) => expectationsOf(given, one), given.warmup)
+  const side = randomSide(run, subject, given)
   return {
     ...expectations,
     run: { ...run, seed: given.seed, warmupMs },

@@ -1,4 +1,4 @@
-/** The options of the random case, and how a subject is opened for it. `check` and `bisect` share both. */
+/** Plans the random case for `check` and `bisect`: a subject's settings, what may be drawn for it, and a stored schedule. */
 
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { Repertoire } from '../../analysis/conformance/random/generate.ts'
@@ -9,16 +9,18 @@ import {
   STEP_KINDS,
   type StepKind,
 } from '../../analysis/conformance/random/schedule.ts'
-import type { CheckPlan } from '../check/plan.ts'
+import type { RandomPlan } from '../check/random/random-case.ts'
 import type { RandomSide } from '../check/random/runner.ts'
 import { CONDITIONS } from '../check/random/scenario.ts'
-import { refuse } from '../machine/option.ts'
+import { type Input, refuse } from '../machine/option.ts'
 import { readJson } from '../records/store/json-files.ts'
 import type { Features } from '../subjects/adapter.ts'
 import type { Implementation, Setting } from '../subjects/implementation.ts'
 import { withFeatures } from '../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../subjects/settings.ts'
 import type { Subject } from '../subjects/subject.ts'
+import type { BuiltCommit } from './check-base.ts'
+import { commandLine, expectationsOf, type GivenOptions } from './options/conformance.ts'
 
 export const BUDGET_MS = 180_000
 
@@ -58,17 +60,47 @@ function fastSettings(implementation: Implementation): Partial<ProtocolConfig> {
   )
 }
 
-/** `judge` is the subject whose deadlines and exemptions apply, which `expectationsOf` derives. */
+type Request = {
+  readonly spec: string | undefined
+  readonly input: Input
+  readonly given: GivenOptions
+  readonly seed: number
+  readonly schedule: Schedule | undefined
+}
+
+export function randomPlan(
+  own: Subject & Pick<BuiltCommit, 'run'>,
+  base: BuiltCommit | undefined,
+  { spec, input, given, seed, schedule }: Request,
+): RandomPlan {
+  const judge = base?.subject ?? own
+  const commit = randomSide(own.run, judge, given)
+  if (schedule) refuseImpossibleSchedule(schedule, commit)
+  const start = spec === '.' || spec === undefined ? [] : ['--start', spec]
+  const bisect = ['bisect', given.against, 'HEAD', ...start]
+  return {
+    commit,
+    base: base && randomSide(base.run, judge, given),
+    seed,
+    budgetMs: given.budget ?? BUDGET_MS,
+    replay: schedule && { schedule, runs: given.runs ?? replaysOf(schedule) },
+    commands: {
+      check: commandLine(['check', spec], input, ['against']),
+      bisect: commandLine(bisect, input, ['against', 'guaranteed', 'notGuaranteed']),
+    },
+  }
+}
+
+/** `judge` is the subject whose deadlines and exemptions apply. */
 export function randomSide(
-  run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'>,
+  run: BuiltCommit['run'],
   judge: Subject,
-  expectationsOf: (subject: Subject) => Pick<CheckPlan, 'limits' | 'notGuaranteed'>,
-  warmupMs = 0,
+  given: GivenOptions,
 ): RandomSide {
   const { program, simulator, isSimulated } = run
   const expectationsUnder = (features: Features) => {
     const protocol = judge.program.isOurs ? withFeatures(judge.protocol, features) : judge.protocol
-    return expectationsOf({
+    return expectationsOf(given, {
       ...judge,
       protocol,
       guarantees: judge.program.guarantees?.(protocol, features),
@@ -109,7 +141,7 @@ export function randomSide(
     },
   }
   return {
-    run: { ...run, warmupMs },
+    run: { ...run, warmupMs: given.warmup ?? 0 },
     repertoire,
     stopsItself: judge.program.stopsItself,
     rulesFor(drawn) {
@@ -125,7 +157,7 @@ export async function readSchedule(path: string): Promise<Schedule> {
 }
 
 /** Refuses a schedule that the subject cannot perform, because a pass would mean nothing. */
-export function refuseImpossibleSchedule(
+function refuseImpossibleSchedule(
   { steps, features }: Schedule,
   { run, repertoire }: RandomSide,
 ): void {
@@ -148,7 +180,7 @@ export function refuseImpossibleSchedule(
     )
 }
 
-export function replaysOf({ repeats }: Schedule): number {
+function replaysOf({ repeats }: Schedule): number {
   if (!repeats?.runs) return REPLAYS.unknown
   const rate = Math.min(0.99, (repeats.failed + 0.5) / (repeats.runs + 2))
   const runs = Math.ceil(Math.log(MISS_CHANCE) / Math.log(1 - rate))

@@ -1,9 +1,9 @@
 /** The limits that `check` derives from defaults, an adapter and flags. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { limitsOf } from '../../../analysis/conformance/limits.ts'
-import { statedGuarantees } from '../../../harness/library/check.ts'
+import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import { limitsOf } from '../../../../analysis/conformance/limits.ts'
+import { statedGuarantees } from '../../../../harness/library/options/conformance.ts'
 
 test('a quoted command gets the documented defaults', () => {
   const guarantees = statedGuarantees({}, { protocol: PRESETS.lan, guarantees: undefined })
