@@ -213,3 +213,12 @@ test('a secret is masked inside four layers of JSON', () => {
 test('quoted log text is one line', () => {
   assert.equal(quotable('failed:\n\tNo installed keys'), 'failed: No installed keys')
 })
+
+test('a hash or a path is not taken for a line of a private key', () => {
+  for (const word of [
+    '/srv/Mesh/Projects/'.padEnd(64, 'src/'),
+    'c0ffee12'.repeat(8),
+    'C0FFEE12'.repeat(8),
+  ])
+    assert.equal(redact(`cannot open ${word}`), `cannot open ${word}`)
+})
