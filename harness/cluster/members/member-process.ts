@@ -1,5 +1,5 @@
 /** A process that hosts members, with one interface for local and remote processes. */
-import { type Exit, type RunningCommand, startCommand } from '../../machine/command.ts'
+import { type Exit, startCommand } from '../../machine/command.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 
@@ -38,58 +38,30 @@ export type StartProgram = (
 
 export const startHere: StartProgram = async ({ file, args, ...place }, environment) => {
   const options = { ...place, environment, stdin: 'pipe', wholeTree: true } as const
-  return new LocalProcess(await startCommand(file, args, options))
-}
-
-class LocalProcess implements MemberProcess {
-  readonly #command: RunningCommand
-
-  constructor(command: RunningCommand) {
-    this.#command = command
-  }
-
-  get pid(): number {
-    return this.#command.pid
-  }
-
-  get exit(): Exit | undefined {
-    return this.#command.exit
-  }
-
-  get exited(): Promise<Exit> {
-    return this.#command.exited
-  }
-
-  get stderrTail(): string {
-    return this.#command.stderrTail
-  }
-
-  readStderr(listener: (line: string) => void): void {
-    this.#command.readStderr(listener)
-  }
-
-  async *lines(): AsyncGenerator<OutputLine, void> {
-    for await (const text of this.#command.lines()) yield { text, atNs: nowNs() }
-    // The exit can be noticed before the last of stderr has been read.
-    await this.#command.exited
-    await this.#command.lastWords()
-  }
-
-  write(text: string): boolean {
-    return this.#command.write(text)
-  }
-
-  endInput(): void {
-    this.#command.stdin?.end()
-  }
-
-  signal(signal: NodeJS.Signals): boolean {
-    return this.#command.signal(signal)
-  }
-
-  async kill(): Promise<number> {
-    const atNs = nowNs()
-    this.signal('SIGKILL')
-    return atNs
+  const command = await startCommand(file, args, options)
+  return {
+    pid: command.pid,
+    exited: command.exited,
+    get exit() {
+      return command.exit
+    },
+    get stderrTail() {
+      return command.stderrTail
+    },
+    readStderr: (listener) => command.readStderr(listener),
+    async *lines() {
+      for await (const text of command.lines()) yield { text, atNs: nowNs() }
+      // The exit can be noticed before the last of stderr has been read.
+      await command.exited
+      await command.lastWords()
+    },
+    write: (text) => command.write(text),
+    endInput: () => void command.stdin?.end(),
+    signal: (signal) => command.signal(signal),
+    async kill() {
+      const atNs = nowNs()
+      command.signal('SIGKILL')
+      return atNs
+    },
   }
 }

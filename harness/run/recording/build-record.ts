@@ -23,7 +23,7 @@ import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { PlannedScenario } from '../scenarios/planned-scenario.ts'
-import type { AgentLife } from './agent-life.ts'
+import type { AgentLife, Totals } from './agent-life.ts'
 import { agentRecords } from './agent-records.ts'
 import type { Measurement } from './measurement.ts'
 import type { Parts } from './parts.ts'
@@ -124,13 +124,16 @@ export function buildRecord(
 }
 
 function cpuSecondsOf({ measurement, sampler }: RunFacts): number {
-  const processes = new Set(measurement.lives.map(({ process }) => process))
-  return [...processes].reduce((sum, process) => sum + (sampler.usageOf(process)?.cpuS ?? 0), 0)
+  return measurement.processes.reduce(
+    (sum, process) => sum + (sampler.usageOf(process)?.cpuS ?? 0),
+    0,
+  )
 }
 
 function resourcesOf({ measurement, sampler }: RunFacts): Pick<RunRecord, 'resources'> {
-  const processes = new Set(measurement.lives.map(({ process }) => process))
-  const sampled = [...processes].flatMap((process) => sampler.usageOf(process)?.resources ?? [])
+  const sampled = measurement.processes.flatMap(
+    (process) => sampler.usageOf(process)?.resources ?? [],
+  )
   const resources = byResource((name) => {
     const peaks = sampled.flatMap((one) => one[name].max ?? [])
     return {
@@ -415,7 +418,7 @@ function meanOf(values: readonly number[]): number | null {
 /** Agents in one process share these counters, so each process counts once, with its latest values. */
 function telemetryOf(measurement: Measurement, received: number): RunRecord['telemetry'] {
   if (!measurement.reportedData.totals) return null
-  const newest = new Map<unknown, { timeNs: number; telemetry: TelemetryTotals }>()
+  const newest = new Map<unknown, Totals>()
   for (const { process, newest: totals } of measurement.lives) {
     if (totals === undefined) continue
     const previous = newest.get(process)
@@ -429,11 +432,4 @@ function telemetryOf(measurement: Measurement, received: number): RunRecord['tel
     sum.eventsDropped += telemetry.eventsDropped
   }
   return sum
-}
-
-type TelemetryTotals = {
-  readonly spansStarted: number
-  readonly spansExported: number
-  readonly spansDropped: number
-  readonly eventsDropped: number
 }

@@ -3,7 +3,7 @@
  * that was sent counts as acked, timed out or in flight.
  */
 
-import type { AgentEvent } from '../../../agent/contract.ts'
+import type { AgentEvent, ErrorEvent } from '../../../agent/contract.ts'
 import { type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts, RunRecord } from '../../../analysis/records/run-record.ts'
@@ -16,8 +16,6 @@ import { ErrorLog, type LogSource } from './error-log.ts'
 import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
 import { ViolationLog } from './violation-log.ts'
-
-type ErrorEvent = Extract<AgentEvent, { event: 'error' }>
 
 const UNKNOWN: ProbeCounts = {
   intended: null,
@@ -104,8 +102,10 @@ export class Measurement {
   }
 
   loggedErrors(): Pick<RunRecord, 'errors' | 'errorsCut'> {
-    const processes = [...new Set(this.lives.map(({ process }) => process))]
-    const errorsCut = processes.reduce((sum, one) => sum + (one.logLinesCut ?? 0), this.#errors.cut)
+    const errorsCut = this.processes.reduce(
+      (sum, one) => sum + (one.logLinesCut ?? 0),
+      this.#errors.cut,
+    )
     return { errors: this.#errors.recorded(), ...(errorsCut > 0 && { errorsCut }) }
   }
 
@@ -169,6 +169,10 @@ export class Measurement {
       lag: cycles && this.#areCyclesSelfReported,
       totals,
     }
+  }
+
+  get processes(): MeasuredProcess[] {
+    return [...new Set(this.lives.map(({ process }) => process))]
   }
 
   /** The number of members that have sent an event. */
