@@ -1,8 +1,6 @@
 /** The addresses and the name that a member starts with. */
 import type { MemberOptions } from './implementation.ts'
 
-export { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
-
 type Identity = { readonly address: string; readonly advertise: string; readonly name: string }
 
 /** By default a member is named after the address it advertises, so that its peers' logs identify it. */
@@ -16,4 +14,12 @@ export function identityOf(
   } = member
   const advertise = overrides?.advertise ?? address
   return { address, advertise, name: overrides?.name ?? overrides?.advertise ?? name }
+}
+
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'))
+}
+
+export function portOf(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1))
 }
