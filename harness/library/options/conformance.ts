@@ -1,3 +1,4 @@
+/** The options of `check`, and the deadlines and exemptions that follow from them. `bisect --case` shares some. */
 import { CASE_NAMES, RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import { limitsOf, type StatedGuarantees } from '../../../analysis/conformance/limits.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
