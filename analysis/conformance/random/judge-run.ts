@@ -89,9 +89,15 @@ export function findingsOf({ failures, errors, doubt }: JudgedRun): Map<string, 
   return new Map([...failures, ...logged].map((one) => [one.signature, one]))
 }
 
+/** The crash or flood that ended the run early. */
+export function endingOf({ failures }: JudgedRun): Failure | undefined {
+  return failures.find(({ reason }) => reason === 'exited' || reason === 'flood')
+}
+
 /** Whether the run would have shown this signature. An early end hides all, and a shortage of CPU hides deadlines. */
-export function couldShow({ failures, doubt }: JudgedRun, signature: string): boolean {
-  if (failures.some(({ reason }) => reason === 'exited' || reason === 'flood')) return false
+export function couldShow(run: JudgedRun, signature: string): boolean {
+  const { doubt } = run
+  if (endingOf(run) !== undefined) return false
   const needsNoDeadline = /^(?:exited|flood|race|violation|error):/.test(signature)
   return doubt === undefined || (doubt.reason === 'cpu-shortage' && needsNoDeadline)
 }

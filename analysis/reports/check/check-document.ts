@@ -167,7 +167,9 @@ function randomParts(
         ? `${against.status}, ${attributionText(against, baseName)}`
         : `failed ${found.failed} of ${plural(found.runs, 'run')}`
     return part(
-      against?.status === 'known' ? 'detail' : 'answer',
+      against?.status === 'known' || (against?.status === 'flaky' && index > 0)
+        ? 'detail'
+        : 'answer',
       `failure-${index + 1}`,
       `Failure ${index + 1}: ${title}`,
       [

@@ -1,7 +1,7 @@
 /** What a bisection needs of the random case: a schedule to follow, and its runs at each commit. */
 import { join } from 'node:path'
 import { INTERRUPTED } from '../../../analysis/conformance/judge.ts'
-import { couldShow, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import { couldShow, endingOf, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
 import {
   parseSchedule,
   reseeded,
@@ -83,7 +83,5 @@ function judgementOf(outcome: Outcome, sought: string | undefined): Judgement {
   const failure = sought === undefined ? failures[0] : findingsOf(outcome).get(sought)
   if (failure !== undefined) return failure
   if (couldShow(outcome, sought ?? '')) return { ...INTERRUPTED, result: 'passed', reason: null }
-  return (
-    failures.find(({ reason }) => reason === 'exited' || reason === 'flood') ?? doubt ?? INTERRUPTED
-  )
+  return endingOf(outcome) ?? doubt ?? INTERRUPTED
 }

@@ -15,6 +15,7 @@ import { drawSchedule } from '../../../analysis/conformance/random/generate.ts'
 import {
   couldShow,
   ERROR_PREFIX,
+  endingOf,
   findingsOf,
 } from '../../../analysis/conformance/random/judge-run.ts'
 import { reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
@@ -232,9 +233,11 @@ export class Search {
     if (isOnCommit) Object.assign(witness, { outcome: ofCommit, failed: witness.failed + 1 })
     suspect.paired.base.push(ofBase)
     suspect.paired.candidate.push(ofCommit)
-    if (isOnCommit && isOnBase) suspect.both++
     // A commit that fixes a crash is not to blame for what that crash has hidden.
-    else if (isOnCommit && couldShow(ofBase, signature)) suspect.commitOnly++
+    const ending = endingOf(ofBase)?.signature ?? ''
+    const isFair = couldShow(ofBase, signature) || this.tallies.commit.shown.has(ending)
+    if (isOnCommit && isOnBase) suspect.both++
+    else if (isOnCommit && isFair) suspect.commitOnly++
     else if (isOnBase) suspect.baseOnly++
   }
 

@@ -75,6 +75,14 @@ test('a new error is blamed among ordinary ones, and a reworded one is not', asy
 test('a commit that fixes a crash is not blamed for the error that it hid', async () => {
   const { statuses } = await search([['log late', always]], [['exited', always]])
   assert.deepEqual(statuses, { 'error: log late': 'flaky' })
+  const beside = await search(
+    [
+      ['log late', always],
+      ['exited', always],
+    ],
+    [['exited', always]],
+  )
+  assert.deepEqual(beside.statuses, { exited: 'known', 'error: log late': 'new' })
 })
 
 test('without a base, errors fail nothing, and every failure is shrunk', async () => {
