@@ -17,7 +17,7 @@ export const LINK_FAULTS = {
   rate: [1, 1e12],
 } as const
 export const MISCONFIGURATIONS = ['wrong-key', 'wrong-name', 'wrong-address'] as const
-export const PROCESS_FAULTS = ['pause', 'crash', 'leave', ...MISCONFIGURATIONS] as const
+const PROCESS_FAULTS = ['pause', 'crash', 'leave', ...MISCONFIGURATIONS] as const
 export const LOADS = ['updates', 'calls'] as const
 const HOST_FAULTS = ['starve', 'interface-down', 'join'] as const
 

@@ -9,7 +9,7 @@ import type { Build, Library } from './library.ts'
 import type { Toolchain } from './toolchain.ts'
 
 /** Overrides the user's settings for their own projects. Without cgo, the member runs on hosts with another libc. */
-export const GO_ENVIRONMENT = {
+const GO_ENVIRONMENT = {
   GO111MODULE: 'on',
   GOFLAGS: '',
   GOWORK: 'off',
