@@ -24,6 +24,8 @@ export const RANDOM_SUMMARY =
 /** A pass needs this share of the runs to be judged in full. */
 const JUDGED_SHARE_MIN = 0.25
 const BROKEN_SHARE_MAX = 0.1
+/** Fewer schedules are likely to miss a failure that one in ten of them shows. */
+const JUDGED_MIN = 20
 /** A run has stalled if it takes longer than both. */
 const STALLED = { ms: 30_000, factor: 4 }
 const WORST_FIRST = [undefined, 'new', 'inconclusive', 'flaky', 'known']
@@ -157,7 +159,7 @@ function doubtAbout({ judged, doubts }: Coverage, schedules: number): Judgement 
 function caveatOf(
   { timesMs }: Search,
   { judged, doubts }: Coverage,
-  { base }: RandomPlan,
+  { base, replay }: RandomPlan,
 ): string | null {
   const usualMs = timesMs.finished.toSorted((a, b) => a - b)[timesMs.finished.length >> 1] ?? 0
   const stalled = timesMs.cut.filter(
@@ -167,8 +169,10 @@ function caveatOf(
     return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`
   // With a base, such runs are compared like errors.
   const broken = base ? [] : doubts.filter(({ reason }) => reason !== 'cpu-shortage')
-  if (broken.length <= BROKEN_SHARE_MAX * judged) return null
-  return `${plural(broken.length, 'random run')} could not be judged: ${broken[0]?.observed}`
+  if (broken.length > BROKEN_SHARE_MAX * judged)
+    return `${plural(broken.length, 'random run')} could not be judged: ${broken[0]?.observed}`
+  if (replay || judged >= JUDGED_MIN) return null
+  return `The --budget allowed only ${plural(judged, 'random schedule')} to be judged in full`
 }
 
 async function storeFailure(

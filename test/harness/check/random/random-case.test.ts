@@ -1,5 +1,7 @@
 /** The random case in `check` and `bisect`, on real commits with the mock executor. */
+
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
@@ -108,6 +110,18 @@ test('a known failure passes, and runs that cannot be judged do not', async () =
     ...SHORT_OF_CPU,
   }))
   assert.deepEqual([starved.code, starved.result.cases[0].reason], [3, 'cpu-shortage'])
+})
+
+test('a pass has a caveat if the budget allowed only a few schedules', async () => {
+  await using project = await history('fine')
+  let runs = 0
+  const { code, result } = await project.run(
+    ['check', '.', '--case', 'random', '--budget', '2s'],
+    ({ signal }) =>
+      ++runs > 3 ? once(signal, 'abort').then(() => ({ outcome: 'interrupted' })) : PASSES,
+  )
+  const { judged, caveat } = result.cases[0].random
+  assert.deepEqual([code, judged, typeof caveat], [0, 3, 'string'])
 })
 
 test('the random case runs only when it is named, and bad input is refused', async () => {
