@@ -73,12 +73,12 @@ export default class Check extends LibraryCommand {
   async #list(): Promise<CaseList> {
     const { CASES } = await import('../../check/cases/registry.ts')
     const { RANDOM_SUMMARY } = await import('../../check/random/random-case.ts')
-    const cases: CaseList['cases'] = [
-      ...CASE_NAMES.map((name) => ({ name, summary: CASES[name].summary })),
-      { name: RANDOM, summary: `${RANDOM_SUMMARY} Runs only when named.` },
-    ]
+    const cases = CASE_NAMES.map((name) => ({ name, summary: CASES[name].summary }))
+    // Scripts run every case of the JSON list, so it leaves this one out.
+    const random = { name: RANDOM, summary: `${RANDOM_SUMMARY} Runs only when named.` }
     const width = Math.max(...CASE_NAMES.map((name) => name.length))
-    for (const { name, summary } of cases) this.log(`${name.padEnd(width)}  ${summary}`)
+    for (const { name, summary } of [...cases, random])
+      this.log(`${name.padEnd(width)}  ${summary}`)
     return { cases }
   }
 }
