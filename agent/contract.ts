@@ -6,7 +6,7 @@
  */
 import type { Counters } from './protocol/counters.ts'
 import type { MemberReason, MemberState, ProbeOutcome } from './protocol/event.ts'
-import type { Address } from './protocol/message.ts'
+import type { Address, Status } from './protocol/message.ts'
 
 /** Incremented when a reader of the old format would misread the new one. */
 export const CONTRACT_VERSION = 1
@@ -30,11 +30,11 @@ export type AgentEvent =
   | SummaryEvent
   | ErrorEvent
 
+/** The fields that every event has. */
+type EventOf<Name> = { readonly event: Name; readonly agent: Address; readonly timeNs: number }
+
 /** The first event: the agent is listening, on the port shown in its address. */
-export type ReadyEvent = {
-  readonly event: 'ready'
-  readonly agent: Address
-  readonly timeNs: number
+export type ReadyEvent = EventOf<'ready'> & {
   /** The identity of this instance of the member, as peers report it in `member` events. */
   readonly id?: string
   readonly contract?: number
@@ -65,44 +65,29 @@ export type UpdateDelivery = 'each' | 'latest'
 export const UPDATE_ID_CHARS = 16
 
 /** The agent has received an application update for the first time. A publisher may also report its own. */
-export type UpdateEvent = {
-  readonly event: 'update'
-  readonly agent: Address
-  readonly timeNs: number
+export type UpdateEvent = EventOf<'update'> & {
   /** The payload, or exactly its first `UPDATE_ID_CHARS` characters. Any other prefix counts as damaged. */
   readonly payload: string
 }
 
 /** Counters of the agent's own choice: `values` are totals since its start, and `gauges` are current levels. */
-export type CountersEvent = {
-  readonly event: 'counters'
-  readonly agent: Address
-  readonly timeNs: number
+export type CountersEvent = EventOf<'counters'> & {
   readonly values?: Readonly<Record<string, number>>
   readonly gauges?: Readonly<Record<string, number>>
 }
 
 /** The running agent has taken a new identity, for example to rejoin after it was declared dead. */
-export type IdentityEvent = {
-  readonly event: 'identity'
-  readonly agent: Address
-  readonly timeNs: number
+export type IdentityEvent = EventOf<'identity'> & {
   readonly id: string
 }
 
 /** The agent has joined the cluster. An agent without seeds starts a new one. */
-export type JoinedEvent = {
-  readonly event: 'joined'
-  readonly agent: Address
-  readonly timeNs: number
+export type JoinedEvent = EventOf<'joined'> & {
   readonly seed?: Address
 }
 
 /** A peer's state changed in this agent's member list. */
-export type MemberLine = {
-  readonly event: 'member'
-  readonly agent: Address
-  readonly timeNs: number
+export type MemberLine = EventOf<'member'> & {
   readonly peer: Address
   readonly state: MemberState
   /** The identity of the peer that `state` is about. An address is alive while any of its identities is. */
@@ -118,10 +103,7 @@ export type MemberLine = {
  * Several state changes, in order. Equivalent to one `member` line each, but much cheaper in large clusters. Use
  * `timeNs`, not line order, to order them against other events.
  */
-export type MembersEvent = {
-  readonly event: 'members'
-  readonly agent: Address
-  readonly timeNs: number
+export type MembersEvent = EventOf<'members'> & {
   readonly peers: readonly Address[]
   readonly rows: readonly MemberRow[]
 }
@@ -136,12 +118,8 @@ export type MemberRow = readonly [
   by?: number,
 ]
 
-/** A suspicion held by this agent has ended. */
-export type SuspicionLine = {
-  readonly event: 'suspicion'
-  readonly agent: Address
-  /** When it ended. */
-  readonly timeNs: number
+/** A suspicion held by this agent has ended, at `timeNs`. */
+export type SuspicionLine = EventOf<'suspicion'> & {
   readonly peer: Address
   readonly incarnation: number
   readonly startedNs: number
@@ -154,10 +132,7 @@ export type SuspicionLine = {
  * Rows are `[cycle, target, intendedNs, sentNs, ackNs, outcome]`; `ackNs` is null on a time-out,
  * `target` an index into `targets`.
  */
-export type ProbesEvent = {
-  readonly event: 'probes'
-  readonly agent: Address
-  readonly timeNs: number
+export type ProbesEvent = EventOf<'probes'> & {
   readonly targets: readonly Address[]
   readonly rows: readonly ProbeRow[]
   /** Arrival times for the ack of each row; null where unknown. Omitted if the transport cannot measure them. */
@@ -175,10 +150,7 @@ export type ArrivalRow = readonly [sequence: number, kernelNs: number, awakeNs: 
  * index into `peers`), the ping's arrival in the kernel, the thread's wake-up, and the time just before the ack's
  * send call.
  */
-export type AnswersEvent = {
-  readonly event: 'answers'
-  readonly agent: Address
-  readonly timeNs: number
+export type AnswersEvent = EventOf<'answers'> & {
   readonly peers: readonly Address[]
   readonly rows: readonly AnswerRow[]
 }
@@ -201,38 +173,22 @@ export type ProbeRow = readonly [
 ]
 
 /** Counters so far. Comes with the probes, and at least every ten seconds. */
-export type StatsEvent = {
-  readonly event: 'stats'
-  readonly agent: Address
-  readonly timeNs: number
-} & AgentTotals
+export type StatsEvent = EventOf<'stats'> & AgentTotals
 
-export type LeftEvent = { readonly event: 'left'; readonly agent: Address; readonly timeNs: number }
+export type LeftEvent = EventOf<'left'>
 
 /** The final totals of an agent that shut down cleanly. */
-export type SummaryEvent = {
-  readonly event: 'summary'
-  readonly agent: Address
-  readonly timeNs: number
-} & AgentTotals
+export type SummaryEvent = EventOf<'summary'> & AgentTotals
 
 /** What went wrong, and what to do about it. `fatal` ends the agent. */
-export type ErrorEvent = {
-  readonly event: 'error'
-  readonly agent: Address
-  readonly timeNs: number
+export type ErrorEvent = EventOf<'error'> & {
   readonly code: string
   readonly message: string
   readonly fatal: boolean
 }
 
 export type AgentTotals = {
-  readonly members: {
-    readonly alive: number
-    readonly suspect: number
-    readonly dead: number
-    readonly left: number
-  }
+  readonly members: Readonly<Record<Status, number>>
   readonly incarnation: number
   readonly localHealth: number
   /** Probe cycles that are open at this moment. */

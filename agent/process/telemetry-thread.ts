@@ -22,12 +22,7 @@ import {
   startInThisThread,
   startInWorker,
 } from '../runtime/start-protocol.ts'
-import type {
-  EventBatch,
-  FromProtocolThread,
-  ThreadOptions,
-  ToProtocolThread,
-} from '../runtime/thread-messages.ts'
+import type { EventBatch, FromProtocolThread, ThreadOptions } from '../runtime/thread-messages.ts'
 import type { Environment } from '../telemetry/environment.ts'
 import { isTelemetryWanted } from '../telemetry/environment.ts'
 import { NO_TELEMETRY, openTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
@@ -104,7 +99,7 @@ export class TelemetryThread {
   leave(): void {
     if (this.#shutdownMode !== 'no') return
     this.#shutdownMode = 'gracefully'
-    this.#send({ kind: 'leave', agent: undefined })
+    this.#protocol.send({ kind: 'leave', agent: undefined })
     this.#endWithin(this.#options.config.leaveMs + STOP_MS)
   }
 
@@ -113,7 +108,7 @@ export class TelemetryThread {
     if (this.#shutdownMode === 'quickly' || this.#shutdownMode === 'now') return
     this.#shutdownMode = 'quickly'
     this.#flushMs = flushMs
-    this.#send({ kind: 'shutdown' })
+    this.#protocol.send({ kind: 'shutdown' })
     this.#endWithin(STOP_QUICK_MS)
   }
 
@@ -131,11 +126,12 @@ export class TelemetryThread {
         this.shutdown(FLUSH_MS)
         return
       case 'report':
-        this.#send({ kind: 'report' })
+        this.#protocol.send({ kind: 'report' })
         return
       case 'leave':
         if (command.agent === undefined) this.leave()
-        else this.#withAgent(command.agent, (agent) => this.#send({ kind: 'leave', agent }))
+        else
+          this.#withAgent(command.agent, (agent) => this.#protocol.send({ kind: 'leave', agent }))
         return
       case 'exercise':
         this.#execute({
@@ -148,7 +144,7 @@ export class TelemetryThread {
       case 'set-metadata': {
         const metadata = command.command === 'publish' ? command.payload : command.metadata
         this.#withAgent(command.agent, (agent) =>
-          this.#send({ kind: 'set-metadata', agent, metadata }),
+          this.#protocol.send({ kind: 'set-metadata', agent, metadata }),
         )
         return
       }
@@ -202,7 +198,8 @@ export class TelemetryThread {
       })
     }
     if (message.fallback !== undefined) {
-      this.#reportProblem('transport-fallback', fallbackAdvice(message.fallback))
+      const advice = `the fast transport does not work here (${message.fallback}); falling back to node:dgram, which is several times slower`
+      this.#reportProblem('transport-fallback', advice)
     }
     if (this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)) {
       this.#telemetry = openTelemetry({
@@ -217,7 +214,9 @@ export class TelemetryThread {
   }
 
   #onBatch(batch: EventBatch): void {
-    this.#recordBatchDelay(Math.max(0, this.#clock.nowMs() - batch.atMs))
+    const delayMs = Math.max(0, this.#clock.nowMs() - batch.atMs)
+    this.#batchDelays.add(delayMs)
+    this.#telemetry.delayed(delayMs)
     for (const pause of batch.gc) this.#recordGcPause('protocol', pause)
     this.#telemetry.droppedElsewhere(batch.eventsDropped)
     const memberChanges = batch.members === undefined ? [] : memberRows(batch.members)
@@ -248,11 +247,6 @@ export class TelemetryThread {
       }
     }
     Atomics.add(this.#processedEvents, 0, batch.reports.length)
-  }
-
-  #recordBatchDelay(durationMs: number): void {
-    this.#batchDelays.add(durationMs)
-    this.#telemetry.delayed(durationMs)
   }
 
   #recordGcPause(thread: ThreadName, pause: GcPause): void {
@@ -314,14 +308,7 @@ export class TelemetryThread {
   #endWithin(timeoutMs: number): void {
     clearTimeout(this.#deadline)
     this.#deadline = setTimeout(() => {
-      this.#exitCode = 1
-      this.#reportProblem(
-        'stop-timeout',
-        'the protocol thread did not stop in time',
-        undefined,
-        true,
-      )
-      void this.#end()
+      this.#fail('stop-timeout', 'the protocol thread did not stop in time')
     }, timeoutMs)
   }
 
@@ -351,15 +338,7 @@ export class TelemetryThread {
     })
   }
 
-  #send(command: ToProtocolThread): void {
-    this.#protocol.send(command)
-  }
-
   #write(event: AgentEvent): void {
     this.#context.write(JSON.stringify(event))
   }
-}
-
-function fallbackAdvice(reason: string): string {
-  return `the fast transport does not work here (${reason}); falling back to node:dgram, which is several times slower`
 }

@@ -1,21 +1,14 @@
 /** Acks pings. If a ping carries trace context, also reports when its ack was sent, so that it can become a span. */
 import type { Core } from './core.ts'
-import type { Arrival } from './event.ts'
+import type { AnsweredEvent, Arrival } from './event.ts'
 import type { Address, TraceContext } from './message.ts'
 import type { Messenger } from './messenger.ts'
-
-type Answer = {
-  readonly from: Address
-  readonly receivedMs: number
-  readonly arrival?: Arrival
-  readonly context: TraceContext
-}
 
 export class Answering {
   readonly #core: Core
   readonly #messenger: Messenger
   /** Acks whose send time the runtime has yet to report, by `sendId`. There is rarely more than one. */
-  readonly #awaitingSendTime = new Map<number, Answer>()
+  readonly #awaitingSendTime = new Map<number, Omit<AnsweredEvent, 'kind' | 'sentMs'>>()
 
   constructor(core: Core, messenger: Messenger) {
     this.#core = core

@@ -326,8 +326,11 @@ export class Membership {
     member.suspicion = undefined
     if (outcome === 'refuted') this.#core.counters.suspicionsRefuted++
     if (outcome === 'confirmed') this.#core.counters.suspicionsConfirmed++
-    this.#core.report(suspicion.ended(member.address, member.incarnation, outcome, nowMs))
-    for (const stage of suspicion.stages(member.address, outcome, nowMs)) this.#core.report(stage)
+    const { address, incarnation } = member
+    const { startedMs, reports: accusers } = suspicion
+    const ending = { startedMs, endedMs: nowMs, outcome, accusers }
+    this.#core.report({ kind: 'suspicion', member: address, incarnation, ...ending })
+    for (const stage of suspicion.stages(address, outcome, nowMs)) this.#core.report(stage)
   }
 
   #cancelReap(member: Member): void {

@@ -35,12 +35,9 @@ export class StateSync {
 
   start(nowMs: number): void {
     this.#startedMs = nowMs
-    if (this.#membership.own.joined) {
-      this.#completeJoin(undefined, nowMs)
-      return
-    }
-    this.#membership.own.announce()
-    if (this.#core.seeds.length === 0) this.#completeJoin(undefined, nowMs)
+    const { own } = this.#membership
+    if (!own.joined) own.announce()
+    if (own.joined || this.#core.seeds.length === 0) this.#completeJoin(undefined, nowMs)
     else this.attemptJoin(nowMs)
   }
 

@@ -24,7 +24,7 @@ export type WitnessCheck = {
 
 export class Suspicion {
   readonly startedMs: number
-  readonly #reports: SuspicionReport[]
+  readonly reports: SuspicionReport[]
   /** Ends the suspicion: the member is then declared dead. */
   timer: Timer<Deadline> | undefined
   /** This agent's first failed probe cycle; undefined while it has only the reports of others. */
@@ -36,26 +36,26 @@ export class Suspicion {
 
   constructor(first: SuspicionReport) {
     this.startedMs = first.atMs
-    this.#reports = [first]
+    this.reports = [first]
   }
 
   /** The member that first reported the suspicion. */
   get reporter(): Address {
-    return (this.#reports[0] as SuspicionReport).by
+    return (this.reports[0] as SuspicionReport).by
   }
 
   /** The number of reporters other than the first. */
   get confirmations(): number {
-    return this.#reports.length - 1
+    return this.reports.length - 1
   }
 
   hasReporter(reporter: Address | undefined): boolean {
-    return this.#reports.some(({ by }) => by === reporter)
+    return this.reports.some(({ by }) => by === reporter)
   }
 
   /** Adds a report from a member that has not reported this suspicion before. */
   confirm(report: SuspicionReport): void {
-    this.#reports.push(report)
+    this.reports.push(report)
   }
 
   stages(
@@ -75,22 +75,5 @@ export class Suspicion {
       stages.push({ ...common, stage: 'witness-check', startedMs, endedMs: nowMs, nacks })
     }
     return stages
-  }
-
-  ended(
-    member: Address,
-    incarnation: number,
-    outcome: SuspicionEvent['outcome'],
-    nowMs: number,
-  ): SuspicionEvent {
-    return {
-      kind: 'suspicion',
-      member,
-      incarnation,
-      startedMs: this.startedMs,
-      endedMs: nowMs,
-      outcome,
-      accusers: this.#reports,
-    }
   }
 }

@@ -92,7 +92,7 @@ export class Swim {
     return {
       members: { ...counts, alive: counts.alive + 1 },
       incarnation: this.#membership.own.incarnation,
-      localHealth: this.#core.health.score,
+      localHealth: this.#core.localHealth,
       probesInFlight: this.#probing.inFlight,
       newsQueued: this.#core.broadcasts.size,
     }
@@ -164,7 +164,9 @@ export class Swim {
         this.#receive(input, nowMs)
         return
       case 'sent':
-        this.#recordSendTime(input.sendId, input.atMs)
+        if (this.#probing.sent(input.sendId, input.atMs)) return
+        if (this.#relaying.sent(input.sendId, input.atMs)) return
+        this.#answering.sent(input.sendId, input.atMs)
         return
       case 'exchange-request':
         this.#stateSync.requested(input.stream, input.from, input, nowMs)
@@ -192,12 +194,6 @@ export class Swim {
         this.#membership.own.setMetadata(input.metadata)
         return
     }
-  }
-
-  #recordSendTime(sendId: number, atMs: number): void {
-    if (this.#probing.sent(sendId, atMs)) return
-    if (this.#relaying.sent(sendId, atMs)) return
-    this.#answering.sent(sendId, atMs)
   }
 
   #wake(nowMs: number): void {

@@ -51,12 +51,9 @@ export class AgentGroup {
   private constructor(options: GroupOptions, dependencies: GroupParts) {
     this.#options = options
     this.#dependencies = dependencies
-    const { driver, taken, gc, post } = dependencies
+    const { driver } = dependencies
     this.#outbox = new EventOutbox({
-      driver,
-      taken,
-      gc,
-      post,
+      ...dependencies,
       intervalMs: this.#options.reportMs,
       totals: () => this.#collect((host) => host.totals()),
       answers: () => this.#collect((host) => host.takeAnswers()),

@@ -23,7 +23,9 @@ import type { Driver } from './driver.ts'
 import { TrafficCounters } from './traffic-counters.ts'
 
 export type HostOptions = {
+  /** Numeric host to bind to. */
   readonly host: string
+  /** 0 picks a free port. */
   readonly port: number
   /** The address peers reach this agent at, when it is not the one it binds to. */
   readonly advertise: Address | undefined
@@ -210,9 +212,8 @@ export class AgentHost {
       state: this.#encodeState(members),
       progressed: (step) => this.#feed({ kind: 'tcp-ping-step', id, step }),
       answered: (state) => {
-        const decoded = decodeState(state)
+        const decoded = this.#decodeState(state)
         if (decoded.ok) this.#feed({ kind: 'tcp-ping-answer', id, ...decoded.value })
-        else this.#traffic.malformed(decoded.problem.kind)
       },
     })
   }
@@ -271,25 +272,23 @@ export class AgentHost {
     return writePlainAck(bytes, host, port, datagrams, into, this.#origin) ? HEADER_BYTES : 0
   }
 
-  #onSyncRequest(stream: number, state: Uint8Array): void {
+  /** Decodes a synced member list, and counts it if it is malformed. */
+  #decodeState(state: Uint8Array): ReturnType<typeof decodeState> {
     const decoded = decodeState(state)
-    if (!decoded.ok) {
-      this.#traffic.malformed(decoded.problem.kind)
-      this.#transport.streams().refuse(stream)
-      return
-    }
-    const { from, members } = decoded.value
-    this.#feed({ kind: 'exchange-request', stream, from, members })
+    if (!decoded.ok) this.#traffic.malformed(decoded.problem.kind)
+    return decoded
+  }
+
+  #onSyncRequest(stream: number, state: Uint8Array): void {
+    const decoded = this.#decodeState(state)
+    if (decoded.ok) this.#feed({ kind: 'exchange-request', stream, ...decoded.value })
+    else this.#transport.streams().refuse(stream)
   }
 
   #onSyncReply(from: Address, state: Uint8Array): void {
-    const decoded = decodeState(state)
-    if (decoded.ok) {
-      this.#feed({ kind: 'exchange-answer', ...decoded.value })
-      return
-    }
-    this.#traffic.malformed(decoded.problem.kind)
-    this.#feed({ kind: 'exchange-failure', from, reason: decoded.problem.kind })
+    const decoded = this.#decodeState(state)
+    if (decoded.ok) this.#feed({ kind: 'exchange-answer', ...decoded.value })
+    else this.#feed({ kind: 'exchange-failure', from, reason: decoded.problem.kind })
   }
 
   #stop(why: StopReason): void {

@@ -27,6 +27,7 @@ const EVENTS_WAITING_MAX = 64
 /** Trace-only events are dropped while the telemetry thread has this many left to process. */
 const UNPROCESSED_MAX = 65_536
 
+/** These events only become spans and metrics, and no line on stdout. */
 const TRACE_ONLY: readonly ProtocolEvent['kind'][] = [
   'answered',
   'relayed',
@@ -60,7 +61,7 @@ export class EventOutbox {
   /** When urgent events were last posted. */
   #lastUrgentPostMs = Number.NEGATIVE_INFINITY
   /** Events that wait for the next report. */
-  #routineEvents: AgentReport[] = []
+  readonly #routineEvents: AgentReport[] = []
   readonly #alarm: ReturnType<Driver['alarm']>
   #alarmMs = Number.POSITIVE_INFINITY
   #isDeferred = false
@@ -80,7 +81,7 @@ export class EventOutbox {
   }
 
   push(agent: number, event: ProtocolEvent): void {
-    if (isTraceOnly(event) && this.#unprocessedCount() >= UNPROCESSED_MAX) {
+    if (TRACE_ONLY.includes(event.kind) && this.#unprocessedCount() >= UNPROCESSED_MAX) {
       this.#eventsDropped++
       return
     }
@@ -90,7 +91,7 @@ export class EventOutbox {
       this.#scheduleUrgent()
       return
     }
-    if (isUrgent(event)) {
+    if (event.kind === 'joined' || event.kind === 'suspicion') {
       this.#urgentEvents.push([agent, event])
       this.#scheduleUrgent()
       return
@@ -108,16 +109,12 @@ export class EventOutbox {
   report(): void {
     const nowMs = this.#options.driver.clock.nowMs()
     this.#lastReportMs = nowMs
-    this.#post([...this.#urgentEvents, ...this.#takeRoutineEvents()], this.#options.totals(), nowMs)
+    this.#post(this.#takeAll(), this.#options.totals(), nowMs)
   }
 
   /** Posts all waiting events, without counters. */
   postWaiting(): void {
-    this.#post(
-      [...this.#urgentEvents, ...this.#takeRoutineEvents()],
-      undefined,
-      this.#options.driver.clock.nowMs(),
-    )
+    this.#post(this.#takeAll(), undefined, this.#options.driver.clock.nowMs())
   }
 
   close(): void {
@@ -149,16 +146,12 @@ export class EventOutbox {
       return
     }
     const isFull = this.#routineEvents.length >= EVENTS_WAITING_MAX
-    const reports = isFull
-      ? [...this.#urgentEvents, ...this.#takeRoutineEvents()]
-      : this.#urgentEvents
+    const reports = isFull ? this.#takeAll() : this.#urgentEvents
     if (reports.length > 0 || !this.#memberLog.isEmpty) this.#post(reports, undefined, nowMs)
   }
 
-  #takeRoutineEvents(): AgentReport[] {
-    const events = this.#routineEvents
-    this.#routineEvents = []
-    return events
+  #takeAll(): AgentReport[] {
+    return [...this.#urgentEvents, ...this.#routineEvents.splice(0)]
   }
 
   #post(reports: readonly AgentReport[], totals: EventBatch['totals'], atMs: number): void {
@@ -212,13 +205,4 @@ export class EventOutbox {
 
 function affectsMetadata({ metadata, status }: MemberEvent): boolean {
   return metadata !== undefined || status === 'reaped'
-}
-
-function isUrgent({ kind }: ProtocolEvent): boolean {
-  return kind === 'joined' || kind === 'suspicion'
-}
-
-/** Whether the event only becomes spans and metrics, and no line on stdout. */
-function isTraceOnly({ kind }: ProtocolEvent): boolean {
-  return TRACE_ONLY.includes(kind)
 }

@@ -2,33 +2,21 @@
  * The messages between the protocol thread and the telemetry thread: plain data, with events in batches. An agent is
  * identified by its index in `ThreadOptions.agents`.
  */
-import type { ProtocolConfig } from '../protocol/config.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import type { TransportChoice } from '../transport/transport.ts'
-import type { HostTotals, StopReason } from './agent-host.ts'
+import type { HostOptions, HostTotals, StopReason } from './agent-host.ts'
 import type { Answers } from './answer-log.ts'
 import type { MemberChanges } from './member-log.ts'
 import type { GcPause } from './pauses.ts'
 
-export type AgentBinding = {
-  /** Numeric host to bind to. */
-  readonly host: string
-  /** 0 picks a free port. */
-  readonly port: number
-  readonly advertise: Address | undefined
-}
+export type AgentBinding = Pick<HostOptions, 'host' | 'port' | 'advertise'>
 
 /** The options with which the protocol thread starts. */
-export type ThreadOptions = {
+export type ThreadOptions = Pick<HostOptions, 'cluster' | 'secret' | 'config' | 'metadata'> & {
   readonly agents: readonly AgentBinding[]
   /** Members to join through. With none, the first agent starts a new cluster and the others join it. */
   readonly seeds: readonly Address[]
-  readonly cluster: string
-  /** The content of the cluster's key file, if there is one. */
-  readonly secret: string | undefined
-  readonly config: ProtocolConfig
-  readonly metadata: string | undefined
   readonly seed: number
   readonly transport: TransportChoice
   /** Real-time priority (SCHED_FIFO) for the protocol thread. Where it is refused, the agents do not start. */

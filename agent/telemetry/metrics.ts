@@ -31,22 +31,13 @@ export class Metrics {
   readonly #totals = new Map<Address, HostTotals>()
 
   constructor(meter: Meter, telemetryTotals: () => TelemetryTotals) {
-    this.#duration = meter.createHistogram(METRIC_NAMES.probeDuration, {
-      unit: 's',
-      description: 'Time from sending a ping to its first ack or timeout',
-    })
-    this.#lag = meter.createHistogram(METRIC_NAMES.probeLag, {
-      unit: 's',
-      description: 'Delay between the scheduled and actual send time of a ping',
-    })
-    this.#delay = meter.createHistogram(METRIC_NAMES.telemetryDelay, {
-      unit: 's',
-      description: 'How long events waited for the telemetry thread',
-    })
-    this.#gc = meter.createHistogram(METRIC_NAMES.gcDuration, {
-      unit: 's',
-      description: 'Garbage collection duration',
-    })
+    const seconds = (name: string, description: string) =>
+      meter.createHistogram(name, { unit: 's', description })
+    const { probeDuration, probeLag, telemetryDelay, gcDuration } = METRIC_NAMES
+    this.#duration = seconds(probeDuration, 'Time from sending a ping to its first ack or timeout')
+    this.#lag = seconds(probeLag, 'Delay between the scheduled and actual send time of a ping')
+    this.#delay = seconds(telemetryDelay, 'How long events waited for the telemetry thread')
+    this.#gc = seconds(gcDuration, 'Garbage collection duration')
     const messages = meter.createObservableCounter(METRIC_NAMES.messages, { unit: '{message}' })
     const io = meter.createObservableCounter(METRIC_NAMES.io, { unit: 'By' })
     const members = meter.createObservableGauge(METRIC_NAMES.members, { unit: '{member}' })

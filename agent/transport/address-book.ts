@@ -3,15 +3,13 @@
  * datagram builds no string. The cache is bounded, so that unauthenticated peers cannot exhaust memory.
  */
 import type { Address } from '../protocol/message.ts'
-import { formatAddress, parseAddress } from '../wire/address.ts'
+import { formatAddress, type ParsedAddress, parseAddress } from '../wire/address.ts'
 
 const ENTRIES_MAX = 16_384
 
-export type Endpoint = { readonly host: string; readonly port: number; readonly family: 4 | 6 }
-
 export class AddressBook {
   readonly #byHost = new Map<string, Map<number, Address>>()
-  readonly #endpoints = new Map<Address, Endpoint>()
+  readonly #endpoints = new Map<Address, ParsedAddress>()
   #entryCount = 0
 
   /** Empty for an address that messages cannot carry: one with an IPv6 zone. */
@@ -21,7 +19,7 @@ export class AddressBook {
   }
 
   /** Undefined when the text is not a numeric address. */
-  endpoint(address: Address): Endpoint | undefined {
+  endpoint(address: Address): ParsedAddress | undefined {
     const cached = this.#endpoints.get(address)
     if (cached !== undefined) return cached
     const parsed = parseAddress(address)
@@ -38,12 +36,7 @@ export class AddressBook {
     }
     const text = formatAddress(host, port)
     const address = parseAddress(text) === undefined ? '' : text
-    let byPort = this.#byHost.get(host)
-    if (byPort === undefined) {
-      byPort = new Map()
-      this.#byHost.set(host, byPort)
-    }
-    byPort.set(port, address)
+    this.#byHost.set(host, (this.#byHost.get(host) ?? new Map()).set(port, address))
     this.#entryCount++
     return address
   }

@@ -19,9 +19,7 @@ type DatagramOptions = {
 
 export class DatagramSocket {
   readonly #socket: Socket
-  readonly #addresses: AddressBook
-  readonly #nowMs: () => number
-  readonly #sizeBytes: number
+  readonly #options: DatagramOptions
   /** Buffers that are not in use. The last buffer is the next to be filled. */
   readonly #freeBuffers: Uint8Array[] = []
   #receiver: Pick<Receiver, 'sendFailed' | 'sent'> | undefined
@@ -43,16 +41,14 @@ export class DatagramSocket {
 
   private constructor(socket: Socket, options: DatagramOptions) {
     this.#socket = socket
-    this.#addresses = options.addresses
-    this.#sizeBytes = options.datagramBytesMax
-    this.#nowMs = options.nowMs
+    this.#options = options
   }
 
   start(receiver: Pick<Receiver, 'datagram' | 'sendFailed' | 'sent'>): void {
     this.#receiver = receiver
     this.#socket.on('message', (bytes, remote) => {
-      const atMs = this.#nowMs()
-      const from = this.#addresses.address(remote.address, remote.port)
+      const atMs = this.#options.nowMs()
+      const from = this.#options.addresses.address(remote.address, remote.port)
       receiver.datagram(bytes, from, atMs, Number.NaN, Number.NaN, 'none')
     })
     this.#socket.on('error', (error) => receiver.sendFailed(codeOf(error)))
@@ -65,13 +61,13 @@ export class DatagramSocket {
   buffer(): Uint8Array {
     const last = this.#freeBuffers.at(-1)
     if (last !== undefined) return last
-    const buffer = new Uint8Array(this.#sizeBytes)
+    const buffer = new Uint8Array(this.#options.datagramBytesMax)
     this.#freeBuffers.push(buffer)
     return buffer
   }
 
   send(sizeBytes: number, to: Address): void {
-    const endpoint = this.#addresses.endpoint(to)
+    const endpoint = this.#options.addresses.endpoint(to)
     const buffer = this.#freeBuffers.pop()
     if (this.#closed || buffer === undefined) return
     if (endpoint === undefined) {
@@ -83,7 +79,7 @@ export class DatagramSocket {
       this.#freeBuffers.push(buffer)
       if (error !== null) this.#receiver?.sendFailed(codeOf(error))
     }
-    const atMs = this.#nowMs()
+    const atMs = this.#options.nowMs()
     try {
       this.#socket.send(buffer, 0, sizeBytes, endpoint.port, endpoint.host, sent)
     } catch (error) {

@@ -3,13 +3,13 @@
  * the kernel reports only to a connected socket. An open or filtered port gives no answer.
  */
 import { createSocket } from 'node:dgram'
-import type { Endpoint } from './address-book.ts'
+import type { ParsedAddress } from '../wire/address.ts'
 import { codeOf } from './datagram-socket.ts'
 
 /** Sends from the agent's own host, which a firewall may require. Returns a function that ends the check. */
 export function checkUdpPort(
   ownHost: string,
-  { host, port, family }: Endpoint,
+  { host, port, family }: ParsedAddress,
   onPortClosed: () => void,
 ): () => void {
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4')

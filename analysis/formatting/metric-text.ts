@@ -12,24 +12,18 @@ import {
 
 type Unit = MetricComparison['unit']
 
+const UNIT_TEXTS: Readonly<Record<Unit, (value: number) => string>> = {
+  seconds: formatDuration,
+  bytes: formatBytes,
+  share: formatPercent,
+  count: (value) => (Number.isInteger(value) ? formatCount(value) : formatNumber(value)),
+  'per-second': (value) => `${formatNumber(value)} /s`,
+  'bare-rtts': (value) => `${formatNumber(value)} ×`,
+  number: threeDigits,
+}
+
 export function metricText(unit: Unit, value: number | null): string {
-  if (value === null) return ABSENT
-  switch (unit) {
-    case 'seconds':
-      return formatDuration(value)
-    case 'bytes':
-      return formatBytes(value)
-    case 'share':
-      return formatPercent(value)
-    case 'count':
-      return Number.isInteger(value) ? formatCount(value) : formatNumber(value)
-    case 'per-second':
-      return `${formatNumber(value)} /s`
-    case 'bare-rtts':
-      return `${formatNumber(value)} ×`
-    case 'number':
-      return threeDigits(value)
-  }
+  return value === null ? ABSENT : UNIT_TEXTS[unit](value)
 }
 
 /** `121 µs … 130 µs`, or a single value if both format the same. */

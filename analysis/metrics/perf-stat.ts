@@ -1,12 +1,7 @@
 /** Derives rates, costs per probe cycle and ratios from the counters of `perf stat`. */
 
-import {
-  formatCount,
-  formatDuration,
-  formatNumber,
-  formatPercent,
-  plural,
-} from '../formatting/format.ts'
+import { formatDuration, formatNumber, formatPercent, plural } from '../formatting/format.ts'
+import { metricText } from '../formatting/metric-text.ts'
 import type { CounterReport, PerfCounter } from '../records/perf-stat-report.ts'
 import { CYCLE_SOURCE_WORDS } from '../records/probe-cycles.ts'
 
@@ -49,24 +44,18 @@ export function perfRows(report: CounterReport, updates?: number): PerfRow[] {
     const { event, value, unit } = counter
     if (value === null) return []
     const amount = (of: number) =>
-      unit === 'ms'
-        ? formatDuration(of / 1000)
-        : Number.isInteger(of)
-          ? formatCount(of)
-          : formatNumber(of)
+      unit === 'ms' ? formatDuration(of / 1000) : metricText('count', of)
     const per = (count: number | null) =>
       count === null || count === 0 ? '' : amount(value / count)
-    return [
-      {
-        label: labelOf(event),
-        total: amount(value),
-        perSecond:
-          unit === 'ms' && event.includes('-clock') && wallS ? cores(value, wallS) : per(wallS),
-        perCycle: per(cycles),
-        ...(updates !== undefined && { perUpdate: per(updates) }),
-        note: noteOf(counter),
-      },
-    ]
+    const isClock = unit === 'ms' && event.includes('-clock')
+    return {
+      label: labelOf(event),
+      total: amount(value),
+      perSecond: isClock && wallS ? `${formatPercent(value / 1000 / wallS)} of a core` : per(wallS),
+      perCycle: per(cycles),
+      ...(updates !== undefined && { perUpdate: per(updates) }),
+      note: noteOf(counter),
+    }
   })
 }
 
@@ -105,10 +94,6 @@ export function cyclesText({ cycles, probeCycles }: CounterReport): string {
   return source === null
     ? `${counted} completed during the capture`
     : `${counted} during the capture, ${CYCLE_SOURCE_WORDS[source]}`
-}
-
-function cores(clockMs: number, wallS: number): string {
-  return `${formatPercent(clockMs / 1000 / wallS)} of a core`
 }
 
 function noteOf({ isUserOnly, countedShare }: PerfCounter): string {

@@ -9,7 +9,7 @@ import { invalidRuns } from './cpu-delay.ts'
 import { executed } from './executed.ts'
 import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
-import { parseStored } from './parse-stored.ts'
+import { type Parsed, parseStored } from './parse-stored.ts'
 import { warning } from './run-record.ts'
 
 const interval = z.tuple([z.number(), z.number()])
@@ -125,12 +125,8 @@ export type BisectionStep = z.infer<typeof step>
 export type CaseRuns = z.infer<typeof caseRuns>
 export type BisectionCommit = z.infer<typeof bisectionCommit>
 
-export type ParsedBisection =
-  | { readonly ok: true; readonly bisection: Bisection }
-  | { readonly ok: false; readonly problem: string }
-
 /** Parses `bisection.json`. Invalid input is reported in the result, not thrown. */
-export function parseBisection(text: string): ParsedBisection {
+export function parseBisection(text: string): Parsed<{ bisection: Bisection }> {
   const stored = parseStored(text, bisection)
   return stored.ok ? { ok: true, bisection: stored.value } : stored
 }

@@ -5,15 +5,14 @@
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
 import { memberExit } from './member-exit.ts'
-import { parseStored } from './parse-stored.ts'
+import { type Parsed, parseStored } from './parse-stored.ts'
 import { perfStatReport } from './perf-stat-report.ts'
 import { profileReport } from './profile-report.ts'
 import { warning } from './run-record.ts'
+import { count } from './schemas.ts'
 import { syscallReport } from './syscall-report.ts'
 
 const CAPTURE_SCHEMA_VERSION = 1
-
-const count = z.number().int().nonnegative()
 
 /** A value measured without and with the tool; null if unavailable. */
 const pair = z.object({ control: z.number().nullable(), watched: z.number().nullable() })
@@ -98,12 +97,8 @@ export type ClinicConclusion = NonNullable<
 >
 export type CaptureCost = z.infer<typeof cost>
 
-export type ParsedCapture =
-  | { readonly ok: true; readonly record: CaptureRecord }
-  | { readonly ok: false; readonly problem: string }
-
 /** Parses `capture.json`. Invalid input and unsupported versions are reported in the result, not thrown. */
-export function parseCaptureRecord(text: string): ParsedCapture {
+export function parseCaptureRecord(text: string): Parsed<{ record: CaptureRecord }> {
   const stored = parseStored(text, captureRecord, CAPTURE_SCHEMA_VERSION)
   return stored.ok ? { ok: true, record: stored.value } : stored
 }

@@ -8,9 +8,10 @@ import type { Counters } from './counters.ts'
 import { invalidRuns } from './cpu-delay.ts'
 import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
-import { parseStored } from './parse-stored.ts'
+import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
 import { warning } from './run-record.ts'
+import { readonlyObject } from './schemas.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
 export type Circumstances = Readonly<Record<string, string | number | boolean>>
@@ -54,47 +55,40 @@ function named<const T extends readonly string[]>(names: T) {
 
 const verdict = z.enum(['regression', 'improvement', 'equivalent', 'inconclusive'])
 
-const compareOptions = z
-  .object({
-    /** The smallest change that matters, as a share: 0.05. */
-    margin: z.number().positive(),
-    /** One to three metric ids. Only these metrics determine the verdict. */
-    primary: z.array(metricId).readonly(),
-    normalizeBy: named(['none', 'bare-rtt']),
-    design: z.enum(['interleaved', 'recorded']),
-    /** The smallest margin that this machine can resolve, from an A/A comparison. */
-    noiseFloor: z.number().optional(),
-    /** Seeds the sign-flip test when there are too many blocks to enumerate. */
-    seed: z.number(),
-    /** Number of blocks planned in advance, used to detect early stopping. */
-    plannedBlocks: z.number().int().optional(),
-    /** Two-sided significance level; 0.05 by default. Lower it for repeated testing. */
-    alpha: z.number().optional(),
-    /**
-     * Sequential testing. `looks` lists the block counts at which the comparison could stop. `alpha` is then the
-     * significance level of each interim analysis, and intervals have 95 % coverage across all of them.
-     */
-    sequential: z
-      .object({ looks: z.array(z.number()).readonly() })
-      .readonly()
-      .optional(),
-    /** Primary metrics that affect the verdict if they changed, but do not have to be shown equivalent. */
-    bounded: z.array(metricId).readonly().optional(),
-  })
-  .readonly()
+const compareOptions = readonlyObject({
+  /** The smallest change that matters, as a share: 0.05. */
+  margin: z.number().positive(),
+  /** One to three metric ids. Only these metrics determine the verdict. */
+  primary: z.array(metricId).readonly(),
+  normalizeBy: named(['none', 'bare-rtt']),
+  design: z.enum(['interleaved', 'recorded']),
+  /** The smallest margin that this machine can resolve, from an A/A comparison. */
+  noiseFloor: z.number().optional(),
+  /** Seeds the sign-flip test when there are too many blocks to enumerate. */
+  seed: z.number(),
+  /** Number of blocks planned in advance, used to detect early stopping. */
+  plannedBlocks: z.number().int().optional(),
+  /** Two-sided significance level; 0.05 by default. Lower it for repeated testing. */
+  alpha: z.number().optional(),
+  /**
+   * Sequential testing. `looks` lists the block counts at which the comparison could stop. `alpha` is then the
+   * significance level of each interim analysis, and intervals have 95 % coverage across all of them.
+   */
+  sequential: readonlyObject({ looks: z.array(z.number()).readonly() }).optional(),
+  /** Primary metrics that affect the verdict if they changed, but do not have to be shown equivalent. */
+  bounded: z.array(metricId).readonly().optional(),
+})
 
-const spread = z
-  .object({
-    /** Runs with a value. */
-    runs: z.number(),
-    median: z.number().nullable(),
-    /** Minimum and maximum over runs. */
-    low: z.number().nullable(),
-    high: z.number().nullable(),
-    /** The values in run order, skipping runs without one. */
-    values: z.array(z.number()).readonly(),
-  })
-  .readonly()
+const spread = readonlyObject({
+  /** Runs with a value. */
+  runs: z.number(),
+  median: z.number().nullable(),
+  /** Minimum and maximum over runs. */
+  low: z.number().nullable(),
+  high: z.number().nullable(),
+  /** The values in run order, skipping runs without one. */
+  values: z.array(z.number()).readonly(),
+})
 
 const interval = z.tuple([z.number(), z.number()]).readonly()
 
@@ -102,146 +96,130 @@ const interval = z.tuple([z.number(), z.number()]).readonly()
 const unit = named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number', 'bare-rtts'])
 
 /** An established difference between the sides. */
-export const change = z
-  .object({
-    kind: z.enum(['metric', 'function', 'syscall', 'message', 'counter', 'failure', 'error']),
-    /** A metric id, or the name of the function, system call, message type, counter or failure, or an error's signature. */
-    name: z.string(),
-    base: z.number(),
-    candidate: z.number(),
-    unit,
-    /** Set for rates. Those of untimed trials are per member, and counters are sums over all members. */
-    per: z.enum(['cycle', 'update', 'second', 'minute']).optional(),
-    verdict: z.enum(['regression', 'improvement']),
-    /** For a function: its outermost caller that only one side has. */
-    caller: z.string().optional(),
-    /** For a message type whose size changed: the mean size. */
-    bytesEach: z.object({ base: z.number(), candidate: z.number() }).readonly().optional(),
-  })
-  .readonly()
+export const change = readonlyObject({
+  kind: z.enum(['metric', 'function', 'syscall', 'message', 'counter', 'failure', 'error']),
+  /** A metric id, or the name of the function, system call, message type, counter or failure, or an error's signature. */
+  name: z.string(),
+  base: z.number(),
+  candidate: z.number(),
+  unit,
+  /** Set for rates. Those of untimed trials are per member, and counters are sums over all members. */
+  per: z.enum(['cycle', 'update', 'second', 'minute']).optional(),
+  verdict: z.enum(['regression', 'improvement']),
+  /** For a function: its outermost caller that only one side has. */
+  caller: z.string().optional(),
+  /** For a message type whose size changed: the mean size. */
+  bytesEach: readonlyObject({ base: z.number(), candidate: z.number() }).optional(),
+})
 
-const metricComparison = z
-  .object({
-    metric: metricId,
-    title: z.string(),
-    unit,
-    better: z.enum(['lower', 'higher']),
-    role: z.enum(['primary', 'exploratory']),
-    /** `ratio`: changes are candidate ÷ base − 1. `difference`: candidate − base in the unit. */
-    scale: z.enum(['ratio', 'difference']),
-    /** The smallest change that matters, on that scale. On `ratio`, m means the factors 1 + m and 1 ÷ (1 + m). */
-    margin: z.number(),
-    /** Per-side summaries. In a paired design, the change is not derived from these medians. */
-    base: spread,
-    candidate: spread,
-    /** Means over the compared runs (geometric for `ratio`). Null if a side has no value, and in older files. */
-    baseLevel: z.number().nullable().default(null),
-    candidateLevel: z.number().nullable().default(null),
-    change: z.number().nullable(),
-    /** Confidence interval of the change, at 1 − alpha (95 %). */
-    interval: interval.nullable(),
-    /** p-value for the null hypothesis of no change; `test` names the test. */
-    p: z.number().nullable(),
-    /** `sign-flip-sampled`: too many blocks to try all flips, so that p is a seeded estimate. */
-    test: z.enum(['sign-flip', 'sign-flip-sampled', 'welch']),
-    /** Holm-adjusted p-value across the primary metrics; null for other metrics. */
-    pAdjusted: z.number().nullable(),
-    /** Benjamini-Hochberg false discovery rate across the exploratory metrics; null for primary metrics. */
-    q: z.number().nullable(),
-    verdict,
-    /** Why a verdict is inconclusive, in words; null for the others. */
-    reason: z.string().nullable(),
-    /** Estimated total blocks needed for a verdict, at 80 % power and the observed variance. */
-    blocksToDecide: z.number().nullable(),
-    /** Change of each block, on the scale; empty where runs are not paired. A missing `weight` is 1. */
-    blocks: z
-      .array(
-        z
-          .object({ block: z.number(), change: z.number(), weight: z.number().optional() })
-          .readonly(),
-      )
-      .readonly(),
-  })
-  .readonly()
+const metricComparison = readonlyObject({
+  metric: metricId,
+  title: z.string(),
+  unit,
+  better: z.enum(['lower', 'higher']),
+  role: z.enum(['primary', 'exploratory']),
+  /** `ratio`: changes are candidate ÷ base − 1. `difference`: candidate − base in the unit. */
+  scale: z.enum(['ratio', 'difference']),
+  /** The smallest change that matters, on that scale. On `ratio`, m means the factors 1 + m and 1 ÷ (1 + m). */
+  margin: z.number(),
+  /** Per-side summaries. In a paired design, the change is not derived from these medians. */
+  base: spread,
+  candidate: spread,
+  /** Means over the compared runs (geometric for `ratio`). Null if a side has no value, and in older files. */
+  baseLevel: z.number().nullable().default(null),
+  candidateLevel: z.number().nullable().default(null),
+  change: z.number().nullable(),
+  /** Confidence interval of the change, at 1 − alpha (95 %). */
+  interval: interval.nullable(),
+  /** p-value for the null hypothesis of no change; `test` names the test. */
+  p: z.number().nullable(),
+  /** `sign-flip-sampled`: too many blocks to try all flips, so that p is a seeded estimate. */
+  test: z.enum(['sign-flip', 'sign-flip-sampled', 'welch']),
+  /** Holm-adjusted p-value across the primary metrics; null for other metrics. */
+  pAdjusted: z.number().nullable(),
+  /** Benjamini-Hochberg false discovery rate across the exploratory metrics; null for primary metrics. */
+  q: z.number().nullable(),
+  verdict,
+  /** Why a verdict is inconclusive, in words; null for the others. */
+  reason: z.string().nullable(),
+  /** Estimated total blocks needed for a verdict, at 80 % power and the observed variance. */
+  blocksToDecide: z.number().nullable(),
+  /** Change of each block, on the scale; empty where runs are not paired. A missing `weight` is 1. */
+  blocks: z
+    .array(readonlyObject({ block: z.number(), change: z.number(), weight: z.number().optional() }))
+    .readonly(),
+})
 
 /** The kind of flaw, and the warning's code, for sides that ran one program although their code differs. */
 export const SAME_PROGRAM = 'shared-file'
 
 /** A reason, other than failed runs, why a comparison gets no ✓. */
-const comparisonFlaw = z
-  .object({
-    /** A kind of `metrics/flaws/treatments.ts`, or one that only two sides together can have. */
-    kind: z.string(),
-    /** A clause for the headline. */
-    message: z.string(),
-    advice: z.string().nullable(),
-    /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
-    isUnmeasured: z.literal(true).optional(),
-  })
-  .readonly()
+const comparisonFlaw = readonlyObject({
+  /** A kind of `metrics/flaws/treatments.ts`, or one that only two sides together can have. */
+  kind: z.string(),
+  /** A clause for the headline. */
+  message: z.string(),
+  advice: z.string().nullable(),
+  /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
+  isUnmeasured: z.literal(true).optional(),
+})
 
 export const SECTION_NAMES = ['round-trips', 'detection', 'updates', 'resources', 'errors'] as const
 
 /** One of the questions of `compare --all`. */
-const section = z
-  .object({
-    name: z.enum(SECTION_NAMES),
-    verdict: z.enum([...verdict.options, 'unmeasured']),
-    /** The figures behind the verdict, or why there are none. */
-    summary: z.string(),
-    /** Each has a clause for the headline, and the flags with which `bisect` follows it. */
-    regressions: z
-      .array(z.object({ headline: z.string(), bisect: z.array(z.string()).readonly() }).readonly())
-      .readonly()
-      .optional(),
-  })
-  .readonly()
+const section = readonlyObject({
+  name: z.enum(SECTION_NAMES),
+  verdict: z.enum([...verdict.options, 'unmeasured']),
+  /** The figures behind the verdict, or why there are none. */
+  summary: z.string(),
+  /** Each has a clause for the headline, and the flags with which `bisect` follows it. */
+  regressions: z
+    .array(readonlyObject({ headline: z.string(), bisect: z.array(z.string()).readonly() }))
+    .readonly()
+    .optional(),
+})
 
 /** The only source of a comparison's mark, headline and exit code. */
-const decision = z
-  .object({
-    mark: z.enum(['good', 'attention', 'bad']),
-    sentence: z.string(),
-    /** For each value of `--fail-on`, and without the flag. */
-    exitCodes: z.record(
-      z.enum(['none', 'regression', 'any-regression', 'inconclusive']),
-      z.number().int(),
-    ),
-  })
-  .readonly()
+const decision = readonlyObject({
+  mark: z.enum(['good', 'attention', 'bad']),
+  sentence: z.string(),
+  /** For each value of `--fail-on`, and without the flag. */
+  exitCodes: z.record(
+    z.enum(['none', 'regression', 'any-regression', 'inconclusive']),
+    z.number().int(),
+  ),
+})
 
-const comparison = z
-  .object({
-    /** Absent in files of earlier releases, which are version 1 too. */
-    schemaVersion: z.literal(1, 'this swimbench reads version 1').optional(),
-    base: z.string(),
-    candidate: z.string(),
-    options: compareOptions,
-    /** The worst verdict among the primary metrics, or a regression if the candidate is blamed for failures. */
-    verdict,
-    /** Set if the verdict is inconclusive because runs were invalid or failed. */
-    reason: z.string().optional(),
-    /** The subjects can publish updates, but were measured without any. */
-    isIdle: z.literal(true).optional(),
-    /** What the runs could not show, and `--all` would judge. */
-    unjudged: z.array(z.string()).readonly().optional(),
-    /** Only with `--all`. */
-    sections: z.array(section).readonly().optional(),
-    /** With `--all` on two commits: the arguments with which `bisect` searches between them. */
-    commits: z.array(z.string()).readonly().optional(),
-    metrics: z.array(metricComparison).readonly(),
-    /** Most important first. Absent in files of earlier releases. */
-    changes: z.array(change).readonly().optional(),
-    invalidRuns: invalidRuns.optional(),
-    /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
-    failures: failures.optional(),
-    /** Absent if there are none. */
-    flaws: z.array(comparisonFlaw).readonly().optional(),
-    /** Absent in files of earlier releases, and in the result of `compareSides`. */
-    decision: decision.optional(),
-    warnings: z.array(warning).readonly(),
-  })
-  .readonly()
+const comparison = readonlyObject({
+  /** Absent in files of earlier releases, which are version 1 too. */
+  schemaVersion: z.literal(1, 'this swimbench reads version 1').optional(),
+  base: z.string(),
+  candidate: z.string(),
+  options: compareOptions,
+  /** The worst verdict among the primary metrics, or a regression if the candidate is blamed for failures. */
+  verdict,
+  /** Set if the verdict is inconclusive because runs were invalid or failed. */
+  reason: z.string().optional(),
+  /** The subjects can publish updates, but were measured without any. */
+  isIdle: z.literal(true).optional(),
+  /** What the runs could not show, and `--all` would judge. */
+  unjudged: z.array(z.string()).readonly().optional(),
+  /** Only with `--all`. */
+  sections: z.array(section).readonly().optional(),
+  /** With `--all` on two commits: the arguments with which `bisect` searches between them. */
+  commits: z.array(z.string()).readonly().optional(),
+  metrics: z.array(metricComparison).readonly(),
+  /** Most important first. Absent in files of earlier releases. */
+  changes: z.array(change).readonly().optional(),
+  invalidRuns: invalidRuns.optional(),
+  /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
+  failures: failures.optional(),
+  /** Absent if there are none. */
+  flaws: z.array(comparisonFlaw).readonly().optional(),
+  /** Absent in files of earlier releases, and in the result of `compareSides`. */
+  decision: decision.optional(),
+  warnings: z.array(warning).readonly(),
+})
 
 export type Verdict = z.infer<typeof verdict>
 export type Change = z.infer<typeof change>
@@ -258,12 +236,8 @@ export type CompareOptions = z.infer<typeof compareOptions> & {
   readonly metrics?: readonly Quantity[]
 }
 
-export type ParsedComparison =
-  | { readonly ok: true; readonly comparison: Comparison }
-  | { readonly ok: false; readonly problem: string }
-
 /** Parses a stored comparison. Invalid input is reported in the result, not thrown. */
-export function parseComparison(text: string): ParsedComparison {
+export function parseComparison(text: string): Parsed<{ comparison: Comparison }> {
   const stored = parseStored(text, comparison)
   return stored.ok ? { ok: true, comparison: withFormerFlaws(stored.value) } : stored
 }

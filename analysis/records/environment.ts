@@ -1,7 +1,6 @@
 /** The machine, tools and commit of a measurement. */
 import { z } from 'zod'
-
-const count = z.number().int().nonnegative()
+import { count } from './schemas.ts'
 
 export const environment = z.object({
   host: z.string(),

@@ -1,56 +1,51 @@
 /** How often the runs of one subject failed through its own fault, as stored in comparisons, bisections and sweeps. */
 import { z } from 'zod'
 import { memberExit } from './member-exit.ts'
+import { readonlyObject } from './schemas.ts'
 
-export const runFailure = z
-  .object({
-    /**
-     * `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. `updates`: the
-     * cluster saturated or missed too many updates.
-     */
-    name: z.enum(['exit', 'convergence', 'updates']),
-    /** The run's folder name. */
-    run: z.string(),
-    nodes: z.number(),
-    exits: z.array(memberExit).readonly(),
-    /** For a failure other than an exit: a predicate such as `hung`, and what was observed. */
-    symptom: z.string().optional(),
-    detail: z.string().optional(),
-    /** What stays the same when this failure repeats. Absent in files of earlier releases. */
-    signature: z.string().optional(),
-    /** Whether the cluster failed before the measurement began. */
-    isAtStart: z.boolean(),
-    advice: z.string().nullable(),
-  })
-  .readonly()
+export const runFailure = readonlyObject({
+  /**
+   * `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. `updates`: the
+   * cluster saturated or missed too many updates.
+   */
+  name: z.enum(['exit', 'convergence', 'updates']),
+  /** The run's folder name. */
+  run: z.string(),
+  nodes: z.number(),
+  exits: z.array(memberExit).readonly(),
+  /** For a failure other than an exit: a predicate such as `hung`, and what was observed. */
+  symptom: z.string().optional(),
+  detail: z.string().optional(),
+  /** What stays the same when this failure repeats. Absent in files of earlier releases. */
+  signature: z.string().optional(),
+  /** Whether the cluster failed before the measurement began. */
+  isAtStart: z.boolean(),
+  advice: z.string().nullable(),
+})
 
 /** Counts every attempt, including warm-ups and repeats. */
-export const failureCount = z
-  .object({
-    runs: z.number(),
-    failed: z.number(),
-    /** How many of the failed runs had an exit. */
-    exited: z.number(),
-    /** How many of them did not carry their updates. Absent if none. */
-    undelivered: z.number().optional(),
-    /** The first exit, or else the first failure. */
-    example: runFailure.optional(),
-  })
-  .readonly()
+export const failureCount = readonlyObject({
+  runs: z.number(),
+  failed: z.number(),
+  /** How many of the failed runs had an exit. */
+  exited: z.number(),
+  /** How many of them did not carry their updates. Absent if none. */
+  undelivered: z.number().optional(),
+  /** The first exit, or else the first failure. */
+  example: runFailure.optional(),
+})
 
-export const failures = z
-  .object({
-    base: failureCount,
-    candidate: failureCount,
-    /** The part of the usual error rate at which a side is blamed, if several measurements share that rate. */
-    errorShare: z.number().optional(),
-    /**
-     * The side that fails significantly more often, or `both` if failures on both sides prevented a verdict. Otherwise
-     * null.
-     */
-    blamed: z.enum(['base', 'candidate', 'both']).nullable(),
-  })
-  .readonly()
+export const failures = readonlyObject({
+  base: failureCount,
+  candidate: failureCount,
+  /** The part of the usual error rate at which a side is blamed, if several measurements share that rate. */
+  errorShare: z.number().optional(),
+  /**
+   * The side that fails significantly more often, or `both` if failures on both sides prevented a verdict. Otherwise
+   * null.
+   */
+  blamed: z.enum(['base', 'candidate', 'both']).nullable(),
+})
 
 export type RunFailure = z.infer<typeof runFailure>
 export type FailureCount = z.infer<typeof failureCount>

@@ -1,9 +1,12 @@
 /** Parses stored JSON. Invalid input and unsupported versions are reported in the result, not thrown. */
 import type { z } from 'zod'
 
-export type Stored<T> =
-  | { readonly ok: true; readonly value: T }
+/** The parsed `Fields`, or why the input is invalid. */
+export type Parsed<Fields> =
+  | Readonly<{ ok: true } & Fields>
   | { readonly ok: false; readonly problem: string }
+
+export type Stored<T> = Parsed<{ value: T }>
 
 /** Functions that upgrade a document to the current schema, by source version. */
 export type Upgrades = Readonly<Record<number, z.ZodType>>

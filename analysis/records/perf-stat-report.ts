@@ -1,8 +1,7 @@
 /** The `perf stat` counters of a process, as stored in a capture record. */
 import { z } from 'zod'
 import { probeCycles } from './probe-cycles.ts'
-
-const count = z.number().int().nonnegative()
+import { count } from './schemas.ts'
 
 /** One event over some time. */
 const counter = z.object({

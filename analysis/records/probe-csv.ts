@@ -17,7 +17,6 @@ const CHUNK_ROWS = 10_000
 const WHOLE = /^\d+$/
 /** The largest value that the column can hold. */
 const CYCLES_MAX = 2 ** 32 - 1
-const TIMED_OUT = PROBE_OUTCOMES.indexOf('timed-out')
 
 /** Yields the CSV text in chunks. */
 export function* formatProbeTable(table: ProbeTable): Generator<string> {
@@ -70,26 +69,18 @@ export class ProbeTableParser {
   #row(fields: readonly string[]): string | undefined {
     const [agent = '', target = '', intended = '', sent = '', rtt = '', outcomeName, cycles = '1'] =
       fields
-    const outcome = PROBE_OUTCOMES.indexOf(outcomeName as (typeof PROBE_OUTCOMES)[number])
-    if (outcome === -1) return 'unknown outcome'
+    const outcome = PROBE_OUTCOMES.find((one) => one === outcomeName)
+    if (outcome === undefined) return 'unknown outcome'
     const intendedAtS = secondsIn(intended)
     const sentAtS = secondsIn(sent)
     if (Number.isNaN(intendedAtS) || Number.isNaN(sentAtS)) return 'a time is not a number'
     const rttS = rtt === '' ? Number.NaN : secondsIn(rtt)
     if (rtt !== '' && !(rttS >= 0)) return 'the RTT is not a duration'
-    if ((outcome === TIMED_OUT) !== (rtt === '')) return 'the outcome contradicts the RTT'
+    if ((outcome === 'timed-out') !== (rtt === '')) return 'the outcome contradicts the RTT'
     if (!WHOLE.test(cycles) || Number(cycles) === 0 || Number(cycles) > CYCLES_MAX)
       return 'the cycle count is not a valid positive integer'
-    const [agentIndex, targetIndex] = [this.#builder.indexOf(agent), this.#builder.indexOf(target)]
-    this.#builder.appendIndexed(
-      agentIndex,
-      targetIndex,
-      intendedAtS,
-      sentAtS,
-      rttS,
-      outcome,
-      Number(cycles),
-    )
+    const cycle = { agent, target, intendedAtS, sentAtS, answerS: rttS, outcome }
+    this.#builder.append(cycle, Number(cycles))
     return undefined
   }
 }

@@ -5,13 +5,7 @@ export class ProbeTableBuilder {
   readonly #addresses: string[] = []
   readonly #indexByAddress = new Map<string, number>()
   #length = 0
-  #agent = new Uint32Array(1024)
-  #target = new Uint32Array(1024)
-  #intendedAtS = new Float64Array(1024)
-  #sentAtS = new Float64Array(1024)
-  #answerS = new Float64Array(1024)
-  #outcome = new Uint8Array(1024)
-  #cycles = new Uint32Array(1024)
+  #columns = newColumns(1024)
 
   get length(): number {
     return this.#length
@@ -41,50 +35,47 @@ export class ProbeTableBuilder {
     sentAtS: number,
     answerS: number,
     outcome: number,
-    cycles: number,
+    cycles = 1,
   ): void {
     const row = this.#length
-    if (row === this.#outcome.length) this.#grow(row * 2)
-    this.#agent[row] = agent
-    this.#target[row] = target
-    this.#intendedAtS[row] = intendedAtS
-    this.#sentAtS[row] = sentAtS
-    this.#answerS[row] = answerS
-    this.#outcome[row] = outcome
-    this.#cycles[row] = cycles
+    if (row === this.#columns.outcome.length) this.#grow(row * 2)
+    const columns = this.#columns
+    columns.agent[row] = agent
+    columns.target[row] = target
+    columns.intendedAtS[row] = intendedAtS
+    columns.sentAtS[row] = sentAtS
+    columns.answerS[row] = answerS
+    columns.outcome[row] = outcome
+    columns.cycles[row] = cycles
     this.#length = row + 1
   }
 
   /** A snapshot of the rows appended so far. It shares memory with the builder. */
   build(): ProbeTable {
     const length = this.#length
-    return {
-      addresses: this.#addresses,
-      length,
-      agent: this.#agent.subarray(0, length),
-      target: this.#target.subarray(0, length),
-      intendedAtS: this.#intendedAtS.subarray(0, length),
-      sentAtS: this.#sentAtS.subarray(0, length),
-      answerS: this.#answerS.subarray(0, length),
-      outcome: this.#outcome.subarray(0, length),
-      cycles: this.#cycles.subarray(0, length),
-    }
+    const filled = Object.entries(this.#columns).map(([name, all]) => [
+      name,
+      all.subarray(0, length),
+    ])
+    return { addresses: this.#addresses, length, ...Object.fromEntries(filled) }
   }
 
   #grow(capacity: number): void {
-    this.#agent = grown(this.#agent, new Uint32Array(capacity))
-    this.#target = grown(this.#target, new Uint32Array(capacity))
-    this.#intendedAtS = grown(this.#intendedAtS, new Float64Array(capacity))
-    this.#sentAtS = grown(this.#sentAtS, new Float64Array(capacity))
-    this.#answerS = grown(this.#answerS, new Float64Array(capacity))
-    this.#outcome = grown(this.#outcome, new Uint8Array(capacity))
-    this.#cycles = grown(this.#cycles, new Uint32Array(capacity))
+    const grown = newColumns(capacity)
+    for (const name of Object.keys(grown) as (keyof typeof grown)[])
+      grown[name].set(this.#columns[name])
+    this.#columns = grown
   }
 }
 
-type Column = { set(from: ArrayLike<number>): void }
-
-function grown<T extends Column>(from: T & ArrayLike<number>, to: T): T {
-  to.set(from)
-  return to
+function newColumns(capacity: number) {
+  return {
+    agent: new Uint32Array(capacity),
+    target: new Uint32Array(capacity),
+    intendedAtS: new Float64Array(capacity),
+    sentAtS: new Float64Array(capacity),
+    answerS: new Float64Array(capacity),
+    outcome: new Uint8Array(capacity),
+    cycles: new Uint32Array(capacity),
+  }
 }

@@ -1,9 +1,9 @@
 /** The profile summary in a capture record: time by thread, layer and function. */
 import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
+import { count } from './schemas.ts'
 
 const weight = z.number().nonnegative()
-const count = z.number().int().nonnegative()
 
 const amounts = {
   samples: count,

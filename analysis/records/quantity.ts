@@ -12,3 +12,9 @@ export type Quantity = {
   /** Whether the metric can be normalized by the baseline RTT. */
   readonly scalesWithBareRtt: boolean
 }
+
+/** A metric that is not in the catalogue. */
+export function plainQuantity(id: string): Quantity {
+  const unit = 'number'
+  return { id, title: id, unit, better: 'lower', marginAbsolute: null, scalesWithBareRtt: false }
+}

@@ -43,6 +43,11 @@ type FaultEvent = { kind: Fault['kind'] | 'restart'; member: string; atS: number
 export const fromFormat1 = format1.transform((record) => {
   const { floor, config, probes, ...same } = record
   const { crashes, protocol, ...keptConfig } = config
+  const relayed = {
+    code: 'relayed-among-rtts',
+    message: `${probes.ackedIndirect} of the RTT samples are indirect acks, which record format 1 did not separate`,
+    advice: 'They raise the highest percentiles. A new run counts them separately.',
+  }
   return {
     runtime: null,
     ...same,
@@ -65,7 +70,7 @@ export const fromFormat1 = format1.transform((record) => {
       metric: currentName(one.metric),
       reason: one.value === null ? 'not measured, or too few samples' : null,
     })),
-    warnings: [...record.warnings, ...relayedWarnings(probes.ackedIndirect)],
+    warnings: [...record.warnings, ...(probes.ackedIndirect === 0 ? [] : [relayed])],
   }
 })
 
@@ -80,15 +85,4 @@ export function faultsOf(events: readonly FaultEvent[]): Fault[] {
     faults.push({ kind, from: null, to: [member], amount: null, ...open })
   }
   return faults
-}
-
-function relayedWarnings(count: number) {
-  if (count === 0) return []
-  return [
-    {
-      code: 'relayed-among-rtts',
-      message: `${count} of the RTT samples are indirect acks, which record format 1 did not separate`,
-      advice: 'They raise the highest percentiles. A new run counts them separately.',
-    },
-  ]
 }

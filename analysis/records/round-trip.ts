@@ -1,8 +1,8 @@
 /** The RTT fields of a run record: distribution, segments and baseline RTT. */
 import { z } from 'zod'
+import { count } from './schemas.ts'
 
 const seconds = z.number()
-const count = z.number().int().nonnegative()
 const interval = z.tuple([seconds, seconds]).nullable()
 
 /**
@@ -42,6 +42,23 @@ export const distribution = z.object({
   }),
 })
 
+function bySegment<Part extends z.ZodType>(part: Part) {
+  return z.object({
+    /** From the ping's send call until the datagram reaches the peer's kernel. */
+    send: part,
+    /** Until the peer's thread is awake. */
+    peerWakeUp: part,
+    /** Until the peer makes the send call of its ack. */
+    peerHandling: part,
+    /** From the ack's send call until it reaches the prober's kernel. */
+    reply: part,
+    /** Until the prober's thread is awake. */
+    wakeUp: part,
+    /** Until the ack has been received. */
+    handling: part,
+  })
+}
+
 /**
  * RTT breakdown of directly acked cycles whose prober and peer share a clock. There is one distribution per
  * segment; a cycle's segments sum to its RTT.
@@ -51,20 +68,7 @@ export const segments = z.object({
   cycles: count,
   /** Directly acked cycles that lack timestamps from one side. */
   unsplit: count,
-  parts: z.object({
-    /** From the ping's send call until the datagram reaches the peer's kernel. */
-    send: distribution,
-    /** Until the peer's thread is awake. */
-    peerWakeUp: distribution,
-    /** Until the peer makes the send call of its ack. */
-    peerHandling: distribution,
-    /** From the ack's send call until it reaches the prober's kernel. */
-    reply: distribution,
-    /** Until the prober's thread is awake. */
-    wakeUp: distribution,
-    /** Until the ack has been received. */
-    handling: distribution,
-  }),
+  parts: bySegment(distribution),
 })
 
 /** Covers direct acks only. */
@@ -90,14 +94,7 @@ export const blame = z.object({
   /** Network time: both send calls, each until its datagram reached the other kernel. */
   wireS: seconds,
   /** The excess per segment. */
-  segments: z.object({
-    send: seconds,
-    peerWakeUp: seconds,
-    peerHandling: seconds,
-    reply: seconds,
-    wakeUp: seconds,
-    handling: seconds,
-  }),
+  segments: bySegment(seconds),
 })
 
 /**

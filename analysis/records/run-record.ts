@@ -15,10 +15,11 @@ import { fault } from './fault.ts'
 import { memberError } from './member-errors.ts'
 import { memberExit } from './member-exit.ts'
 import { memberViolation } from './member-violation.ts'
-import { parseStored } from './parse-stored.ts'
+import { type Parsed, parseStored } from './parse-stored.ts'
 import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
 import { bareRtt, blame, distribution, RTT_SOURCES, rtt, type segments } from './round-trip.ts'
+import { count } from './schemas.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
 import { FORWARDINGS, networkTraffic } from './traffic.ts'
 import { updates } from './updates.ts'
@@ -26,7 +27,6 @@ import { updates } from './updates.ts'
 export const SCHEMA_VERSION = 2
 
 const seconds = z.number()
-const count = z.number().int().nonnegative()
 /** A count that not every implementation reports. */
 const reportedCount = count.nullable()
 const address = z.string()
@@ -399,13 +399,9 @@ const runRecord = z.object({
   marks: z.array(mark).exactOptional(),
   timeline: timeline.exactOptional(),
   thresholds: z.array(threshold),
-  warnings: z.array(warning).transform(withoutFewSamples),
+  /** Older records' warnings about too few samples are dropped. Reports show this beside the percentile instead. */
+  warnings: z.array(warning).transform((all) => all.filter(({ code }) => code !== 'few-samples')),
 })
-
-/** Drops older records' warnings about too few samples. Reports show this beside the percentile instead. */
-function withoutFewSamples(warnings: readonly z.infer<typeof warning>[]) {
-  return warnings.filter(({ code }) => code !== 'few-samples')
-}
 
 export type RunRecord = z.infer<typeof runRecord>
 export type Segments = z.infer<typeof segments>
@@ -423,15 +419,11 @@ export type SlowCycle = RunRecord['slowest'][number]
 export type ThresholdResult = RunRecord['thresholds'][number]
 export type MemberStatus = z.infer<typeof memberStatus>
 
-export type ParsedRecord =
-  | { readonly ok: true; readonly record: RunRecord }
-  | { readonly ok: false; readonly problem: string }
-
 /**
  * Parses `record.json`, including format 1. Invalid input and unsupported versions are reported in the result,
  * not thrown.
  */
-export function parseRunRecord(text: string): ParsedRecord {
+export function parseRunRecord(text: string): Parsed<{ record: RunRecord }> {
   const stored = parseStored(text, runRecord, SCHEMA_VERSION, { 1: fromFormat1 })
   return stored.ok ? { ok: true, record: stored.value } : stored
 }

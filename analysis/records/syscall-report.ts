@@ -5,9 +5,9 @@
 import { z } from 'zod'
 import { CALL_KINDS } from './call-kinds.ts'
 import { probeCycles } from './probe-cycles.ts'
+import { count } from './schemas.ts'
 
 const seconds = z.number()
-const count = z.number().int().nonnegative()
 const interval = z.tuple([seconds, seconds]).nullable()
 
 /** Durations, from a histogram whose bins are less than 1 % wide. Percentiles with too few samples are null. */

@@ -3,8 +3,8 @@
  * whether or not a fault then dropped them. Telemetry, a host's loopback traffic and ICMP are excluded.
  */
 import { z } from 'zod'
+import { count } from './schemas.ts'
 
-const count = z.number().int().nonnegative()
 const volume = z.object({ packets: count, bytes: count })
 
 export const memberTraffic = z.object({ member: z.string(), udp: volume, tcp: volume })

@@ -3,8 +3,8 @@
  * Latencies are in seconds from the scheduled publication. docs/file-formats.md describes every field.
  */
 import { z } from 'zod'
+import { count } from './schemas.ts'
 
-const count = z.number().int().nonnegative()
 const measured = z.number().nullable()
 
 /**

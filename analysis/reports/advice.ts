@@ -28,7 +28,6 @@ import {
   type Block,
   numberColumn,
   part,
-  presentOf,
   type ReportWarning,
   type Table,
   type Tone,
@@ -78,14 +77,26 @@ export function adviceOf(
     ({ standing, judged }) => standing === 'open' && meetsGoalOnAverage(judged, goal),
   )
   const moreRunsCommand = (runs: number) => `swimbench simulate --resume ${sweep.id} --runs ${runs}`
-  const warnings = [
-    best?.standing === 'unseen' ? tooShortWarning(best, goal, moreRunsCommand) : undefined,
-    best === undefined && promising ? notSignificantWarning(promising, moreRunsCommand) : undefined,
-  ]
+  const warnings: ReportWarning[] = []
+  if (best?.standing === 'unseen') {
+    const { records } = best.point
+    const hours = hoursOf(records)
+    const runs = runsToTell(goal, hours / records.length)
+    warnings.push({
+      message: `No healthy member was declared dead in ${formatDurationShort(hours * 3600)}: the false positive rate is between 0 and ${formatNumber(best.judged.deaths?.interval[1])} per day`,
+      advice: `To check that it is below ${formatCount(goal.deathsPerDay)}: ${moreRunsCommand(runs)}`,
+    })
+  } else if (best === undefined && promising) {
+    const { name, records } = promising.point
+    warnings.push({
+      message: `${name} met the targets on average over ${plural(records.length, 'run')}, but the result is not significant`,
+      advice: `Add runs: ${moreRunsCommand(MORE_RUNS * records.length)}`,
+    })
+  }
   return {
     verdict: verdictOf(best, tried.length, goal, sweep.planned !== undefined),
     blocks: [
-      warningsOf(presentOf(warnings)),
+      warningsOf(warnings),
       triedTable(tried),
       part('answer', 'options', 'Recommended settings', [best && optionsOf(best.point)]),
       caveatsPart([{ text: OUR_AGENT_ONLY, command: libraryCommand(goal, sweep.args) }]),
@@ -140,31 +151,6 @@ function verdictOf(
         tone: 'attention',
         text: `${detects}; more runs are needed to bound the false positive rate`,
       }
-}
-
-type MoreRunsCommand = (runs: number) => string
-
-function tooShortWarning(
-  { point, judged }: TriedPoint,
-  goal: Wish,
-  moreRunsCommand: MoreRunsCommand,
-): ReportWarning {
-  const hours = hoursOf(point.records)
-  const runs = runsToTell(goal, hours / point.records.length)
-  return {
-    message: `No healthy member was declared dead in ${formatDurationShort(hours * 3600)}: the false positive rate is between 0 and ${formatNumber(judged.deaths?.interval[1])} per day`,
-    advice: `To check that it is below ${formatCount(goal.deathsPerDay)}: ${moreRunsCommand(runs)}`,
-  }
-}
-
-function notSignificantWarning(
-  { point: { name, records } }: TriedPoint,
-  moreRunsCommand: MoreRunsCommand,
-): ReportWarning {
-  return {
-    message: `${name} met the targets on average over ${plural(records.length, 'run')}, but the result is not significant`,
-    advice: `Add runs: ${moreRunsCommand(MORE_RUNS * records.length)}`,
-  }
 }
 
 function triedTable(tried: readonly TriedPoint[]): Table | undefined {

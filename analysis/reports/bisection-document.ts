@@ -118,17 +118,11 @@ function caseTable(bisection: Bisection): Table {
   const rows = [good, ...listed(bisection, false)].flatMap(({ sha, subject }): Cell[][] => {
     const step = steps.find((one) => one.sha === sha)
     const runs = sha === good.sha ? search?.good : step?.caseRuns
-    const isSuspect = suspects.some((one) => one.sha === sha)
-    if (!runs && !step && !isSuspect) return []
+    if (!runs && !step && !suspects.some((one) => one.sha === sha)) return []
     const note = step?.verdict === 'skipped' || step?.verdict === 'undecided' ? step.verdict : ''
-    return [
-      [
-        isSuspect ? { text: `${sha.slice(0, 8)} ←`, tone: 'bad' } : sha.slice(0, 8),
-        step?.sameAs ? sameFilesText(step.sameAs) : runs ? failedRuns(runs) : '',
-        step?.confidence ? confidenceText(step.confidence) : note,
-        subject,
-      ],
-    ]
+    const failed = step?.sameAs ? sameFilesText(step.sameAs) : runs ? failedRuns(runs) : ''
+    const confidence = step?.confidence ? confidenceText(step.confidence) : note
+    return [[commitCell(bisection, sha), failed, confidence, subject]]
   })
   const columns: Table['columns'] = [
     { name: 'commit', holds: 'text', rank: 0 },
@@ -145,28 +139,28 @@ function endpointText(end: Bisection['good']): string {
   return shortName(end) === short ? short : `${end.name} (${short})`
 }
 
+/** Suspects have an arrow. */
+function commitCell({ suspects }: Bisection, sha: string): Cell {
+  const short = sha.slice(0, 8)
+  return suspects.some((one) => one.sha === sha) ? { text: `${short} ←`, tone: 'bad' } : short
+}
+
 function commitTable(bisection: Bisection): Table {
-  const { commits, steps, suspects, unit } = bisection
-  const suspected = new Set(suspects.map(({ sha }) => sha))
-  const rows = listed(bisection, commits.length <= COMMITS_LISTED).map(
-    ({ sha, subject }): Cell[] => {
-      const step = steps.find((one) => one.sha === sha)
-      const commitCell: Cell = suspected.has(sha)
-        ? { text: `${sha.slice(0, 8)} ←`, tone: 'bad' }
-        : sha.slice(0, 8)
-      if (step === undefined) return [commitCell, '', '', '', '', '', subject]
-      const { verdict, confidence, blocks } = step
-      return [
-        commitCell,
-        { text: verdict, tone: TONES[verdict] },
-        changeOf(step, unit) || failedShare(step),
-        step.sameAs ? sameFilesText(step.sameAs) : rangeOf(step, unit),
-        String(blocks),
-        confidence === null ? '' : confidenceText(confidence),
-        subject,
-      ]
-    },
-  )
+  const { commits, steps, unit } = bisection
+  const rows = listed(bisection, commits.length <= COMMITS_LISTED).map(({ sha, subject }) => {
+    const step = steps.find((one) => one.sha === sha)
+    if (step === undefined) return [commitCell(bisection, sha), '', '', '', '', '', subject]
+    const { verdict, confidence, blocks } = step
+    return [
+      commitCell(bisection, sha),
+      { text: verdict, tone: TONES[verdict] },
+      changeOf(step, unit) || failedShare(step),
+      step.sameAs ? sameFilesText(step.sameAs) : rangeOf(step, unit),
+      String(blocks),
+      confidence === null ? '' : confidenceText(confidence),
+      subject,
+    ]
+  })
   return {
     kind: 'table',
     label: 'Commits',

@@ -113,7 +113,7 @@ export function fieldDocument(field: Field, isBrief = false): Document {
 /** The main metrics without their intervals, narrow enough for a terminal. */
 export function fieldSummary(field: Field): Document {
   const tables = groupsOf(field).map((group) => {
-    const title = groupTitle(field, group)
+    const title = `${variantTitle(field, group.variant)}, ${group.nodes} members`
     const metrics = metricsOf(field, group).filter(({ heading }) => heading !== undefined)
     const columns = ['', ...metrics.map(({ heading = '' }) => heading)]
     const rows = standings(field, group, DETECTION).map(({ entry }) => [
@@ -138,10 +138,6 @@ export function fieldSummary(field: Field): Document {
     ...fieldDocument(field),
     blocks: presentOf<Block>([...tables, legend, warningsOf(warnings)]),
   }
-}
-
-function groupTitle(field: Field, { variant, nodes }: Group): string {
-  return `${variantTitle(field, variant)}, ${nodes} members`
 }
 
 /** Warnings about missing or failed runs, an older file format, and tuned settings that missed their target. */

@@ -14,7 +14,7 @@
  * of Multivariate Data*, JASA 109 (2014); M. Fleming et al., *Hunter: Using Change Point Detection to Hunt
  * for Performance Regressions*, ICPE 2023.
  */
-import { mean } from 'simple-statistics'
+import { mean, sumNthPowerDeviations } from 'simple-statistics'
 import { locateStep } from './step-place.ts'
 import { studentTWithin } from './student-t.ts'
 
@@ -47,7 +47,11 @@ export function changePoints(
 ): ChangePoint[] {
   const weak = weakPoints(values, Math.min(0.5, pMax * WEAK_P_FACTOR), windowLength)
   const strong = pruneWeakPoints(values, weak, pMax)
-  return describePoints(values, pruneWeakPoints(values, refinePositions(values, strong), pMax))
+  const points = pruneWeakPoints(values, refinePositions(values, strong), pMax)
+  return points.map((index, order) => {
+    const { range } = locateStep(values, points[order - 1] ?? 0, points[order + 1] ?? values.length)
+    return { index, range, p: pOf(values, points, order) }
+  })
 }
 
 /** Each window starts at the previous window's last change point, or half a window after its start if that is later. */
@@ -161,24 +165,9 @@ function refinePositions(values: readonly number[], points: readonly number[]): 
   return positions
 }
 
-function describePoints(values: readonly number[], points: readonly number[]): ChangePoint[] {
-  return points.map((index, order) => {
-    const [start, end] = neighbours(values, points, order)
-    return { index, range: locateStep(values, start, end).range, p: pOf(values, points, order) }
-  })
-}
-
 function pOf(values: readonly number[], points: readonly number[], order: number): number {
-  const [start, end] = neighbours(values, points, order)
+  const [start, end] = [points[order - 1] ?? 0, points[order + 1] ?? values.length]
   return sameMeanP(values, start, points[order] ?? start, end)
-}
-
-function neighbours(
-  values: readonly number[],
-  points: readonly number[],
-  order: number,
-): readonly [number, number] {
-  return [points[order - 1] ?? 0, points[order + 1] ?? values.length]
 }
 
 /**
@@ -191,11 +180,7 @@ function sameMeanP(values: readonly number[], start: number, split: number, end:
   const right = values.slice(split, end)
   const [a, b] = [mean(left), mean(right)]
   if (a === b) return 1
-  const squares = squaresAbout(left, a) + squaresAbout(right, b)
+  const squares = sumNthPowerDeviations(left, 2) + sumNthPowerDeviations(right, 2)
   const error = Math.sqrt((squares / (n + m - 2)) * (1 / n + 1 / m))
   return 1 - studentTWithin(Math.abs(a - b) / error, n + m - 2)
-}
-
-function squaresAbout(values: readonly number[], middle: number): number {
-  return values.reduce((sum, value) => sum + (value - middle) ** 2, 0)
 }

@@ -23,10 +23,8 @@ export function estimateRate(
   const hours = runs.reduce((sum, run) => sum + run.hours, 0)
   if (!(hours > 0)) return undefined
   const perHour = events / hours
-  const [low, high] = garwoodInterval(events).map((expected) => expected / hours) as [
-    number,
-    number,
-  ]
+  const [least, most] = garwoodInterval(events)
+  const [low, high] = [least / hours, most / hours]
   if (events === 0 || runs.length < 2) return { events, perHour, interval: [low, high] }
   const chiSquared = runs.reduce((sum, run) => {
     const expected = perHour * run.hours

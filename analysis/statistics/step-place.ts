@@ -20,11 +20,10 @@ const HALF_WINDOW = 2
 export function locateStep(values: readonly number[], start: number, end: number): StepPlace {
   const likelihoods = likelihoodsOf(values.slice(start, end))
   const indexAt = (offset: number) => start + 1 + offset
-  const likeliest = argmax(
-    likelihoods.map((_, middle) =>
-      sumSimple(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
-    ),
+  const windows = likelihoods.map((_, middle) =>
+    sumSimple(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
   )
+  const likeliest = windows.indexOf(Math.max(...windows))
   const from = Math.max(0, likeliest - HALF_WINDOW)
   return {
     index: indexAt(from + quantileOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1), 0.5)),
@@ -40,10 +39,6 @@ function quantileOf(likelihoods: readonly number[], share: number): number {
     below += each
     return below >= rank
   })
-}
-
-function argmax(values: readonly number[]): number {
-  return values.indexOf(Math.max(...values))
 }
 
 /**

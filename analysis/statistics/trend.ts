@@ -31,12 +31,8 @@ export function trendOf(values: readonly number[]): Trend | undefined {
 function exactP(s: number, count: number): number {
   const pairs = (count * (count - 1)) / 2
   const inversionsMax = Math.floor((pairs - Math.abs(s)) / 2)
-  const share = inversionShares(count)
-  let tail = 0
-  for (let inversions = 0; inversions <= inversionsMax; inversions += 1) {
-    tail += share[inversions] ?? 0
-  }
-  return Math.min(1, 2 * tail)
+  const tail = inversionShares(count).subarray(0, inversionsMax + 1)
+  return Math.min(1, 2 * tail.reduce((sum, share) => sum + share, 0))
 }
 
 /**

@@ -104,18 +104,6 @@ export class ProbeTableBuilder extends builder.ProbeTableBuilder {
     super.append('answerS' in row ? row : { ...row, answerS: row.rttS }, cycles)
   }
 
-  override appendIndexed(
-    agent: number,
-    target: number,
-    intendedAtS: number,
-    sentAtS: number,
-    answerS: number,
-    outcome: number,
-    cycles = 1,
-  ): void {
-    super.appendIndexed(agent, target, intendedAtS, sentAtS, answerS, outcome, cycles)
-  }
-
   override build(): AliasedTable {
     return aliased({ probes: super.build() }).probes
   }

@@ -172,13 +172,10 @@ type Pairs = {
 export function pairUp(base: readonly RunValues[], candidate: readonly RunValues[]): Pairs {
   const bases = Map.groupBy(base, ({ block }) => block)
   const candidates = Map.groupBy(candidate, ({ block }) => block)
-  const pairs: Pair[] = []
-  for (const [block, runs] of bases) {
-    const candidateRuns = candidates.get(block)
-    if (block !== undefined && candidateRuns !== undefined) {
-      pairs.push({ block, base: runs, candidate: candidateRuns })
-    }
-  }
+  const pairs = [...bases].flatMap(([block, runs]) => {
+    const partners = candidates.get(block)
+    return block !== undefined && partners ? { block, base: runs, candidate: partners } : []
+  })
   pairs.sort((a, b) => a.block - b.block)
   const paired = new Set(pairs.map(({ block }) => block))
   const isUnpaired = ({ block }: RunValues) => block === undefined || !paired.has(block)

@@ -20,7 +20,7 @@ import type {
   Side,
   Verdict,
 } from '../../records/comparison.ts'
-import type { Quantity } from '../../records/quantity.ts'
+import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
 import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
@@ -47,12 +47,13 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
     ...judgeEffects(primary, 'primary', options),
     ...judgeEffects(exploratory, 'exploratory', options),
   ]
+  const verdicts = metrics.filter((one) => countsForVerdict(one, options)).map((one) => one.verdict)
   const { metrics: _, ...storedOptions } = options
   return {
     base: base.label,
     candidate: candidate.label,
     options: storedOptions,
-    verdict: worstVerdict(metrics.filter((metric) => countsForVerdict(metric, options))),
+    verdict: VERDICTS_BY_SEVERITY.find((one) => verdicts.includes(one)) ?? 'inconclusive',
     metrics,
     warnings: comparisonWarnings({ base, candidate, metrics, options }),
   }
@@ -91,12 +92,7 @@ function quantitiesOf(
   const undefinedIds = [...measured].filter(
     (id) => !definitions.some((quantity) => quantity.id === id),
   )
-  return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(defaultQuantity)]
-}
-
-function defaultQuantity(id: string): Quantity {
-  const unit = 'number'
-  return { id, title: id, unit, better: 'lower', marginAbsolute: null, scalesWithBareRtt: false }
+  return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(plainQuantity)]
 }
 
 function judgeEffects(
@@ -160,9 +156,4 @@ function missingValuesReason(baseRuns: number, candidateRuns: number): string {
   if (baseRuns === 0) return 'it was not measured in any base run'
   if (candidateRuns === 0) return 'it was not measured in any candidate run'
   return 'no block measured it on both sides'
-}
-
-function worstVerdict(metrics: readonly MetricComparison[]): Verdict {
-  const verdicts = metrics.map(({ verdict }) => verdict)
-  return VERDICTS_BY_SEVERITY.find((one) => verdicts.includes(one)) ?? 'inconclusive'
 }

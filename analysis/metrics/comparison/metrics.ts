@@ -324,13 +324,8 @@ function updateMetric(
   of: (updates: Updates) => number | null,
   details?: Details,
 ): Definition {
-  return metric(
-    `updates.${field}`,
-    title,
-    unit,
-    (run) => (run.updates ? of(run.updates) : null),
-    details,
-  )
+  const ofRun: Metric['of'] = ({ updates }) => (updates ? of(updates) : null)
+  return metric(`updates.${field}`, title, unit, ofRun, details)
 }
 
 function latencies(

@@ -169,12 +169,8 @@ export class Accusations {
 }
 
 function mapIn<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
-  let map = maps.get(key)
-  if (map === undefined) {
-    map = new Map()
-    maps.set(key, map)
-  }
-  return map
+  if (!maps.has(key)) maps.set(key, new Map())
+  return maps.get(key) as Map<L, V>
 }
 
 function concluded(entry: TrackedAccusation, outages: readonly Outage[]): Accusation {

@@ -145,16 +145,11 @@ function hasNeverListed(
   )
 }
 
-type DetectionTimes = {
-  readonly suspectS: number | undefined
-  readonly deadS: number | undefined
-}
-
 /**
  * The time from the crash until a survivor first suspected the member, and until it first declared the member dead. A
  * time is zero if the survivor already saw the member in that state at the crash.
  */
-function detectionTimesOf(crash: Outage, agentChanges: readonly ViewChange[]): DetectionTimes {
+function detectionTimesOf(crash: Outage, agentChanges: readonly ViewChange[]) {
   const before = statusAt(agentChanges, crash.fromS)
   const duringOutage = agentChanges.filter(
     (change) => crash.fromS < change.atS && change.atS <= crash.toS,

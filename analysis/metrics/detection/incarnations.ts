@@ -39,13 +39,10 @@ export class IncarnationHistory {
   /** Changes must arrive in time order. */
   take({ member, atS, incarnation }: ViewChange): void {
     if (incarnation === null) return
-    const entries = this.#entriesByMember.get(member)
-    if (entries === undefined) {
-      this.#entriesByMember.set(member, [{ atS, incarnation }])
-      return
-    }
-    if (incarnation <= (entries.at(-1)?.incarnation ?? -1)) return
+    const entries = this.#entriesByMember.get(member) ?? []
+    if (incarnation <= (entries.at(-1)?.incarnation ?? -Infinity)) return
     entries.push({ atS, incarnation })
+    this.#entriesByMember.set(member, entries)
     // The incarnation that was the highest at the beginning of the span is still needed.
     while ((entries[1]?.atS ?? Number.POSITIVE_INFINITY) <= atS - this.#spanS) entries.shift()
   }

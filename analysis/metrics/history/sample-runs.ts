@@ -3,7 +3,7 @@
  * metric, or each list holds the samples of one run, and its mean and percentiles are the metrics.
  */
 import type { RunValues } from '../../records/comparison.ts'
-import type { Quantity } from '../../records/quantity.ts'
+import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import {
   PERCENTILE_LABELS,
   PERCENTILE_NAMES,
@@ -78,12 +78,5 @@ function quantities(shape: 'values' | 'runs', { unit, better }: SampleUnit): Qua
     shape === 'values'
       ? [VALUE]
       : [...PERCENTILE_NAMES.map((name) => PERCENTILE_LABELS[name]), MEAN]
-  return ids.map((id) => ({
-    id,
-    title: id,
-    unit,
-    better,
-    marginAbsolute: null,
-    scalesWithBareRtt: false,
-  }))
+  return ids.map((id) => ({ ...plainQuantity(id), unit, better }))
 }

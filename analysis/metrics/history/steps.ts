@@ -49,11 +49,9 @@ export function findSteps(
   const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
   const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
   const steps = detectedSteps.map(({ index, p }, order) => {
-    const sides = {
-      before: inliers.slice(edges[order], index),
-      after: inliers.slice(index, edges[order + 2]),
-    }
-    return stepOf(points, sides, quantity, transform, { p, sizeMin })
+    const before = inliers.slice(edges[order], index)
+    const after = inliers.slice(index, edges[order + 2])
+    return stepOf(points, { before, after }, quantity, transform, { p, sizeMin })
   })
   return {
     considered: count,
@@ -77,6 +75,7 @@ function stepOf(
   const difference = effect?.estimate ?? 0
   const interval = effect?.interval ?? null
   const [from, to] = [before.at(-1)?.index ?? 0, after[0]?.index ?? 0]
+  const [start = null, end = null] = [from, to].map((at) => points[at]?.point.position)
   return {
     from,
     to,
@@ -89,21 +88,13 @@ function stepOf(
     p,
     isSlight: Math.abs(difference) < sizeMin,
     direction: difference < 0 === (quantity.better === 'lower') ? 'better' : 'worse',
-    commits: commitsBetween(points[from], points[to]),
+    commits: start === null || end === null ? null : end - start,
     alongside: [
       ...versionsMoved(points[from], points[to]),
       ...methodChanged(points[from], points[to]),
       ...(quantity.id.startsWith('bareRtt.') ? [] : bareRttMoved(points, { before, after })),
     ],
   }
-}
-
-function commitsBetween(
-  from: PointWithRuns | undefined,
-  to: PointWithRuns | undefined,
-): number | null {
-  const [start, end] = [from?.point.position ?? null, to?.point.position ?? null]
-  return start === null || end === null ? null : end - start
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Detects a change of the machine's baseline RTT between the start and the end of a run. */
-import type { BareRtt, Distribution } from '../../records/run-record.ts'
+import type { BareRtt } from '../../records/run-record.ts'
 
 /** A change in baseline RTT by more than this factor means that the machine's state changed during the run. */
 export const BARE_RTT_MOVED_RATIO = 1.25
@@ -9,12 +9,9 @@ export const BARE_RTT_MOVED_RATIO = 1.25
  * and with non-overlapping intervals for the two medians. Otherwise undefined.
  */
 export function bareRttMove({ before, after }: BareRtt): number | undefined {
-  if (!before?.p50 || !after?.p50 || !haveDisjointIntervals(before, after)) return undefined
+  if (!before?.p50 || !after?.p50) return undefined
+  const [a, b] = [before.intervals.p50, after.intervals.p50]
+  const areDisjoint = a !== null && b !== null && (a[1] < b[0] || b[1] < a[0])
   const ratio = after.p50 / before.p50
-  return Math.max(ratio, 1 / ratio) > BARE_RTT_MOVED_RATIO ? ratio : undefined
-}
-
-function haveDisjointIntervals(one: Distribution, other: Distribution): boolean {
-  const [a, b] = [one.intervals.p50, other.intervals.p50]
-  return a !== null && b !== null && (a[1] < b[0] || b[1] < a[0])
+  return areDisjoint && Math.max(ratio, 1 / ratio) > BARE_RTT_MOVED_RATIO ? ratio : undefined
 }

@@ -21,19 +21,18 @@ export type RankInterval = { readonly lower: number; readonly upper: number }
 export function quantileInterval(n: number, q: number): RankInterval | undefined {
   if (n < samplesNeeded(q)) return undefined
   const mode = Math.min(n, Math.floor((n + 1) * q))
-  const weights = weightsAround(mode, n, q)
-  const allowed = TAIL * weights.total
-
-  let lower = weights.first
-  for (let sum = 0; ; lower += 1) {
-    sum += weights.at(lower)
-    if (sum > allowed) break
+  const [below, above] = weightsAround(mode, n, q)
+  const sum = (values: readonly number[]) => values.reduceRight((total, value) => total + value, 0)
+  const allowed = TAIL * (sum(below) + 1 + sum(above))
+  const countInTail = (near: readonly number[], far: readonly number[]): number => {
+    let tail = 0
+    return [...near.toReversed(), 1, ...far].findIndex((weight) => {
+      tail += weight
+      return tail > allowed
+    })
   }
-  let upper = weights.last
-  for (let sum = 0; ; upper -= 1) {
-    sum += weights.at(upper)
-    if (sum > allowed) break
-  }
+  const lower = mode - below.length + countInTail(below, above)
+  const upper = mode + above.length - countInTail(above, below)
   // The probability below the first non-negligible weight is zero, so clamping to rank 1 keeps the coverage.
   return { lower: Math.max(1, lower), upper: Math.min(n, upper + 1) }
 }
@@ -43,17 +42,11 @@ export function samplesNeeded(q: number): number {
   return Math.ceil(Math.log(TAIL) / Math.log(Math.max(q, 1 - q)))
 }
 
-type Weights = {
-  readonly first: number
-  readonly last: number
-  readonly total: number
-  at(successes: number): number
-}
-
 /**
- * Unnormalized binomial probabilities. Each is computed from its neighbour, starting at the mode, to avoid overflow.
+ * Binomial probabilities below and above the mode, relative to its own. Each is computed from its neighbour, starting at
+ * the mode, to avoid overflow.
  */
-function weightsAround(mode: number, n: number, q: number): Weights {
+function weightsAround(mode: number, n: number, q: number): [below: number[], above: number[]] {
   const odds = q / (1 - q)
   const below: number[] = []
   for (let k = mode, weight = 1; k > 0; k -= 1) {
@@ -67,11 +60,5 @@ function weightsAround(mode: number, n: number, q: number): Weights {
     if (weight < NEGLIGIBLE) break
     above.push(weight)
   }
-  const sum = (values: readonly number[]) => values.reduceRight((total, value) => total + value, 0)
-  return {
-    first: mode - below.length,
-    last: mode + above.length,
-    total: sum(below) + 1 + sum(above),
-    at: (k) => (k === mode ? 1 : ((k < mode ? below[mode - k - 1] : above[k - mode - 1]) ?? 0)),
-  }
+  return [below, above]
 }

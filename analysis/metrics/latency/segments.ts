@@ -80,11 +80,6 @@ function clampTimestamp(fromNs: number, stampNs: number, toNs: number): number |
 
 /** The sum of the segments' medians, which is close to the median RTT but not equal to it. Null if a median is missing. */
 export function sumOfMedians({ parts }: Segments): number | null {
-  let sum = 0
-  for (const name of SEGMENT_NAMES) {
-    const { p50 } = parts[name]
-    if (p50 === null) return null
-    sum += p50
-  }
-  return sum
+  const medians = SEGMENT_NAMES.flatMap((name) => parts[name].p50 ?? [])
+  return medians.length < SEGMENT_NAMES.length ? null : medians.reduce((sum, p50) => sum + p50)
 }

@@ -16,7 +16,7 @@ type SlowEntry = {
   /** From the ping to the answer; infinite without one. */
   readonly waitS: number
   /** The durations of its segments, once they are known. */
-  durationsS: readonly number[] | undefined
+  durationsS?: readonly number[]
 }
 
 export class SlowestCycles {
@@ -34,12 +34,7 @@ export class SlowestCycles {
     // In a tie, the earlier cycle is kept.
     if (last !== undefined && last.waitS >= waitS) return
     const at = entries.findIndex((other) => other.waitS < waitS)
-    entries.splice(at === -1 ? entries.length : at, 0, {
-      number,
-      cycle,
-      waitS,
-      durationsS: undefined,
-    })
+    entries.splice(at === -1 ? entries.length : at, 0, { number, cycle, waitS })
     if (entries.length > limit) entries.pop()
   }
 

@@ -15,6 +15,7 @@ import {
 } from '../../readers/profiles/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
 import { ANY_SYSTEM_CALL } from '../../readers/profiles/system-calls.ts'
+import type { Parsed } from '../../records/parse-stored.ts'
 import {
   type Hot,
   mainThread,
@@ -75,9 +76,7 @@ export type ProfileDiff = {
 
 export type DiffOptions = { readonly title: string; readonly measure?: Exposure['per'] }
 
-export type DiffResult =
-  | { readonly ok: true; readonly diff: ProfileDiff }
-  | { readonly ok: false; readonly problem: string }
+export type DiffResult = Parsed<{ diff: ProfileDiff }>
 
 export function diffProfiles(first: Profile, second: Profile, options: DiffOptions): DiffResult {
   const [a, b] = withCommonNames(first, second)
@@ -202,11 +201,8 @@ function keyOf({ name, file }: Pick<Frame, 'name' | 'file'>): string {
 
 /** Restores each function's line number from the first profile that contains the function. */
 function lineRestorer(profiles: readonly Profile[]): (frame: Frame) => Frame {
-  const lines = new Map<string, number>()
-  for (const frame of profiles.flatMap((profile) => profile.frames)) {
-    const key = keyOf(frame)
-    if (!lines.has(key)) lines.set(key, frame.line)
-  }
+  const frames = profiles.flatMap((profile) => profile.frames)
+  const lines = new Map(frames.toReversed().map((frame) => [keyOf(frame), frame.line]))
   return (frame) => ({ ...frame, line: lines.get(keyOf(frame)) ?? 0 })
 }
 

@@ -41,10 +41,7 @@ type ThreadStacks = Pick<ProfileThread, 'tree'>
 
 /** Summarizes the given threads, or all threads by default. */
 export function summarizeProfile(
-  {
-    frames,
-    threads,
-  }: { readonly frames: readonly Frame[]; readonly threads: readonly ThreadStacks[] },
+  { frames, threads }: Pick<Profile, 'frames'> & { readonly threads: readonly ThreadStacks[] },
   selectedThreads: readonly ThreadStacks[] = threads,
 ): ProfileSummary {
   const byFrame = frames.map((frame) => ({ frame, ...NOT_SAMPLED }))
@@ -164,20 +161,15 @@ function outermostNodes(tree: StackTree, groups: readonly number[]): boolean[] {
   })
   const outermost = groups.map(() => false)
   const depthByGroup = new Map<number, number>()
-  const enter = (node: number, change: number) => {
-    const group = groups[node] ?? -1
-    const depth = depthByGroup.get(group) ?? 0
-    if (change > 0) outermost[node] = depth === 0
-    depthByGroup.set(group, depth + change)
-  }
   // Depth-first traversal. An entry `~node` on the stack marks the point at which the traversal leaves that node.
   const next = [0]
   for (let node = next.pop(); node !== undefined; node = next.pop()) {
-    if (node < 0) {
-      enter(~node, -1)
-      continue
-    }
-    enter(node, 1)
+    const isLeaving = node < 0
+    const group = groups[isLeaving ? ~node : node] ?? -1
+    const depth = depthByGroup.get(group) ?? 0
+    depthByGroup.set(group, depth + (isLeaving ? -1 : 1))
+    if (isLeaving) continue
+    outermost[node] = depth === 0
     next.push(~node)
     for (const child of children[node] ?? []) next.push(child)
   }

@@ -36,10 +36,8 @@ export function judgeMetrics(stage: Stage, blocks: Blocks, margin: number): Chec
     label,
     runs: blocks[label].map((record, at) => {
       const run = runValues(record, { block: at + 1, order: 'first' })
-      return {
-        ...run,
-        values: Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null])),
-      }
+      const values = Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null]))
+      return { ...run, values }
     }),
   })
   const options = { margin, primary, normalizeBy: 'none', design: 'interleaved', seed: 0 } as const

@@ -16,6 +16,7 @@ import { type Evidence, settle } from '../comparison/decide.ts'
 import { flawOf } from '../flaws/assess-run.ts'
 import { flawsOfSides } from '../flaws/assess-sides.ts'
 import { failureName } from '../run-failures.ts'
+import { canPublish } from '../updates.ts'
 import {
   type CheckedMetric,
   FLAW_CHECKS,
@@ -146,9 +147,6 @@ function sectionOf(name: SectionName, findings: readonly Finding[]): Section {
   const verdict =
     BY_SEVERITY.find((one) => findings.some((finding) => finding.verdict === one)) ?? 'unmeasured'
   const decisive = findings.filter((finding) => finding.verdict === verdict)
-  const distinct = (texts: readonly (string | undefined)[]): string[] => [
-    ...new Set(texts.filter((text) => text !== undefined)),
-  ]
   // Two stages may find the same leak.
   const shown = decisive.filter(
     ({ headline }, at) =>
@@ -160,7 +158,7 @@ function sectionOf(name: SectionName, findings: readonly Finding[]): Section {
   return {
     name,
     verdict,
-    summary: distinct(shown.map(({ summary }) => summary)).join('; '),
+    summary: [...new Set(shown.map(({ summary }) => summary))].join('; '),
     ...(regressions.length > 0 && { regressions }),
   }
 }
@@ -201,8 +199,6 @@ function failureFindings(
   stage: Stage,
   { failures, flags, base, candidate }: MeasuredStage,
 ): Finding[] {
-  const canPublish = (runs: Blocks['base']): boolean =>
-    runs.some(({ implementation }) => implementation.updates)
   const headline = 'the candidate can no longer publish updates'
   const lostUpdates: Finding[] =
     stage === 'steady' && canPublish(base) && !canPublish(candidate)
@@ -237,15 +233,8 @@ function eventFindings(measured: ReadonlyMap<Stage, MeasuredStage>): Finding[] {
     if (p > ALPHA.suspected && (section === 'errors' || base > 0 || candidate === 0)) return []
     const summary = `${headline} in ${candidate} of ${runs} runs, against ${base}`
     const bisect = [...(measured.get(stage)?.flags ?? []), ...target]
-    return [
-      {
-        section,
-        verdict: p <= ALPHA.clear ? 'regression' : 'inconclusive',
-        summary,
-        headline,
-        bisect,
-      },
-    ]
+    const verdict = p <= ALPHA.clear ? 'regression' : 'inconclusive'
+    return [{ section, verdict, summary, headline, bisect }]
   }
   const ofFlaws = FLAW_CHECKS.flatMap(({ kind, text, metric }) =>
     finding(
@@ -255,22 +244,14 @@ function eventFindings(measured: ReadonlyMap<Stage, MeasuredStage>): Finding[] {
       ['--metric', metric],
     ),
   )
-  const ofErrors = newErrors(measured).flatMap((error) =>
-    finding('errors', `members log “${error.signature}”`, error, ['--error', error.signature]).map(
-      (one) => {
-        const { signature: name, base, candidate, runs } = error
-        const change = {
-          kind: 'error',
-          name,
-          base: base / runs,
-          candidate: candidate / runs,
-          unit: 'share',
-          verdict: 'regression',
-        } as const
-        return one.verdict === 'regression' ? { ...one, change } : one
-      },
-    ),
-  )
+  const ofErrors = newErrors(measured).flatMap((error) => {
+    const { signature: name, base, candidate, runs } = error
+    const shares = { base: base / runs, candidate: candidate / runs }
+    const change: Change = { kind: 'error', name, ...shares, unit: 'share', verdict: 'regression' }
+    return finding('errors', `members log “${name}”`, error, ['--error', name]).map((one) =>
+      one.verdict === 'regression' ? { ...one, change } : one,
+    )
+  })
   const runs = [...measured.values()].flatMap(({ base, candidate }) => [...base, ...candidate])
   const areKnown = runs.length > 0 && runs.every(({ errors, errorsCut }) => errors && !errorsCut)
   const otherwise: Finding = areKnown

@@ -43,7 +43,10 @@ export class BusiestWindow {
   add(call: Timed, name: string, kind: CallKind, isWait: boolean, text: string): void {
     const endNs = call.startNs + call.durationNs
     // A jump back in time by more than one window marks the start of the next file in a multi-file capture.
-    if (endNs < this.#newestNs - LENGTH_NS) this.#restart()
+    if (endNs < this.#newestNs - LENGTH_NS) {
+      this.#from = this.#next
+      this.#activeCalls = 0
+    }
     this.#newestNs = endNs
     while (this.#from < this.#next && this.#firstEndsBefore(endNs - LENGTH_NS)) this.#dropFirst()
     if (this.#next - this.#from === RING) this.#dropFirst()
@@ -117,11 +120,6 @@ export class BusiestWindow {
   #dropFirst(): void {
     if (!this.#at(this.#from).isWait) this.#activeCalls -= 1
     this.#from += 1
-  }
-
-  #restart(): void {
-    this.#from = this.#next
-    this.#activeCalls = 0
   }
 
   #copyOf({ from, to }: Window): MomentCall[] {

@@ -1,8 +1,6 @@
 /** Tallies the calls on file descriptors: the bytes transferred, the peers, and the protocol messages. */
 
 import type { Syscall, SyscallMessage } from '../../readers/syscall.ts'
-import type { ProbeCycles } from '../../records/probe-cycles.ts'
-import type { SyscallReport } from '../../records/syscall-report.ts'
 import type { CallTally, ThreadTally } from './call-tally.ts'
 import { CycleInference } from './inferred-rtts.ts'
 import { decodedCycles } from './per-cycle.ts'
@@ -20,14 +18,6 @@ import {
   Peers,
   type TrafficSum,
 } from './traffic.ts'
-
-type DataReport = Pick<
-  SyscallReport,
-  'receives' | 'sent' | 'received' | 'descriptors' | 'peers' | 'protocol' | 'inferred'
-> & {
-  readonly rest: Pick<SyscallReport['rest'], 'descriptors' | 'peers'>
-  readonly probeCycles: ProbeCycles
-}
 
 type CallDatagrams = Pick<DatagramCall, 'socket' | 'direction' | 'messages'>
 
@@ -66,7 +56,8 @@ export class DataCalls {
     return ''
   }
 
-  report(lastNs: number): DataReport {
+  /** The fields of a `SyscallReport` that are about descriptors, peers and messages. */
+  report(lastNs: number) {
     const descriptors = this.#descriptors.rows()
     const peers = this.#peers.rows()
     const protocol = this.#protocol.report(lastNs)

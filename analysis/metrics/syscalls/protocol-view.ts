@@ -154,7 +154,8 @@ export class ProtocolView {
     ended: Cycle[],
   ): Cycle | undefined {
     const { direction, socket } = call
-    const state = this.#pingsOf(socket)
+    const state = this.#sockets.get(socket) ?? new SocketPings()
+    this.#sockets.set(socket, state)
     const isSent = direction === 'sent'
     const openCycle = sequence === undefined ? undefined : state.pings.get(sequence)
     const isOwnPingEcho =
@@ -171,20 +172,14 @@ export class ProtocolView {
       state.sendPing(sequence, cycle)
       return cycle
     }
-    if (kind === 'ping') {
-      state.receivePing(sequence, { peer, endNs: call.endNs })
-      return undefined
-    }
-    if (kind === 'ack' && isSent) {
-      this.#onAckSent(state, peer, sequence, call.endNs)
+    if (kind === 'ping' || (kind === 'ack' && isSent)) {
+      if (kind === 'ping') state.receivePing(sequence, { peer, endNs: call.endNs })
+      else this.#onAckSent(state, peer, sequence, call.endNs)
       return undefined
     }
     if (kind === 'ack') {
-      if (openCycle === undefined) this.#unmatchedAcks += 1
-      else {
-        state.pings.delete(sequence)
-        if (this.#onAckReceived(call, openCycle, peer, sequence)) ended.push(openCycle)
-      }
+      if (!state.pings.delete(sequence)) this.#unmatchedAcks += 1
+      if (openCycle && this.#onAckReceived(call, openCycle, peer, sequence)) ended.push(openCycle)
     }
     // A request to a relay, and the relay's answer, have the same sequence as the ping.
     return openCycle
@@ -240,14 +235,6 @@ export class ProtocolView {
     row.count += 1
     row.bytes += sizeBytes
     rows.set(kind, row)
-  }
-
-  #pingsOf(socket: DescriptorTally): SocketPings {
-    const existing = this.#sockets.get(socket)
-    if (existing !== undefined) return existing
-    const state = new SocketPings()
-    this.#sockets.set(socket, state)
-    return state
   }
 }
 

@@ -121,6 +121,11 @@ function threadTable(view: ProfileView): Block | undefined {
   return tableOf('Threads', { columns, rows }, { ranks: [0, 2, 0, 1], rowsShort: 5 })
 }
 
+function functionColumn<Entry extends Parameters<typeof distinctName>[0]>(all: readonly Entry[]) {
+  const cell = (entry: Entry) => ({ text: distinctName(entry, all), look: 'code' }) as const
+  return { ...textColumn('function', 0, cell), ...NAME_COLUMN }
+}
+
 function functionTable(view: ProfileView, updates: number): Block {
   const { functions, kind, threads, shown } = view
   const { busy } = threads[shown ?? -1] ?? view
@@ -130,13 +135,7 @@ function functionTable(view: ProfileView, updates: number): Block {
     sampledAmount(view, (entry.self * busy) / updates, entry.samples)
   const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
   const table = tableFrom('Hottest functions', sampled, [
-    {
-      ...textColumn('function', 0, (entry) => ({
-        text: distinctName(entry, sampled),
-        look: 'code',
-      })),
-      ...NAME_COLUMN,
-    },
+    functionColumn(sampled),
     numberColumn('self', 0, ({ self }) => sampledShare(self, kind, samples)),
     ...(updates > 0 ? [numberColumn('per update', 0, perUpdate)] : []),
     numberColumn('total', 2, ({ total }) => sampledShare(total, kind, samples)),
@@ -156,13 +155,7 @@ function ownCodeTable(view: ProfileView): Block | undefined {
   const { ownFunctions, kind } = view
   if (ownFunctions === undefined) return undefined
   const table = tableFrom('Own functions', ownFunctions, [
-    {
-      ...textColumn('function', 0, (entry) => ({
-        text: distinctName(entry, ownFunctions),
-        look: 'code',
-      })),
-      ...NAME_COLUMN,
-    },
+    functionColumn(ownFunctions),
     numberColumn('share', 0, ({ share }) => sampledShare(share, kind, shownSamples(view))),
   ])
   return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }

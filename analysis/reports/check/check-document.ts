@@ -8,6 +8,7 @@ import {
   asideOf,
   type Block,
   type Document,
+  linksOf,
   part,
   presentOf,
   type ReportWarning,
@@ -50,6 +51,9 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
       )
       .filter(({ name }) => failed.includes(name) === isFailing)
       .flatMap((one) => (one.random ? randomParts : casePart)(one, against?.name, linkTo))
+  const seedText = simulation?.isRepeatable
+    ? 'A seed repeats its simulated run.'
+    : 'A seed repeats the choice of victims, but not the whole simulated run.'
   const hasFixedCases = cases.some(({ random }) => random === undefined)
   const passed = casesWith('passed').map(({ name, observed }) => [name, observed] as const)
   return {
@@ -83,7 +87,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         ...invalidRunWarnings(check.invalidRuns),
         ...approximatePasses(cases),
       ]),
-      simulation && hasFixedCases ? asideOf(seedText(simulation.isRepeatable)) : undefined,
+      simulation && hasFixedCases ? asideOf(seedText) : undefined,
       part('detail', 'model', 'Simulation model', [
         textOf(simulation?.notes.join(' ').replace(/\.$/, '')),
       ]),
@@ -103,12 +107,8 @@ function baseWarnings({ against }: CheckResult): ReportWarning[] {
   }
   if (!against?.hasOtherGuarantees) return []
   const message = `this commit declares other deadlines or exemptions than ${against.name}, and was judged by those of ${against.name}`
-  return [
-    {
-      message,
-      advice: 'If the change is intended, pass it with --not-guaranteed or the deadline flags.',
-    },
-  ]
+  const advice = 'If the change is intended, pass it with --not-guaranteed or the deadline flags.'
+  return [{ message, advice }]
 }
 
 /** Warns about cases that passed on an approximation. Other cases list their approximations in their details. */
@@ -123,10 +123,8 @@ function approximatePasses(cases: readonly CaseResult[]): ReportWarning[] {
   )
 }
 
-function seedText(isRepeatable: boolean): string {
-  return isRepeatable
-    ? 'A seed repeats its simulated run.'
-    : 'A seed repeats the choice of victims, but not the whole simulated run.'
+function timelineLink(path: string | null, linkTo: (path: string) => string): Block | undefined {
+  return linksOf(path === null ? [] : [{ label: 'Timeline', path: linkTo(path) }])
 }
 
 function casePart(
@@ -145,9 +143,7 @@ function casePart(
       kind: 'facts',
       facts: caseFacts(isExempt ? { ...caseResult, events: [] } : caseResult),
     },
-    timeline === null
-      ? undefined
-      : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
+    timelineLink(timeline, linkTo),
     result === 'not-guaranteed' ? undefined : repeatBlock(caseResult),
   ])
 }
@@ -174,9 +170,7 @@ function randomParts(
       `Failure ${index + 1}: ${title}`,
       [
         { kind: 'facts', facts: failureFacts(failure) },
-        timeline === null
-          ? undefined
-          : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
+        timelineLink(timeline, linkTo),
         ...commandBlocks(failure),
       ],
     )

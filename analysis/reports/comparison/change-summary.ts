@@ -27,12 +27,6 @@ const LABELS: Readonly<Record<string, string>> = {
   news: 'Detection',
   falsePositives: 'Detection',
 }
-const PERIODS = {
-  cycle: 'probe cycle',
-  update: 'update',
-  second: 'second',
-  minute: 'minute',
-} as const
 /** Matches metrics that are statistics of one distribution. They tend to change together, so they share a line. */
 const STATISTIC = /^(rtt|answer|lag)\./
 
@@ -98,7 +92,7 @@ function trialText(change: Change): string {
     bytesEach === undefined
       ? ''
       : ` (${wholeBytes(bytesEach.base)} → ${wholeBytes(bytesEach.candidate)} each)`
-  const period = per === undefined ? 'on average' : `per ${PERIODS[per]}`
+  const period = per === undefined ? 'on average' : `per ${per === 'cycle' ? 'probe cycle' : per}`
   return `${title}${origin}: ${from} → ${to} ${period}${sizeNote}`
 }
 

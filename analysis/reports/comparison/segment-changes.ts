@@ -34,7 +34,7 @@ export function segmentChangeBlocks(changes: SegmentChanges | undefined): (Block
     label,
     formatDuration(baseS),
     formatDuration(candidateS),
-    differenceText(baseS, candidateS),
+    baseS === null || candidateS === null ? ABSENT : signed(candidateS - baseS),
   ])
   const columns = ['segment', 'base', 'candidate', 'difference']
   const ranks = [0, 1, 1, 0]
@@ -49,10 +49,6 @@ function largestChangeText(changes: SegmentChanges): string {
   const largest = differences.toSorted((one, other) => Math.abs(other.byS) - Math.abs(one.byS))[0]
   if (largest === undefined || largest.byS === 0) return ''
   return `the largest change is in “${largest.label}”: ${signed(largest.byS)} (mean of each run’s p50)`
-}
-
-function differenceText(baseS: number | null, candidateS: number | null): string {
-  return baseS === null || candidateS === null ? ABSENT : signed(candidateS - baseS)
 }
 
 function signed(seconds: number): string {

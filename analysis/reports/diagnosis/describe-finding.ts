@@ -31,7 +31,7 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
   const context = adviceContext(finding, diagnosis)
   const texts = {
     ...CAUSE_TEXTS[cause](context),
-    ...(isAboutNetwork(finding) && NETWORK_TEXTS[cause]?.(context)),
+    ...(finding.member === undefined && !finding.isUnattributed && NETWORK_TEXTS[cause]?.(context)),
     ...(variant && VARIANT_TEXTS[variant](context)),
   }
   const { summary, confirm = nextStep(candidates, context) } = texts
@@ -52,10 +52,6 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
     hasOneFix: onlyFix !== undefined,
     fix: pitfall === undefined ? fix : `${fix}. ${pitfall}`,
   }
-}
-
-function isAboutNetwork({ member, isUnattributed }: Finding): boolean {
-  return member === undefined && !isUnattributed
 }
 
 /** Returns a title such as `13 members in subnet 10.0.3.0/24`, or the members' names if they share no location. */

@@ -94,8 +94,8 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
       }
       if (needsMoreRuns(records, search)) return undefined
     }
-    const hasFalseDeaths =
-      (judge(records, wish).deaths?.count ?? 0) > 0 && !meetsFalseDeathGoal(records, wish)
+    const { deaths, isSeldomWrong } = judge(records, wish)
+    const hasFalseDeaths = (deaths?.count ?? 0) > 0 && isSeldomWrong !== 'yes'
     const p95S = detectionQuantile(records, 1 - LATE_MAX) ?? Infinity
     const fittingMs = (budgetMs * SHRINK.max * wish.withinS) / p95S
     const canRaiseLevel = level + 1 < LEVELS.length
@@ -154,10 +154,6 @@ function needsMoreRuns(records: readonly RunRecord[], { wish, runs }: LibrarySea
   const judged = judge(records, wish)
   const isFlawless = judged.late?.mean === 0 && judged.deaths?.count === 0
   return meetsGoalOnAverage(judged, wish) && (runs !== undefined || isFlawless)
-}
-
-function meetsFalseDeathGoal(records: readonly RunRecord[], wish: Wish): boolean {
-  return judge(records, wish).isSeldomWrong === 'yes'
 }
 
 /**

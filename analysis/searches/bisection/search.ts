@@ -27,15 +27,6 @@ export function standing(last: number, verdicts: ReadonlyMap<number, Position>):
   const untested: number[] = []
   for (let index = good + 1; index < bad; index++) if (!verdicts.has(index)) untested.push(index)
   const middle = (good + bad) / 2
-  const next = untested.reduce<number | undefined>(
-    (best, index) =>
-      best === undefined || Math.abs(index - middle) < Math.abs(best - middle) ? index : best,
-    undefined,
-  )
-  return {
-    good,
-    bad,
-    next,
-    stepsLeft: untested.length === 0 ? 0 : Math.ceil(Math.log2(untested.length + 1)),
-  }
+  const [next] = untested.toSorted((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+  return { good, bad, next, stepsLeft: Math.ceil(Math.log2(untested.length + 1)) }
 }
