@@ -2,7 +2,7 @@
  * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
  * members and waits for them to converge. Disposing of the result undoes all of that.
  */
-import { FORWARDING_REFUSED } from '../../analysis/metrics/record-warnings.ts'
+import { FORWARDING_REFUSED, when } from '../../analysis/metrics/record-warnings.ts'
 import type { MemberExit } from '../../analysis/records/member-exit.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../analysis/records/traffic.ts'
@@ -237,15 +237,12 @@ async function checkTtl(network: VirtualNetwork | undefined): Promise<Warning[]>
   if (network?.forwarding !== 'kernel') return []
   // The formation has already reported a failure of the network.
   const usage = await network.usage().catch(() => undefined)
-  if (usage?.fallback?.cause !== 'ttl') return []
-  return [
-    {
-      code: FORWARDING_REFUSED,
-      message:
-        'the members send packets with a TTL of 1 or 255, which the kernel cannot forward unchanged, so the virtual switch forwarded them, which adds to every RTT',
-      advice: 'In run and compare, --forwarding switch avoids this warning.',
-    },
-  ]
+  return when(
+    usage?.fallback?.cause === 'ttl',
+    FORWARDING_REFUSED,
+    'the members send packets with a TTL of 1 or 255, which the kernel cannot forward unchanged, so the virtual switch forwarded them, which adds to every RTT',
+    'In run and compare, --forwarding switch avoids this warning.',
+  )
 }
 
 /** Only our agents read a key file. */

@@ -141,8 +141,9 @@ export class RunningCommand implements AsyncDisposable {
   readonly exited: Promise<Exit>
   #child: ChildProcess
   readonly #tree: ProcessTree | undefined
-  #exit: Exit | undefined
-  #stderrTail = ''
+  exit: Exit | undefined
+  /** The end of the process's stderr. */
+  stderrTail = ''
 
   constructor(child: ChildProcess, tree?: ProcessTree) {
     this.#tree = tree
@@ -154,25 +155,16 @@ export class RunningCommand implements AsyncDisposable {
     // Writing to a process that has ended is not an error. `exited` reports the exit.
     this.stdin?.on('error', () => {})
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#stderrTail = (this.#stderrTail + text).slice(-STDERR_TAIL_CHARS)
+      this.stderrTail = (this.stderrTail + text).slice(-STDERR_TAIL_CHARS)
     })
     this.exited = new Promise((resolve) => {
       child.once('exit', async (code, signal) => {
         const atNs = Number(process.hrtime.bigint())
         if (tree !== undefined) await tree.close()
-        this.#exit = { code: code ?? undefined, signal: signal ?? undefined, atNs }
-        resolve(this.#exit)
+        this.exit = { code: code ?? undefined, signal: signal ?? undefined, atNs }
+        resolve(this.exit)
       })
     })
-  }
-
-  get exit(): Exit | undefined {
-    return this.#exit
-  }
-
-  /** The end of the process's stderr. */
-  get stderrTail(): string {
-    return this.#stderrTail
   }
 
   /**
@@ -186,7 +178,7 @@ export class RunningCommand implements AsyncDisposable {
     using _timer = setTimeout(resolve, PIPE_DRAIN_MS_MAX)
     await Promise.race([Promise.all(closing), drainTimeout])
     for (const pipe of pipes) pipe.destroy()
-    return this.#stderrTail
+    return this.stderrTail
   }
 
   /** Writes to stdin without waiting. Drops the text and returns false if much earlier input is still unread. */
@@ -210,7 +202,7 @@ export class RunningCommand implements AsyncDisposable {
       for (const line of lines) listener(line)
     }
     const flush = (): void => take(partialLine === '' ? '' : '\n')
-    take(this.#stderrTail)
+    take(this.stderrTail)
     if (this.#child.stderr?.closed) flush()
     else this.#child.stderr?.on('data', take).once('close', flush)
   }
@@ -228,7 +220,7 @@ export class RunningCommand implements AsyncDisposable {
 
   /** Returns whether there still was a process to signal. */
   signal(signal: NodeJS.Signals): boolean {
-    if (this.#exit !== undefined) return false
+    if (this.exit !== undefined) return false
     if (this.#tree === undefined) return this.#child.kill(signal)
     this.#tree.signal(signal)
     return true
@@ -246,7 +238,7 @@ export class RunningCommand implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#exit === undefined) await this.stop()
+    if (this.exit === undefined) await this.stop()
   }
 }
 

@@ -70,17 +70,13 @@ export class ProcessSampler implements CostSampler {
   #samples = new Map<number, Samples>()
   #timer: NodeJS.Timeout | undefined
   #machineAtStart: CpuTime | undefined
-  #machine: CpuTime | undefined
+  machine: CpuTime | undefined
 
   /** `pids` is called each time, because processes come and go. */
   constructor(pids: () => readonly number[], ticksPerSecond: number, intervalMs = INTERVAL_MS) {
     this.#intervalMs = intervalMs
     this.#pids = pids
     this.#ticksPerSecond = ticksPerSecond
-  }
-
-  get machine(): CpuTime | undefined {
-    return this.#machine
   }
 
   start(): void {
@@ -96,7 +92,7 @@ export class ProcessSampler implements CostSampler {
     this.#sample(true)
     const machineAtEnd = readCpuTime(this.#ticksPerSecond)
     if (this.#machineAtStart === undefined || machineAtEnd === undefined) return
-    this.#machine = cpuTimeBetween(this.#machineAtStart, machineAtEnd)
+    this.machine = cpuTimeBetween(this.#machineAtStart, machineAtEnd)
   }
 
   usageOf({ pid }: { readonly pid: number }): ProcessUsage | undefined {

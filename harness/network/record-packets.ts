@@ -126,10 +126,8 @@ class MergedCapture {
           bytes: Buffer.from(bytes),
         }),
       crossed: (crossing) => {
-        const [atNs, arrivesNs] = [
-          vswitch.toHarnessClock(crossing.atNs),
-          vswitch.toHarnessClock(crossing.arrivesNs),
-        ]
+        const atNs = vswitch.toHarnessClock(crossing.atNs)
+        const arrivesNs = vswitch.toHarnessClock(crossing.arrivesNs)
         this.#packets.crossed(number, { ...crossing, atNs, arrivesNs })
       },
       watermark: (untilNs) =>

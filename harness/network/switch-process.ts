@@ -29,7 +29,7 @@ export class SwitchProcess implements VirtualSwitch {
   readonly #pending: PendingRequest[] = []
   readonly #gateways: Gateway[] = []
   #isEnding = false
-  #fail: (error: Error) => void
+  readonly #failure = Promise.withResolvers<never>()
 
   static async start(options: SwitchProcessOptions): Promise<SwitchProcess> {
     const isRoot = process.geteuid?.() === 0
@@ -57,9 +57,7 @@ export class SwitchProcess implements VirtualSwitch {
 
   private constructor(command: RunningCommand) {
     this.#command = command
-    const { promise, reject } = Promise.withResolvers<never>()
-    this.failed = promise
-    this.#fail = reject
+    this.failed = this.#failure.promise
     this.failed.catch(() => {})
     void this.#readReplies()
   }
@@ -110,7 +108,7 @@ export class SwitchProcess implements VirtualSwitch {
     }
     await this.#command.exited
     for (const { reject } of this.#pending.splice(0)) reject(this.#exitError())
-    if (!this.#isEnding) this.#fail(this.#exitError())
+    if (!this.#isEnding) this.#failure.reject(this.#exitError())
   }
 
   /** The reason for the switch's exit, from stderr. For an exception this is the message, without the stack trace. */

@@ -1,4 +1,5 @@
 /** Warnings for results that may reflect the adapter instead of the program. */
+import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { LaunchedProcess } from '../cluster/processes/launched-process.ts'
 
@@ -17,12 +18,10 @@ export function adapterWarnings(
     return [{ code: 'adapter-failed', message, advice }]
   }
   const pattern = processes[0]?.unmatchedDeadPattern
-  if (pattern === undefined || detection.length === 0) return []
-  return [
-    {
-      code: 'pattern-unmatched',
-      message: `a member was killed, but the adapter's patterns.dead never matched a member of the cluster: ${pattern}`,
-      advice: "Compare the pattern with the members' output in events.jsonl, or run for longer.",
-    },
-  ]
+  return when(
+    pattern !== undefined && detection.length > 0,
+    'pattern-unmatched',
+    `a member was killed, but the adapter's patterns.dead never matched a member of the cluster: ${pattern}`,
+    "Compare the pattern with the members' output in events.jsonl, or run for longer.",
+  )
 }

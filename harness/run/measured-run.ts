@@ -192,7 +192,7 @@ export class MeasuredRun {
         if (event.event === 'update') return
         this.listener?.(process, event)
         this.measurement.take(process, event)
-        if (observer?.spectator && event.event === 'member') this.#liveView.takeMemberEvent(event)
+        if (observer?.spectator && event.event === 'member') this.#liveView.log.take(event)
       },
       started: (cluster, deadlineMs, network) => {
         this.#trackCluster(cluster)

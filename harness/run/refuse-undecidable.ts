@@ -54,8 +54,13 @@ export function refuseUndecidable(
   else refuseUnsimulated(metrics)
   const crashS = planned.crashMs === undefined ? undefined : planned.crashMs / 1000
   const crashes = planned.endsRun ? planned.options['crashes'] : undefined
+  // A crash that has begun is followed to its end, even beyond the planned duration.
+  const durationS =
+    crashS === undefined || crashes === undefined
+      ? durationMs / 1000 + (crashS ?? 0)
+      : crashes * crashS
   const undecidable = findUndecidable(thresholds, {
-    durationS: longestDurationS(durationMs / 1000, crashes, crashS),
+    durationS,
     probeIntervalS: protocol.probeIntervalMs / 1000,
     members: nodes,
     answeredMin: answeredMin(nodes, planned),
@@ -91,14 +96,4 @@ function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedSc
       ? 'Use messages.perAgent or messages.bytesPerAgent.'
       : 'Add --network virtual.',
   )
-}
-
-/** A crash that has begun is followed to its end, even beyond the planned duration. */
-function longestDurationS(
-  durationS: number,
-  crashes: number | undefined,
-  crashS: number | undefined,
-) {
-  if (crashS === undefined) return durationS
-  return crashes === undefined ? durationS + crashS : crashes * crashS
 }

@@ -17,20 +17,21 @@ import { deprioritizeBystanders } from '../machine/bystanders.ts'
 import { stopYoungGenerationGrowth } from '../machine/collect-garbage.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
-import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
+import { ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
+import { onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../records/chart-renderers.ts'
 import { newRunId } from '../records/store/run-id.ts'
 import { abandonRun, createRun, type RunFolders } from '../records/store/store.ts'
 import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { Journal } from './journal/journal.ts'
-import { MeasuredRun } from './measured-run.ts'
+import { MeasuredRun, type MeasuredRunParts } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { budgetNote, CaptureBudget } from './recording/capture-budget.ts'
 import { concludeSource } from './recording/cycle-source.ts'
 import { keepRun } from './recording/keep-run.ts'
-import { RunCaptures } from './recording/run-captures.ts'
+import { openCaptures, type RunCaptures } from './recording/run-captures.ts'
 import { refuseUndecidable } from './refuse-undecidable.ts'
-import type { RunObserver, RunOptions } from './run-options.ts'
+import { type RunObserver, type RunOptions, TRACES_BYTES_MAX } from './run-options.ts'
 import { RunPhases } from './run-phases.ts'
 import { type PlannedScenario, plannedScenario } from './scenarios/planned-scenario.ts'
 
@@ -186,13 +187,8 @@ function readMachine() {
   return Promise.all([readEnvironment(), readTicksPerSecond()])
 }
 
-let sharedMachine: ReturnType<typeof readMachine> | undefined
-
 /** Reading the machine's details starts several programs, which would cost more than a small cluster does. */
-function readMachineOnce() {
-  sharedMachine ??= readMachine()
-  return sharedMachine
-}
+const readMachineOnce = onlyOnce(readMachine)
 
 /**
  * Lowers this process's priority during `measure`, so that it does not delay the members and inflate their RTTs.
@@ -203,24 +199,16 @@ async function withLowPriority<T>(mustBePrompt: boolean, measure: () => Promise<
   return await measure()
 }
 
-type RunServices = {
-  readonly phases: RunPhases
-  readonly sampler: CostSampler
-  /** Undefined if the members run on this machine. */
-  readonly hosts: Hosts | undefined
-  readonly duringWarmUp?: () => Promise<void>
-}
+type RunServices = Pick<MeasuredRunParts, 'phases' | 'sampler' | 'hosts' | 'duringWarmUp'>
 
 /** Starts the cluster and measures it. When this returns, the members are gone and all raw data is on disk. */
 async function measure(run: MeasuredRun, plan: RunPlan, services: RunServices) {
   const { options, folders, scenario, observer } = plan
   const hasSpans = options.spans || options.spansOfPackets === true
-  const budget = CaptureBudget.of(options, !scenario.endsRun)
-  await using captures = await RunCaptures.open(
-    folders,
-    hasSpans && usesReceiver(process.env),
-    budget,
-  )
+  // A run that its scenario ends has no planned length.
+  const plannedMs = scenario.endsRun ? undefined : options.warmupMs + options.durationMs
+  const budget = new CaptureBudget(options.tracesBytesMax ?? TRACES_BYTES_MAX, plannedMs)
+  await using captures = await openCaptures(folders, hasSpans && usesReceiver(process.env), budget)
   const { receiver, spansPath } = captures
   const exporter =
     options.spansOfPackets || (options.spans && options.updates)
@@ -305,7 +293,7 @@ async function withCaptures<T>(
 ): Promise<T> {
   const [outcome] = await Promise.allSettled([work()])
   await captures[Symbol.asyncDispose]()
-  const { failure } = captures
+  const failure = captures.failure()
   // A write failure is the likely cause of any other error.
   if (outcome.status === 'rejected') throw failure ?? outcome.reason
   if (failure === undefined) return outcome.value

@@ -1,6 +1,7 @@
 /** Finds the user's project around a folder. Nothing here loads an adapter. */
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
+import { checkoutAround } from '../machine/files/read.ts'
 
 /** The adapter that makes its folder a subject. */
 export const ADAPTER_FILE = 'swimbench.adapter.ts'
@@ -11,13 +12,6 @@ export function isFolder(path: string): boolean {
 
 export function hasAdapter(folder: string): boolean {
   return existsSync(join(folder, ADAPTER_FILE))
-}
-
-/** The root of the git checkout that contains the folder. */
-export function checkoutAround(folder: string): string | undefined {
-  const path = resolve(folder)
-  if (existsSync(join(path, '.git'))) return path
-  return dirname(path) === path ? undefined : checkoutAround(dirname(path))
 }
 
 /**

@@ -3,19 +3,14 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { closest } from '../machine/closest.ts'
+import { checkoutAround } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
 import type { Adapter } from './adapter.ts'
 import { commandLine } from './command-line.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'
 import { LIBRARIES } from './libraries.ts'
 import { swimbench } from './own-agent.ts'
-import {
-  ADAPTER_FILE,
-  checkoutAround,
-  hasAdapter,
-  isFolder,
-  nearestFolder,
-} from './project-folder.ts'
+import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from './project-folder.ts'
 import { alertmanager } from './servers/alertmanager.ts'
 import { consul } from './servers/consul.ts'
 import { valkey } from './servers/valkey.ts'

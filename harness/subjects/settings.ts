@@ -70,10 +70,10 @@ export function chooseSettings(
   const { presets, knobs } = implementation
   const preferred = typeof preferences === 'function' ? preferences(implementation) : preferences
   if (requested !== undefined && !presets.includes(requested)) {
-    throw unsupportedError(implementation, `--preset ${requested}`)
+    refuseUnsupported(implementation, `--preset ${requested}`)
   }
   const unsupportedKey = settingsIn(changed).find((key) => !canSet(implementation, key))
-  if (unsupportedKey !== undefined) throw unsupportedError(implementation, flagOf(unsupportedKey))
+  if (unsupportedKey !== undefined) refuseUnsupported(implementation, flagOf(unsupportedKey))
   // For a program with unknown settings, assume the most common ones.
   const preset = requested ?? presets[0] ?? 'lan'
   const preferredKeys = settingsIn(preferred).filter(
@@ -169,13 +169,12 @@ function flagOf(key: Setting): string {
   return `--${SETTING_FLAGS[key]}`
 }
 
-function unsupportedError({ name, presets, knobs }: Implementation, requested: string): UserError {
+function refuseUnsupported({ name, presets, knobs }: Implementation, requested: string): never {
   const supported = [...presets.map((preset) => `--preset ${preset}`), ...knobs.map(flagOf)]
-  return new UserError(`${name} does not support ${requested}`, {
-    suggestion:
-      supported.length === 0
-        ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval. An adapter lists them in its settings field.'
-        : `Supported: ${supported.join(', ')}.`,
-    exitCode: 2,
-  })
+  refuse(
+    `${name} does not support ${requested}`,
+    supported.length === 0
+      ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval. An adapter lists them in its settings field.'
+      : `Supported: ${supported.join(', ')}.`,
+  )
 }

@@ -46,9 +46,10 @@ export async function openSubject(
   spec: SubjectSpec = 'swimbench',
   { folder, own, note = () => {}, ...request }: SubjectRequest = {},
 ): Promise<Subject> {
-  const namedImplementation = findImplementation(spec, folder)
-  const implementation =
-    folder === undefined ? namedImplementation : builtFrom(folder, namedImplementation)
+  // If the folder is a checkout of the built-in library, builds the library from that folder.
+  const named: Implementation & Partial<KnownImplementation> = findImplementation(spec, folder)
+  const isCheckout = folder !== undefined && named.isIn?.(folder)
+  const implementation = (isCheckout && named.at?.(folder)) || named
   const { preset, protocol, changed } = chooseSettings(implementation, request)
   const program = await implementation.open(preset, note, changed, own, request.checked)
   if (folder === undefined) await refuseLeftoverChecks(program)
@@ -63,12 +64,4 @@ export async function openSubject(
     guarantees: program.guarantees?.(protocol),
     fingerprint: () => fingerprintOf(program),
   }
-}
-
-/** If the folder is a checkout of the built-in library, builds the library from that folder. */
-function builtFrom(
-  folder: string,
-  named: Implementation & Partial<KnownImplementation>,
-): Implementation {
-  return (named.isIn?.(folder) ? named.at?.(folder) : undefined) ?? named
 }

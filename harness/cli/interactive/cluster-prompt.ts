@@ -5,7 +5,7 @@
 
 import { createInterface, type Interface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AgentEvent } from '../../../agent/contract.ts'
+import type { AgentEvent, MemberLine } from '../../../agent/contract.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import { formationError } from '../../cluster/formation.ts'
@@ -26,8 +26,6 @@ import {
   parsePromptLine,
   promptHelp,
 } from './prompt-command.ts'
-
-type MemberLine = Extract<AgentEvent, { event: 'member' }>
 
 const ERASE_LINE = '\r\u001b[2K'
 

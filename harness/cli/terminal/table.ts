@@ -38,7 +38,8 @@ export function table(
           const cell = cells[index]
           const text = (columns[index]?.keepsEnd ? truncateStart : truncate)(textOf(cell), width)
           const padding = ' '.repeat(width - widthOf(text))
-          const painted = paintCell(paint, text, typeof cell === 'object' ? cell.format : format)
+          const cellFormat = typeof cell === 'object' ? cell.format : format
+          const painted = text === '' || cellFormat === undefined ? text : paint(cellFormat, text)
           return columns[index]?.align === 'right' ? padding + painted : painted + padding
         })
         .join(GAP)
@@ -119,8 +120,4 @@ function naturalWidths(columns: readonly Column[], rows: readonly (readonly Cell
 function textOf(cell: Cell | undefined): string {
   if (cell === undefined) return ''
   return typeof cell === 'string' ? cell : cell.text
-}
-
-function paintCell(paint: Paint, text: string, format: PaintFormat | undefined): string {
-  return text === '' || format === undefined ? text : paint(format, text)
 }

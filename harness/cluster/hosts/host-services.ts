@@ -155,7 +155,7 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
   }
 
   async beginWatch(): Promise<void> {
-    const pids = () => [...this.#commands.values()].filter(isRunning).map(({ pid }) => pid)
+    const pids = () => [...this.#commands.values()].flatMap(({ exit, pid }) => (exit ? [] : pid))
     this.#sampler = new ProcessSampler(pids, await readTicksPerSecond())
     this.#sampler.start()
   }
@@ -218,10 +218,6 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
     const lastWords = await command.lastWords()
     this.#outbox.send({ process: number, exit, lastWords, cut: budget.cut })
   }
-}
-
-function isRunning({ exit }: RunningCommand): boolean {
-  return exit === undefined
 }
 
 function ownAddresses(): HostAddress[] {

@@ -129,7 +129,7 @@ export class Host implements AsyncDisposable {
     const longestFirst = [...this.#aliases].sort(([one], [other]) => other.length - one.length)
     return longestFirst.reduce(
       (result, [local, remote]) =>
-        result.replaceAll(new RegExp(`${escapeRegExp(local)}(?![\\w.-])`, 'g'), () => remote),
+        result.replaceAll(new RegExp(`${RegExp.escape(local)}(?![\\w.-])`, 'g'), () => remote),
       text,
     )
   }
@@ -206,8 +206,4 @@ export class Host implements AsyncDisposable {
     const lastLine = this.#command.stderrTail.trim().split('\n').at(-1) ?? ''
     return new UserError(`host ${this.name} was lost${lastLine === '' ? '' : `: ${lastLine}`}`)
   }
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 }

@@ -4,6 +4,7 @@
  * life, and the first life would never be recorded as dead.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { isLiving } from './peer-lives.ts'
 
 /** The identities that have been announced or reported for one address. */
@@ -63,14 +64,12 @@ export class ClusterIds {
   }
 
   #historyOf(address: string): AddressHistory {
-    const history = this.#addresses.get(address) ?? {
+    return getOrInsert(this.#addresses, address, () => ({
       starts: 0,
       announced: new Set(),
       seenAlive: new Set(),
       firstIds: new Map(),
-    }
-    this.#addresses.set(address, history)
-    return history
+    }))
   }
 }
 
@@ -96,11 +95,8 @@ export class ObserverIds {
   resolve(line: MemberLine): MemberLine[] {
     const { agent, peer, id, state, replaces } = line
     if (id === undefined) return [line]
-    const { reportedIds, listedIds } = this.#peers.get(peer) ?? {
-      reportedIds: new Set(),
-      listedIds: new Set(),
-    }
-    this.#peers.set(peer, { reportedIds, listedIds })
+    const noIds = () => ({ reportedIds: new Set<string>(), listedIds: new Set<string>() })
+    const { reportedIds, listedIds } = getOrInsert(this.#peers, peer, noIds)
     const isNew = listedIds.size > 0 && !reportedIds.has(id) && replaces === undefined
     const isUnrelated =
       isNew &&

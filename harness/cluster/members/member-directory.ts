@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { MemberState } from '../../../agent/protocol/event.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { hostOf, identityOf } from '../../subjects/identity.ts'
 import type { MemberOptions } from '../../subjects/implementation.ts'
 import { ClusterIds } from './event-ids.ts'
@@ -32,13 +33,9 @@ export class MemberDirectory implements AsyncDisposable {
     this.#idByAddress.delete(address)
     this.ids.started(address)
     const host = hostOf(advertise)
-    this.#addressesByHost.set(
-      host,
-      (this.#addressesByHost.get(host) ?? new Set<string>()).add(advertise),
-    )
+    getOrInsert(this.#addressesByHost, host, () => new Set()).add(advertise)
     const owner = hasDuplicateName ? `${name} at ${address}` : name
-    const index = this.#folderIndexes.get(owner) ?? this.#folderIndexes.size
-    this.#folderIndexes.set(owner, index)
+    const index = getOrInsert(this.#folderIndexes, owner, () => this.#folderIndexes.size)
     this.#root ??= temporaryFolder()
     const dataDir = join((await this.#root).path, String(index))
     await makeFolder(dataDir)

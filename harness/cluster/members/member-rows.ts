@@ -3,11 +3,10 @@
  * so that other code handles only one form. A thousand joining agents produce a million rows, so rows are validated
  * without a schema, which would take longer than all further processing.
  */
-import type { AgentEvent, ProbesEvent } from '../../../agent/contract.ts'
+import type { AgentEvent, MemberLine, ProbesEvent } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES } from '../../../agent/protocol/event.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 
-type MemberLine = Extract<AgentEvent, { event: 'member' }>
 type MembersEvent = Extract<AgentEvent, { event: 'members' }>
 export type MemberRow = MembersEvent['rows'][number]
 

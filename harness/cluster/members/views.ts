@@ -6,10 +6,9 @@
  * neither stored nor counted. Each total is therefore the implied views plus a counter of reported changes, which is
  * negative if founders have stopped seeing each other alive.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
+import type { MemberLine } from '../../../agent/contract.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import type { PeerView } from './reported-views.ts'
-
-type MemberLine = Extract<AgentEvent, { event: 'member' }>
 
 export type MemberView = {
   readonly state: MemberLine['state']
@@ -45,12 +44,8 @@ export class MemberViews {
   #aliveOfAll = 0
   /** When a view last changed. Agents' lines do not arrive in the order of their times. */
   #changedAtNs = 0
-  #agreedSinceNs: number | undefined
-
   /** Since when all running agents see each other alive; undefined while they do not. */
-  get agreedSinceNs(): number | undefined {
-    return this.#agreedSinceNs
-  }
+  agreedSinceNs: number | undefined
 
   /** Starts with a converged cluster, in which all agents see each other alive. */
   begin(agents: readonly string[], atNs: number): void {
@@ -71,8 +66,7 @@ export class MemberViews {
   }
 
   take({ agent, peer, state, incarnation, timeNs }: MemberLine): void {
-    const view = this.#views.get(agent) ?? new Map<string, MemberView>()
-    this.#views.set(agent, view)
+    const view = getOrInsert(this.#views, agent, () => new Map())
     const previous = view.get(peer) ?? this.#impliedView(agent, peer)
     // Events derived from packets arrive later than the members' own, and may be older than the current view.
     if (previous !== undefined && timeNs < previous.sinceNs) return
@@ -173,8 +167,8 @@ export class MemberViews {
   #updateAgreement(atNs: number): void {
     this.#changedAtNs = Math.max(this.#changedAtNs, atNs)
     const { isAgreed } = this
-    if (isAgreed && this.#agreedSinceNs === undefined) this.whenAgreed(this.#changedAtNs)
-    this.#agreedSinceNs = isAgreed ? (this.#agreedSinceNs ?? this.#changedAtNs) : undefined
+    if (isAgreed && this.agreedSinceNs === undefined) this.whenAgreed(this.#changedAtNs)
+    this.agreedSinceNs = isAgreed ? (this.agreedSinceNs ?? this.#changedAtNs) : undefined
   }
 
   /** Adds the agent's reported views to the counters, in place of the implied ones, or takes them out. */
@@ -195,11 +189,6 @@ export class MemberViews {
   }
 
   #tallyOf(member: string): Tally {
-    let tally = this.#tallies.get(member)
-    if (tally === undefined) {
-      tally = { alive: 0, undecided: 0, gone: 0 }
-      this.#tallies.set(member, tally)
-    }
-    return tally
+    return getOrInsert(this.#tallies, member, () => ({ alive: 0, undecided: 0, gone: 0 }))
   }
 }

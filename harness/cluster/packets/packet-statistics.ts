@@ -5,6 +5,7 @@ import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observ
 import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
 import { Samples } from '../../../analysis/metrics/latency/samples.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { EvidenceLog } from './evidence-log.ts'
 
 const OUTCOMES = { target: 'acked', relay: 'relayed', stream: 'byStream' } as const
@@ -51,12 +52,7 @@ export class PacketStatistics {
   }
 
   trafficOf(member: string): TrafficCounters {
-    let traffic = this.#traffic.get(member)
-    if (traffic === undefined) {
-      traffic = new TrafficCounters()
-      this.#traffic.set(member, traffic)
-    }
-    return traffic
+    return getOrInsert(this.#traffic, member, () => new TrafficCounters())
   }
 
   /** Datagrams that could not be fully read, by reason. */
@@ -79,7 +75,7 @@ export function noAges(): Record<MemberStatus, Samples> {
   return { alive: noSamples(), suspect: noSamples(), dead: noSamples(), left: noSamples() }
 }
 
-function noSamples(): Samples {
+export function noSamples(): Samples {
   const samples = new Samples()
   samples.coarsen()
   return samples

@@ -39,7 +39,8 @@ export class ProbeLog {
   /** Set by the capture when the warm-up is over. */
   isWarm = false
   readonly #cycles: ProbeCycle[] = []
-  readonly #flush: () => Promise<unknown>
+  /** Call it after a window has ended, while the members still run. */
+  readonly flush: () => Promise<unknown>
   readonly #origin: () => CycleOrigin
 
   /** `flush` makes members and the packet observer deliver the cycles that they still hold. */
@@ -47,7 +48,7 @@ export class ProbeLog {
     flush: () => Promise<unknown>,
     origin: () => CycleOrigin = () => cycleOrigin(undefined),
   ) {
-    this.#flush = flush
+    this.flush = flush
     this.#origin = origin
   }
 
@@ -57,11 +58,6 @@ export class ProbeLog {
       const rttS = ackNs === null || outcome !== 'acked' ? undefined : (ackNs - sentNs) / 1e9
       this.#cycles.push({ member: event.agent, source: event.source ?? 'events', sentNs, rttS })
     }
-  }
-
-  /** Call it after a window has ended, while the members still run. */
-  async flush(): Promise<void> {
-    await this.#flush()
   }
 
   /** Waits until the member has reported a cycle that began after this call: some report only every few seconds. */

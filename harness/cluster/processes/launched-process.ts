@@ -87,6 +87,9 @@ export class LaunchedProcess {
   readonly number: number
   readonly addresses: readonly string[]
   readonly startedAtNs: number
+  readonly pid: number
+  /** Resolves when the process has exited. Some of its output may still be unread. */
+  readonly exited: Promise<Exit>
   /** The lines that were not valid events: their number, and the first few. */
   problemCount = 0
   readonly problems: string[] = []
@@ -106,7 +109,7 @@ export class LaunchedProcess {
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
-  #condition: ProcessCondition = 'starting'
+  condition: ProcessCondition = 'starting'
   #requestedEnd: 'stopped' | 'killed' | undefined
   #readyAgents = new Set<string>()
   #departedAgents = new Set<string>()
@@ -138,6 +141,8 @@ export class LaunchedProcess {
     this.addresses = options.addresses
     this.startedAtNs = startedAtNs
     this.program = options.program
+    this.pid = command.pid
+    this.exited = command.exited
     this.#command = command
     this.#observer = observer
     this.#leaveMs = options.protocol.leaveMs
@@ -163,25 +168,12 @@ export class LaunchedProcess {
     return this.addresses.length === 1 ? first : `${first} and ${this.addresses.length - 1} more`
   }
 
-  get pid(): number {
-    return this.#command.pid
-  }
-
-  get condition(): ProcessCondition {
-    return this.#condition
-  }
-
   get isRunning(): boolean {
     return this.#command.exit === undefined
   }
 
   get exit(): Exit | undefined {
     return this.#command.exit
-  }
-
-  /** Resolves when the process has exited. Some of its output may still be unread. */
-  get exited(): Promise<Exit> {
-    return this.#command.exited
   }
 
   get stderrTail(): string {
@@ -192,17 +184,17 @@ export class LaunchedProcess {
 
   /** It was told to leave or stop, and had to be killed. */
   get isOverdue(): boolean {
-    return this.#condition === 'stopped' && this.exit?.signal === 'SIGKILL'
+    return this.condition === 'stopped' && this.exit?.signal === 'SIGKILL'
   }
 
   /** Undefined unless the process has ended without being told to. */
   get unexpectedExit(): MemberExit | undefined {
-    return this.#condition === 'died' ? this.#describeExit() : undefined
+    return this.condition === 'died' ? this.#describeExit() : undefined
   }
 
   /** Undefined unless the process was told to leave or stop, and crashed instead. */
   get crashOnStop(): MemberExit | undefined {
-    const exit = this.#condition === 'stopped' && this.exit?.code !== 0 && this.#describeExit()
+    const exit = this.condition === 'stopped' && this.exit?.code !== 0 && this.#describeExit()
     return exit && isCrash(exit) ? { ...exit, isOnStop: true } : undefined
   }
 
@@ -280,12 +272,12 @@ export class LaunchedProcess {
 
   pause(): void {
     this.#adapted?.watchdog.pause()
-    if (this.#command.signal('SIGSTOP')) this.#condition = 'paused'
+    if (this.#command.signal('SIGSTOP')) this.condition = 'paused'
   }
 
   resume(): void {
     this.#adapted?.watchdog.resume()
-    if (this.#command.signal('SIGCONT') && this.#condition === 'paused') this.#condition = 'running'
+    if (this.#command.signal('SIGCONT') && this.condition === 'paused') this.condition = 'running'
   }
 
   /** Sends SIGKILL, as a fault. Waits until the process is gone, and returns when the signal was sent. */
@@ -315,7 +307,7 @@ export class LaunchedProcess {
     this.#command.endInput()
     if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
     // Only a running member that speaks the contract has final events worth waiting for.
-    const isAbandoned = this.#condition === 'starting' || !this.#speaksContract
+    const isAbandoned = this.condition === 'starting' || !this.#speaksContract
     await endWithin(this.#command, isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs)
     await this.finished
   }
@@ -347,7 +339,7 @@ export class LaunchedProcess {
     }
     await this.#command.exited
     await this.#adapted?.[Symbol.asyncDispose]()
-    this.#condition = this.#requestedEnd ?? 'died'
+    this.condition = this.#requestedEnd ?? 'died'
     this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
     this.#observer.ended?.(this)
   }
@@ -416,8 +408,8 @@ export class LaunchedProcess {
     }
     if (event.event === 'ready') {
       this.#readyAgents.add(event.agent)
-      if (this.#readyAgents.size === this.addresses.length && this.#condition === 'starting') {
-        this.#condition = 'running'
+      if (this.#readyAgents.size === this.addresses.length && this.condition === 'starting') {
+        this.condition = 'running'
         this.#becameReady.resolve()
         void this.#adapted?.join()
       }

@@ -58,6 +58,8 @@ export class ProcessCluster implements Cluster {
   startError: UserError | undefined
   /** When the first process was started; time to convergence counts from here. */
   startedAtNs = 0
+  readonly disturb: Cluster['disturb']
+  readonly traffic: Cluster['traffic']
   readonly #options: ClusterOptions
   readonly #place: Place
   /** By address, in the order of their start. */
@@ -77,6 +79,8 @@ export class ProcessCluster implements Cluster {
   private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
+    this.disturb = this.#place.disturb
+    this.traffic = this.#place.traffic
     this.#observers = new Set(observers)
     options.packetObserver?.listen(
       (event) => this.#takePacketEvent(event),
@@ -152,14 +156,6 @@ export class ProcessCluster implements Cluster {
     return waitFor(durationMs, signal)
   }
 
-  get disturb(): Cluster['disturb'] {
-    return this.#place.disturb
-  }
-
-  get traffic(): Cluster['traffic'] {
-    return this.#place.traffic
-  }
-
   viewOf(member: string): readonly PeerView[] {
     const { isOurs } = this.#slot(member).process.program
     return isOurs ? this.views.peersOf(member) : this.#reportedViews.of(member)
@@ -183,7 +179,10 @@ export class ProcessCluster implements Cluster {
     members = this.running,
   ): Promise<readonly string[]> {
     const askedAtNs = this.nowNs()
-    const reporting = members.filter((member) => this.#hasCounters(member))
+    // Whether to ask the member for counters. Other implementations may have none, so they must report some first.
+    const reporting = members.filter(
+      (member) => this.#slot(member).process.program.isOurs || this.#reportedAtNs.has(member),
+    )
     const silent = new Set(reporting)
     const counting = members.filter((member) => this.#countersAtNs.has(member))
     const processesToAsk = new Set(
@@ -293,9 +292,9 @@ export class ProcessCluster implements Cluster {
   async #untilJoined(launched: LaunchedProcess): Promise<void> {
     const { protocol, signal } = this.#options
     // Agents join in order, so a search from the end finds a missing agent at once.
-    const haveAllJoined = () =>
+    const isOver = () =>
+      this.#isBroken() ||
       launched.addresses.findLast((each) => !this.#joined.has(each)) === undefined
-    const isOver = () => this.#isBroken() || haveAllJoined()
     const deadlineMs = protocol.joinTimeoutMs + launched.addresses.length * JOIN_MS_PER_AGENT
     await this.until(isOver, deadlineMs, signal)
   }
@@ -353,11 +352,6 @@ export class ProcessCluster implements Cluster {
     }
     await started.ready()
     return started
-  }
-
-  /** Whether to ask the member for counters. Other implementations may have none, so they must report some first. */
-  #hasCounters(member: string): boolean {
-    return this.#slot(member).process.program.isOurs || this.#reportedAtNs.has(member)
   }
 
   /** Takes an event inferred from packets, unless it is known already or could be about another life of the peer. */
@@ -418,9 +412,7 @@ export class ProcessCluster implements Cluster {
   }
 
   #slot(member: string): Slot {
-    const slot = this.#slots.get(member)
-    if (slot === undefined) refuse(`there is no member ${member}`)
-    return slot
+    return this.#slots.get(member) ?? refuse(`there is no member ${member}`)
   }
 
   /** Returns the member's slot for an action on its whole process. Throws if it shares that process with others. */

@@ -6,8 +6,9 @@
 import type { UpdateDelivery } from '../../../agent/contract.ts'
 import { samplesNeeded } from '../../../analysis/metrics/latency/quantile-interval.ts'
 import { type Ranked, rank } from '../../../analysis/metrics/latency/ranked.ts'
-import { Samples } from '../../../analysis/metrics/latency/samples.ts'
+import type { Samples } from '../../../analysis/metrics/latency/samples.ts'
 import type { UpdatePercentiles, Updates } from '../../../analysis/records/updates.ts'
+import { noSamples } from '../packets/packet-statistics.ts'
 import { judgeSaturation } from './saturation.ts'
 import { type Missing, TimeSlices } from './time-slices.ts'
 
@@ -70,7 +71,7 @@ export type TrackerOptions = {
 export class DeliveryTracker {
   /** Includes the warm-up: the backlog that builds up there would hide the growth during the measurement. */
   readonly wholeLoad = new TimeSlices()
-  readonly latency = binned()
+  readonly latency = noSamples()
   /** When the publications ended. */
   endedAtS = Number.POSITIVE_INFINITY
   lastArrivalS = 0
@@ -78,7 +79,7 @@ export class DeliveryTracker {
   hasMembershipChanged = false
   readonly #options: TrackerOptions
   readonly #slices = new TimeSlices()
-  readonly #full = binned()
+  readonly #full = noSamples()
   readonly #tally: Tally = { missing: 0, excused: 0, incomplete: 0, unreceived: 0 }
   readonly #open = new Map<number, OpenUpdate>()
   readonly #uptimes = new Map<string, Uptime>()
@@ -204,7 +205,7 @@ export class DeliveryTracker {
 
   /** The results so far. An update that is still spreading at `nowS` is not held against the members that lack it. */
   result(nowS: number, wasCut = false) {
-    const [tally, settled, alsoMissing] = [{ ...this.#tally }, binned(), [] as Missing[]]
+    const [tally, settled, alsoMissing] = [{ ...this.#tally }, noSamples(), [] as Missing[]]
     for (const update of this.#open.values()) {
       if (update.id < this.#began.id) continue
       const missing = this.#missingOf(update, nowS)
@@ -343,12 +344,6 @@ function count(
 
 function increment(counts: Map<string, number>, member: string): void {
   counts.set(member, (counts.get(member) ?? 0) + 1)
-}
-
-function binned(): Samples {
-  const samples = new Samples()
-  samples.coarsen()
-  return samples
 }
 
 function percentiles(samples: Ranked, missing: number): UpdatePercentiles {

@@ -28,7 +28,8 @@ export class Payloads {
     const check = this.#checkOf(id)
       .toString(36)
       .padStart(UPDATE_ID_CHARS - ID_DIGITS - 1, '0')
-    return `${digits}:${check}${this.#tailOf(id)}`
+    const start = this.#checkOf(id) % (TEXT_CHARS - this.#tailChars)
+    return `${digits}:${check}${this.#text.slice(start, start + this.#tailChars)}`
   }
 
   /** Undefined unless the text begins with the id of one of this run's payloads. */
@@ -40,11 +41,6 @@ export class Payloads {
     if (!payload.startsWith(whole.slice(0, UPDATE_ID_CHARS))) return undefined
     if (payload.length === UPDATE_ID_CHARS) return { id, condition: 'id-only' }
     return { id, condition: whole.startsWith(payload) ? 'cut' : 'altered' }
-  }
-
-  #tailOf(id: number): string {
-    const start = this.#checkOf(id) % (TEXT_CHARS - this.#tailChars)
-    return this.#text.slice(start, start + this.#tailChars)
   }
 
   #checkOf(id: number): number {

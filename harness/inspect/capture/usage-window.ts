@@ -75,14 +75,10 @@ export function captureCost(
   return {
     durationS: withAndWithout(({ durationS }) => durationS),
     cpuCores: withAndWithout(({ cpuCores }) => cpuCores),
-    rttP50S: withAndWithout(({ rttS }) => medianS(rttS)),
+    rttP50S: withAndWithout(({ rttS }) =>
+      rttS?.length ? summarizeLatency([Float64Array.from(rttS)]).p50 : null,
+    ),
     rttSamples: withAndWithout(({ rttS }) => rttS?.length),
     rttSource: watched.rttS === undefined ? null : rttSource,
   }
-}
-
-function medianS(rttS: readonly number[] | undefined): number | null {
-  return rttS === undefined || rttS.length === 0
-    ? null
-    : summarizeLatency([Float64Array.from(rttS)]).p50
 }

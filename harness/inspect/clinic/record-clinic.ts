@@ -18,7 +18,6 @@ import { refuse } from '../../machine/option.ts'
 import { requireLinux } from '../../machine/platform.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
 import { type Captured, type CaptureOptions, recordCapture } from '../capture/record-capture.ts'
 import type { Target } from '../target/target.ts'
@@ -77,7 +76,8 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
     name: 'clinic',
     attaches: false,
     launch(folder, program) {
-      if (CLINIC_TOOLS[tool].closesStdin && readsStdin(program)) {
+      const readsStdin = program?.adapted !== undefined && speaksContract(program.adapted.adapter)
+      if (CLINIC_TOOLS[tool].closesStdin && readsStdin) {
         refuse(
           `clinic ${tool} closes standard input, which stops a member of ${program?.name}`,
           'Use another clinic tool, or swimbench flamegraph.',
@@ -99,10 +99,6 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
       }
     },
   }
-}
-
-function readsStdin(program: MemberProgram | undefined): boolean {
-  return program?.adapted !== undefined && speaksContract(program.adapted.adapter)
 }
 
 /** clinic records the agent from its start, and generates its report after the agent has shut down. */

@@ -1,5 +1,6 @@
 /** `swimbench trace-syscalls`: records a member's system calls with bpftrace, perf or strace. */
 import { join } from 'node:path'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { cyclesOf, withProbeCycles } from '../../../analysis/metrics/syscalls/per-cycle.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -71,7 +72,12 @@ export async function recordTrace(
       warnings: [
         ...warnings,
         ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
-        ...(facts.outcome === 'target-ended' ? [endedWarning(facts.target.pid)] : []),
+        ...when(
+          facts.outcome === 'target-ended',
+          'target-ended',
+          `process ${facts.target.pid} exited during the capture; the trace ends there`,
+          null,
+        ),
         ...(facts.updates ? [] : fewCyclesWarnings(cyclesOf(report), facts.durationS)),
         ...analyzed.warnings,
       ],
@@ -160,12 +166,4 @@ function tracedWindow(
   const toNs = Math.max(plannedWindow.toNs, span.lastNs + offsetNs)
   const marginNs = Math.max(plannedWindow.fromNs - fromNs, toNs - plannedWindow.toNs)
   return marginNs <= MARGIN_NS_MAX ? { fromNs, toNs } : plannedWindow
-}
-
-function endedWarning(pid: number): Warning {
-  return {
-    code: 'target-ended',
-    message: `process ${pid} exited during the capture; the trace ends there`,
-    advice: null,
-  }
 }

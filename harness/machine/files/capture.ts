@@ -18,7 +18,8 @@ export class Capture implements AsyncDisposable {
   /** Rejects with a `UserError` when writing fails; never resolves. */
   readonly failed: Promise<never>
   #stream: WriteStream
-  #failure: UserError | undefined
+  /** The write failure, if any. After disposal, undefined means that everything has been written. */
+  failure: UserError | undefined
   #drained: Promise<unknown> | undefined
 
   constructor(path: string) {
@@ -29,8 +30,8 @@ export class Capture implements AsyncDisposable {
     this.failed.catch(() => {})
     this.#stream = createWriteStream(path, { highWaterMark: WAITING_BYTES_MAX })
     this.#stream.on('error', (error) => {
-      this.#failure ??= writeFailure(path, error)
-      reject(this.#failure)
+      this.failure ??= writeFailure(path, error)
+      reject(this.failure)
     })
   }
 
@@ -47,16 +48,11 @@ export class Capture implements AsyncDisposable {
 
   /** Resolves when there is room for more. After a failure it throws that failure again. */
   async write(piece: string | Uint8Array): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure
+    if (this.failure !== undefined) throw this.failure
     if (this.#stream.write(piece)) return
     this.#drained ??= once(this.#stream, 'drain')
     await Promise.race([this.#drained, this.failed])
     this.#drained = undefined
-  }
-
-  /** The write failure, if any. After disposal, undefined means that everything has been written. */
-  get failure(): UserError | undefined {
-    return this.#failure
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -3,8 +3,9 @@
  * read as one string has a size limit.
  */
 
-import { constants, createReadStream, statSync } from 'node:fs'
+import { constants, createReadStream, existsSync, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
+import { dirname, join, resolve } from 'node:path'
 import { text as readAll } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
@@ -78,3 +79,10 @@ export async function openRegular(path: string): Promise<FileHandle> {
 }
 
 const NOT_A_REGULAR_FILE = 'it is not a regular file'
+
+/** The root of the git checkout that contains the folder. */
+export function checkoutAround(folder: string): string | undefined {
+  const path = resolve(folder)
+  if (existsSync(join(path, '.git'))) return path
+  return dirname(path) === path ? undefined : checkoutAround(dirname(path))
+}

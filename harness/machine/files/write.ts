@@ -9,6 +9,7 @@ import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { systemCode, UserError } from '../errors.ts'
 import { failedToWrite, writeFailure } from './capture.ts'
+import { checkoutAround } from './read.ts'
 
 /** Writes `folder/name` completely or not at all. Content that comes in chunks is gzipped. */
 export async function writeWhole(
@@ -66,7 +67,7 @@ async function makeIgnoredFolder(path: string): Promise<void> {
   if (
     firstCreated === undefined ||
     !OUTPUT_FOLDERS.has(basename(firstCreated)) ||
-    !isInCheckout(dirname(resolve(firstCreated)))
+    checkoutAround(dirname(resolve(firstCreated))) === undefined
   )
     return
   await writeFile(
@@ -88,11 +89,6 @@ async function makeWithParents(path: string): Promise<string | undefined> {
     await mkdir(path, { recursive: true })
     return missing
   }
-}
-
-function isInCheckout(folder: string): boolean {
-  if (existsSync(join(folder, '.git'))) return true
-  return dirname(folder) !== folder && isInCheckout(dirname(folder))
 }
 
 /** Removes files that a tool has left behind, ignoring those that are already gone. */

@@ -130,7 +130,9 @@ async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
     if (sized) return { ...sized, builds, isSized, isWarm: true }
   }
   const runOptions = asSizedBefore(requestedOptions, sizing ?? [], resumed?.set.options ?? {})
-  return { builds, runOptions, blockMs: blockMsOf({ builds, runOptions }), isSized, isWarm: false }
+  const trials = blockTrials({ builds, runOptions }, 1, 0).flat()
+  const blockMs = expectedMs(trials) / (runOptions.isDuet ? 2 : 1)
+  return { builds, runOptions, blockMs, isSized, isWarm: false }
 }
 
 function isSelfComparison({ builds }: Sides): boolean {
@@ -187,10 +189,6 @@ async function buildSides(
     (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,
   )
   return prefersFastProbes && one !== other ? buildSides(request, false) : { builds, settings }
-}
-
-function blockMsOf(sides: Sides): number {
-  return expectedMs(blockTrials(sides, 1, 0).flat()) / (sides.runOptions.isDuet ? 2 : 1)
 }
 
 /** Scenarios with faults have long runs, and keep their number of blocks unless there is a budget. */

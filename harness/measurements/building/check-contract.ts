@@ -28,8 +28,10 @@ export async function checkContract(
   // An agent of another version may write lines that are not valid events, so its version is read from the text.
   const versionMismatch = new AbortController()
   const line = (_: unknown, text: string): void => {
-    const version = versionIn(text)
-    if (version !== undefined && version !== CONTRACT_VERSION) versionMismatch.abort(version)
+    // The contract version in a `ready` line, even if the rest of the line is invalid.
+    const { event, contract } = jsonObject(text) ?? {}
+    if (event === 'ready' && typeof contract === 'number' && contract !== CONTRACT_VERSION)
+      versionMismatch.abort(contract)
   }
   const stop = AbortSignal.any([signal, versionMismatch.signal])
   const spec = { program, protocol, transport, address: `${HOST}:${port}`, seed: 0, signal: stop }
@@ -57,10 +59,4 @@ export async function checkContract(
     `${name} uses version ${version} of the agent contract, but this swimbench uses version ${CONTRACT_VERSION}`,
     { suggestion: `Measure it with ${olderOrNewer} swimbench that uses version ${version}.` },
   )
-}
-
-/** The contract version in a `ready` line, even if the rest of the line is invalid. */
-function versionIn(line: string): number | undefined {
-  const { event, contract } = jsonObject(line) ?? {}
-  return event === 'ready' && typeof contract === 'number' ? contract : undefined
 }

@@ -9,7 +9,12 @@ export type CommitLine = { readonly folder: string; readonly commits: readonly L
 
 /** Returns undefined if `folder` is not in a repository, the repository has no commit, or git is missing. */
 export async function readCommitLine(folder: string): Promise<CommitLine | undefined> {
-  const commits = await listCommits(folder, 'HEAD').catch(() => [])
+  const entries = await log(folder, ['--first-parent', 'HEAD'], ['%H', '%cI', '%s']).catch(() => [])
+  const commits = entries.map(([sha = '', at = '', subject = '']) => ({
+    sha,
+    committedAt: at,
+    subject,
+  }))
   return commits.length === 0 ? undefined : { folder, commits }
 }
 
@@ -67,15 +72,6 @@ export async function commitsBetween(
     )
   }
   return { commits, ...(bases.length > 0 && { bases }), trees }
-}
-
-async function listCommits(folder: string, range: string): Promise<LineCommit[]> {
-  const entries = await log(folder, ['--first-parent', range], ['%H', '%cI', '%s'])
-  return entries.map(([sha = '', committedAt = '', subject = '']) => ({
-    sha,
-    committedAt,
-    subject,
-  }))
 }
 
 /** The fields of each commit, oldest first. */

@@ -157,15 +157,15 @@ export async function buildSide(
     chooseSettings(current, settings)
     if (building.open === undefined) requireLinux(`running ${current.name}`)
     const subfolder = await placeInTree(home ?? folder)
-    const checked =
-      settings.checked === true && asksForChecks(project?.build ?? current.buildCommand)
+    const build = project?.build ?? current.buildCommand
+    const checked = settings.checked === true && asksForChecks(build)
     const recipe = projectRecipe(
       { start, build: project?.build },
       subfolder,
       current.buildCommand,
       checked,
     )
-    const hasBuild = (project?.build ?? current.buildCommand) !== undefined
+    const hasBuild = build !== undefined
     for (let attempt = 1; ; attempt++) {
       const built = await buildCheckout(repository, revision, recipe, building)
       const { tree } = built

@@ -5,6 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '../../../agent/runtime/random.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import {
   affectsLinks,
   type Conditions,
@@ -141,25 +142,19 @@ export class NetworkConditions<Packet> {
   /** The link from one member to another. Repeated calls return the same object. */
   link(from: string, to: string): Link {
     const name = `${from} ${to}`
-    const existing = this.#links.get(name)
-    if (existing !== undefined) return existing
     // Each link has its own random sequence, so traffic on other links cannot change the fate of its n-th packet.
-    const random = seededRandom(this.#seed, hashOf(name))
-    const link = new Link(
-      (protocol, sizeBytes) => this.between(from, to, protocol, sizeBytes),
-      () => random,
-    )
-    this.#links.set(name, link)
-    return link
+    return getOrInsert(this.#links, name, () => {
+      const random = seededRandom(this.#seed, hashOf(name))
+      return new Link(this.between.bind(this, from, to), () => random)
+    })
   }
 
   inbox(member: string): Inbox<Packet> {
-    const existing = this.#inboxes.get(member)
-    if (existing !== undefined) return existing
-    const inbox = new Inbox<Packet>()
-    inbox.starve(this.#starvedMs(member), Number.NEGATIVE_INFINITY)
-    this.#inboxes.set(member, inbox)
-    return inbox
+    return getOrInsert(this.#inboxes, member, () => {
+      const inbox = new Inbox<Packet>()
+      inbox.starve(this.#starvedMs(member), Number.NEGATIVE_INFINITY)
+      return inbox
+    })
   }
 
   /** The current conditions for a packet. `protocol` is undefined if it is neither UDP nor TCP. */

@@ -44,8 +44,7 @@ export class PacketLog {
   readonly #isMerged: boolean
   /** The total number of omitted packets, by interface. */
   readonly #omittedByInterface: number[] = []
-  #recentlyOmitted = 0
-  #recentlyUnobserved = 0
+  #losses = { unrecorded: 0, unobserved: 0 }
 
   constructor(
     fd: number,
@@ -84,10 +83,10 @@ export class PacketLog {
     const isKept = sizeMax <= this.#budgetBytes
     const hasRoom = sizeMax <= PACKET_BYTES_MAX - this.#bufferedBytes
     if (!isKept || !hasRoom) {
-      this.#recentlyOmitted++
+      this.#losses.unrecorded++
       this.#omittedByInterface[interfaceId] = (this.#omittedByInterface[interfaceId] ?? 0) + 1
     }
-    if (!hasRoom && this.#isWatched) this.#recentlyUnobserved++
+    if (!hasRoom && this.#isWatched) this.#losses.unobserved++
     if (!hasRoom || !(isKept || this.#isWatched)) return
     const start = this.#bufferedBytes
     const heldNs = Math.min(HELD_NS_MAX, Math.round((nowMs - sentMs) * 1e6))
@@ -106,21 +105,15 @@ export class PacketLog {
     nowMs: number,
   ): void {
     const times = { atNs: nanoseconds(nowMs), arrivesNs: nanoseconds(arrivesMs) }
-    if (!this.#tryAppend(crossedBlock({ from, number, ...times }))) this.#recentlyOmitted++
-  }
-
-  /** The number of records omitted since the last call. */
-  takeLeftOut(): number {
-    const omitted = this.#recentlyOmitted
-    this.#recentlyOmitted = 0
-    return omitted
+    if (!this.#tryAppend(crossedBlock({ from, number, ...times }))) this.#losses.unrecorded++
   }
 
   /** The number of packets since the last call that the harness should have observed live, but read too slowly. */
-  takeUnobserved(): number {
-    const unobserved = this.#recentlyUnobserved
-    this.#recentlyUnobserved = 0
-    return unobserved
+  /** The numbers of records omitted, and of packets not observed, since the last call. */
+  takeLosses(): { unrecorded: number; unobserved: number } {
+    const losses = this.#losses
+    this.#losses = { unrecorded: 0, unobserved: 0 }
+    return losses
   }
 
   flush(nowMs: number, flags = MSG_DONTWAIT): void {

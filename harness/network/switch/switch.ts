@@ -240,14 +240,15 @@ export class Switch {
     this.#counts[isObserving ? 'uncounted' : 'overrun'] += this.#ring.takeMissed()
     const nowMs = this.#clock.nowMs()
     const { user, system } = process.cpuUsage(this.#cpuBefore)
+    const { unrecorded = 0, unobserved = 0 } = this.#log?.takeLosses() ?? {}
     const usage = {
       ...this.#counts,
       overrun: this.#counts.overrun + (this.#tunnel?.takeMissed() ?? 0),
       durationS: (nowMs - this.#countedSinceMs) / 1000,
       cpuS: (user + system) / 1e6,
       heldMs: isObserving ? NOT_HELD : this.#forwardingDelay.summary(),
-      unobserved: this.#counts.uncounted + (this.#log?.takeUnobserved() ?? 0),
-      unrecorded: this.#log?.takeLeftOut() ?? 0,
+      unobserved: this.#counts.uncounted + unobserved,
+      unrecorded,
     }
     this.#counts = { ...ZERO_COUNTS }
     this.#countedSinceMs = nowMs
@@ -340,11 +341,8 @@ export class Switch {
   ): Fate {
     const { conditions } = this
     const { sizeBytes } = this.#ring
-    let link = from.links[to.number]
-    if (link === undefined) {
-      link = conditions.link(from.address, to.address)
-      from.links[to.number] = link
-    }
+    const link = from.links[to.number] ?? conditions.link(from.address, to.address)
+    from.links[to.number] = link
     let fate = link.fate(sizeBytes, sentMs, protocol)
     if (fate.arrives && !conditions.isKeeping && fate.damageSeed === undefined) return fate
     const header = { from: from.address, to: to.address, protocol, sizeBytes }

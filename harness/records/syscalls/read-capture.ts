@@ -124,7 +124,8 @@ async function parseFile(
   }
   parse(normalizer.end())
   if (parser === undefined) {
-    if (!isDamaged) warnings.push(emptyFileWarning(path))
+    if (!isDamaged)
+      warnings.push({ code: 'empty-file', message: `${nameOf(path)} is empty`, advice: null })
     return undefined
   }
   const outcome = parser.end()
@@ -183,10 +184,6 @@ function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]):
 function damagedWarning(path: string, { cause }: DamagedArchive): Warning {
   const message = `${nameOf(path)} is damaged or truncated (${messageOf(cause)}); only the part before the damage was read`
   return { code: 'damaged-archive', message, advice: `Check it with gzip -t ${shellWord(path)}` }
-}
-
-function emptyFileWarning(path: string): Warning {
-  return { code: 'empty-file', message: `${nameOf(path)} is empty`, advice: null }
 }
 
 function noDataError(warnings: readonly Warning[]): UserError {

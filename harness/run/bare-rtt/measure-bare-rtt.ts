@@ -121,8 +121,14 @@ async function readResult<T>(
 ): Promise<T> {
   using _abort = onAbort(signal, () => child.signal('SIGKILL'))
   const line = await lines.next()
-  if (!line.done) return parseAnswer(line.value.text, schema)
-  throw exitError(child, name, await child.exited)
+  if (line.done) throw exitError(child, name, await child.exited)
+  const output: unknown = JSON.parse(line.value.text)
+  const refusal = refusalLine.safeParse(output)
+  if (!refusal.success) return schema.parse(output)
+  const wayOut = process.platform === 'linux' ? '' : ` ${linuxAdvice(process.platform)}`
+  throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
+    suggestion: `It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.${wayOut}`,
+  })
 }
 
 function exitError(child: MemberProcess, name: string, { code, signal }: Exit): UserError {
@@ -130,14 +136,4 @@ function exitError(child: MemberProcess, name: string, { code, signal }: Exit): 
   const [lastLine = ''] = child.stderrTail.trim().split('\n').slice(-1)
   const output = lastLine === '' ? '' : `: ${lastLine}`
   return new UserError(`the baseline RTT ${name} process exited unexpectedly (${how}${output})`)
-}
-
-function parseAnswer<T>(line: string, schema: z.ZodType<T>): T {
-  const output: unknown = JSON.parse(line)
-  const refusal = refusalLine.safeParse(output)
-  if (!refusal.success) return schema.parse(output)
-  const wayOut = process.platform === 'linux' ? '' : ` ${linuxAdvice(process.platform)}`
-  throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
-    suggestion: `It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.${wayOut}`,
-  })
 }

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path'
 import { formatBytes, formatNumber } from '../../../analysis/formatting/format.ts'
 import { isolationsOf } from '../../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../../analysis/metrics/detection/outages.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -122,7 +123,7 @@ async function readExtent(path: string): Promise<JournalExtent> {
     else if ('checkpointNs' in entry) checkpointNs = entry.checkpointNs
     else if ('phase' in entry) phase = entry.phase
     else if ('event' in entry) reports.take(entry.process, entry.event)
-    else if ('state' in entry && entry.state.exit !== undefined) reports.forget(entry.process)
+    else if ('state' in entry && entry.state.exit !== undefined) reports.exited.add(entry.process)
   }
   const { beganAtNs, endedAtNs = checkpointNs, isFrozen } = phase
   if (beganAtNs === undefined) {
@@ -140,7 +141,8 @@ async function readExtent(path: string): Promise<JournalExtent> {
 class ReportTimes {
   /** By process: the time of its latest probe cycles or counters. */
   readonly #byProcess = new Map<number, number>()
-  readonly #exited = new Set<number>()
+  /** A process that has exited will report nothing more. */
+  readonly exited = new Set<number>()
   #source: RttSource = 'events'
   #latestCycleNs = 0
 
@@ -152,17 +154,12 @@ class ReportTimes {
     this.#byProcess.set(process, event.timeNs)
   }
 
-  /** A process that has exited will report nothing more. */
-  forget(process: number): void {
-    this.#exited.add(process)
-  }
-
   get completeUntilNs(): number {
     // A log line is read when it is written, and the packet observer reports for all members at once.
     if (this.#source === 'log') return Number.POSITIVE_INFINITY
     if (this.#source !== 'events') return this.#latestCycleNs
     const timesNs = [...this.#byProcess].flatMap(([process, atNs]) =>
-      this.#exited.has(process) ? [] : [atNs],
+      this.exited.has(process) ? [] : [atNs],
     )
     const latestNs = Math.max(...timesNs)
     return Math.min(...timesNs.filter((atNs) => latestNs - atNs <= REPORT_LAG_NS_MAX))
@@ -170,23 +167,21 @@ class ReportTimes {
 }
 
 function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExtent): Warning[] {
-  const warnings: Warning[] = []
   const lostS = (endedAtNs - completeUntilNs) / 1e9
-  if (limitBytes !== undefined) {
-    warnings.push({
-      code: 'journal-full',
-      message: `the journal reached its limit of ${formatBytes(limitBytes)}, so the record ends earlier than the run did`,
-      advice: 'Raise --traces-max; the journal may use a quarter of it.',
-    })
-  }
-  if (lostS >= LOSS_WARNING_S_MIN) {
-    warnings.push({
-      code: 'end-left-out',
-      message: `the last ${formatNumber(lostS)} s are left out, because their probe cycles had not been reported yet`,
-      advice: 'To end a run early without losing data, use Ctrl-C or SIGTERM.',
-    })
-  }
-  return warnings
+  return [
+    ...when(
+      limitBytes !== undefined,
+      'journal-full',
+      `the journal reached its limit of ${formatBytes(limitBytes ?? 0)}, so the record ends earlier than the run did`,
+      'Raise --traces-max; the journal may use a quarter of it.',
+    ),
+    ...when(
+      lostS >= LOSS_WARNING_S_MIN,
+      'end-left-out',
+      `the last ${formatNumber(lostS)} s are left out, because their probe cycles had not been reported yet`,
+      'To end a run early without losing data, use Ctrl-C or SIGTERM.',
+    ),
+  ]
 }
 
 async function replay(path: string, options: MeasuredFacts['options'], untilNs: number) {

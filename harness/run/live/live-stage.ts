@@ -14,11 +14,7 @@ export function openLiveStage(parts: StageParts): {
     if (parts.signal.aborted) throw new UserError('the measurement has ended')
     const promise = operation()
     pending.add(promise)
-    try {
-      return await promise
-    } finally {
-      pending.delete(promise)
-    }
+    return await promise.finally(() => pending.delete(promise))
   }
   return {
     stage: stageOn(parts, act),

@@ -36,22 +36,20 @@ export type LiveParts = {
 export class LiveView {
   readonly #options: RunOptions
   /** Separate from the record's view log, because the live page evaluates it before late events have arrived. */
-  readonly #log: ViewLog
-  readonly takeMemberEvent: ViewLog['take']
+  readonly log: ViewLog
 
   constructor(options: RunOptions, groundTruth: Truth) {
     this.#options = options
-    this.#log = new ViewLog(groundTruth)
-    this.takeMemberEvent = (event) => this.#log.take(event)
+    this.log = new ViewLog(groundTruth)
   }
 
   /** Call it when the measurement has begun. */
   source(parts: LiveParts, plannedMs: number | undefined): LiveSource {
     const { cluster, measurement } = parts
-    this.#log.begin(measurement.beganAtNs ?? 0)
+    this.log.begin(measurement.beganAtNs ?? 0)
     // Simulated members know each other from the start without reporting it.
     if (this.#options.isSimulated) {
-      this.#log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
+      this.log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
     }
     const probes = new ProbeSample(LIVE_PROBES_MAX)
     measurement.cycles.watcher = (cycle) => probes.append(cycle)
@@ -80,7 +78,7 @@ export class LiveView {
     const { addresses, views } = cluster
     const running = new Set(cluster.running)
     const [durationS, faults] = [elapsedS(parts), [...parts.faults()]]
-    const detected = this.#log.conclude(cluster.nowNs())
+    const detected = this.log.conclude(cluster.nowNs())
     const updates = parts.workload?.result()
     const p50Ms = measurement.cycles.liveRttMs(50)
     const suspicionS = Array.from(
@@ -97,14 +95,14 @@ export class LiveView {
       ),
       story: {
         label,
-        changes: this.#log.table.rows,
+        changes: this.log.table.rows,
         beganAtS: 0,
         doubts: [],
         unanswered: unansweredPings(parts),
         evidence: evidenceRows(packetStatistics?.evidence.entries ?? [], measurement),
         probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
       },
-      sizes: clusterSizesOf(this.#log.table.rows, addresses, { durationS, faults }),
+      sizes: clusterSizesOf(this.log.table.rows, addresses, { durationS, faults }),
       faults,
       detection: detected.detection,
       thresholds: this.#checkThresholds(parts, {

@@ -103,7 +103,7 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
       ])
     }
     const call = `stage.${kind}(${this.#memberSource(member)})`
-    return this.#begin(description, [call], [() => this.#stage[kind](member)])
+    return this.#begin(description, [{ call, inject: () => this.#stage[kind](member) }])
   }
 
   /** Partitions the cluster into the half that started first and the rest. */
@@ -134,14 +134,14 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     description: FaultDescription,
     conditionSets: readonly Conditions[],
   ): Promise<undefined> {
-    const calls = conditionSets.map((conditions) => {
-      const parts = Object.entries(conditions).map(([name, value]) => {
-        return `${name}: ${this.#sourceOf(value)}`
-      })
-      return `stage.disturb({ ${parts.join(', ')} })`
+    const injections = conditionSets.map((conditions) => {
+      const parts = Object.entries(conditions).map(
+        ([name, one]) => `${name}: ${this.#sourceOf(one)}`,
+      )
+      const call = `stage.disturb({ ${parts.join(', ')} })`
+      return { call, inject: () => this.#stage.disturb(conditions) }
     })
-    const injections = conditionSets.map((conditions) => () => this.#stage.disturb(conditions))
-    return this.#begin(description, calls, injections)
+    return this.#begin(description, injections)
   }
 
   /** A value of a network condition, as source code. */
@@ -160,15 +160,13 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
   /** `calls` is the source code that corresponds to `injections`. */
   async #begin(
     description: FaultDescription,
-    calls: readonly string[],
-    injections: readonly (() => Promise<End>)[],
+    injections: readonly { readonly call: string; inject(): Promise<End> }[],
   ): Promise<undefined> {
     const id = ++this.#faultCount
-    const steps = calls.map((call, index) => `const end${id}_${index} = await ${call}`)
-    const ends = await this.#recordSteps(steps, async () => {
-      const endFunctions: End[] = []
-      for (const inject of injections) endFunctions.push(await inject())
-      return endFunctions
+    const steps = injections.map(({ call }, index) => `const end${id}_${index} = await ${call}`)
+    const ends: End[] = []
+    await this.#recordSteps(steps, async () => {
+      for (const { inject } of injections) ends.push(await inject())
     })
     this.#activeFaults = [...this.#activeFaults, { id, ...description, ends }]
   }
@@ -185,12 +183,11 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
   /**
    * Runs `action` and, if it succeeds, appends its steps to the module, after a wait for the idle time before them.
    */
-  async #recordSteps<T>(steps: readonly string[], action: () => Promise<T>): Promise<T> {
+  async #recordSteps(steps: readonly string[], action: () => Promise<void>): Promise<void> {
     const idleMs = Math.round(this.#nowMs() - this.#lastMs)
-    const result = await action()
+    await action()
     if (idleMs > 0) this.#steps.push(`await stage.wait(${idleMs})`)
     this.#steps.push(...steps)
     this.#lastMs = this.#nowMs()
-    return result
   }
 }

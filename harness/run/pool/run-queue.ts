@@ -59,7 +59,10 @@ export class RunQueue implements Disposable {
   }
 
   #admit(): void {
-    this.#dropCancelled()
+    for (const { options, reject } of this.#waiting) {
+      if (options.signal.aborted) reject(interrupted('interrupted before the run started'))
+    }
+    this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
     for (const { options, monitor } of this.#running) {
       const { cost } = monitor
       const kind = clusterKey(options)
@@ -77,13 +80,6 @@ export class RunQueue implements Disposable {
       monitor.clusters = Math.max(monitor.clusters, this.#running.size)
     }
     next.resolve()
-  }
-
-  #dropCancelled(): void {
-    for (const { options, reject } of this.#waiting) {
-      if (options.signal.aborted) reject(interrupted('interrupted before the run started'))
-    }
-    this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
   }
 
   #hasRoomFor(next: QueuedRun): boolean {

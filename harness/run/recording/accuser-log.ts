@@ -64,7 +64,8 @@ export class AccuserLog {
         agent,
         atS: measurement.secondsAt(atNs),
         cpu,
-        localHealth: highestLocalHealth(before, after),
+        localHealth:
+          before || after ? Math.max(before?.localHealth ?? 0, after?.localHealth ?? 0) : null,
         garbage: garbageBetween(before, after),
       }))
   }
@@ -86,11 +87,6 @@ export class AccuserLog {
     for (const note of this.#newNotes.get(agent) ?? []) note.after = report
     this.#newNotes.delete(agent)
   }
-}
-
-function highestLocalHealth(...reports: readonly (HealthReading | undefined)[]): number | null {
-  const healthScores = reports.flatMap((report) => report?.localHealth ?? [])
-  return healthScores.length === 0 ? null : Math.max(...healthScores)
 }
 
 function garbageBetween(

@@ -41,30 +41,27 @@ export class AgentLife {
   /** The latest value of each gauge. Undefined until the agent reports one. */
   gauges: Map<string, number> | undefined
   #reportedCycles = 0
-  #unreported = 0
-  #isFrozen = false
+  /** Cycles that `last` counts as sent and that have no reported outcome. */
+  unreported = 0
+  /** Set when the window ends: later counters are ignored. */
+  isFrozen = false
 
   constructor(agent: string, process: MeasuredProcess) {
     this.agent = agent
     this.process = process
   }
 
-  /** Cycles that `last` counts as sent and that have no reported outcome. */
-  get unreported(): number {
-    return this.#unreported
-  }
-
   /** Cycles that are neither reported nor in flight. This should always be zero. */
   get unaccounted(): number {
     if (this.process.exit !== undefined) return 0
-    return Math.max(0, this.#unreported - (this.newest?.probesInFlight ?? 0))
+    return Math.max(0, this.unreported - (this.newest?.probesInFlight ?? 0))
   }
 
   takeTotals(totals: Totals): void {
     this.newest = totals
-    if (this.#isFrozen) return
+    if (this.isFrozen) return
     this.last = totals
-    this.#unreported = Math.max(0, totals.counters.probesSent - this.#reportedCycles)
+    this.unreported = Math.max(0, totals.counters.probesSent - this.#reportedCycles)
     this.localHealthMax = Math.max(this.localHealthMax, totals.localHealth)
   }
 
@@ -77,8 +74,8 @@ export class AgentLife {
 
   takeRow(sentNs: number): void {
     this.#reportedCycles += 1
-    if (this.last !== undefined && sentNs <= this.last.timeNs && this.#unreported > 0) {
-      this.#unreported -= 1
+    if (this.last !== undefined && sentNs <= this.last.timeNs && this.unreported > 0) {
+      this.unreported -= 1
     }
   }
 
@@ -86,11 +83,6 @@ export class AgentLife {
   begin(): void {
     this.base = this.last
     this.localHealthMax = this.last?.localHealth ?? 0
-  }
-
-  /** Ends the window: later counters are ignored. */
-  freeze(): void {
-    this.#isFrozen = true
   }
 
   /** The time between the first and last counters of the window. */
@@ -114,4 +106,11 @@ export function datagramErrorsOf(
     }
   }
   return total
+}
+
+/** How much a counter grew during the measurement, summed over the lives. */
+export function increaseOf(lives: readonly AgentLife[], name: keyof Totals['counters']): number {
+  return lives.reduce((sum, { base, last }) => {
+    return sum + (last?.counters[name] ?? 0) - (base?.counters[name] ?? 0)
+  }, 0)
 }

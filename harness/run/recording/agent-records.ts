@@ -1,7 +1,7 @@
 /** The per-agent metrics of a record. A restarted agent has one entry that covers all its processes. */
 import type { AgentRecord } from '../../../analysis/records/run-record.ts'
 import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
-import { type AgentLife, datagramErrorsOf } from './agent-life.ts'
+import { type AgentLife, datagramErrorsOf, increaseOf } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 import type { Witnessed } from './witnessed.ts'
 
@@ -26,13 +26,19 @@ export function agentRecords(
       lives.find(({ process }) => process.condition === 'died') ??
       lives.findLast(({ process }) => process.condition === 'killed') ??
       lives.at(-1)
-    const condition = outcomeLife?.process.condition
+    const { condition, exit } = outcomeLife?.process ?? {}
     const usage = usageOf(lives, sampler)
     return {
       agent,
       pid: lives.at(-1)?.process.pid ?? null,
       outcome: condition === 'died' || condition === 'killed' ? condition : 'stopped',
-      exit: exitOf(outcomeLife, measurement),
+      exit: exit
+        ? {
+            code: exit.code ?? null,
+            signal: exit.signal ?? null,
+            atS: measurement.secondsAt(exit.atNs),
+          }
+        : null,
       rtt: cycles ? rtt : null,
       lag: hasLag ? lag : null,
       probes: measurement.countsOf(agent),
@@ -47,9 +53,9 @@ export function agentRecords(
       cpuCores:
         usage !== undefined && usage.wallS >= CPU_WALL_S_MIN ? usage.cpuS / usage.wallS : null,
       rssBytes: usage?.rssBytes ?? null,
-      ...(totals && { acksStray: counterOf(lives, 'acksStray') }),
+      ...(totals && { acksStray: increaseOf(lives, 'acksStray') }),
       selfRefutations: totals
-        ? counterOf(lives, 'selfRefutations')
+        ? increaseOf(lives, 'selfRefutations')
         : (fromPackets?.selfRefutations ?? null),
       localHealthMax: totals
         ? lives.reduce((most, life) => Math.max(most, life.localHealthMax), 0)
@@ -71,22 +77,6 @@ function usageOf(lives: readonly AgentLife[], sampler: CostSampler): ProcessUsag
     }
   }
   return total
-}
-
-function exitOf(life: AgentLife | undefined, measurement: Measurement): AgentRecord['exit'] {
-  const exit = life?.process.exit
-  if (exit === undefined) return null
-  return {
-    code: exit.code ?? null,
-    signal: exit.signal ?? null,
-    atS: measurement.secondsAt(exit.atNs),
-  }
-}
-
-function counterOf(lives: readonly AgentLife[], name: 'acksStray' | 'selfRefutations'): number {
-  return lives.reduce((sum, { base, last }) => {
-    return sum + (last?.counters[name] ?? 0) - (base?.counters[name] ?? 0)
-  }, 0)
 }
 
 /** By message type, within the measurement window. */

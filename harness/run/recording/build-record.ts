@@ -25,7 +25,7 @@ import type { RunOptions } from '../run-options.ts'
 import type { PlannedScenario } from '../scenarios/planned-scenario.ts'
 import type { AgentLife, Totals } from './agent-life.ts'
 import { agentRecords } from './agent-records.ts'
-import type { Measurement } from './measurement.ts'
+import { type Measurement, UNKNOWN_COUNTS } from './measurement.ts'
 import type { Parts } from './parts.ts'
 import { runtimeUseOf } from './runtime-use.ts'
 import type { Witnessed } from './witnessed.ts'
@@ -53,6 +53,7 @@ export type RunFacts = {
   readonly witnessed: Witnessed | undefined
   readonly rttWithheld?: string | undefined
   readonly updates?: RunRecord['updates'] | undefined
+  /** The facts were replayed from the journal of a killed run. */
   readonly isRecovered?: boolean
 }
 
@@ -65,7 +66,7 @@ export function buildRecord(
   const { durationS } = measurement
   const { figures, source: rttSource } = measurement.cycles
   const segments = parts.compute('the RTT breakdown', null, () => {
-    measurement.cycles.join()
+    measurement.cycles.segmentJoin.join()
     return figures.segments
   })
   const perAgent = parts.compute('per-agent metrics', [], () =>
@@ -88,7 +89,12 @@ export function buildRecord(
     network: facts.networkUsage === undefined ? null : networkUse(facts.networkUsage),
     witnessed: facts.witnessed?.figures ?? null,
     implementation: {
-      ...implementationOf(options, ready),
+      name: ready?.implementation?.name ?? options.program.name,
+      version: ready?.implementation?.version ?? options.program.version ?? null,
+      ...(options.program.notes && { notes: [...options.program.notes] }),
+      ...(ready?.updates && { updates: ready.updates }),
+      transport: ready?.transport ?? null,
+      ...settingsInForce(options, ready?.settings),
       ...(suspectReports && { suspectReports }),
     },
     commit: facts.commit,
@@ -120,14 +126,9 @@ export function buildRecord(
     warnings: [],
   }
   if (facts.updates === undefined) return record
-  return { ...record, updates: withCosts(facts.updates, record, cpuSecondsOf(facts)) }
-}
-
-function cpuSecondsOf({ measurement, sampler }: RunFacts): number {
-  return measurement.processes.reduce(
-    (sum, process) => sum + (sampler.usageOf(process)?.cpuS ?? 0),
-    0,
-  )
+  const usages = measurement.processes.map((process) => facts.sampler.usageOf(process))
+  const cpuS = usages.reduce((sum, usage) => sum + (usage?.cpuS ?? 0), 0)
+  return { ...record, updates: withCosts(facts.updates, record, cpuS) }
 }
 
 function resourcesOf({ measurement, sampler }: RunFacts): Pick<RunRecord, 'resources'> {
@@ -185,19 +186,6 @@ function membershipMetrics(
   }
 }
 
-type Ready = AgentLife['ready']
-
-function implementationOf(options: RunOptions, ready: Ready): RunRecord['implementation'] {
-  return {
-    name: ready?.implementation?.name ?? options.program.name,
-    version: ready?.implementation?.version ?? options.program.version ?? null,
-    ...(options.program.notes && { notes: [...options.program.notes] }),
-    ...(ready?.updates && { updates: ready.updates }),
-    transport: ready?.transport ?? null,
-    ...settingsInForce(options, ready?.settings),
-  }
-}
-
 /** Whether state changes are known only from the members' own output, which may leave some states out. */
 function reportsOwnStates({ options, witnessed }: RunFacts): boolean {
   return !options.program.isOurs && witnessed === undefined && options.simulator === undefined
@@ -205,13 +193,13 @@ function reportsOwnStates({ options, witnessed }: RunFacts): boolean {
 
 function suspectReportsOf(facts: RunFacts): RunRecord['implementation']['suspectReports'] {
   if (!reportsOwnStates(facts)) return undefined
-  if (facts.measurement.views.hasSuspicions) return 'seen'
+  if (facts.measurement.views.states.has('suspect')) return 'seen'
   return facts.options.program.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
 }
 
 function measuredUnder(
   { options, forwarding }: RunFacts,
-  ready: Ready,
+  ready: AgentLife['ready'],
   rttSource: RttSource | undefined,
 ): RunRecord['measuredUnder'] {
   return {
@@ -248,10 +236,19 @@ export function sumsOf(
   sampler: CostSampler,
   durationS: number,
 ): Pick<RunRecord, 'probes' | 'messages' | 'cpu' | 'machineCpu' | 'memory'> {
+  const agentsInProcess = (agent: string) =>
+    measurement.livesOf(agent).at(-1)?.process.addresses.length ?? 1
+  // Agents that share a process share its cost equally.
+  const meanShare = (cost: 'cpuCores' | 'rssBytes') =>
+    meanOf(
+      perAgent.flatMap((one) => (one[cost] === null ? [] : one[cost] / agentsInProcess(one.agent))),
+    )
   return {
     probes: sumProbeCounts(perAgent.map(({ probes }) => probes)),
     messages: messageLoad(perAgent, measurement, durationS),
-    ...resourceUse(perAgent, measurement, sampler),
+    cpu: { perAgent: meanShare('cpuCores') },
+    machineCpu: sampler.machine ?? null,
+    memory: { rssBytesPerAgent: meanShare('rssBytes') },
   }
 }
 
@@ -290,18 +287,14 @@ function inBaseUnits(
   protocol: ProtocolConfig,
   settings: readonly Setting[],
 ): Record<string, number | boolean> {
-  return Object.fromEntries(
-    settings
-      // An optional setting that is not set is off.
-      .flatMap((setting) =>
-        protocol[setting] === undefined ? [] : [[setting, protocol[setting]] as const],
-      )
-      .map(([setting, value]) =>
-        typeof value === 'number' && setting.endsWith('Ms')
-          ? [`${setting.slice(0, -2)}S`, value / 1000]
-          : [setting, value],
-      ),
-  )
+  // An optional setting that is not set is off.
+  const inUnits = settings.flatMap((setting) => {
+    const value = protocol[setting]
+    if (value === undefined) return []
+    const isTime = typeof value === 'number' && setting.endsWith('Ms')
+    return [isTime ? [`${setting.slice(0, -2)}S`, value / 1000] : [setting, value]]
+  })
+  return Object.fromEntries(inUnits)
 }
 
 function networkUse(usage: NetworkUsage): RunRecord['network'] {
@@ -344,16 +337,8 @@ function sumProbeCounts(counts: readonly ProbeCounts[]): ProbeCounts {
     counts.reduce<number | null>((sum, { [key]: one }) => {
       return sum === null || one === null ? null : sum + one
     }, 0)
-  return {
-    intended: total('intended'),
-    skipped: total('skipped'),
-    sent: total('sent'),
-    acked: total('acked'),
-    ackedIndirect: total('ackedIndirect'),
-    timedOut: total('timedOut'),
-    inFlight: total('inFlight'),
-    late: total('late'),
-  }
+  const keys = Object.keys(UNKNOWN_COUNTS) as (keyof ProbeCounts)[]
+  return Object.fromEntries(keys.map((key) => [key, total(key)])) as ProbeCounts
 }
 
 function messageLoad(
@@ -387,26 +372,6 @@ function messageLoad(
     bytesPerMemberPerSecond: memberSeconds > 0 ? bytes / memberSeconds : 0,
     byType,
     malformed,
-  }
-}
-
-function resourceUse(
-  perAgent: readonly AgentRecord[],
-  measurement: Measurement,
-  sampler: CostSampler,
-): Pick<RunRecord, 'cpu' | 'machineCpu' | 'memory'> {
-  const agentsInProcess = (agent: string) =>
-    measurement.livesOf(agent).at(-1)?.process.addresses.length ?? 1
-  const cpu = perAgent.flatMap(({ agent, cpuCores }) =>
-    cpuCores === null ? [] : [cpuCores / agentsInProcess(agent)],
-  )
-  const rss = perAgent.flatMap(({ agent, rssBytes }) =>
-    rssBytes === null ? [] : [rssBytes / agentsInProcess(agent)],
-  )
-  return {
-    cpu: { perAgent: meanOf(cpu) },
-    machineCpu: sampler.machine ?? null,
-    memory: { rssBytesPerAgent: meanOf(rss) },
   }
 }
 

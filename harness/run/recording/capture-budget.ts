@@ -19,15 +19,6 @@ export class CaptureBudget {
   #keptBytes = 0
   #droppedBytes = 0
 
-  /** `isPlanned`: the run's duration is known. */
-  static of(
-    { tracesBytesMax = TRACES_BYTES_MAX, ...options }: RunOptions,
-    isPlanned: boolean,
-  ): CaptureBudget {
-    const plannedMs = options.warmupMs + options.durationMs
-    return new CaptureBudget(tracesBytesMax, isPlanned ? plannedMs : undefined)
-  }
-
   /** Without `plannedMs`, the whole budget is available at once. */
   constructor(bytesMax: number, plannedMs: number | undefined) {
     this.#bytesMax = bytesMax

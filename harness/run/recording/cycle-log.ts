@@ -2,7 +2,6 @@
  * The probe cycles that were scheduled within the measurement window. Those that finish in it are acked or timed out,
  * the others in flight. Cycles are aggregated as they arrive, so memory does not grow with the run.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
 import { CycleFigures } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { samplesNeeded } from '../../../analysis/metrics/latency/quantile-interval.ts'
@@ -15,9 +14,9 @@ import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-tab
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { SegmentJoin } from './segment-join.ts'
 
-type AnswersEvent = Extract<AgentEvent, { event: 'answers' }>
 export type Outcomes = Record<'acked' | 'ackedIndirect' | 'timedOut' | 'inFlight', number>
 
 /** The measurement window, as far as it is known. */
@@ -41,7 +40,7 @@ export class CycleLog {
   #sample = new ProbeSample()
   /** Receives every cycle, for the live page. */
   watcher: ((cycle: ProbeCycle) => void) | undefined
-  readonly #segmentJoin = new SegmentJoin((cycle, agent, durationsS) =>
+  readonly segmentJoin = new SegmentJoin((cycle, agent, durationsS) =>
     this.figures.takeSplit(cycle, agent, durationsS),
   )
   readonly #outcomes = new Map<string, Outcomes>()
@@ -78,12 +77,8 @@ export class CycleLog {
   }
 
   outcomesOf(agent: string): Outcomes {
-    let outcomes = this.#outcomes.get(agent)
-    if (outcomes === undefined) {
-      outcomes = { acked: 0, ackedIndirect: 0, timedOut: 0, inFlight: 0 }
-      this.#outcomes.set(agent, outcomes)
-    }
-    return outcomes
+    const none = () => ({ acked: 0, ackedIndirect: 0, timedOut: 0, inFlight: 0 })
+    return getOrInsert(this.#outcomes, agent, none)
   }
 
   take(event: ReceivedProbes, { beganAtNs, endedAtNs, isFrozen }: MeasuredPart): void {
@@ -119,7 +114,7 @@ export class CycleLog {
       this.rtts.recordValue(Math.max(1, ackNs - sentNs))
       const arrival = event.arrivals?.[index]
       if (!arrival) continue
-      this.#segmentJoin.takeAck({
+      this.segmentJoin.takeAck({
         number,
         prober: cycle.agent,
         target: cycle.target,
@@ -128,16 +123,6 @@ export class CycleLog {
         arrival,
       })
     }
-  }
-
-  /** Keeps the answers whose send time passes `isWanted`. */
-  takeAnswers(event: AnswersEvent, isWanted: (sentNs: number) => boolean): void {
-    this.#segmentJoin.takeAnswers(event, isWanted)
-  }
-
-  /** Splits into segments each RTT for which both members have reported. */
-  join(): void {
-    this.#segmentJoin.join()
   }
 
   /** The sampled cycles. Read it only after the last cycle has been added. */

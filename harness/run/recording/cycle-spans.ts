@@ -65,24 +65,20 @@ async function* linesOf(path: string): AsyncGenerator<Buffer> {
 }
 
 function summaries(spans: readonly OtlpSpan[]): SlowCycle['spans'] {
-  const entries = spans.map((span) => ({ span, attributes: plainAttributes(span.attributes) }))
   // Processes on one host share the monotonic clock, but not their view of wall time.
-  const startNs = (entry: (typeof entries)[number]) =>
-    Number(entry.attributes[ATTRIBUTES.monotonicNs] ?? 0)
-  entries.sort((a, b) => startNs(a) - startNs(b))
-  const firstStartNs = entries[0] === undefined ? 0 : startNs(entries[0])
-  return entries.map((entry) => ({
-    spanId: entry.span.spanId,
-    parentSpanId: entry.span.parentSpanId || null,
-    name: entry.span.name,
-    agent: String(entry.attributes[ATTRIBUTES.agent] ?? ''),
-    startS: (startNs(entry) - firstStartNs) / 1e9,
-    durationS: durationS(entry.span),
-    ok: entry.span.status?.code !== 2,
-    attributes: entry.attributes,
+  const entries = spans.map((span) => {
+    const attributes = plainAttributes(span.attributes)
+    return { span, attributes, startNs: Number(attributes[ATTRIBUTES.monotonicNs] ?? 0) }
+  })
+  entries.sort((a, b) => a.startNs - b.startNs)
+  return entries.map(({ span, attributes, startNs }) => ({
+    spanId: span.spanId,
+    parentSpanId: span.parentSpanId || null,
+    name: span.name,
+    agent: String(attributes[ATTRIBUTES.agent] ?? ''),
+    startS: (startNs - (entries[0]?.startNs ?? 0)) / 1e9,
+    durationS: Number(BigInt(span.endTimeUnixNano) - BigInt(span.startTimeUnixNano)) / 1e9,
+    ok: span.status?.code !== 2,
+    attributes,
   }))
-}
-
-function durationS(span: OtlpSpan): number {
-  return Number(BigInt(span.endTimeUnixNano) - BigInt(span.startTimeUnixNano)) / 1e9
 }

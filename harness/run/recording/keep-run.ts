@@ -49,8 +49,6 @@ export type MeasuredFacts = RunFacts & {
   readonly warnings: readonly Warning[]
   /** Undefined for a run outside a pool. */
   readonly pooled?: Pick<RunRecord, 'cpuDelay' | 'parallel'> | undefined
-  /** The facts were replayed from the journal of a killed run. */
-  readonly isRecovered?: boolean
   readonly renderers?: ChartRenderers
 }
 

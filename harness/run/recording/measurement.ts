@@ -9,7 +9,7 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts, RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
-import { AgentLife, type MeasuredProcess } from './agent-life.ts'
+import { AgentLife, increaseOf, type MeasuredProcess } from './agent-life.ts'
 import { CounterLog } from './counter-log.ts'
 import { CycleLog } from './cycle-log.ts'
 import { ErrorLog, type LogSource } from './error-log.ts'
@@ -17,7 +17,7 @@ import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
 import { ViolationLog } from './violation-log.ts'
 
-const UNKNOWN: ProbeCounts = {
+export const UNKNOWN_COUNTS: ProbeCounts = {
   intended: null,
   skipped: null,
   sent: null,
@@ -32,11 +32,6 @@ const UNKNOWN: ProbeCounts = {
 const ERROR_CODES_MAX = 100
 /** These errors are about swimbench's own instruments. */
 const INSTRUMENT_CODES = ['adapter', 'telemetry', 'transport-fallback']
-
-type MeasurementOptions = Truth & {
-  /** Omitted when the members' processes are not monitored. */
-  readonly cpuWaitOf?: CpuWaitOf
-}
 
 export class Measurement {
   /** In start order. */
@@ -59,7 +54,8 @@ export class Measurement {
   readonly #errors = new ErrorLog()
   readonly #livesOf = new Map<string, AgentLife[]>()
 
-  constructor({ cpuWaitOf, ...truth }: MeasurementOptions) {
+  /** `cpuWaitOf` is omitted when the members' processes are not monitored. */
+  constructor({ cpuWaitOf, ...truth }: Truth & { readonly cpuWaitOf?: CpuWaitOf }) {
     this.accusers = new AccuserLog(cpuWaitOf)
     this.views = new ViewLog(truth)
   }
@@ -84,7 +80,7 @@ export class Measurement {
         this.views.take(event)
         return
       case 'answers':
-        this.cycles.takeAnswers(event, (sentNs) => this.isMeasured(sentNs))
+        this.cycles.segmentJoin.takeAnswers(event, (sentNs) => this.isMeasured(sentNs))
         return
       case 'counters':
         this.#lifeOf(event.agent, process).takeGauges(event.gauges)
@@ -124,7 +120,7 @@ export class Measurement {
   /** Call it when the final counters have arrived. Cycles that finish later were in flight at the end. */
   freeze(): void {
     this.isFrozen = true
-    for (const life of this.lives) life.freeze()
+    for (const life of this.lives) life.isFrozen = true
   }
 
   /** Whether a time lies within the window. */
@@ -164,7 +160,7 @@ export class Measurement {
     const totals = this.lives.some(({ newest }) => newest !== undefined)
     const cycles = this.cycles.source !== undefined || totals
     return {
-      members: this.views.hasStateChanges,
+      members: this.views.states.size > 0,
       cycles,
       lag: cycles && this.#areCyclesSelfReported,
       totals,
@@ -186,14 +182,10 @@ export class Measurement {
 
   countsOf(agent: string): ProbeCounts {
     const { cycles, totals } = this.reportedData
-    if (!cycles) return UNKNOWN
+    if (!cycles) return UNKNOWN_COUNTS
     const lives = this.livesOf(agent)
     const outcomes = this.cycles.outcomesOf(agent)
-    const increaseOf = (counter: 'probesSkipped' | 'acksLate') =>
-      lives.reduce((sum, { base, last }) => {
-        return sum + (last?.counters[counter] ?? 0) - (base?.counters[counter] ?? 0)
-      }, 0)
-    if (this.cycles.isAnsweredOnly) return { ...UNKNOWN, acked: outcomes.acked }
+    if (this.cycles.isAnsweredOnly) return { ...UNKNOWN_COUNTS, acked: outcomes.acked }
     const hasCounters = totals && this.#areCyclesSelfReported
     const inFlight = lives.reduce(
       (sum, life) => sum + (hasCounters ? life.unreported : 0),
@@ -202,8 +194,8 @@ export class Measurement {
     const sent = outcomes.acked + outcomes.ackedIndirect + outcomes.timedOut + inFlight
     const counts = { ...outcomes, inFlight, sent }
     if (!hasCounters) return { ...counts, skipped: null, intended: null, late: null }
-    const skipped = increaseOf('probesSkipped')
-    return { ...counts, skipped, intended: sent + skipped, late: increaseOf('acksLate') }
+    const skipped = increaseOf(lives, 'probesSkipped')
+    return { ...counts, skipped, intended: sent + skipped, late: increaseOf(lives, 'acksLate') }
   }
 
   /** Only a member's own events match its counters, and show when a ping was due. */

@@ -1,6 +1,6 @@
 /** Converts network conditions to the faults of a record, one for each effect on packets. */
 import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
-import type { Conditions, Members } from '../../network/conditions/conditions.ts'
+import type { Conditions } from '../../network/conditions/conditions.ts'
 
 type Effect = Exclude<keyof Conditions, 'from' | 'to' | 'protocol' | 'largerThanBytes'>
 
@@ -22,8 +22,8 @@ const KINDS: Readonly<Record<Effect, FaultKind>> = {
 export function packetFaults(conditions: Conditions): UntimedFault[] {
   const { from, to, protocol, largerThanBytes, cut, ...effects } = conditions
   const selection = {
-    from: listOf(from),
-    to: listOf(to),
+    from: from === undefined ? null : [from].flat(),
+    to: to === undefined ? null : [to].flat(),
     ...(protocol !== undefined && { protocol }),
     ...(largerThanBytes !== undefined && { largerThanBytes }),
   }
@@ -32,9 +32,4 @@ export function packetFaults(conditions: Conditions): UntimedFault[] {
     if (typeof value !== 'number') return value ? [{ ...fault, amount: null }] : []
     return [{ ...fault, amount: name.endsWith('Ms') ? value / 1000 : value }]
   })
-}
-
-function listOf(members: Members): string[] | null {
-  if (members === undefined) return null
-  return typeof members === 'string' ? [members] : [...members]
 }

@@ -9,6 +9,7 @@ import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import {
   FORWARDING_CHANGED,
   PACKETS_UNOBSERVED,
+  when,
 } from '../../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
@@ -26,26 +27,29 @@ export async function runWarnings(
   measurement: Measurement,
   unaccounted: number,
 ): Promise<Warning[]> {
-  const processes = [...new Set(measurement.lives.map((life) => life.process))]
-  const warnings = [...exitReasons(processes), ...processes.flatMap(unreadableEvents)]
-  warnings.push(...adapterWarnings(record, processes), ...notProbing(record, measurement))
-  if (unaccounted > 0) {
-    warnings.push({
-      code: 'cycles-unaccounted',
-      message: `${unaccounted} probe cycles have no reported outcome`,
-      advice: 'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
-    })
-  }
-  warnings.push(...slowTransport(measurement), ...refusedSends(measurement))
-  warnings.push(...droppedTelemetry(record, measurement), ...lostSpans(record))
-  if (!(await hasFonts())) {
-    warnings.push({
-      code: 'no-fonts',
-      message: 'no fonts are installed, so charts were written as SVG only',
-      advice: 'apt-get install fonts-dejavu-core, then: swimbench report latest',
-    })
-  }
-  return warnings
+  const { processes } = measurement
+  return [
+    ...exitReasons(processes),
+    ...processes.flatMap(unreadableEvents),
+    ...adapterWarnings(record, processes),
+    ...notProbing(record, measurement),
+    ...when(
+      unaccounted > 0,
+      'cycles-unaccounted',
+      `${unaccounted} probe cycles have no reported outcome`,
+      'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
+    ),
+    ...slowTransport(measurement),
+    ...refusedSends(measurement),
+    ...droppedTelemetry(record, measurement),
+    ...lostSpans(record),
+    ...when(
+      !(await hasFonts()),
+      'no-fonts',
+      'no fonts are installed, so charts were written as SVG only',
+      'apt-get install fonts-dejavu-core, then: swimbench report latest',
+    ),
+  ]
 }
 
 function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
@@ -79,124 +83,99 @@ function namesOf(members: readonly string[]): string {
 export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
   if (usage === undefined) return []
   const { unrecorded, unobserved, uncounted, fallback } = usage
-  const warnings: Warning[] = []
   // A packet that the harness read too slowly is also counted as unrecorded.
   const leftOut = unrecorded - (unobserved - uncounted)
-  if (leftOut > 0) {
-    warnings.push({
-      code: 'packets-left-out',
-      message: `${plural(leftOut, 'packet')} did not fit into packets.pcapng`,
-      advice: 'Run for a shorter time, or with fewer members.',
-    })
-  }
-  if (unobserved > 0) {
-    warnings.push({
-      code: PACKETS_UNOBSERVED,
-      message: `the packet observer missed ${plural(unobserved, 'packet')}, so results from packets are incomplete and may show false timeouts${uncounted > 0 ? '; traffic is unknown' : ''}`,
-      advice: `The members were not affected. Use fewer members or less traffic, or stop other work on this machine.${uncounted > 0 ? ' --forwarding switch can count larger bursts of TCP traffic.' : ''}`,
-    })
-  }
-  if (fallback?.cause === 'conditions') {
-    warnings.push({
-      code: FORWARDING_CHANGED,
-      message:
-        'the virtual switch took over from the kernel at the first network fault, and added to the RTTs from then on',
-      advice:
-        "For one path throughout, use --forwarding switch, or add needs: ['network'] to the scenario.",
-    })
-  }
-  if (fallback?.cause === 'ttl') {
-    warnings.push({
-      code: FORWARDING_CHANGED,
-      message:
-        'the virtual switch took over from the kernel at the first packet with a TTL of 1 or 255, and added to the RTTs from then on',
-      advice: 'For one path throughout, use --forwarding switch.',
-    })
-  }
-  return warnings
+  return [
+    ...when(
+      leftOut > 0,
+      'packets-left-out',
+      `${plural(leftOut, 'packet')} did not fit into packets.pcapng`,
+      'Run for a shorter time, or with fewer members.',
+    ),
+    ...when(
+      unobserved > 0,
+      PACKETS_UNOBSERVED,
+      `the packet observer missed ${plural(unobserved, 'packet')}, so results from packets are incomplete and may show false timeouts${uncounted > 0 ? '; traffic is unknown' : ''}`,
+      `The members were not affected. Use fewer members or less traffic, or stop other work on this machine.${uncounted > 0 ? ' --forwarding switch can count larger bursts of TCP traffic.' : ''}`,
+    ),
+    ...when(
+      fallback?.cause === 'conditions',
+      FORWARDING_CHANGED,
+      'the virtual switch took over from the kernel at the first network fault, and added to the RTTs from then on',
+      "For one path throughout, use --forwarding switch, or add needs: ['network'] to the scenario.",
+    ),
+    ...when(
+      fallback?.cause === 'ttl',
+      FORWARDING_CHANGED,
+      'the virtual switch took over from the kernel at the first packet with a TTL of 1 or 255, and added to the RTTs from then on',
+      'For one path throughout, use --forwarding switch.',
+    ),
+  ]
 }
 
 /** Agents that were asked for their counters and did not answer in time. */
-export function silentAgents(agents: readonly string[], when: 'began' | 'ended'): Warning[] {
-  if (agents.length === 0) return []
-  return [
-    {
-      code: 'agents-silent',
-      message: `${agents.length > NAMED_MAX ? plural(agents.length, 'agent') : agents.join(', ')} did not report when the measurement ${when}; their counts are incomplete`,
-      advice: 'These agents were paused or short of CPU. Check their lag in the report.',
-    },
-  ]
+export function silentAgents(agents: readonly string[], edge: 'began' | 'ended'): Warning[] {
+  return when(
+    agents.length > 0,
+    'agents-silent',
+    `${agents.length > NAMED_MAX ? plural(agents.length, 'agent') : agents.join(', ')} did not report when the measurement ${edge}; their counts are incomplete`,
+    'These agents were paused or short of CPU. Check their lag in the report.',
+  )
 }
 
 export function unknownMemberWarnings(addresses: readonly string[]): Warning[] {
-  if (addresses.length === 0) return []
-  return [
-    {
-      code: 'strangers',
-      message: `agents listed ${plural(addresses.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(addresses)}`,
-      advice:
-        'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
-    },
-  ]
+  return when(
+    addresses.length > 0,
+    'strangers',
+    `agents listed ${plural(addresses.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(addresses)}`,
+    'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
+  )
 }
 
 /** Refused telemetry does not affect the metrics, but its sender can reach this machine. */
 export function refusedTelemetryWarnings(count: number): Warning[] {
-  if (count === 0) return []
-  return [
-    {
-      code: 'strange-telemetry',
-      message: `${plural(count, 'request')} to store telemetry came from processes that do not belong to this run, and were refused`,
-      advice: 'Check what else on this machine sends OTLP to local ports.',
-    },
-  ]
+  return when(
+    count > 0,
+    'strange-telemetry',
+    `${plural(count, 'request')} to store telemetry came from processes that do not belong to this run, and were refused`,
+    'Check what else on this machine sends OTLP to local ports.',
+  )
 }
 
 /** One warning for the run, because all agents on a machine fall back for the same reason. */
 function slowTransport({ agentErrors }: Measurement): Warning[] {
   const message = agentErrors.get('transport-fallback')
-  if (message === undefined) return []
-  return [
-    {
-      code: 'transport-fallback',
-      message,
-      advice:
-        'RTTs over the dgram transport are several times longer. Do not compare them with ffi runs.',
-    },
-  ]
+  const advice =
+    'RTTs over the dgram transport are several times longer. Do not compare them with ffi runs.'
+  return message === undefined ? [] : [{ code: 'transport-fallback', message, advice }]
 }
 
 /** A ping that could not be sent still times out, and its target is suspected. */
 function refusedSends({ lives }: Measurement): Warning[] {
   const refused = Object.entries(datagramErrorsOf(lives, 'sendErrors'))
-  if (refused.length === 0) return []
   const count = refused.reduce((sum, [, each]) => sum + each, 0)
   const reasons = refused.map(([code, each]) => `${formatCount(each)} ${code}`)
-  return [
-    {
-      code: 'sends-refused',
-      message: `the kernel refused to send ${plural(count, 'datagram')} (${reasons.join(', ')})`,
-      advice: 'Unsent probes count as timed out. Check the load and the firewall.',
-    },
-  ]
+  return when(
+    refused.length > 0,
+    'sends-refused',
+    `the kernel refused to send ${plural(count, 'datagram')} (${reasons.join(', ')})`,
+    'Unsent probes count as timed out. Check the load and the firewall.',
+  )
 }
 
 /** Telemetry is dropped after an export error, or when the agent's queue is full. */
 function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement): Warning[] {
   const { dropped, eventsDropped } = telemetry ?? { dropped: 0, eventsDropped: 0 }
   const reason = agentErrors.get('telemetry')
-  if (reason === undefined && dropped + eventsDropped === 0) return []
   const summary = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are not affected`
-  return [
-    {
-      code: 'telemetry-dropped',
-      message: reason === undefined ? summary : `${reason}; ${summary}`,
-      advice:
-        reason === undefined
-          ? 'Probe less often, raise OTEL_BSP_MAX_QUEUE_SIZE, or use --no-spans.'
-          : 'Check the OTEL_* variables. Without them, swimbench collects the spans itself.',
-    },
-  ]
+  return when(
+    reason !== undefined || dropped + eventsDropped !== 0,
+    'telemetry-dropped',
+    reason === undefined ? summary : `${reason}; ${summary}`,
+    reason === undefined
+      ? 'Probe less often, raise OTEL_BSP_MAX_QUEUE_SIZE, or use --no-spans.'
+      : 'Check the OTEL_* variables. Without them, swimbench collects the spans itself.',
+  )
 }
 
 /**
@@ -206,15 +185,12 @@ function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement
 function lostSpans({ telemetry, outcome, detection }: RunRecord): Warning[] {
   if (telemetry === null || detection.length > 0) return []
   const lost = telemetry.spans - telemetry.exported - telemetry.dropped
-  if (lost <= 0 || outcome === 'interrupted') return []
-  return [
-    {
-      code: 'spans-lost',
-      message: `${lost} of ${telemetry.spans} spans were lost with agents that died`,
-      advice:
-        'Latencies and counts are not affected. OTEL_BSP_SCHEDULE_DELAY=500 exports more often.',
-    },
-  ]
+  return when(
+    lost > 0 && outcome !== 'interrupted',
+    'spans-lost',
+    `${lost} of ${telemetry.spans} spans were lost with agents that died`,
+    'Latencies and counts are not affected. OTEL_BSP_SCHEDULE_DELAY=500 exports more often.',
+  )
 }
 
 /** Groups the processes that exited for the same reason. */
@@ -230,14 +206,12 @@ function exitReasons(processes: readonly MeasuredProcess[]): Warning[] {
 }
 
 function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Warning[] {
-  if (problemCount === 0) return []
-  return [
-    {
-      code: 'unreadable-events',
-      message: `${name} wrote ${plural(problemCount, 'line')} with no valid event: ${problems[0]}`,
-      advice: 'They are saved in events.jsonl, and were ignored in the results.',
-    },
-  ]
+  return when(
+    problemCount > 0,
+    'unreadable-events',
+    `${name} wrote ${plural(problemCount, 'line')} with no valid event: ${problems[0]}`,
+    'They are saved in events.jsonl, and were ignored in the results.',
+  )
 }
 
 /**
@@ -258,12 +232,10 @@ export function leftOut({ cycles, views, agents }: Measurement, capturesShare: n
       : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have per-agent metrics`,
     capturesShare === 0 ? [] : `${formatPercent(capturesShare)} of the raw captures were left out`,
   ].flat()
-  if (omissions.length === 0) return []
-  return [
-    {
-      code: 'details-left-out',
-      message: `the metrics cover the whole run, but some details were sampled: ${omissions.join('; ')}`,
-      advice: capturesShare === 0 ? null : 'Raise --traces-max to keep more raw captures.',
-    },
-  ]
+  return when(
+    omissions.length > 0,
+    'details-left-out',
+    `the metrics cover the whole run, but some details were sampled: ${omissions.join('; ')}`,
+    capturesShare === 0 ? null : 'Raise --traces-max to keep more raw captures.',
+  )
 }

@@ -12,7 +12,10 @@ type Readings = {
 
 /** Null if no agent reports them. */
 export function runtimeUseOf(lives: readonly AgentLife[]): RuntimeUse | null {
-  const readings = [...Map.groupBy(lives, ({ process }) => process).values()].flatMap(readingsOf)
+  const readings = [...Map.groupBy(lives, ({ process }) => process).values()].flatMap((group) => {
+    const after = newest(group.map(({ last }) => last))
+    return after === undefined ? [] : { before: newest(group.map(({ base }) => base)), after }
+  })
   if (readings.length === 0) return null
   return {
     telemetryDelay: pausesOf(readings, ({ telemetryDelay }) => telemetryDelay),
@@ -21,13 +24,6 @@ export function runtimeUseOf(lives: readonly AgentLife[]): RuntimeUse | null {
       telemetry: pausesOf(readings, ({ gc }) => gc.telemetry),
     },
   }
-}
-
-function readingsOf(livesInProcess: readonly AgentLife[]): Readings[] {
-  const after = newest(livesInProcess.map(({ last }) => last))
-  return after === undefined
-    ? []
-    : [{ before: newest(livesInProcess.map(({ base }) => base)), after }]
 }
 
 function newest(reports: readonly (Totals | undefined)[]): RuntimeTotals | undefined {

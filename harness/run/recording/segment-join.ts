@@ -6,6 +6,7 @@
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { splitRoundTrip } from '../../../analysis/metrics/latency/segments.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { NumberRows } from './number-rows.ts'
 
 type Answers = Extract<AgentEvent, { event: 'answers' }>
@@ -130,11 +131,7 @@ export class SegmentJoin {
   }
 
   #indexOf(address: string): number {
-    const existing = this.#indexByAddress.get(address)
-    if (existing !== undefined) return existing
-    const index = this.#addressByIndex.push(address) - 1
-    this.#indexByAddress.set(address, index)
-    return index
+    return getOrInsert(this.#indexByAddress, address, () => this.#addressByIndex.push(address) - 1)
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
-import { MEMBERS_STALLED } from '../../../analysis/metrics/record-warnings.ts'
+import { MEMBERS_STALLED, when } from '../../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import { hostOf } from '../../subjects/identity.ts'
 import type { AgentLife } from './agent-life.ts'
@@ -50,12 +50,10 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
     const symptom = symptomOf(life)
     return symptom === undefined ? [] : `${life.agent} ${symptom}`
   })
-  if (symptoms.length === 0) return []
-  return [
-    {
-      code: MEMBERS_STALLED,
-      message: `${symptoms.length} of ${config.nodes} members hung (${symptoms[0]})`,
-      advice: 'Look for a deadlock or an endless loop, and check the output in events.jsonl.',
-    },
-  ]
+  return when(
+    symptoms.length > 0,
+    MEMBERS_STALLED,
+    `${symptoms.length} of ${config.nodes} members hung (${symptoms[0]})`,
+    'Look for a deadlock or an endless loop, and check the output in events.jsonl.',
+  )
 }

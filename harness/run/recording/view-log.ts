@@ -3,7 +3,7 @@
  * buffered. When the buffer is full, its older half is processed in time order; a short run is processed once, at its
  * end.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
+import type { MemberLine } from '../../../agent/contract.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { Accusations } from '../../../analysis/metrics/detection/accusations.ts'
 import { Detections } from '../../../analysis/metrics/detection/detections.ts'
@@ -12,8 +12,6 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import type { RunOptions } from '../run-options.ts'
 import { ViewTable } from './view-table.ts'
-
-type MemberEvent = Extract<AgentEvent, { event: 'member' }>
 
 /** The ground truth that state changes are checked against. */
 export type Truth = {
@@ -44,10 +42,11 @@ export class ViewLog {
   readonly #groundTruth: Truth
   readonly #accusations: Accusations
   readonly #detections = new Detections()
-  #buffer: MemberEvent[] = []
+  #buffer: MemberLine[] = []
   #bufferMax = BUFFER_MAX
   #beganAtNs: number | undefined
-  readonly #states = new Set<MemberEvent['state']>()
+  /** The states that any member has reported, also outside the measurement window. */
+  readonly states = new Set<MemberLine['state']>()
   readonly #unknownAddresses = new Set<string>()
 
   constructor(groundTruth: Truth) {
@@ -55,19 +54,9 @@ export class ViewLog {
     this.#accusations = new Accusations(groundTruth.oldNewsS)
   }
 
-  /** Whether any member reports state changes. */
-  get hasStateChanges(): boolean {
-    return this.#states.size > 0
-  }
-
-  /** Whether any member has reported a suspicion, also outside the measurement window. */
-  get hasSuspicions(): boolean {
-    return this.#states.has('suspect')
-  }
-
   /** Members were declared dead, yet not one suspicion was reported. */
   get omitsSuspicions(): boolean {
-    return this.#states.has('dead') && !this.#states.has('suspect')
+    return this.states.has('dead') && !this.states.has('suspect')
   }
 
   /**
@@ -79,8 +68,8 @@ export class ViewLog {
     return [...this.#unknownAddresses].filter((member) => !agents.has(member))
   }
 
-  take(event: MemberEvent): void {
-    this.#states.add(event.state)
+  take(event: MemberLine): void {
+    this.states.add(event.state)
     this.#buffer.push(event)
     if (this.#buffer.length >= this.#bufferMax) this.#drain()
   }
@@ -113,7 +102,7 @@ export class ViewLog {
     this.#bufferMax = Math.max(BUFFER_MAX, 2 * this.#buffer.length)
   }
 
-  #process(events: readonly MemberEvent[], endS?: number): void {
+  #process(events: readonly MemberLine[], endS?: number): void {
     const changes = events.map((event): ViewChange => {
       const { agent, peer, state, incarnation = null, why = null, by = null } = event
       const atS = this.#secondsAt(event.timeNs)
@@ -122,18 +111,14 @@ export class ViewLog {
     const outages = this.#groundTruth.outages()
     const agents = this.#groundTruth.agents()
     const startedMembers = new Set(agents)
-    const memberChanges = changes.filter(({ member }) => startedMembers.has(member))
-    if (memberChanges.length < changes.length) this.#noteUnknown(changes, startedMembers)
+    const memberChanges = changes.filter(({ member }) => {
+      if (startedMembers.has(member)) return true
+      if (this.#unknownAddresses.size < UNKNOWN_MAX) this.#unknownAddresses.add(member)
+      return false
+    })
     this.#accusations.take(memberChanges, outages, endS)
     this.#detections.take(memberChanges, outages, agents)
     this.table.take(changes)
-  }
-
-  #noteUnknown(changes: readonly ViewChange[], startedMembers: ReadonlySet<string>): void {
-    for (const { member } of changes) {
-      if (this.#unknownAddresses.size < UNKNOWN_MAX && !startedMembers.has(member))
-        this.#unknownAddresses.add(member)
-    }
   }
 
   #secondsAt(atNs: number): number {
@@ -141,10 +126,10 @@ export class ViewLog {
   }
 }
 
-function byTime(a: MemberEvent, b: MemberEvent): number {
+function byTime(a: MemberLine, b: MemberLine): number {
   return a.timeNs - b.timeNs
 }
 
-function newestOfEachPair(events: readonly MemberEvent[]): MemberEvent[] {
+function newestOfEachPair(events: readonly MemberLine[]): MemberLine[] {
   return [...new Map(events.map((event) => [`${event.agent} ${event.peer}`, event])).values()]
 }

@@ -3,6 +3,7 @@
  * the remaining ones stay a complete sample.
  */
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 
 const ROWS_MAX = 2 ** 17
 
@@ -18,7 +19,7 @@ export class ViewTable {
     while (agents.length ** 2 > (this.#stride * ROWS_MAX) / 2 && this.#stride < agents.length) {
       this.#stride *= 2
     }
-    for (const agent of agents) this.#registerObserver(agent)
+    for (const agent of agents) this.#numberOf(agent)
     const alive = { atS, status: 'alive', incarnation: 0, why: 'joined', by: null } as const
     this.take(
       agents.flatMap((agent, number) =>
@@ -32,7 +33,6 @@ export class ViewTable {
   /** `changes` must be in time order. */
   take(changes: readonly ViewChange[]): void {
     for (const change of changes) {
-      this.#registerObserver(change.agent)
       if (this.#isKept(change)) this.#rows.push(change)
     }
     while (this.#rows.length > ROWS_MAX && this.#stride < this.#observerNumbers.size) {
@@ -55,12 +55,12 @@ export class ViewTable {
     return { all, sampled: Math.ceil(all / this.#stride), isCutOff: this.#isCutOff }
   }
 
-  #registerObserver(agent: string): void {
-    if (!this.#observerNumbers.has(agent))
-      this.#observerNumbers.set(agent, this.#observerNumbers.size)
+  /** Observers are numbered in order of appearance. */
+  #numberOf(agent: string): number {
+    return getOrInsert(this.#observerNumbers, agent, () => this.#observerNumbers.size)
   }
 
   #isKept({ agent }: ViewChange): boolean {
-    return (this.#observerNumbers.get(agent) ?? 0) % this.#stride === 0
+    return this.#numberOf(agent) % this.#stride === 0
   }
 }

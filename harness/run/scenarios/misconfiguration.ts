@@ -31,17 +31,14 @@ function isAddress(text: string): boolean {
   return isIPv4(host) && Number(port) <= 65_535
 }
 
-function isSetting(name: string): name is Overridable {
-  return Object.hasOwn(SETTINGS, name)
-}
-
 /** `subject` names the members in the message. Entries of `requested` that are not settings are ignored. */
 export function refuseUnsupported(
   requested: readonly string[],
   supported: readonly Overridable[] | undefined,
   subject: string,
 ): void {
-  const missing = requested.filter(isSetting).find((setting) => !supported?.includes(setting))
+  const settings = requested.filter((name) => Object.hasOwn(SETTINGS, name)) as Overridable[]
+  const missing = settings.find((setting) => !supported?.includes(setting))
   if (missing === undefined) return
   refuse(
     `${subject} cannot be started with a different ${SETTINGS[missing].noun}`,

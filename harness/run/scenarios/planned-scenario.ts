@@ -65,7 +65,8 @@ function backendOf(scenario: Scenario, run: RunOptions): RunRecord['world'] {
 /** Whether the members run in a virtual network, on this machine or across several hosts. */
 function usesVirtualNetwork(scenario: Scenario, run: RunOptions): boolean {
   return run.network === undefined
-    ? needsHostPerMember(run) || disturbsPackets(scenario, run)
+    ? // Members of other implementations each need a host of their own, because they may use fixed ports.
+      !run.program.isOurs || disturbsPackets(scenario, run)
     : run.network === 'virtual'
 }
 
@@ -77,11 +78,6 @@ function disturbsPackets(scenario: Scenario, run: RunOptions): boolean {
 /** Whether the run declares network conditions, which only the virtual switch can apply. */
 export function hasConditions({ needs = [] }: Scenario, run: Pick<RunOptions, 'weather'>): boolean {
   return run.weather !== undefined || needs.some((need) => CONDITION_NEEDS.includes(need))
-}
-
-/** Members of other implementations each need a host of their own, because they may use fixed ports. */
-function needsHostPerMember({ program }: RunOptions): boolean {
-  return !program.isOurs
 }
 
 function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): void {
@@ -148,7 +144,7 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   if (network === 'real' && hosts === undefined) {
     refuse('--network real needs --hosts', 'Add --hosts, or remove --network real.')
   }
-  if (network === 'loopback' && needsHostPerMember(run)) {
+  if (network === 'loopback' && !program.isOurs) {
     refuse(
       `members of ${program.name} need a host each and cannot share loopback`,
       'Leave out --network loopback.',

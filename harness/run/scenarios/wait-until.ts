@@ -20,7 +20,13 @@ export async function waitUntil(
   const errors: unknown[] = []
   const shouldStopWaiting = () => {
     try {
-      return evaluate(condition)
+      const result = condition()
+      if (!(result instanceof Promise)) return Boolean(result)
+      result.catch(() => {})
+      return refuse(
+        'until: the condition returned a promise',
+        'Pass a synchronous function, or poll in a loop with wait.',
+      )
     } catch (error) {
       errors.push(error)
       return true
@@ -36,14 +42,4 @@ export async function waitUntil(
   }
   if (errors.length > 0) throw errors[0]
   return isMet
-}
-
-function evaluate(condition: () => unknown): boolean {
-  const result = condition()
-  if (!(result instanceof Promise)) return Boolean(result)
-  result.catch(() => {})
-  refuse(
-    'until: the condition returned a promise',
-    'Pass a synchronous function, or poll in a loop with wait.',
-  )
 }

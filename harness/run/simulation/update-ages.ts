@@ -2,18 +2,14 @@
  * Measures the age of membership updates when simulated members first receive them. The age counts from the first
  * member that held that state, as it does for the packet observer.
  */
+import type { MemberLine } from '../../../agent/contract.ts'
 import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
 
-type MemberEvent = Extract<ReceivedEvent, { event: 'member' }>
-
 /** The reasons for a state change that a member makes by itself, without having received an update. */
-const LOCAL_REASONS: ReadonlySet<MemberEvent['why']> = new Set([
-  'probe-failed',
-  'suspicion-expired',
-])
+const LOCAL_REASONS: ReadonlySet<MemberLine['why']> = new Set(['probe-failed', 'suspicion-expired'])
 
 export class UpdateAges {
   /** By state and member: the highest incarnation that any member has reported, and when it first did. */
@@ -44,7 +40,7 @@ export class UpdateAges {
   }
 
   #takeChange(
-    { agent, peer, state, incarnation = 0, why, timeNs }: MemberEvent,
+    { agent, peer, state, incarnation = 0, why, timeNs }: MemberLine,
     isMeasured: boolean,
   ): void {
     if (state === 'reaped' || this.#joining.has(agent)) return

@@ -14,7 +14,10 @@ type LibraryParts = Required<
 /** `launch` says how to start a build. By default it is one executable, named after the library. */
 export function libraryAdapter(
   library: Library,
-  launch: Launch = executable(library.name),
+  launch: Launch = async (folder) => {
+    const executable = join(folder, library.name)
+    return { program: [executable], files: [executable] }
+  },
 ): LibraryParts {
   return {
     name: library.name,
@@ -26,8 +29,4 @@ export function libraryAdapter(
       return { ...(await launch(folder)), ...built }
     },
   }
-}
-
-function executable(name: string): Launch {
-  return async (folder) => ({ program: [join(folder, name)], files: [join(folder, name)] })
 }

@@ -113,41 +113,18 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
       }
       return validateResult(step, result)
     }
-  const {
-    prepare,
-    command,
-    environment,
-    files,
-    configure,
-    decoder,
-    poll,
-    updates,
-    predictDetection,
-    suspicionTimeoutMs,
-    guarantees,
-  } = adapter
+  const guardAll = (owner: object, prefix = '') =>
+    Object.keys(RESULTS).flatMap((step) => {
+      const name = step.slice(prefix.length)
+      const value = step.startsWith(prefix) && step !== 'prepare' && Reflect.get(owner, name)
+      return typeof value === 'function' ? [[name, guard(step as keyof typeof RESULTS, value)]] : []
+    })
+  const { prepare, poll, updates } = adapter
   return {
     ...adapter,
-    command: guard('command', command),
-    ...(environment && { environment: guard('environment', environment) }),
-    ...(files && { files: guard('files', files) }),
-    ...(configure && { configure: guard('configure', configure) }),
-    ...(typeof decoder === 'function' && { decoder: guard('decoder', decoder) }),
-    ...(predictDetection && { predictDetection: guard('predictDetection', predictDetection) }),
-    ...(suspicionTimeoutMs && {
-      suspicionTimeoutMs: guard('suspicionTimeoutMs', suspicionTimeoutMs),
-    }),
-    ...(guarantees && { guarantees: guard('guarantees', guarantees) }),
+    ...Object.fromEntries(guardAll(adapter)),
     ...(updates && {
-      updates: {
-        ...updates,
-        ...(typeof updates.bytesMax === 'function' && {
-          bytesMax: guard('updates.bytesMax', updates.bytesMax),
-        }),
-        ...(typeof updates.repairMs === 'function' && {
-          repairMs: guard('updates.repairMs', updates.repairMs),
-        }),
-      },
+      updates: { ...updates, ...Object.fromEntries(guardAll(updates, 'updates.')) },
     }),
     ...(poll && { poll: withCheckedLists(poll) }),
     ...(prepare && {
@@ -175,20 +152,15 @@ async function prepareWithin(
   request: PrepareRequest,
 ): Promise<Prepared> {
   const { promise: failure, reject } = Promise.withResolvers<never>()
-  const timers = [
-    setTimeout(
-      () => request.note("Waiting for the adapter's prepare step."),
-      PREPARE_NOTE_MS,
-    ).unref(),
-    setTimeout(() => reject(timeoutError(timeoutMs)), timeoutMs).unref(),
-  ]
+  const announce = () => request.note("Waiting for the adapter's prepare step.")
+  using _note = setTimeout(announce, PREPARE_NOTE_MS).unref()
+  using _deadline = setTimeout(() => reject(timeoutError(timeoutMs)), timeoutMs).unref()
   const whenIdle = () => reject(new Error('its promise never resolves'))
   process.once('beforeExit', whenIdle)
   try {
     return await Promise.race([callWithin(timeoutMs, () => prepare(request)), failure])
   } finally {
     process.off('beforeExit', whenIdle)
-    for (const timer of timers) clearTimeout(timer)
   }
 }
 

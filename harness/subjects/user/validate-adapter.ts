@@ -56,27 +56,26 @@ const pattern = z
     'remove the colour codes: they are stripped from lines before matching',
   )
 
-const peerPattern = pattern.superRefine((value, context) => {
-  const groups = groupNames(value)
-  const unknownGroup = groups.find((group) => !GROUPS.includes(group))
-  if (unknownGroup !== undefined)
-    context.addIssue(unknownWordMessage('group', unknownGroup, GROUPS))
-  else if (!groups.some((group) => PEER_GROUPS.includes(group))) {
-    context.addIssue(
-      `needs a named group for the peer, such as (?<address>\\S+); use ${PEER_GROUPS.join(', ')}`,
-    )
-  }
-})
+const patternWith = (groups: readonly string[], oneNeeded: readonly string[], problem: string) =>
+  pattern.superRefine((value, context) => {
+    const names = groupNames(value)
+    const unknownGroup = names.find((group) => !groups.includes(group))
+    if (unknownGroup !== undefined)
+      context.addIssue(unknownWordMessage('group', unknownGroup, groups))
+    else if (!names.some((group) => oneNeeded.includes(group))) context.addIssue(problem)
+  })
 
-const rttPattern = pattern.superRefine((value, context) => {
-  const groups = groupNames(value)
-  const unknownGroup = groups.find((group) => !RTT_GROUPS.includes(group))
-  if (unknownGroup !== undefined)
-    context.addIssue(unknownWordMessage('group', unknownGroup, RTT_GROUPS))
-  else if (!groups.includes('rtt')) {
-    context.addIssue('needs a named group for the time and its unit, such as (?<rtt>[\\d.]+ms)')
-  }
-})
+const peerPattern = patternWith(
+  GROUPS,
+  PEER_GROUPS,
+  `needs a named group for the peer, such as (?<address>\\S+); use ${PEER_GROUPS.join(', ')}`,
+)
+
+const rttPattern = patternWith(
+  RTT_GROUPS,
+  ['rtt'],
+  'needs a named group for the time and its unit, such as (?<rtt>[\\d.]+ms)',
+)
 
 const updatePattern = pattern.refine(
   (value) => groupNames(value).includes('payload'),

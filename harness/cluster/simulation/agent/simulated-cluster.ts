@@ -72,7 +72,6 @@ export class SimulatedCluster implements Cluster {
   readonly #traffic = new TrafficTable(PLAIN_BYTES)
   /** The number of members that have updates to gossip, have not joined yet, or are paused. */
   #busyCount = 0
-  readonly #cyclesPerReport: number
   /** The latest time to which any member has run ahead. */
   #furthestMs = 0
 
@@ -86,7 +85,6 @@ export class SimulatedCluster implements Cluster {
     this.#options = options
     this.#listener = listener
     this.#onExit = onExit
-    this.#cyclesPerReport = options.isPaced ? CYCLES_PER_REPORT_WATCHED : CYCLES_PER_REPORT
     const source = {
       nextMs: () => Math.min(this.#alarms.nextMs(), this.#network.nextMs()),
       processNext: (nowMs: number, freeUntilMs: number) => this.#processNext(nowMs, freeUntilMs),
@@ -204,9 +202,9 @@ export class SimulatedCluster implements Cluster {
     const id = this.#network.begin(conditions, this.#time.nowMs)
     return {
       atNs: this.nowNs(),
-      counts: async () => this.#network.counts(id),
+      counts: async () => this.#network.conditions.counts(id),
       end: async () => {
-        this.#network.end(id, this.#time.nowMs)
+        this.#network.conditions.end(id, this.#time.nowMs)
         return this.nowNs()
       },
     }
@@ -238,7 +236,7 @@ export class SimulatedCluster implements Cluster {
         startedAtNs: this.nowNs(),
         roster,
         protocol,
-        cyclesPerReport: this.#cyclesPerReport,
+        cyclesPerReport: this.#options.isPaced ? CYCLES_PER_REPORT_WATCHED : CYCLES_PER_REPORT,
         seeds:
           seeds ??
           roster?.members.slice(0, SEEDS_MAX).map((simulated) => simulated.address) ??
@@ -247,8 +245,7 @@ export class SimulatedCluster implements Cluster {
         traffic: this.#traffic,
         // The agent's usual limit on members may be too low for a large simulated cluster.
         membersMax: Math.max(LIMITS.members, 2 * this.#options.nodes),
-        applyEffect: (from, effect, sizeBytes, nowMs) =>
-          this.#applyEffect(from, effect, sizeBytes, nowMs),
+        applyEffect: this.#applyEffect.bind(this),
         foresee: (prober, target, nowMs, untilMs) => this.#foresee(prober, target, nowMs, untilMs),
       },
       (event) => {
@@ -342,7 +339,7 @@ export class SimulatedCluster implements Cluster {
         const to = this.#members.get(effect.to)
         // A packet to a stopped member matters only if `hold` or `replay` can deliver it to a later process at this
         // address.
-        if (to === undefined || !(to.isRunning || this.#network.isKeeping)) return
+        if (to === undefined || !(to.isRunning || this.#network.conditions.isKeeping)) return
         const { message } = effect
         if (message.kind === 'gossip' && to.alreadyKnows(message.updates, member)) {
           const copies = this.#network.arrivals(member, to, nowMs, SHORTCUT_MS_MAX)
@@ -421,9 +418,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   #member(address: string): SimulatedMember {
-    const member = this.#members.get(address)
-    if (member === undefined) refuse(`there is no member ${address}`)
-    return member
+    return this.#members.get(address) ?? refuse(`there is no member ${address}`)
   }
 }
 

@@ -75,10 +75,8 @@ export class SimulatedMember {
   readonly process: SimulatedProcess
   readonly #swim: Swim
   readonly #lines: ContractLines
-  readonly #traffic: TrafficTable
+  readonly #options: MemberOptions
   readonly #emit: (event: ReceivedEvent) => void
-  readonly #applyEffect: MemberOptions['applyEffect']
-  readonly #cyclesPerReport: number
   #cycles = 0
   /** Caches the last update that was found to be redundant. Most updates arrive a dozen times in a row. */
   #lastRedundant: MemberUpdate | undefined
@@ -88,12 +86,10 @@ export class SimulatedMember {
     const { address, seeds, roster, protocol, random } = options
     this.address = address
     this.number = options.number
-    this.#traffic = options.traffic
+    this.#options = options
     this.hasRoster = roster !== undefined
     this.isDisputed = !this.hasRoster
     this.#emit = emit
-    this.#applyEffect = options.applyEffect
-    this.#cyclesPerReport = options.cyclesPerReport
     this.#lines = new ContractLines(address)
     this.process = new SimulatedProcess(address, options.startedAtNs)
     this.#swim = new Swim({
@@ -126,13 +122,13 @@ export class SimulatedMember {
         continue
       }
       if (effect.kind !== 'send') {
-        this.#applyEffect(this, effect, 0, nowMs)
+        this.#options.applyEffect(this, effect, 0, nowMs)
         continue
       }
       const { message, sendId } = effect
       const sizeBytes = messageSizeBytes(message, this.address)
-      this.#traffic.sent(this.number, message.kind, sizeBytes)
-      this.#applyEffect(this, effect, sizeBytes, nowMs)
+      this.#options.traffic.sent(this.number, message.kind, sizeBytes)
+      this.#options.applyEffect(this, effect, sizeBytes, nowMs)
       if (sendId !== undefined) this.feed({ kind: 'sent', sendId, atMs: nowMs }, nowMs)
     }
     this.#isQuiet = this.#swim.isQuiet
@@ -175,7 +171,7 @@ export class SimulatedMember {
     const totals = {
       ...swim.totals(),
       counters: { ...swim.counters },
-      messages: this.#traffic.of(this.number),
+      messages: this.#options.traffic.of(this.number),
     }
     this.#emit(this.#lines.stats(nowMs, totals, { telemetry: NO_TELEMETRY }))
   }
@@ -194,7 +190,7 @@ export class SimulatedMember {
   #emitProtocolEvent(event: ProtocolEvent, nowMs: number): void {
     if (event.kind === 'probe-cycle') {
       this.#emit(this.#lines.probe(event))
-      if (++this.#cycles % this.#cyclesPerReport === 0) this.report(nowMs)
+      if (++this.#cycles % this.#options.cyclesPerReport === 0) this.report(nowMs)
       return
     }
     if (event.kind === 'member') this.#lastRedundant = undefined

@@ -6,7 +6,6 @@ import type { Conditions, Protocol } from '../../../network/conditions/condition
 import { type Inbox, InFlight } from '../../../network/conditions/in-flight.ts'
 import {
   NetworkConditions,
-  type PacketCounts,
   type PacketHeader,
 } from '../../../network/conditions/network-conditions.ts'
 import { type Fate, Link, unqueuedFate } from '../../../network/conditions/packet-fate.ts'
@@ -30,7 +29,7 @@ const PRUNE_LINKS_MIN = 4096
 const LIVES_MAX = 2 ** 26
 
 export class SimulatedNetwork {
-  readonly #conditions: NetworkConditions<Packet>
+  readonly conditions: NetworkConditions<Packet>
   readonly #inFlight = new InFlight<Packet>()
   /** Indexed by `SimulatedMember.number`. */
   readonly #inboxes: Inbox<Packet>[] = []
@@ -49,30 +48,18 @@ export class SimulatedNetwork {
   constructor(seed: number, members: ReadonlyMap<string, SimulatedMember>) {
     this.#members = members
     this.#seed = Math.floor(seededRandom(seed, 0)() * 2 ** 32)
-    this.#conditions = new NetworkConditions(seed)
-    this.#conditions.begin(LOCAL_NETWORK, 0)
+    this.conditions = new NetworkConditions(seed)
+    this.conditions.begin(LOCAL_NETWORK, 0)
   }
 
   begin(conditions: Conditions, nowMs: number): number {
     if (conditions.largerThanBytes !== undefined) refusePacketSizes()
-    return this.#conditions.begin(conditions, nowMs)
-  }
-
-  end(id: number, nowMs: number): void {
-    this.#conditions.end(id, nowMs)
-  }
-
-  counts(id: number): PacketCounts {
-    return this.#conditions.counts(id)
-  }
-
-  get isKeeping(): boolean {
-    return this.#conditions.isKeeping
+    return this.conditions.begin(conditions, nowMs)
   }
 
   /** Whether no packet is in flight, and any packet would be delivered promptly and exactly once. */
   get isCalm(): boolean {
-    const { longestMs, hasSlowReceiver } = this.#conditions
+    const { longestMs, hasSlowReceiver } = this.conditions
     const isPlain = longestMs < Number.POSITIVE_INFINITY && !hasSlowReceiver
     return isPlain && this.nextMs() === Number.POSITIVE_INFINITY
   }
@@ -89,7 +76,7 @@ export class SimulatedNetwork {
   send(from: SimulatedMember, packet: Packet, nowMs: number): void {
     const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
     if (!fate.arrives || this.#isDamaged(fate, from, packet.to, 'udp')) return
-    if (this.isKeeping && this.#hold(from, packet)) return
+    if (this.conditions.isKeeping && this.#hold(from, packet)) return
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
 
@@ -167,14 +154,14 @@ export class SimulatedNetwork {
     nowMs: number,
     withinMs: number,
   ): number | undefined {
-    if (this.#conditions.longestMs < withinMs && this.#readsAtOnce(to)) {
+    if (this.conditions.longestMs < withinMs && this.#readsAtOnce(to)) {
       this.#count(from, to, nowMs)
       return 1
     }
     const fate = this.#fateAtOnce(from, to, nowMs)
     if (fate === undefined || (fate.arrives && nowMs + withinMs <= fate.atMs)) return undefined
     this.#count(from, to, nowMs)
-    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, 'udp'), fate)
+    if (!fate.arrives) this.conditions.countDrop(headerOf(from, to, 'udp'), fate)
     return fate.arrives ? fate.copies : 0
   }
 
@@ -190,7 +177,7 @@ export class SimulatedNetwork {
   /** Counts a damaged packet. It fails authentication, so its receiver's protocol never gets it. */
   #isDamaged(fate: Fate, from: SimulatedMember, to: SimulatedMember, protocol: Protocol): boolean {
     if (!fate.arrives || fate.damageSeed === undefined) return false
-    this.#conditions.countDamage(headerOf(from, to, protocol))
+    this.conditions.countDamage(headerOf(from, to, protocol))
     return true
   }
 
@@ -198,7 +185,7 @@ export class SimulatedNetwork {
   #hold(from: SimulatedMember, packet: Packet): boolean {
     const release = (atMs: number) =>
       this.#add({ ...packet, to: this.#members.get(packet.to.address) ?? packet.to }, atMs)
-    return this.#conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
+    return this.conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
   }
 
   /**
@@ -206,7 +193,7 @@ export class SimulatedNetwork {
    * delivered.
    */
   #stalls(from: SimulatedMember, to: SimulatedMember, protocol: Protocol = 'tcp'): boolean {
-    return this.#conditions.keep(headerOf(from, to, protocol), () => () => {})
+    return this.conditions.keep(headerOf(from, to, protocol), () => () => {})
   }
 
   #plainArrivalMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
@@ -216,16 +203,16 @@ export class SimulatedNetwork {
 
   /** Undefined if the packet could be damaged, or would be queued behind other packets or at the receiver. */
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
-    const conditions = this.#conditions.between(from.address, to.address, 'udp')
+    const conditions = this.conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
-    if (isWaiting || conditions.damage > 0 || this.isKeeping || !this.#readsAtOnce(to))
+    if (isWaiting || conditions.damage > 0 || this.conditions.isKeeping || !this.#readsAtOnce(to))
       return undefined
     return unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
   }
 
   /** Whether the member reads an arriving packet at once. */
   #readsAtOnce(member: SimulatedMember): boolean {
-    const isOpenToAll = !this.#conditions.hasSlowReceiver && !this.#inFlight.isHeldUp
+    const isOpenToAll = !this.conditions.hasSlowReceiver && !this.#inFlight.isHeldUp
     return isOpenToAll || this.#inbox(member).isOpen
   }
 
@@ -234,11 +221,8 @@ export class SimulatedNetwork {
   }
 
   #inbox({ number, address }: SimulatedMember): Inbox<Packet> {
-    const existing = this.#inboxes[number]
-    if (existing !== undefined) return existing
-    const inbox = this.#conditions.inbox(address)
-    this.#inboxes[number] = inbox
-    return inbox
+    this.#inboxes[number] ??= this.conditions.inbox(address)
+    return this.#inboxes[number]
   }
 
   #fate(
@@ -248,7 +232,7 @@ export class SimulatedNetwork {
     nowMs: number,
     protocol: Protocol,
   ): Fate {
-    const conditions = this.#conditions.between(from.address, to.address, protocol)
+    const conditions = this.conditions.between(from.address, to.address, protocol)
     // Without a rate limit, a `Link` would only keep packets in order. It is skipped, because two packets are rarely in
     // flight between the same pair of members.
     const fate =
@@ -256,7 +240,7 @@ export class SimulatedNetwork {
         ? unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
         : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
     this.#count(from, to, nowMs)
-    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, protocol), fate)
+    if (!fate.arrives) this.conditions.countDrop(headerOf(from, to, protocol), fate)
     return fate
   }
 
@@ -274,7 +258,7 @@ export class SimulatedNetwork {
     if (existing !== undefined) return existing
     if (this.#links.size >= this.#pruneAtSize) this.#pruneIdleLinks(nowMs)
     const link = new Link(
-      (protocol) => this.#conditions.between(from.address, to.address, protocol),
+      (protocol) => this.conditions.between(from.address, to.address, protocol),
       (sentMs) => this.#randomFor(from, to, sentMs),
     )
     this.#links.set(pair, link)

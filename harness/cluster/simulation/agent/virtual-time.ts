@@ -88,23 +88,19 @@ export class VirtualTime {
   async #advance(): Promise<void> {
     this.#isAdvancing = true
     try {
-      await this.#advanceWhileWaiting()
+      let isEarly = false
+      while (this.#waiters.size > 0) {
+        await (isEarly ? sleep(PACE_MS) : otherWork())
+        const dueMs = this.#isPaced ? performance.now() - this.#beganMs : Number.POSITIVE_INFINITY
+        isEarly = false
+        for (let count = 0; count < EVENTS_PER_TURN && !isEarly && !this.#wake(); count++) {
+          isEarly = !this.#step(dueMs)
+        }
+      }
     } catch (error) {
       for (const { fail } of this.#waiters) fail(error)
     } finally {
       this.#isAdvancing = false
-    }
-  }
-
-  async #advanceWhileWaiting(): Promise<void> {
-    let isEarly = false
-    while (this.#waiters.size > 0) {
-      await (isEarly ? sleep(PACE_MS) : otherWork())
-      const dueMs = this.#isPaced ? performance.now() - this.#beganMs : Number.POSITIVE_INFINITY
-      isEarly = false
-      for (let count = 0; count < EVENTS_PER_TURN && !isEarly && !this.#wake(); count++) {
-        isEarly = !this.#step(dueMs)
-      }
     }
   }
 

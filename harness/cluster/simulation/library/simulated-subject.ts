@@ -60,12 +60,6 @@ class NotSimulatedError extends UserError {
 }
 
 const COUNT_MAX = 1_000_000
-const SWITCH_WORDS: Readonly<Record<string, boolean>> = {
-  true: true,
-  yes: true,
-  false: false,
-  no: false,
-}
 
 export async function openSimulated(
   spec: SubjectSpec,
@@ -151,12 +145,8 @@ function parseLibrarySetting(
       `Example: ${name}=${ownText(librarySettings[name] as OwnSetting)}`,
     )
   if (kind === 'switch') {
-    return {
-      kind,
-      value: Object.hasOwn(SWITCH_WORDS, text)
-        ? SWITCH_WORDS[text] === true
-        : invalid('true or false'),
-    }
+    const value = ['true', 'yes'].includes(text)
+    return value || ['false', 'no'].includes(text) ? { kind, value } : invalid('true or false')
   }
   if (kind === 'count') {
     const isValid = /^\d+$/.test(text) && Number(text) <= COUNT_MAX

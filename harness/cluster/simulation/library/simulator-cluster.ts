@@ -139,11 +139,7 @@ export class SimulatorCluster implements Cluster {
   }
 
   async wait(durationMs: number, signal: AbortSignal): Promise<void> {
-    await this.#until(undefined, durationMs, signal)
-  }
-
-  until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
-    return this.#until(condition, timeoutMs, signal)
+    await this.until(undefined, durationMs, signal)
   }
 
   every(periodMs: number, tick: () => void): () => void {
@@ -187,7 +183,7 @@ export class SimulatorCluster implements Cluster {
     this.#hasLeft.add(member)
     this.views.forget(member, requestedAtNs)
     await this.#simulator.send({ command: 'leave', member })
-    await this.#until(() => process.exit !== undefined, LEAVE_MS_MAX, this.#options.signal)
+    await this.until(() => process.exit !== undefined, LEAVE_MS_MAX, this.#options.signal)
     process.isOverdue = process.exit === undefined && !this.#options.signal.aborted
     await this.kill(member)
     return requestedAtNs
@@ -218,11 +214,11 @@ export class SimulatorCluster implements Cluster {
   }
 
   pause(member: string): void {
-    this.#changeCondition(member, 'running', 'paused', 'pause')
+    this.#setPaused(member, true)
   }
 
   resume(member: string): void {
-    this.#changeCondition(member, 'paused', 'running', 'resume')
+    this.#setPaused(member, false)
   }
 
   async disturb(requested: Conditions): Promise<Disturbance> {
@@ -282,7 +278,7 @@ export class SimulatorCluster implements Cluster {
     })
   }
 
-  async #until(...wait: Parameters<SimulatorClock['until']>): Promise<boolean> {
+  async until(...wait: Parameters<SimulatorClock['until']>): Promise<boolean> {
     const isMet = await this.#clock.until(...wait)
     this.#reportCrash()
     return isMet
@@ -313,17 +309,12 @@ export class SimulatorCluster implements Cluster {
     this.#identities.forget(member)
   }
 
-  #changeCondition(
-    member: string,
-    from: SimulatedProcess['condition'],
-    to: SimulatedProcess['condition'],
-    command: string,
-  ): void {
+  // An error can be ignored here, because the next command fails with the same error.
+  #setPaused(member: string, isPaused: boolean): void {
     const process = this.#process(member)
-    if (process.condition !== from) return
-    process.condition = to
-    // An error can be ignored here, because the next command fails with the same error.
-    this.#simulator.send({ command, member }).catch(() => {})
+    if (process.condition !== (isPaused ? 'running' : 'paused')) return
+    process.condition = isPaused ? 'paused' : 'running'
+    this.#simulator.send({ command: isPaused ? 'pause' : 'resume', member }).catch(() => {})
   }
 
   #take(event: AgentEvent): void {

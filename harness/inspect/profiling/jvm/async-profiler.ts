@@ -6,7 +6,6 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseJvmStacks } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { findProgram } from '../../../machine/command.ts'
 import { installCommand } from '../../../machine/doctor/tools.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
@@ -76,7 +75,11 @@ export const asyncProfiler: Backend = {
         return {
           profiles: [parseJvmStacks(stacks, frequencyHz, durationS)],
           raw: [],
-          warnings: pidsWithoutSamples.map(lostWarning),
+          warnings: pidsWithoutSamples.map((pid) => ({
+            code: 'samples-lost',
+            message: `process ${pid} did not write its samples`,
+            advice: 'Use --backend perf, which keeps the samples if a process exits.',
+          })),
         }
       },
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
@@ -87,12 +90,4 @@ export const asyncProfiler: Backend = {
 async function sendCommand(pid: number, options: string): Promise<void> {
   const answer = await askJvm(pid, 'load', [libraryPath(), 'true', `${options},loglevel=error`])
   if (!/^(?:return code: )?0$/m.test(answer)) throw new Error(answer)
-}
-
-function lostWarning(pid: number): Warning {
-  return {
-    code: 'samples-lost',
-    message: `process ${pid} did not write its samples`,
-    advice: 'Use --backend perf, which keeps the samples if a process exits.',
-  }
 }

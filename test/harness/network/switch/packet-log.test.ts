@@ -15,9 +15,9 @@ test('with a slow reader, arrival records are still buffered, and omitted ones a
   const packet = { bytes: Buffer.alloc(1000), start: 0, sizeBytes: 1000, sentS: 0, sentNs: 0 }
   const own = log.addInterface('10.77.0.1')
   for (let count = 0; count < 5000; count++) log.add(own, packet, '', 0, 0)
-  assert.ok(log.takeLeftOut() > 0)
+  assert.ok(log.takeLosses().unrecorded > 0)
   for (let number = 0; number < 10_000; number++) log.addCrossed({ from: 1, number }, 0, 0)
-  assert.equal(log.takeLeftOut(), 0)
+  assert.equal(log.takeLosses().unrecorded, 0)
   for (let number = 0; number < 100_000; number++) log.addCrossed({ from: 1, number }, 0, 0)
-  assert.ok(log.takeLeftOut() > 0)
+  assert.ok(log.takeLosses().unrecorded > 0)
 })

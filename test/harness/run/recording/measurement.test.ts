@@ -172,7 +172,7 @@ describe('the two ends of a cycle', () => {
       },
       (take) => take(told(3, 13).answers),
     )
-    measurement.cycles.join()
+    measurement.cycles.segmentJoin.join()
     const { cycles, unsplit, parts } = measurement.cycles.figures.segments ?? {}
     assert.deepEqual([cycles, unsplit], [2, 1])
     assert.deepEqual(
@@ -192,7 +192,7 @@ describe('the two ends of a cycle', () => {
         for (const { probes: event } of cycles.slice(2)) take(event)
       },
     )
-    measurement.cycles.join()
+    measurement.cycles.segmentJoin.join()
     assert.equal(measurement.cycles.figures.segments, null)
   })
 })
