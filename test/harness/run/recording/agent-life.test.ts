@@ -34,7 +34,7 @@ test('counters that arrive after the measurement are ignored', () => {
   const life = new AgentLife(A, measuredProcess())
   const last = stats(A, 2, { probesSent: 1 })
   life.takeTotals(last)
-  life.freeze()
+  life.isFrozen = true
   const later = stats(A, 3, { probesSent: 9 }, { localHealth: 4 })
   life.takeTotals(later)
   assert.equal(life.last, last)
