@@ -26,7 +26,9 @@ export type Repertoire = {
 }
 
 /** The share of runs that have each of these. Runs with one of the first two are judged less, so they are a minority. */
-const SHARES = { damage: 0.2, misconfiguration: 0.05, steady: 0.6, burst: 0.35 }
+const SHARES = { damage: 0.25, misconfiguration: 0.05, steady: 0.6, burst: 0.35 }
+/** Encryption rejects damaged packets before they are parsed, so such runs keep this share of the defaults. */
+const DEFAULTS_UNDER_DAMAGE = 0.7
 const BURST_MAX = { updates: 500, calls: 300 }
 const BURST_BYTES_MAX = 1_000_000
 
@@ -66,15 +68,18 @@ type Draft = {
 export function drawSchedule(repertoire: Repertoire, random: () => number): Schedule {
   const dice = new Dice(random)
   const members = MEMBERS.min + Math.floor((MEMBERS.max - MEMBERS.min + 1) * random() ** 1.4)
+  const isDamaged = repertoire.kinds.includes('damage') && dice.chance(SHARES.damage)
   const features = Object.fromEntries(
     Object.entries(repertoire.features).flatMap(([name, values]) => {
-      const value = dice.one(values)
+      const isDefault = isDamaged && values.includes(null) && dice.chance(DEFAULTS_UNDER_DAMAGE)
+      const value = isDefault ? null : dice.one(values)
       return value === null ? [] : [[name, value]]
     }),
   )
   const all = Array.from({ length: members }, (_, index) => index + 1)
   const draft = { dice, repertoire, all, spanMs: dice.scale(2, 5) * repertoire.paceMs }
-  const steps = [...drawFaults(draft), ...drawLoads(draft, repertoire.updateBytesMax(features))]
+  const faults = [...drawFaults(draft), ...(isDamaged ? [drawDamage(draft)] : [])]
+  const steps = [...faults, ...drawLoads(draft, repertoire.updateBytesMax(features))]
     .map((step) => ({ ...step, atMs: Math.round(step.atMs), forMs: Math.round(step.forMs) }))
     .sort((one, other) => one.atMs - other.atMs)
   return { schemaVersion: 1, seed: dice.below(2 ** 32), members, features, steps }
@@ -100,10 +105,13 @@ function drawFaults(draft: Draft): Step[] {
     const forMs = dice.scale(0.1, 4) * repertoire.paceMs
     faults.push(withDetails({ kind: dice.one(kinds), atMs: atMs % spanMs, forMs, members }, draft))
   }
-  if (!repertoire.kinds.includes('damage') || !dice.chance(SHARES.damage)) return faults
+  return faults
+}
+
+function drawDamage({ dice, all, spanMs }: Draft): Step {
   const protocol = dice.one([undefined, undefined, 'udp', 'tcp'] as const)
   const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount: dice.scale(0.05, 0.7) }
-  return [...faults, { kind: 'damage', ...damage, ...(protocol && { protocol }) }]
+  return { kind: 'damage', ...damage, ...(protocol && { protocol }) }
 }
 
 function withDetails(step: Step, { dice, repertoire, all }: Draft): Step {

@@ -51,8 +51,9 @@ export class Shrinker {
       const ranked = open
         .map(([cut, needed]) => ({ cut, needed, rank: needed * this.#random() }))
         .sort((one, other) => one.rank - other.rank)
-      // Most schedules need few of their parts, so some attempts are bolder than the estimates advise.
-      const successMin = SUCCESS_MIN ** (1 + (tries % 3))
+      // Most schedules need few of their parts, so some attempts are bolder than the estimates advise. Every
+      // fourth removes only one, because parts can stand in for each other, as members do.
+      const successMin = SUCCESS_MIN ** ((1 + tries) % 4)
       let success = 1
       const chosen = ranked.filter(({ needed }, index) => {
         success *= 1 - needed

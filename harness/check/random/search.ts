@@ -89,7 +89,7 @@ export class Search {
   readonly #signal: AbortSignal
   readonly #tasks = new Set<Promise<unknown>>()
   readonly #busy = new Set<Suspect>()
-  readonly #screens = new WeakMap<Outcome, Promise<unknown>>()
+  readonly #screens = new WeakMap<Outcome, Promise<Outcome | undefined>>()
   readonly #tested = { errors: 0, failures: 0 }
   #error: unknown
 
@@ -191,8 +191,13 @@ export class Search {
     // One run of the base clears most errors, and all those of one run share it.
     const screen = this.#screens.get(outcome) ?? this.#runCounted('base', outcome.schedule)
     this.#screens.set(outcome, screen)
-    await screen
+    const screened = await screen
     if (suspect.isError && this.#isOrdinary(suspect.signature)) return
+    // It clears most known failures too. The pair was chosen for the commit's failure, so it never counts against it.
+    if (suspect.pairs === 0 && screened && findingsOf(screened).has(suspect.signature)) {
+      Object.assign(suspect, { pairs: 1, both: 1 })
+      return this.#update(suspect)
+    }
     suspect.rank ||= ++this.#tested[suspect.isError ? 'errors' : 'failures']
     const decided = new AbortController()
     const signal = AbortSignal.any([this.#signal, decided.signal])

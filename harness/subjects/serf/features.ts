@@ -16,7 +16,6 @@ export const SERF_FEATURES = {
   RejoinAfterLeave: [null, true],
   DisableCoordinates: [null, null, true],
   EnableNameConflictResolution: [null, null, false],
-  ValidateNodeNames: [null, true],
   BroadcastTimeout: [10, 500, 1000, 3000],
   LeavePropagateDelay: [null, 0, 200],
   ReapInterval: [100, 1000],

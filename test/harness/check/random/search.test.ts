@@ -59,6 +59,16 @@ test('a new failure is blamed beside a known one, is shrunk, and ends the search
   assert.ok(repeats === 8 && failed >= 3 && runs < 2000)
 })
 
+test('failures that one run of the base repeats cost no further runs of it', async () => {
+  const known = ['a', 'b', 'c', 'd'].map((name) => [name, always])
+  const { suspects, statuses } = await search(known, known, { runsMax: 100 })
+  assert.deepEqual(Object.values(statuses), Array(4).fill('known'))
+  assert.deepEqual(
+    [...suspects.values()].flatMap(({ paired }) => paired.base),
+    [],
+  )
+})
+
 test('a new error is blamed among ordinary ones, and a reworded one is not', async () => {
   const added = await search([...NOISE, ['log cannot decode', hasKind('updates'), 0.6]], NOISE)
   assert.deepEqual(
