@@ -18,13 +18,16 @@ const GO_ENVIRONMENT = {
   CGO_ENABLED: '0',
 }
 
+/** memberlist compresses each packet with tables of its own. Watching them costs much CPU time, and can show no race. */
+const RACE_FLAGS = ['-race', '-gcflags=compress/lzw=-race=false']
+
 /** The flags and environment of `go build`. The race detector needs cgo. */
 export function goBuildOptions({ checked, scratch }: Build): {
   flags: string[]
   environment: Record<string, string>
 } {
   return {
-    flags: checked ? ['-race'] : [],
+    flags: checked ? RACE_FLAGS : [],
     environment: { ...GO_ENVIRONMENT, GOTMPDIR: scratch, ...(checked && { CGO_ENABLED: '1' }) },
   }
 }

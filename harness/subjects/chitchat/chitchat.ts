@@ -21,6 +21,7 @@ const FEATURES = {
   catchup_callback: [null, true],
   extra_liveness_predicate: [null, null, true],
   initialStateBytes: [null, null, null, 2000, 60_000, 150_000],
+  initialValueBytesMax: [null, 3000],
   nodeIdPadding: [null, null, null, 250, 1000],
 }
 

@@ -52,6 +52,9 @@ pub fn initial_state() -> Vec<(String, String)> {
             format!("initial/{}", state.len()),
             value(random.next() as u32),
         );
+        if text.len() > feature("initialValueBytesMax").unwrap_or(usize::MAX) {
+            continue;
+        }
         bytes += key.len() + text.len();
         state.push((key, text));
     }

@@ -18,7 +18,7 @@ func applyFeatures(config *gossip.KVConfig) {
 	}
 	if zones := feature("zones"); zones > 0 {
 		setFlag("zone-aware-routing.enabled", true)
-		setFlag("zone-aware-routing.instance-availability-zone", fmt.Sprintf("zone-%c", 'a'+*index%zones))
+		setFlag("zone-aware-routing.instance-availability-zone", zoneName(*index%zones))
 		// The first member of a zone is a bridge, and so is every second one after it.
 		setFlag("zone-aware-routing.role", []string{"bridge", "member"}[*index/zones%2])
 	}
@@ -26,6 +26,15 @@ func applyFeatures(config *gossip.KVConfig) {
 	if interval := privateField[time.Duration](config, "probeInterval"); interval != nil {
 		*interval = time.Duration(feature("probeIntervalMs")) * time.Millisecond
 	}
+}
+
+func zoneName(number int) string {
+	zone := []byte("zone-a")
+	if first, isSet := features["firstZone"].(string); isSet && first != "" {
+		zone = []byte(first)
+	}
+	zone[len(zone)-1] += byte(number)
+	return string(zone)
 }
 
 // Ignores a flag that this commit lacks.

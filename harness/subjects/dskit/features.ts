@@ -4,6 +4,8 @@
 export const DSKIT_FEATURES = {
   probeIntervalMs: [500, 1000],
   zones: [null, null, null, 1, 2, 3],
+  // A zone's name is any text of up to 16 bytes. Further zones count up from its last character.
+  firstZone: [null, 'europe-west10-b', 'use1-az1', '1', 'Rack A'],
   'compression-enabled': [null, null, false],
   'compression-algorithm': [null, 'snappy'],
   'cluster-label': [null, null, 'swimbench', 'l'.repeat(255)],

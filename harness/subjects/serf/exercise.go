@@ -2,7 +2,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/base64"
 	"fmt"
 	"math/rand"
@@ -171,7 +170,7 @@ func (u *user) manageKeys(random *rand.Rand) {
 	encode := base64.StdEncoding.EncodeToString
 	manager, options := u.KeyManager(), &serf.KeyRequestOptions{RelayFactor: uint8(random.Intn(3))}
 	number := random.Intn(64)
-	spare := encode(bytes.Repeat([]byte{byte(number)}, 16+number%3*8))
+	spare := encode(spareKey(number))
 	switch choice := random.Intn(8); {
 	case choice < 3:
 		manager.InstallKeyWithOptions(spare, options)

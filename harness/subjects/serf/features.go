@@ -26,6 +26,11 @@ func (delegates) ReconnectTimeout(_ *serf.Member, timeout time.Duration) time.Du
 	return timeout
 }
 
+// Spare keys have every valid length.
+func spareKey(number int) []byte {
+	return bytes.Repeat([]byte{byte(number)}, 16+number%3*8)
+}
+
 func applyFeatures(config *serf.Config) {
 	setFields(config, features)
 	config.Tags = map[string]string{"role": strings.Repeat("r", feature("tagBytes"))}
@@ -42,6 +47,9 @@ func applyFeatures(config *serf.Config) {
 		sharedKeys = [][]byte{primary, bytes.Repeat([]byte{'s'}, 32)}
 		keyring, err := memberlist.NewKeyring(sharedKeys, primary)
 		check(err)
+		for number := 0; number < feature("spareKeys"); number++ {
+			check(keyring.AddKey(spareKey(number)))
+		}
 		config.MemberlistConfig.Keyring = keyring
 		if features["keyringFile"] == true {
 			config.KeyringFile = filepath.Join(*dataDir, "keyring")

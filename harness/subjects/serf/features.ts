@@ -9,6 +9,7 @@ export const SERF_FEATURES = {
   ProtocolVersion: [null, null, null, 5, 5, 5, 2, 3],
   tagBytes: [null, null, 64, 480],
   snapshot: [null, true],
+  spareKeys: [null, 4, 24, 100],
   keyringFile: [null, true],
   delegates: [null, true],
   coalesceMs: [null, null, null, 50, 1000],
