@@ -54,8 +54,8 @@ export type CaseBisectRequest = Context &
     readonly random?: { readonly schedule: Schedule | undefined; readonly budgetMs: number }
     /** The most runs per commit. */
     readonly runs: number
-    /** Builds the commit. Throws `UnmeasurableError` if the commit is at fault. */
-    planFor(revision: Revision): Promise<CommitPlan>
+    /** Builds the commit as the schedule needs it. Throws `UnmeasurableError` if the commit is at fault. */
+    planFor(revision: Revision, schedule?: Schedule): Promise<CommitPlan>
   }
 
 /** Enough runs to decide a case that always fails at one end and never at the other. */
@@ -95,8 +95,8 @@ export async function bisectCase(
   await pinConditions(folder, { programs: { GOOD: build.fingerprint }, settings }, request)
   await writeStored(folder, BISECTION_FILE, bisection)
   const plans = new Map([[good.checkout, goodPlan]])
-  const planFor = async (revision: Revision): Promise<CommitPlan> => {
-    const plan = plans.get(revision.checkout) ?? (await request.planFor(revision))
+  const planFor = async (revision: Revision, followed?: Schedule): Promise<CommitPlan> => {
+    const plan = plans.get(revision.checkout) ?? (await request.planFor(revision, followed))
     plans.set(revision.checkout, plan)
     return plan
   }
@@ -120,7 +120,7 @@ export async function bisectCase(
     const { sha } = commit
     const earlier = judged.get(sha) ?? []
     if (earlier.length >= count || request.signal.aborted) return earlier
-    const plan = await planFor(revisionOf(commit))
+    const plan = await planFor(revisionOf(commit), schedule)
     // Commits that shared their seeds would repeat each other's luck, and their runs would not be independent.
     const seed = seedOf(run.seed, Number.parseInt(sha.slice(0, 6), 16))
     const resultsDir = join(folder, sha.slice(0, 12))
@@ -141,7 +141,7 @@ export async function bisectCase(
   const judge = {
     good: build,
     trees,
-    build: async (revision: Revision) => (await planFor(revision)).build,
+    build: async (revision: Revision) => (await planFor(revision, schedule)).build,
     measure: ({ revision: { checkout: sha, subject } }: Build) =>
       judgeCommit({ sha, subject }, bisection, repeat, request.signal, schedule?.signature),
   }

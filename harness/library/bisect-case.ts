@@ -1,5 +1,6 @@
 /** `bisect --case`: its options, and how each commit is opened for the case. */
 import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
+import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { CaseBisectRequest, CommitPlan } from '../check/bisect-case.ts'
 import type { Context } from '../experiment/engine.ts'
@@ -103,8 +104,15 @@ export async function performCaseBisect(
     runs: given.runs ?? RUNS[given.simulate ? 'simulated' : 'real'],
     resumed: owner.resumed?.folder,
     ...(random && { random: { schedule, budgetMs: given.budget ?? random.BUDGET_MS } }),
-    planFor: (revision) =>
-      planFor(range.repositoryFolder, revision, name, { ...commonOptions, seed, jobs }, context),
+    planFor: (revision, followed = schedule) =>
+      planFor(
+        range.repositoryFolder,
+        revision,
+        name,
+        { ...commonOptions, seed, jobs },
+        context,
+        followed,
+      ),
   })
 }
 
@@ -115,13 +123,14 @@ async function planFor(
   given: Omit<Given<typeof allOptions>, 'case'> &
     Pick<CommitPlan, 'jobs'> & { readonly seed: number },
   context: Context,
+  followed: Schedule | undefined,
 ): Promise<CommitPlan> {
   const { buildCommit } = await import('./check-base.ts')
   const { simulationOf } = await import('../check/plan.ts')
-  const { randomSettings, randomSide } = await import('./random-case.ts')
+  const { needsBothBuilds, randomSettings, randomSide } = await import('./random-case.ts')
   const requested = settingsRequest(given)
   const settings = {
-    ...(name === RANDOM ? randomSettings(requested) : requested),
+    ...(name === RANDOM ? randomSettings(requested, followed) : requested),
     simulate: given.simulate,
   }
   const building = { ...context, project: projectFrom(given) }
@@ -133,7 +142,10 @@ async function planFor(
   // The user asked about this case, so it is judged even if the subject is exempt from it.
   const guaranteed = name === RANDOM ? [] : [name]
   const { warmupMs, ...expectations } = expectationsOf({ ...given, guaranteed }, subject)
-  const side = randomSide(run, subject, given)
+  const unchecked = needsBothBuilds(subject, followed)
+    ? await buildCommit(folder, revision, { ...settings, checked: false }, building)
+    : undefined
+  const side = randomSide(run, subject, given, unchecked?.run)
   return {
     ...expectations,
     run: { ...run, seed: given.seed, warmupMs },

@@ -68,7 +68,8 @@ export async function performCheck(
     given.schedule === undefined ? undefined : await random?.readSchedule(given.schedule)
   const open = (settings: SettingsRequest) => openSides(spec, given, settings, context, session)
   const plain = settingsRequest(given)
-  const first = await open(random && cases.length === 0 ? random.randomSettings(plain) : plain)
+  const drawn = random?.randomSettings(plain, schedule) ?? plain
+  const first = await open(cases.length === 0 ? drawn : plain)
   const { subject, simulation, base } = first
   if (base !== undefined) owner.pin({ against: base.sha })
   const { warmupMs, ...expectations } = expectationsOf(given, subject)
@@ -89,14 +90,9 @@ export async function performCheck(
   const openRandom =
     random &&
     (async () => {
-      const sides = cases.length === 0 ? first : await open(random.randomSettings(plain))
-      return random.randomPlan(sides.subject, sides.base?.built, {
-        spec,
-        input,
-        given,
-        seed,
-        schedule,
-      })
+      const sides = cases.length === 0 ? first : await open(drawn)
+      const request = { spec, input, given, seed, schedule }
+      return await random.randomPlan(sides, () => open({ ...drawn, checked: false }), request)
     })
   const written = await suite.performCheck(plan, context, openRandom)
   if (junit !== undefined)

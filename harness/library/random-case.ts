@@ -19,7 +19,7 @@ import type { Implementation, Setting } from '../subjects/implementation.ts'
 import { withFeatures } from '../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../subjects/settings.ts'
 import type { Subject } from '../subjects/subject.ts'
-import type { BuiltCommit } from './check-base.ts'
+import type { BuiltCommit, OpenedBase } from './check-base.ts'
 import { commandLine, expectationsOf, type GivenOptions } from './options/conformance.ts'
 
 export const BUDGET_MS = 180_000
@@ -44,10 +44,22 @@ const OVERRIDES = {
 const MISS_CHANCE = 0.01
 const REPLAYS = { min: 4, unknown: 12, max: 200 }
 
-/** Asks for run-time checks, and for fast timers unless the user has chosen protocol settings. */
-export function randomSettings(request: SettingsRequest): SettingsRequest {
+/** Asks for fast timers unless the user has chosen protocol settings, and for run-time checks unless the schedule has none. */
+export function randomSettings(
+  request: SettingsRequest,
+  schedule: Pick<Schedule, 'unchecked'> = {},
+): SettingsRequest {
   const isChosen = request.preset !== undefined || Object.keys(request.changed ?? {}).length > 0
-  return { ...request, checked: true, preferred: isChosen ? undefined : fastSettings }
+  return {
+    ...request,
+    checked: !schedule.unchecked,
+    preferred: isChosen ? undefined : fastSettings,
+  }
+}
+
+/** A search uses both builds of a built-in library. Those of a user's project may share one folder. */
+export function needsBothBuilds({ program }: Subject, schedule: Schedule | undefined): boolean {
+  return schedule === undefined && program.isBuiltIn === true && program.checks !== undefined
 }
 
 function fastSettings(implementation: Implementation): Partial<ProtocolConfig> {
@@ -68,19 +80,28 @@ type Request = {
   readonly schedule: Schedule | undefined
 }
 
-export function randomPlan(
-  own: Subject & Pick<BuiltCommit, 'run'>,
-  base: BuiltCommit | undefined,
+type Sides = {
+  readonly subject: Subject & Pick<BuiltCommit, 'run'>
+  readonly base: OpenedBase | undefined
+}
+
+export async function randomPlan(
+  sides: Sides,
+  openUnchecked: () => Promise<Sides>,
   { spec, input, given, seed, schedule }: Request,
-): RandomPlan {
+): Promise<RandomPlan> {
+  const [own, base] = [sides.subject, sides.base?.built]
   const judge = base?.subject ?? own
-  const commit = randomSide(own.run, judge, given)
+  const opened = needsBothBuilds(own, schedule) ? await openUnchecked() : undefined
+  // The two runs of a pair must have the same kind of build.
+  const unchecked = base && !opened?.base?.built ? undefined : opened
+  const commit = randomSide(own.run, judge, given, unchecked?.subject.run)
   if (schedule) refuseImpossibleSchedule(schedule, commit)
   const start = spec === '.' || spec === undefined ? [] : ['--start', spec]
   const bisect = ['bisect', given.against, 'HEAD', ...start]
   return {
     commit,
-    base: base && randomSide(base.run, judge, given),
+    base: base && randomSide(base.run, judge, given, unchecked?.base?.built?.run),
     seed,
     budgetMs: given.budget ?? BUDGET_MS,
     replay: schedule && { schedule, runs: given.runs ?? replaysOf(schedule) },
@@ -96,6 +117,7 @@ export function randomSide(
   run: BuiltCommit['run'],
   judge: Subject,
   given: GivenOptions,
+  unchecked?: BuiltCommit['run'],
 ): RandomSide {
   const { program, simulator, isSimulated } = run
   const expectationsUnder = (features: Features) => {
@@ -130,6 +152,7 @@ export function randomSide(
     kinds: STEP_KINDS.filter(isPossible),
     features,
     filtersBySize: !isSimulated || (simulator !== undefined && !lacks('largerThanBytes')),
+    hasUncheckedBuild: unchecked !== undefined,
     paceMs,
     updateBytesMax(drawn) {
       const { bytesMax = SAFE_UPDATE_BYTES } = program.updates ?? {}
@@ -140,8 +163,10 @@ export function randomSide(
       )
     },
   }
+  const warmupMs = given.warmup ?? 0
   return {
-    run: { ...run, warmupMs: given.warmup ?? 0 },
+    run: { ...run, warmupMs },
+    unchecked: unchecked && { ...unchecked, warmupMs },
     repertoire,
     stopsItself: judge.program.stopsItself,
     rulesFor(drawn) {

@@ -22,8 +22,9 @@ const GAIN = { commitOnly: 1.95, baseOnly: 0.05 }
 const ALPHA = { failure: 0.01, error: 0.005 }
 /** This much evidence makes a check inconclusive if the budget ends before the failure is blamed. */
 const SUSPICIOUS = 25
-/** Pairs to spend for each run that has shown it. Virtual time allows more. */
-const PAIRS = { failure: 8, error: 3, simulated: 4 }
+/** Pairs to spend for each sighting, and for each pair that has repeated it. Most rare errors never repeat. */
+const PAIRS = { failure: { sighting: 8, repeat: 8 }, error: { sighting: 2, repeat: 5 } }
+const SIMULATED_PAIRS_FACTOR = 4
 
 /** `rank` counts the signatures of this kind that were tested, up to this one. */
 export function statusOf(evidence: Evidence, rank: number): Attribution['status'] {
@@ -42,6 +43,9 @@ export function wantsPairs(evidence: Evidence, rank: number, isSimulated: boolea
   const status = statusOf(evidence, rank)
   if (status === 'new' || (status === 'known' && isError)) return false
   if (status === 'known' && commitOnly <= 2 * (baseOnly + both)) return false
-  const allowance = PAIRS[isError ? 'error' : 'failure'] * (isSimulated ? PAIRS.simulated : 1)
-  return pairs < allowance * (sightings + commitOnly)
+  const { sighting, repeat } = PAIRS[isError ? 'error' : 'failure']
+  return (
+    pairs <
+    (sighting * sightings + repeat * commitOnly) * (isSimulated ? SIMULATED_PAIRS_FACTOR : 1)
+  )
 }

@@ -20,17 +20,20 @@ export type Repertoire = {
   readonly kinds: readonly StepKind[]
   readonly features: Readonly<Record<string, readonly (Features[string] | null)[]>>
   readonly filtersBySize: boolean
+  /** There is also a build without run-time checks. It is faster, and no known assertion ends its runs. */
+  readonly hasUncheckedBuild?: boolean
   /** Roughly the time in which a silent member is declared dead. Faults last from far less to several times that. */
   readonly paceMs: number
   updateBytesMax(features: Features): number
 }
 
 /** The share of runs that have each of these. Runs with one of the first two are judged less, so they are a minority. */
-const SHARES = { damage: 0.25, misconfiguration: 0.05, steady: 0.6, burst: 0.35 }
+const SHARES = { damage: 0.25, misconfiguration: 0.05, steady: 0.6, burst: 0.35, unchecked: 0.6 }
 /** Encryption rejects damaged packets before they are parsed, so such runs keep this share of the defaults. */
 const DEFAULTS_UNDER_DAMAGE = 0.7
 const BURST_MAX = { updates: 500, calls: 300 }
 const BURST_BYTES_MAX = 1_000_000
+const INTENSE_MAX = { calls: 900, steps: 48 }
 
 class Dice {
   readonly random: () => number
@@ -82,7 +85,30 @@ export function drawSchedule(repertoire: Repertoire, random: () => number): Sche
   const steps = [...faults, ...drawLoads(draft, repertoire.updateBytesMax(features))]
     .map((step) => ({ ...step, atMs: Math.round(step.atMs), forMs: Math.round(step.forMs) }))
     .sort((one, other) => one.atMs - other.atMs)
-  return { schemaVersion: 1, seed: dice.below(2 ** 32), members, features, steps }
+  const seed = dice.below(2 ** 32)
+  const unchecked = repertoire.hasUncheckedBuild && dice.chance(SHARES.unchecked)
+  return { schemaVersion: 1, seed, members, features, ...(unchecked && { unchecked }), steps }
+}
+
+/** A denser form of a schedule whose failure seldom repeats: more calls on all members, and some faults twice. */
+export function intensified(schedule: Schedule, random: () => number): Schedule {
+  const dice = new Dice(random)
+  const members = Array.from({ length: schedule.members }, (_, index) => index + 1)
+  const endMs = Math.max(...schedule.steps.map(({ atMs, forMs }) => atMs + forMs))
+  const steps = schedule.steps.flatMap((step) => {
+    const { kind, amount = 0, atMs, forMs } = step
+    if (kind === 'calls')
+      return {
+        ...step,
+        members,
+        forMs: endMs - atMs,
+        amount: Math.min(INTENSE_MAX.calls, 3 * amount),
+      }
+    const isRepeated =
+      kind !== 'updates' && 2 * schedule.steps.length <= INTENSE_MAX.steps && dice.chance(0.5)
+    return isRepeated ? [step, { ...step, atMs: dice.below(endMs - forMs) }] : step
+  })
+  return { ...schedule, steps: steps.sort((one, other) => one.atMs - other.atMs) }
 }
 
 function drawFaults(draft: Draft): Step[] {

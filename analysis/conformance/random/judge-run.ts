@@ -32,6 +32,8 @@ export const ERROR_PREFIX = 'error: '
 
 /** Bursts of updates and calls may cause this much more traffic than an idle cluster is allowed. */
 const LOAD_FACTOR = 5
+/** Packets of this mean size are mostly the fragments or segments of fewer, large messages. */
+const BULK_PACKET_BYTES = 1000
 
 export function judgeRun(
   record: RunRecord,
@@ -60,13 +62,21 @@ export function judgeRun(
   const hasViews = isTimely && names.includes('recovered')
   return {
     failures,
-    errors: isMisled ? [] : (record.errors ?? []).filter(({ level }) => level !== 'unknown'),
+    errors: isMisled ? [] : loggedErrors(record),
     doubt: doubtAbout(record, shortage?.summary, broken?.detail, failures.length > 0),
     exercised: [
       ...new Set(steps.map((name) => name.slice(RANDOM_MARKS.step.length))),
       ...(hasViews ? ['views'] : []),
     ],
   }
+}
+
+/** A crash report is judged as a failure, so its lines are not errors as well. */
+function loggedErrors({ errors = [], exits = [] }: RunRecord): MemberError[] {
+  const reported = exits.filter(isCrash).flatMap(({ lastLines }) => lastLines.map(lineSignature))
+  return errors.filter(
+    ({ level, signature }) => level !== 'unknown' && !reported.includes(signature),
+  )
 }
 
 /** A run's failures by signature. Its errors have the same form, and so has a run that did not get to its end. */
@@ -102,12 +112,18 @@ export function couldShow(run: JudgedRun, signature: string): boolean {
   return doubt === undefined || (doubt.reason === 'cpu-shortage' && needsNoDeadline)
 }
 
-/** The limit of the fixed cases applies once all faults and loads have ended. */
+/** The limit of the fixed cases applies once all faults and loads have ended, but not to the transfer of a large state. */
 export function floodIn(history: History, limits: Limits): Finding | undefined {
   const healedS = healedAtS(history)
-  const traffic = history.traffic?.filter(({ fromS }) => fromS > (healedS ?? history.endS)) ?? []
+  const traffic = (history.traffic ?? [])
+    .filter(({ fromS }) => fromS > (healedS ?? history.endS))
+    .map(({ udp, tcp, ...sample }) => ({ ...sample, udp: withoutBulk(udp), tcp: withoutBulk(tcp) }))
   const floodPacketsPerS = LOAD_FACTOR * limits.floodPacketsPerS
   return flood({ ...history, traffic }, limits) ?? flood(history, { ...limits, floodPacketsPerS })
+}
+
+function withoutBulk<Sent extends Record<'packets' | 'bytes', number>>(sent: Sent): Sent {
+  return sent.bytes > BULK_PACKET_BYTES * sent.packets ? { ...sent, packets: 0 } : sent
 }
 
 export function hasDiedSinceHealing(history: History): boolean {

@@ -81,6 +81,8 @@ export const schedule = z
     seed,
     members: z.int().min(MEMBERS.min).max(MEMBERS.max),
     features: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])),
+    /** The members are built without the language's run-time checks. */
+    unchecked: z.boolean().exactOptional(),
     steps: z.array(step).max(200).readonly(),
   })
   .superRefine(({ members, steps }, context) => {

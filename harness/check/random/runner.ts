@@ -15,9 +15,11 @@ import { withFeatures } from '../../subjects/own-agent.ts'
 import type { CasePlan } from '../plan.ts'
 import { type Rules, scheduleScenario } from './scenario.ts'
 
-/** One build of the subject, opened for the random case. */
+/** One commit of the subject, opened for the random case. */
 export type RandomSide = {
   readonly run: Omit<CasePlan['run'], 'seed'>
+  /** The same without run-time checks, if both builds exist. */
+  readonly unchecked?: RandomSide['run'] | undefined
   readonly repertoire: Repertoire
   readonly stopsItself: RegExp | undefined
   /** The deadlines and exemptions under these features. */
@@ -61,7 +63,7 @@ export function scheduleRunner(
       },
     }
     if (signal.aborted) return undefined
-    const { run, stopsItself } = side
+    const run = (schedule.unchecked && side.unchecked) || side.run
     const declared = Object.entries(schedule.features).filter(([key]) =>
       Object.hasOwn(side.repertoire.features, key),
     )
@@ -109,7 +111,7 @@ export function scheduleRunner(
     if (error !== undefined && !hasAnyFormed && !record?.exits?.length) throw error
     const doubt = inconclusive('incomplete', error?.message ?? '')
     const judged = record
-      ? judgeRun(record, schedule, rules.limits, stopsItself)
+      ? judgeRun(record, schedule, rules.limits, side.stopsItself)
       : { failures: [], errors: [], exercised: [], doubt }
     const { durationS = 0, implementation } = record ?? {}
     const outcome = {

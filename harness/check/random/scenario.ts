@@ -233,8 +233,8 @@ async function expectRecovery(
   await Promise.race([trial.expect('released'), sample()]).finally(() => {
     isSampling = false
   })
-  // Updates and calls may leave a backlog, whose traffic is no storm.
-  if (!steps.some(({ kind }) => isAmong(LOADS, kind))) await trial.expect('quiet')
+  // Updates and calls may leave a backlog, and a cluster that has grown sends more. Neither is a storm.
+  if (!steps.some(({ kind }) => isAmong([...LOADS, 'join'], kind))) await trial.expect('quiet')
   if (judgesViews) await expectResponsive(trial)
 }
 

@@ -11,7 +11,7 @@ import {
   statusOf,
   wantsPairs,
 } from '../../../analysis/conformance/random/evidence.ts'
-import { drawSchedule } from '../../../analysis/conformance/random/generate.ts'
+import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
 import {
   couldShow,
   ERROR_PREFIX,
@@ -68,6 +68,8 @@ const EFFORT = {
 const PAIRS_AT_ONCE_MAX = 8
 const WITNESSES_MAX = 50
 const IDLE_ROUNDS_MAX = 3
+/** Starting and recording a run costs about as much as this many of its members. */
+const RUN_COST_IN_MEMBERS = 5
 
 export class Search {
   readonly suspects = new Map<string, Suspect>()
@@ -205,7 +207,7 @@ export class Search {
     const isSimulated = this.#effort === EFFORT.simulated
     // Once one signature is blamed, the machine's time goes to shrinking it.
     for (this.#update(suspect); !signal.aborted && !this.#isBlamed(); this.#update(suspect)) {
-      const width = Math.min(PAIRS_AT_ONCE_MAX, (suspect.isError ? 2 : 3) + 2 * suspect.commitOnly)
+      const width = Math.min(PAIRS_AT_ONCE_MAX, (suspect.isError ? 1 : 2) + 2 * suspect.commitOnly)
       const wants = (more: number): boolean =>
         wantsPairs({ ...suspect, pairs: suspect.pairs + more }, suspect.rank, isSimulated)
       if (pairs.size < width && wants(pairs.size)) {
@@ -220,7 +222,7 @@ export class Search {
 
   async #runPair(suspect: Suspect, signal: AbortSignal): Promise<void> {
     const { signature } = suspect
-    const witness = bestWitness(suspect)
+    const witness = this.#witnessToTry(suspect)
     const schedule = this.#reseeded(witness.outcome.schedule)
     // The side that starts first has a slightly different machine, so chance chooses it.
     const sides =
@@ -236,6 +238,7 @@ export class Search {
     suspect.pairs++
     witness.runs++
     if (isOnCommit) Object.assign(witness, { outcome: ofCommit, failed: witness.failed + 1 })
+    if (isOnCommit && !suspect.witnesses.includes(witness)) suspect.witnesses.push(witness)
     suspect.paired.base.push(ofBase)
     suspect.paired.candidate.push(ofCommit)
     // A commit that fixes a crash is not to blame for what that crash has hidden.
@@ -244,6 +247,14 @@ export class Search {
     if (isOnCommit && isOnBase) suspect.both++
     else if (isOnCommit && isFair) suspect.commitOnly++
     else if (isOnBase) suspect.baseOnly++
+  }
+
+  /** A pair is fair under any schedule, so half of them try to improve on a witness that mostly misses. */
+  #witnessToTry(suspect: Suspect): Witness {
+    const best = bestWitness(suspect)
+    if (this.#plan.replay || 2 * best.failed >= best.runs || this.#random() < 0.5) return best
+    const schedule = intensified(best.outcome.schedule, this.#random)
+    return { outcome: { ...best.outcome, schedule }, runs: 0, failed: 0 }
   }
 
   #update(suspect: Suspect): void {
@@ -377,10 +388,10 @@ export type SearchObserver = {
   found(failure: Failure, status: 'new' | undefined): void
 }
 
-/** The schedule that is most likely to show the signature again. Of equals, the first has a kept run. */
+/** The schedule that is most likely to show the signature again, for its cost. Of equals, the first has a kept run. */
 export function bestWitness({ witnesses, shortest }: Suspect): Witness {
-  const chance = ({ runs, failed }: Witness): number => (failed + 1) / (runs + 2)
-  return shortest ?? witnesses.reduce((best, one) => (chance(one) > chance(best) ? one : best))
+  const worth = ({ runs, failed, outcome }: Witness): number => (failed + 1) / (runs + 2) / (outcome.schedule.members + RUN_COST_IN_MEMBERS)
+  return shortest ?? witnesses.reduce((best, one) => (worth(one) > worth(best) ? one : best))
 }
 
 export function failureOf(suspect: Suspect): Failure {
