@@ -1,4 +1,5 @@
 /** Decides whether a case's failure is new, from its runs at a commit and at the commit's base. */
+import { mayBeRenamed } from '../metrics/flaws/signature.ts'
 import { fisherP, type Proportion } from '../statistics/fisher.ts'
 import type { Attribution, Judgement } from './result.ts'
 
@@ -16,7 +17,11 @@ const ALPHA = 0.005
 const RUNS = { blame: 6, unrepeated: 12, max: 24 }
 
 /** `firstRuns` is the number of runs per side before any repeat. Inconclusive runs are not counted. */
-export function attribute(runs: Runs, baseRuns: Runs, firstRuns = 1): Attributed {
+export function attribute(runs: Runs, ofBase: Runs, firstRuns = 1): Attributed {
+  const baseRuns = renamed(
+    ofBase,
+    runs.flatMap(({ signature }) => signature ?? []),
+  )
   const tried = Math.min(runs.length, baseRuns.length)
   const compare = (signature?: string) => {
     const [commit, base] = [countOf(runs, signature), countOf(baseRuns, signature)]
@@ -60,6 +65,14 @@ export function attribute(runs: Runs, baseRuns: Runs, firstRuns = 1): Attributed
   )
   if (open === undefined) return answer('flaky', unknown[0])
   return answer('inconclusive', open, isLast ? undefined : Math.max(RUNS.blame, 2 * tried))
+}
+
+/** A failure that only the base has takes the commit's signature, if it may be the same bug under an earlier name. */
+function renamed(baseRuns: Runs, signatures: readonly string[]): Runs {
+  return baseRuns.map(({ result, signature: own }) => {
+    const isGone = own !== undefined && !signatures.includes(own)
+    return { result, signature: signatures.find((one) => isGone && mayBeRenamed(own, one)) ?? own }
+  })
 }
 
 /** Without a signature, every failure counts. */

@@ -7,6 +7,7 @@ import type { CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
 import type { Judgement } from '../../analysis/conformance/result.ts'
 import { DEFAULT_MARGIN } from '../../analysis/metrics/comparison/judge.ts'
+import { mayBeRenamed } from '../../analysis/metrics/flaws/signature.ts'
 import type { Bisection, BisectionCommit, CaseRuns } from '../../analysis/records/bisection.ts'
 import { lookSchedule } from '../../analysis/searches/bisection/decide.ts'
 import {
@@ -194,13 +195,28 @@ async function judgeCommit(
     const decision = endsStep
       ? decideRate(countSought(ofCommit.map(signatureOf), signatures), bisection, isLast)
       : decideCaseEnds(search.good as CaseRuns, caseRuns, count, isLast)
+    const figures = { blocks: caseRuns.runs, change: null, interval: null, caseRuns }
+    const known = (await repeat(bisection.good, 0)).map(({ signature }) => signature)
+    const similar = ofCommit.find(
+      ({ signature = '' }) =>
+        !known.includes(signature) && signatures.some((one) => mayBeRenamed(one, signature)),
+    )
+    // Calling this commit good could blame a later one that has only renamed a function.
+    if (
+      endsStep &&
+      caseRuns.failed === 0 &&
+      similar &&
+      (isLast || decision.verdict !== 'undecided')
+    ) {
+      const reason = `it may have the same failure under another name: ${similar.signature}`
+      return { sha: commit.sha, verdict: 'skipped', confidence: null, ...figures, reason }
+    }
     if (decision.verdict === 'undecided' && !isLast) continue
     const other = ofCommit.find(
       (one) => signatureOf(one) && !signatures.includes(`${signatureOf(one)}`),
     )
     const reason =
       decision.verdict === 'skipped' ? `it fails in another way: ${other?.observed}` : null
-    const figures = { blocks: caseRuns.runs, change: null, interval: null, caseRuns }
     return { sha: commit.sha, ...decision, ...figures, reason }
   }
   return undefined

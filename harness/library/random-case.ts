@@ -1,7 +1,7 @@
 /** Plans the random case for `check` and `bisect`: a subject's settings, what may be drawn for it, and a stored schedule. */
 
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
-import type { Repertoire } from '../../analysis/conformance/random/generate.ts'
+import { PACE_MS_MIN, type Repertoire } from '../../analysis/conformance/random/generate.ts'
 import {
   isLinkFault,
   parseSchedule,
@@ -10,9 +10,9 @@ import {
   type StepKind,
 } from '../../analysis/conformance/random/schedule.ts'
 import type { RandomPlan } from '../check/random/random-case.ts'
-import type { RandomSide } from '../check/random/runner.ts'
+import { type RandomSide, refuseImpossibleSchedule } from '../check/random/runner.ts'
 import { CONDITIONS } from '../check/random/scenario.ts'
-import { type Input, refuse } from '../machine/option.ts'
+import type { Input } from '../machine/option.ts'
 import { readJson } from '../records/store/json-files.ts'
 import type { Features } from '../subjects/adapter.ts'
 import type { Implementation, Setting } from '../subjects/implementation.ts'
@@ -32,7 +32,7 @@ const FAST = {
   gossipIntervalMs: 50,
   antiEntropyMs: 2000,
 } as const satisfies Partial<ProtocolConfig>
-const PACE_MS = { min: 1000, max: 6000, detectionShare: 1 / 12 }
+const PACE_MS = { min: PACE_MS_MIN, max: 6000, detectionShare: 1 / 12 }
 /** Updates of this size fit into every member that can publish. */
 const SAFE_UPDATE_BYTES = 64
 const OVERRIDES = {
@@ -112,7 +112,7 @@ export async function randomPlan(
   }
 }
 
-/** `judge` is the subject whose deadlines and exemptions apply. */
+/** `judge` is the subject whose deadlines and exemptions apply. Its features are drawn too, so a commit cannot drop one. */
 export function randomSide(
   run: BuiltCommit['run'],
   judge: Subject,
@@ -128,7 +128,9 @@ export function randomSide(
       guarantees: judge.program.guarantees?.(protocol, features),
     })
   }
-  const features = program.features ?? {}
+  const features = { ...program.features }
+  for (const [name, values] of Object.entries(judge.program.features ?? {}))
+    features[name] = [...values, ...(features[name] ?? []).filter((one) => !values.includes(one))]
   const typical = Object.entries(features).flatMap(([name, [value]]) =>
     value === null ? [] : [[name, value]],
   )
@@ -179,30 +181,6 @@ export function randomSide(
 export async function readSchedule(path: string): Promise<Schedule> {
   const suggestion = 'Name a failure-N.json that swimbench check --case random has written.'
   return (await readJson(path, parseSchedule, 'schedule', { suggestion, exitCode: 2 })).value
-}
-
-/** Refuses a schedule that the subject cannot perform, because a pass would mean nothing. */
-function refuseImpossibleSchedule(
-  { steps, features }: Schedule,
-  { run, repertoire }: RandomSide,
-): void {
-  const { name } = run.program
-  const feature = Object.keys(features).find((one) => !Object.hasOwn(repertoire.features, one))
-  if (feature !== undefined)
-    refuse(
-      `the schedule sets ${feature}, which is not a feature of ${name}`,
-      'Check the implementation that the schedule was found on, or remove the feature from the file.',
-    )
-  const step = steps.find(
-    ({ kind, largerThanBytes }) =>
-      !repertoire.kinds.includes(kind) ||
-      (largerThanBytes !== undefined && !repertoire.filtersBySize),
-  )
-  if (step !== undefined)
-    refuse(
-      `the schedule's ${step.kind} step cannot be performed on ${run.isSimulated ? 'simulated ' : ''}${name} members`,
-      run.isSimulated ? 'Leave out --simulate.' : 'Remove the step from the file.',
-    )
 }
 
 function replaysOf({ repeats }: Schedule): number {

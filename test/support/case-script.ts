@@ -76,8 +76,11 @@ export class CaseScript {
   }
 
   /** Each second, every member sends UDP packets of 100 bytes and one TCP packet. */
-  send(fromS: number, toS: number, packets: number, tcpBytes = 100): this {
-    const volumes = { udp: { packets, bytes: 100 * packets }, tcp: { packets: 1, bytes: tcpBytes } }
+  send(fromS: number, toS: number, packets: number, tcpBytes = 100, packetBytes = 100): this {
+    const volumes = {
+      udp: { packets, bytes: packetBytes * packets },
+      tcp: { packets: 1, bytes: tcpBytes },
+    }
     for (let atS = fromS; atS < toS; atS++) {
       for (const member of 'abc')
         this.#traffic.push({ member, fromS: atS, toS: atS + 1, ...volumes })

@@ -15,6 +15,8 @@ export type Evidence = {
   commitOnly: number
   baseOnly: number
   both: number
+  /** Pairs in which the commit showed it, and the base's run ended or failed before it could. */
+  hidden: number
 }
 
 const GAIN = { commitOnly: 1.95, baseOnly: 0.05 }
@@ -22,19 +24,22 @@ const GAIN = { commitOnly: 1.95, baseOnly: 0.05 }
 const ALPHA = { failure: 0.01, error: 0.005 }
 /** This much evidence makes a check inconclusive if the budget ends before the failure is blamed. */
 const SUSPICIOUS = 25
+/** So many repeats on the commit alone are reported, even if they blame nothing. */
+export const REPEATS_OF_NOTE = 5
 /** Pairs to spend for each sighting, and for each pair that has repeated it. Most rare errors never repeat. */
 const PAIRS = { failure: { sighting: 8, repeat: 8 }, error: { sighting: 2, repeat: 5 } }
 const SIMULATED_PAIRS_FACTOR = 4
 
 /** `rank` counts the signatures of this kind that were tested, up to this one. */
 export function statusOf(evidence: Evidence, rank: number): Attribution['status'] {
-  const { isError, isOnBase, pairs, commitOnly, baseOnly } = evidence
+  const { isError, isOnBase, commitOnly, baseOnly, hidden } = evidence
   const gain = GAIN.commitOnly ** commitOnly * GAIN.baseOnly ** baseOnly
   // Errors under faults are ordinary. A failure that the base has rarely is still new if the commit has it often.
   if (isError && isOnBase) return 'known'
   if (gain >= rank / ALPHA[isError ? 'error' : 'failure']) return 'new'
-  if (isOnBase && pairs > 0 && gain < SUSPICIOUS) return 'known'
-  return gain >= SUSPICIOUS && !isError ? 'inconclusive' : 'flaky'
+  if (isOnBase && gain < SUSPICIOUS) return 'known'
+  const isSuspicious = gain >= SUSPICIOUS || commitOnly + hidden >= REPEATS_OF_NOTE
+  return isSuspicious && !isError ? 'inconclusive' : 'flaky'
 }
 
 /** Whether more pairs are worth their time. Another sighting can make them so again. */
@@ -42,7 +47,7 @@ export function wantsPairs(evidence: Evidence, rank: number, isSimulated: boolea
   const { isError, sightings, pairs, commitOnly, baseOnly, both } = evidence
   const status = statusOf(evidence, rank)
   if (status === 'new' || (status === 'known' && isError)) return false
-  if (status === 'known' && commitOnly <= 2 * (baseOnly + both)) return false
+  if (status === 'known' && pairs > 0 && commitOnly <= 2 * (baseOnly + both)) return false
   const { sighting, repeat } = PAIRS[isError ? 'error' : 'failure']
   return (
     pairs <

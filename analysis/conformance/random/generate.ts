@@ -3,6 +3,7 @@
  * mask another (Groce and others, "Swarm Testing", 2012).
  */
 import {
+  endMsOf,
   isAmong,
   isLinkFault,
   LOADS,
@@ -31,6 +32,7 @@ export type Repertoire = {
 const SHARES = { damage: 0.25, misconfiguration: 0.05, steady: 0.6, burst: 0.35, unchecked: 0.6 }
 /** Encryption rejects damaged packets before they are parsed, so such runs keep this share of the defaults. */
 const DEFAULTS_UNDER_DAMAGE = 0.7
+export const PACE_MS_MIN = 1000
 const BURST_MAX = { updates: 500, calls: 300 }
 const BURST_BYTES_MAX = 1_000_000
 const INTENSE_MAX = { calls: 900, steps: 48 }
@@ -80,7 +82,14 @@ export function drawSchedule(repertoire: Repertoire, random: () => number): Sche
     }),
   )
   const all = Array.from({ length: members }, (_, index) => index + 1)
-  const draft = { dice, repertoire, all, spanMs: dice.scale(2, 5) * repertoire.paceMs }
+  // Many bugs need no member to be declared dead, so a slow subject gets short schedules too.
+  const paceMs = dice.scale(PACE_MS_MIN, repertoire.paceMs)
+  const draft = {
+    dice,
+    repertoire: { ...repertoire, paceMs },
+    all,
+    spanMs: dice.scale(2, 5) * paceMs,
+  }
   const faults = [...drawFaults(draft), ...(isDamaged ? [drawDamage(draft)] : [])]
   const steps = [...faults, ...drawLoads(draft, repertoire.updateBytesMax(features))]
     .map((step) => ({ ...step, atMs: Math.round(step.atMs), forMs: Math.round(step.forMs) }))
@@ -94,7 +103,7 @@ export function drawSchedule(repertoire: Repertoire, random: () => number): Sche
 export function intensified(schedule: Schedule, random: () => number): Schedule {
   const dice = new Dice(random)
   const members = Array.from({ length: schedule.members }, (_, index) => index + 1)
-  const endMs = Math.max(...schedule.steps.map(({ atMs, forMs }) => atMs + forMs))
+  const endMs = endMsOf(schedule)
   const steps = schedule.steps.flatMap((step) => {
     const { kind, amount = 0, atMs, forMs } = step
     if (kind === 'calls')

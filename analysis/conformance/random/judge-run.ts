@@ -181,7 +181,7 @@ function exitFailure(record: RunRecord, exit: MemberExit): Failure {
     ({ kind, to }) => kind === 'died' && exit.members.includes(to?.[0] ?? ''),
   )
   const cause = exitSignature(exit)
-  const observed = isCrash(exit) ? cause : `a member exited: ${cause}`
+  const observed = isCrash(exit) ? cause.replace(/\.$/, '') : `a member exited: ${cause}`
   const finding = exited(observed, fault?.startedAtS ?? record.durationS)
   return {
     ...violation(record, finding),

@@ -64,6 +64,14 @@ const step = z
     calls: z.array(z.int().min(0).max(255)).min(1).max(256).readonly().exactOptional(),
     seed: seed.exactOptional(),
   })
+  .refine(
+    ({ kind, returns }) => !returns || kind === 'crash' || kind === 'leave',
+    'returns applies only to crash and leave',
+  )
+  .refine(
+    ({ members, peers }) => !peers || new Set([...members, ...peers]).size > 1,
+    'a member has no link to itself',
+  )
   .superRefine(({ kind, amount = Number.NaN }, context) => {
     const [min, max] = AMOUNTS[kind] ?? []
     if (min === undefined || max === undefined || (min <= amount && amount <= max)) return
@@ -72,11 +80,14 @@ const step = z
   })
 
 export const schedule = z
-  .object({
+  .strictObject({
     schemaVersion: z.literal(1, 'this swimbench reads version 1'),
     /** The failure or error that it has caused, and in how many runs. */
     signature: z.string().exactOptional(),
-    repeats: z.object({ runs: z.int().min(0), failed: z.int().min(0) }).exactOptional(),
+    repeats: z
+      .object({ runs: z.int().min(0), failed: z.int().min(0) })
+      .refine(({ runs, failed }) => failed <= runs, 'failed cannot exceed runs')
+      .exactOptional(),
     /** The seed of the first run. */
     seed,
     members: z.int().min(MEMBERS.min).max(MEMBERS.max),
@@ -101,6 +112,10 @@ export function parseSchedule(text: string): Stored<Schedule> {
 /** The schedule for another run. The seed keeps its low byte, which chooses the kind of damage to packets. */
 export function reseeded(original: Schedule, offset: number): Schedule {
   return { ...original, seed: (original.seed + 256 * offset) % 2 ** 32 }
+}
+
+export function endMsOf({ steps }: Schedule): number {
+  return Math.max(0, ...steps.map(({ atMs, forMs }) => atMs + forMs))
 }
 
 export function isAmong<Kind extends string>(kinds: readonly Kind[], kind: string): kind is Kind {

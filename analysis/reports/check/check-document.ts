@@ -179,8 +179,14 @@ function randomParts(
     ...(result === 'inconclusive' ? caseFacts(caseResult) : []),
     ...coverageFacts(random),
   ]
+  const known = random.failures
+    .filter(({ against }) => against?.status === 'known')
+    .map(({ found, observed }) => [plural(found.failed, 'run'), observed] as const)
   return [
     ...failures,
+    part('answer', 'known', `Random failures that ${baseName} has too`, [
+      known[0] && { kind: 'facts', facts: known },
+    ]),
     part('answer', 'random', 'What the random case exercised', [{ kind: 'facts', facts }]),
   ]
 }

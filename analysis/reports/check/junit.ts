@@ -34,7 +34,7 @@ function elementOf({ name, result }: CaseResult, decision: CheckDecision): strin
 function testCase(caseResult: CaseResult, suite: string, element: string | undefined): Html {
   const { name, result, runs, observed, timeline, repeat, against, random } = caseResult
   const attributes = html`name="${name}" classname="${suite}" time="${caseResult.durationS.toFixed(3)}"`
-  if (element === undefined) return html`    <testcase ${attributes}/>\n`
+  if (element === undefined && !random) return html`    <testcase ${attributes}/>\n`
   const facts = [
     ...(random?.failures[0]
       ? random.failures.flatMap((one) => [...failureFacts(one), ...commandFacts(one)])
@@ -46,6 +46,8 @@ function testCase(caseResult: CaseResult, suite: string, element: string | undef
     ...(random ? coverageFacts(random) : []),
   ]
   const lines = facts.map(([label, text]) => html`${label}: ${text}\n`)
+  if (element === undefined)
+    return html`    <testcase ${attributes}><system-out>${lines}</system-out></testcase>\n`
   return html`    <testcase ${attributes}>
       <${element} message="${resultText(result, runs)}${against && ` (${against.status})`}: ${observed}">${lines}</${element}>
     </testcase>\n`

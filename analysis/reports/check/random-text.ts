@@ -7,7 +7,11 @@ import { type Block, type Fact, presentOf } from '../document.ts'
 
 type RandomResult = NonNullable<CaseResult['random']>
 
-const NAMES: Readonly<Record<string, string>> = { calls: 'API calls', views: 'convergence' }
+const NAMES: Readonly<Record<string, string>> = {
+  calls: 'API calls',
+  views: 'convergence',
+  checks: 'run-time checks',
+}
 
 export function failureFacts(failure: RandomFailure): Fact[] {
   const { observed, schedule, isShrunk } = failure
@@ -48,7 +52,7 @@ export function coverageFacts(random: RandomResult): Fact[] {
       .map((kind) => NAMES[kind] ?? kind),
     ...(checks === null ? ["the language's run-time checks"] : []),
   ]
-  const rest = judged < schedules ? '; the others were short of CPU or did not finish' : ''
+  const rest = judged < schedules ? '; the others crashed, were short of CPU or did not finish' : ''
   return presentOf<Fact>([
     ['Judged', `${judged} of ${plural(schedules, 'schedule')} in full${rest}`],
     ['Runs with', counted(exercised)],
@@ -58,7 +62,7 @@ export function coverageFacts(random: RandomResult): Fact[] {
         ? Object.keys(features).sort().join(', ')
         : 'only the defaults',
     ],
-    checks === null ? undefined : ['Built with', checks],
+    checks === null ? undefined : ['Checks', checks],
     missing.length === 0 ? undefined : ['Not exercised', missing.join(', ')],
   ])
 }

@@ -9,12 +9,18 @@ import {
 } from '../../../analysis/conformance/random/schedule.ts'
 import { scheduleText } from '../../../analysis/conformance/random/schedule-text.ts'
 import type { Judgement } from '../../../analysis/conformance/result.ts'
+import { mayBeRenamed } from '../../../analysis/metrics/flaws/signature.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
 import { type CasePlan, executorFor } from '../plan.ts'
 import { performRandomCase } from './random-case.ts'
-import { type Outcome, type RandomSide, scheduleRunner } from './runner.ts'
+import {
+  type Outcome,
+  type RandomSide,
+  refuseImpossibleSchedule,
+  scheduleRunner,
+} from './runner.ts'
 
 type SidePlan = CasePlan & { readonly side: RandomSide }
 
@@ -37,8 +43,9 @@ export async function findSchedule(
     'schedule',
   ).catch(() => undefined)
   let schedule = stored?.value ?? given
-  if (schedule === undefined) {
-    const sides = { commit: (await openBad()).side, base: good.side }
+  const sides = { commit: (await openBad()).side, base: good.side }
+  if (schedule !== undefined) refuseImpossibleSchedule(schedule, sides.commit)
+  else {
     const plan = { ...sides, seed: good.run.seed, budgetMs, commands: { check: '' } }
     const { random } = await performRandomCase(plan, good, context)
     schedule = random?.failures.find(({ against }) => against?.status === 'new')?.schedule
@@ -77,11 +84,13 @@ export async function repeatSchedule(
   ]
 }
 
-/** Another crash may have hidden the sought failure, and counts as a different one. Other findings hide nothing. */
+/** Another crash may have hidden the sought failure, and counts as a different one. A pass keeps a similar signature. */
 function judgementOf(outcome: Outcome, sought: string | undefined): Judgement {
   const { failures, doubt } = outcome
   const failure = sought === undefined ? failures[0] : findingsOf(outcome).get(sought)
   if (failure !== undefined) return failure
-  if (couldShow(outcome, sought ?? '')) return { ...INTERRUPTED, result: 'passed', reason: null }
+  const { signature } = failures.find((one) => mayBeRenamed(one.signature, sought ?? '')) ?? {}
+  if (couldShow(outcome, sought ?? ''))
+    return { ...INTERRUPTED, result: 'passed', reason: null, ...(signature && { signature }) }
   return endingOf(outcome) ?? doubt ?? INTERRUPTED
 }

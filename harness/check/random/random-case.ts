@@ -2,6 +2,9 @@
 import { join, relative } from 'node:path'
 import { RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED, inconclusive, withoutQuote } from '../../../analysis/conformance/judge.ts'
+import { REPEATS_OF_NOTE } from '../../../analysis/conformance/random/evidence.ts'
+import { ERROR_PREFIX, endingOf } from '../../../analysis/conformance/random/judge-run.ts'
+import { isAmong, LOADS } from '../../../analysis/conformance/random/schedule.ts'
 import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
@@ -11,7 +14,8 @@ import { removeFolder } from '../../machine/files/write.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import { type CasePlan, executorFor } from '../plan.ts'
 import { type Outcome, scheduleRunner } from './runner.ts'
-import { bestWitness, failureOf, Search, type SearchPlan, type Suspect } from './search.ts'
+import { Search, type SearchPlan } from './search.ts'
+import type { Suspect } from './suspect.ts'
 
 export type RandomPlan = SearchPlan & {
   /** The shell commands that repeat and bisect a schedule, without the flag that names it. */
@@ -33,6 +37,8 @@ const WORST_FIRST = [undefined, 'new', 'inconclusive', 'flaky', 'known']
 /** What the drawn schedules have covered. */
 type Coverage = {
   judged: number
+  /** Those of the judged runs that a crash or a flood has ended early. */
+  ended: number
   readonly doubts: Judgement[]
   readonly exercised: Record<string, number>
   readonly features: Record<string, number>
@@ -67,7 +73,7 @@ export async function performRandomCase(
   await using executor = context.executor ?? (await executorFor(where))
   const startedMs = performance.now()
   const elapsed = (): string => roughly(performance.now() - startedMs)
-  const coverage: Coverage = { judged: 0, doubts: [], exercised: {}, features: {} }
+  const coverage: Coverage = { judged: 0, ended: 0, doubts: [], exercised: {}, features: {} }
   const search = new Search(
     plan,
     scheduleRunner(folders, { ...context, executor }),
@@ -88,7 +94,7 @@ export async function performRandomCase(
   await search.perform().finally(() => observer.busy?.(undefined))
   const rank = ({ status }: Suspect): number => WORST_FIRST.indexOf(status)
   const suspects = [...search.suspects.values()]
-    .filter(({ isError, status = 'new' }) => !isError || status === 'new')
+    .filter(isReported)
     .sort(
       (a, b) =>
         rank(a) - rank(b) || Number(a.isError) - Number(b.isError) || b.sightings - a.sightings,
@@ -105,13 +111,15 @@ export async function performRandomCase(
   const schedules = judged + doubts.length + search.timesMs.cut.length
   const isFailed = suspects[0] !== undefined && suspects[0].status !== 'known'
   const isDecided = isFailed && (suspects[0]?.status ?? 'new') === 'new'
-  const doubt = signal.aborted ? INTERRUPTED : doubtAbout(coverage, schedules)
+  const doubt = signal.aborted
+    ? INTERRUPTED
+    : (doubtAbout(coverage, schedules) ?? untested(search, plan))
   const observed = `no ${plan.base ? 'new ' : ''}failure in ${plural(search.tallies.commit.runs, 'run')}`
   const judgement: Judgement = isFailed
-    ? withoutQuote(failureOf(suspects[0] as Suspect))
+    ? withoutQuote((suspects[0] as Suspect).failure)
     : { ...INTERRUPTED, result: 'passed', reason: null, observed }
   const isDoubtful = doubt !== undefined && !isDecided
-  const checks = plan.commit.run.program.checks ?? null
+  const checks = exercised['checks'] ? (plan.commit.run.program.checks ?? null) : null
   return {
     ...unfinishedRandomCase(plan.commands.check),
     ...(isDoubtful ? doubt : judgement),
@@ -121,7 +129,7 @@ export async function performRandomCase(
     random: {
       runs: search.tallies.commit.runs,
       schedules,
-      judged,
+      judged: judged - coverage.ended,
       exercised,
       features,
       checks,
@@ -131,7 +139,31 @@ export async function performRandomCase(
   }
 }
 
-function cover(coverage: Coverage, { doubt, exercised, schedule }: Outcome): void {
+/** Errors and unfinished runs are ordinary under faults, unless they keep repeating on the commit alone. */
+function isReported(suspect: Suspect): boolean {
+  const { signature, status = 'new' } = suspect
+  if (!signature.startsWith(ERROR_PREFIX) || status === 'new') return true
+  return status !== 'known' && suspect.weigh().commitOnly >= REPEATS_OF_NOTE
+}
+
+/** A commit cannot pass by no longer taking the steps that its base takes, or those of the given schedule. */
+function untested(search: Search, { commit, base, replay }: RandomPlan): Judgement | undefined {
+  const loads = replay?.schedule.steps
+    .map(({ kind }) => kind)
+    .filter((kind) => isAmong(LOADS, kind))
+  const lost = new Set([
+    ...search.lostLoads(),
+    ...(loads ?? []).filter((kind) => !search.tallies.commit.exercised.has(kind)),
+    ...(base?.repertoire.kinds ?? []).filter((kind) => !commit.repertoire.kinds.includes(kind)),
+    ...(base?.run.program.checks && !commit.run.program.checks ? ['run-time checks'] : []),
+  ])
+  const observed = `the members do not support ${[...lost].join(' or ')}, which the ${replay ? 'schedule' : 'base'} has`
+  return lost.size > 0 ? inconclusive('incomplete', observed) : undefined
+}
+
+function cover(coverage: Coverage, outcome: Outcome): void {
+  const { doubt, exercised, schedule } = outcome
+  if (doubt === undefined && endingOf(outcome)) coverage.ended++
   if (doubt === undefined) coverage.judged++
   else coverage.doubts.push(doubt)
   for (const name of exercised) coverage.exercised[name] = (coverage.exercised[name] ?? 0) + 1
@@ -158,8 +190,8 @@ function doubtAbout({ judged, doubts }: Coverage, schedules: number): Judgement 
 /** Runs that fail slowly, or that never get going, must not leave a ✓ to the others. */
 function caveatOf(
   { timesMs }: Search,
-  { judged, doubts }: Coverage,
-  { base, replay }: RandomPlan,
+  { judged, ended, doubts }: Coverage,
+  { replay }: RandomPlan,
 ): string | null {
   const usualMs = timesMs.finished.toSorted((a, b) => a - b)[timesMs.finished.length >> 1] ?? 0
   const stalled = timesMs.cut.filter(
@@ -167,12 +199,12 @@ function caveatOf(
   ).length
   if (stalled > 0)
     return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`
-  // With a base, such runs are compared like errors.
-  const broken = base ? [] : doubts.filter(({ reason }) => reason !== 'cpu-shortage')
+  const broken = doubts.filter(({ reason }) => reason !== 'cpu-shortage')
   if (broken.length > BROKEN_SHARE_MAX * judged)
     return `${plural(broken.length, 'random run')} could not be judged: ${broken[0]?.observed}`
-  if (replay || judged >= JUDGED_MIN) return null
-  return `The --budget allowed only ${plural(judged, 'random schedule')} to be judged in full`
+  if (replay ? judged >= replay.runs : judged - ended >= JUDGED_MIN) return null
+  const cause = ended > 0 ? `, because failures ended ${ended} early` : ' within the --budget'
+  return `Only ${plural(judged - ended, 'random run')} could be judged in full${cause}`
 }
 
 async function storeFailure(
@@ -184,7 +216,7 @@ async function storeFailure(
 ): Promise<RandomFailure> {
   const { signature, status } = suspect
   const found = search.countOf('commit', signature)
-  const { outcome, runs, failed } = bestWitness(suspect)
+  const { outcome, runs, failed } = suspect.witness
   const repeats = replay ? found : { runs, failed }
   const schedule = { ...outcome.schedule, signature, repeats }
   await writeStored(folder, name, schedule)
@@ -195,7 +227,7 @@ async function storeFailure(
     search.kept.includes(record?.id ?? ' '),
   )
   return {
-    ...failureOf(suspect),
+    ...suspect.failure,
     found,
     ...(status && {
       against: { status, signature, commit: found, base: search.countOf('base', signature) },

@@ -10,6 +10,7 @@ import { type Context, runPlan } from '../../experiment/engine.ts'
 import type { Executor } from '../../experiment/executors.ts'
 import { SCRIPTED, type TrialResult } from '../../experiment/trial.ts'
 import { removeFolder } from '../../machine/files/write.ts'
+import { refuse } from '../../machine/option.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { withFeatures } from '../../subjects/own-agent.ts'
 import type { CasePlan } from '../plan.ts'
@@ -64,10 +65,7 @@ export function scheduleRunner(
     }
     if (signal.aborted) return undefined
     const run = (schedule.unchecked && side.unchecked) || side.run
-    const declared = Object.entries(schedule.features).filter(([key]) =>
-      Object.hasOwn(side.repertoire.features, key),
-    )
-    const features = Object.fromEntries(declared)
+    const { features } = schedule
     const rules = side.rulesFor(features)
     using scenario = registerScenario(scheduleScenario(schedule, rules), 'check-random')
     const options = {
@@ -116,6 +114,7 @@ export function scheduleRunner(
     const { durationS = 0, implementation } = record ?? {}
     const outcome = {
       ...judged,
+      exercised: [...judged.exercised, ...(run.program.checks ? ['checks'] : [])],
       schedule,
       record: implementation && { id, durationS, implementation },
     }
@@ -124,4 +123,32 @@ export function scheduleRunner(
         await removeFolder(join(parent, id))
     return result && outcome
   }
+}
+
+/** Refuses a schedule that the subject cannot perform, because a pass would mean nothing. */
+export function refuseImpossibleSchedule(
+  { steps, features }: Schedule,
+  { run, repertoire }: RandomSide,
+): void {
+  const { name } = run.program
+  const feature = Object.entries(features).find(
+    ([key, value]) =>
+      !Object.hasOwn(repertoire.features, key) ||
+      !repertoire.features[key]?.some((one) => typeof one === typeof value),
+  )
+  if (feature !== undefined)
+    refuse(
+      `the schedule sets ${feature.join('=')}, which is not a feature of ${name}`,
+      'Check the implementation that the schedule was found on, or remove the feature from the file.',
+    )
+  const step = steps.find(
+    ({ kind, largerThanBytes }) =>
+      !repertoire.kinds.includes(kind) ||
+      (largerThanBytes !== undefined && !repertoire.filtersBySize),
+  )
+  if (step !== undefined)
+    refuse(
+      `the schedule's ${step.kind} step cannot be performed on ${run.isSimulated ? 'simulated ' : ''}${name} members`,
+      run.isSimulated ? 'Leave out --simulate.' : 'Remove the step from the file.',
+    )
 }

@@ -6,25 +6,20 @@
 import { availableParallelism } from 'node:os'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import type { Failure } from '../../../analysis/conformance/judge.ts'
-import {
-  type Evidence,
-  statusOf,
-  wantsPairs,
-} from '../../../analysis/conformance/random/evidence.ts'
+import { wantsPairs } from '../../../analysis/conformance/random/evidence.ts'
 import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
+import { ERROR_PREFIX, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
 import {
-  couldShow,
-  ERROR_PREFIX,
-  endingOf,
-  findingsOf,
-} from '../../../analysis/conformance/random/judge-run.ts'
-import { reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
+  isAmong,
+  LOADS,
+  reseeded,
+  type Schedule,
+} from '../../../analysis/conformance/random/schedule.ts'
 import { Shrinker } from '../../../analysis/conformance/random/shrink.ts'
-import type { Attribution } from '../../../analysis/conformance/result.ts'
-import { newErrors } from '../../../analysis/metrics/sections/new-errors.ts'
 import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import type { Outcome, RandomSide, RunSchedule } from './runner.ts'
+import { Suspect, type Tallies, type Witness, witnessOf } from './suspect.ts'
 
 export type SearchPlan = {
   readonly commit: RandomSide
@@ -34,24 +29,6 @@ export type SearchPlan = {
   /** Repeats this schedule instead of drawing others, and does not shrink it. */
   readonly replay?: { readonly schedule: Schedule; readonly runs: number } | undefined
 }
-
-/** A schedule that has shown a signature, and how its repeats went. */
-type Witness = { outcome: Outcome; runs: number; failed: number }
-
-export type Suspect = Evidence & {
-  readonly signature: string
-  /** Undefined without a base. */
-  status: Attribution['status'] | undefined
-  /** Which of its kind it was to be tested in pairs, from 1. */
-  rank: number
-  readonly witnesses: Witness[]
-  /** Set once it has been shrunk. */
-  shortest: Witness | undefined
-  readonly paired: Record<'base' | 'candidate', Outcome[]>
-}
-
-/** What all runs of one side have shown, apart from those that shrink a schedule. */
-type Tally = { runs: number; readonly shown: Map<string, number> }
 
 /** Real runs take seconds, and simulated runs a small part of that. */
 const EFFORT = {
@@ -66,16 +43,13 @@ const EFFORT = {
   },
 }
 const PAIRS_AT_ONCE_MAX = 8
-const WITNESSES_MAX = 50
 const IDLE_ROUNDS_MAX = 3
-/** Starting and recording a run costs about as much as this many of its members. */
-const RUN_COST_IN_MEMBERS = 5
 
 export class Search {
   readonly suspects = new Map<string, Suspect>()
-  readonly tallies: Record<'commit' | 'base', Tally> = {
-    commit: { runs: 0, shown: new Map() },
-    base: { runs: 0, shown: new Map() },
+  readonly tallies: Tallies = {
+    commit: { runs: 0, shown: new Map(), exercised: new Set() },
+    base: { runs: 0, shown: new Map(), exercised: new Set() },
   }
   /** The runs whose folders were kept. */
   readonly kept: string[] = []
@@ -91,8 +65,10 @@ export class Search {
   readonly #signal: AbortSignal
   readonly #tasks = new Set<Promise<unknown>>()
   readonly #busy = new Set<Suspect>()
-  readonly #screens = new WeakMap<Outcome, Promise<Outcome | undefined>>()
+  readonly #screens = new WeakMap<Schedule['steps'], Promise<Outcome | undefined>>()
   readonly #tested = { errors: 0, failures: 0 }
+  /** The loads that the commit has not accepted, and that the base was therefore given. */
+  readonly #offered = new Set<string>()
   #error: unknown
 
   constructor(plan: SearchPlan, run: RunSchedule, observer: SearchObserver, signal: AbortSignal) {
@@ -127,7 +103,7 @@ export class Search {
     while (this.#tasks.size > 0) await Promise.all(this.#tasks)
     clearTimeout(timer)
     if (this.#error !== undefined) throw this.#error
-    for (const suspect of this.suspects.values()) this.#update(suspect)
+    if (this.#plan.base) for (const suspect of this.suspects.values()) suspect.weigh()
   }
 
   countOf(side: 'commit' | 'base', signature: string): Proportion {
@@ -136,8 +112,8 @@ export class Search {
   }
 
   async #explore(schedule: Schedule, onStart: () => void): Promise<void> {
-    const isNews = (signature: string): boolean =>
-      !this.suspects.has(signature) && !this.#isOrdinary(signature)
+    const isNews = (one: Failure): boolean =>
+      !this.suspects.has(one.signature) && !this.#isOrdinary(one)
     let startedMs: number | undefined
     const outcome = await this.#run('commit', schedule, isNews, this.#signal, () => {
       startedMs ??= performance.now()
@@ -148,69 +124,79 @@ export class Search {
     if (outcome === undefined) return
     this.#count('commit', outcome)
     this.#observer.explored(outcome)
-    for (const signature of findingsOf(outcome).keys()) {
-      if (this.#isOrdinary(signature)) continue
-      const suspect = this.suspects.get(signature) ?? this.#addSuspect(signature, outcome)
-      suspect.sightings++
-      if (suspect.witnesses.length < WITNESSES_MAX)
-        suspect.witnesses.push({ outcome, runs: 0, failed: 0 })
+    for (const failure of findingsOf(outcome).values()) {
+      if (this.#isOrdinary(failure)) continue
+      const suspect = this.suspects.get(failure.signature) ?? new Suspect(failure, this.tallies)
+      this.suspects.set(failure.signature, suspect)
+      suspect.sight(outcome)
+      if (suspect.sightings === 1 && !suspect.isError) this.#observer.found(failure, undefined)
       if (!this.#busy.has(suspect) && !suspect.shortest) this.#spawn(this.#investigate(suspect))
     }
+    for (const { kind } of this.#plan.base && !outcome.doubt && !outcome.failures[0]
+      ? schedule.steps
+      : []) {
+      if (
+        !isAmong(LOADS, kind) ||
+        this.tallies.commit.exercised.has(kind) ||
+        this.#offered.has(kind)
+      )
+        continue
+      this.#offered.add(kind)
+      this.#spawn(this.#screen(outcome))
+    }
+  }
+
+  /** The loads that only the base's members accept. */
+  lostLoads(): string[] {
+    const { commit, base } = this.tallies
+    return [...this.#offered].filter(
+      (kind) => base.exercised.has(kind) && !commit.exercised.has(kind),
+    )
   }
 
   /** An error means something only if the base lacks it, or if it is the point of the repeated schedule. */
-  #isOrdinary(signature: string): boolean {
+  #isOrdinary({ signature, reason }: Failure): boolean {
     const { base, replay } = this.#plan
-    if (!signature.startsWith(ERROR_PREFIX)) return false
-    return base ? this.tallies.base.shown.has(signature) : signature !== replay?.schedule.signature
-  }
-
-  #addSuspect(signature: string, outcome: Outcome): Suspect {
-    const isError = signature.startsWith(ERROR_PREFIX)
-    const suspect: Suspect = {
-      ...{ isError, isOnBase: false, sightings: 0, pairs: 0, commitOnly: 0, baseOnly: 0, both: 0 },
-      ...{ signature, status: undefined, rank: 0, witnesses: [], shortest: undefined },
-      paired: { base: [], candidate: [] },
-    }
-    this.suspects.set(signature, suspect)
-    if (!isError) this.#observer.found(findingsOf(outcome).get(signature) as Failure, undefined)
-    return suspect
+    if (base) return reason === 'new-error' && this.tallies.base.shown.has(signature)
+    return signature.startsWith(ERROR_PREFIX) && signature !== replay?.schedule.signature
   }
 
   async #investigate(suspect: Suspect): Promise<void> {
     const { base, replay } = this.#plan
     this.#busy.add(suspect)
-    if (base !== undefined) await this.#attribute(suspect)
+    if (base !== undefined) {
+      suspect.weigh()
+      if (suspect.status !== 'known') await this.#attribute(suspect)
+      while (!this.#isBlamed() && suspect.reopen()) await this.#attribute(suspect)
+    }
     const isNew = suspect.status === 'new'
-    if (isNew) this.#observer.found(failureOf(suspect), 'new')
+    if (isNew) this.#observer.found(suspect.failure, 'new')
     if (!replay && (isNew || base === undefined)) await this.#shrink(suspect)
     this.#busy.delete(suspect)
     if (isNew && ![...this.#busy].some(({ status }) => status === 'new')) this.#ended.abort()
   }
 
+  /** One run of the base clears most errors and known failures, and all those of one schedule share it. */
+  #screen({ schedule }: Outcome): Promise<Outcome | undefined> {
+    const screen = this.#screens.get(schedule.steps) ?? this.#runCounted('base', schedule)
+    this.#screens.set(schedule.steps, screen)
+    return screen
+  }
+
   async #attribute(suspect: Suspect): Promise<void> {
-    const { outcome } = bestWitness(suspect)
-    // One run of the base clears most errors, and all those of one run share it.
-    const screen = this.#screens.get(outcome) ?? this.#runCounted('base', outcome.schedule)
-    this.#screens.set(outcome, screen)
-    const screened = await screen
-    if (suspect.isError && this.#isOrdinary(suspect.signature)) return
-    // It clears most known failures too. The pair was chosen for the commit's failure, so it never counts against it.
-    if (suspect.pairs === 0 && screened && findingsOf(screened).has(suspect.signature)) {
-      Object.assign(suspect, { pairs: 1, both: 1 })
-      return this.#update(suspect)
-    }
-    suspect.rank ||= ++this.#tested[suspect.isError ? 'errors' : 'failures']
+    const screen = await this.#screen(suspect.witness.outcome)
+    if (screen && suspect.isClearedBy(screen)) return void suspect.weigh()
     const decided = new AbortController()
     const signal = AbortSignal.any([this.#signal, decided.signal])
     const pairs = new Set<Promise<void>>()
     const isSimulated = this.#effort === EFFORT.simulated
     // Once one signature is blamed, the machine's time goes to shrinking it.
-    for (this.#update(suspect); !signal.aborted && !this.#isBlamed(); this.#update(suspect)) {
-      const width = Math.min(PAIRS_AT_ONCE_MAX, (suspect.isError ? 1 : 2) + 2 * suspect.commitOnly)
+    for (let now = suspect.weigh(); !signal.aborted && !this.#isBlamed(); now = suspect.weigh()) {
+      const width = Math.min(PAIRS_AT_ONCE_MAX, (suspect.isError ? 1 : 2) + 2 * now.commitOnly)
       const wants = (more: number): boolean =>
-        wantsPairs({ ...suspect, pairs: suspect.pairs + more }, suspect.rank, isSimulated)
+        wantsPairs({ ...now, pairs: now.pairs + more }, Math.max(1, suspect.rank), isSimulated)
       if (pairs.size < width && wants(pairs.size)) {
+        suspect.rank ||= ++this.#tested[suspect.isError ? 'errors' : 'failures']
         const pair = this.#runPair(suspect, signal).finally(() => pairs.delete(pair))
         pairs.add(pair)
         this.#spawn(pair)
@@ -221,58 +207,24 @@ export class Search {
   }
 
   async #runPair(suspect: Suspect, signal: AbortSignal): Promise<void> {
-    const { signature } = suspect
-    const witness = this.#witnessToTry(suspect)
+    let { witness } = suspect
+    // A pair is fair under any schedule, so half of them try to improve on a witness that mostly misses.
+    if (!this.#plan.replay && 2 * witness.failed < witness.runs && this.#random() < 0.5)
+      witness = witnessOf(witness.outcome, intensified(witness.outcome.schedule, this.#random))
     const schedule = this.#reseeded(witness.outcome.schedule)
     // The side that starts first has a slightly different machine, so chance chooses it.
-    const sides =
-      this.#random() < 0.5 ? (['commit', 'base'] as const) : (['base', 'commit'] as const)
-    const outcomes = await Promise.all(
-      sides.map((side) =>
-        this.#runCounted(side, schedule, signal, side === 'commit' ? signature : undefined),
-      ),
-    )
-    const [ofCommit, ofBase] = sides[0] === 'commit' ? outcomes : outcomes.toReversed()
-    if (ofCommit === undefined || ofBase === undefined || signal.aborted) return
-    const [isOnCommit, isOnBase] = [ofCommit, ofBase].map((one) => findingsOf(one).has(signature))
-    suspect.pairs++
-    witness.runs++
-    if (isOnCommit) Object.assign(witness, { outcome: ofCommit, failed: witness.failed + 1 })
-    if (isOnCommit && !suspect.witnesses.includes(witness)) suspect.witnesses.push(witness)
-    suspect.paired.base.push(ofBase)
-    suspect.paired.candidate.push(ofCommit)
-    // A commit that fixes a crash is not to blame for what that crash has hidden.
-    const ending = endingOf(ofBase)?.signature ?? ''
-    const isFair = couldShow(ofBase, signature) || this.tallies.commit.shown.has(ending)
-    if (isOnCommit && isOnBase) suspect.both++
-    else if (isOnCommit && isFair) suspect.commitOnly++
-    else if (isOnBase) suspect.baseOnly++
-  }
-
-  /** A pair is fair under any schedule, so half of them try to improve on a witness that mostly misses. */
-  #witnessToTry(suspect: Suspect): Witness {
-    const best = bestWitness(suspect)
-    if (this.#plan.replay || 2 * best.failed >= best.runs || this.#random() < 0.5) return best
-    const schedule = intensified(best.outcome.schedule, this.#random)
-    return { outcome: { ...best.outcome, schedule }, runs: 0, failed: 0 }
-  }
-
-  #update(suspect: Suspect): void {
-    if (this.#plan.base === undefined || suspect.status === 'new') return
-    suspect.isOnBase ||= this.tallies.base.shown.has(suspect.signature)
-    const status = statusOf(suspect, Math.max(1, suspect.rank))
-    if (status === 'new' && failureOf(suspect).reason === 'new-error') {
-      const unpaired = newErrors(new Map([['steady', suspect.paired]]))
-      // The base has a reworded message under another signature.
-      suspect.isOnBase = !unpaired.some((one) => ERROR_PREFIX + one.signature === suspect.signature)
-    }
-    suspect.status = suspect.isError && suspect.isOnBase ? 'known' : status
+    const earlyBase = this.#random() < 0.5 && this.#runCounted('base', schedule, signal)
+    const [commit, base] = await Promise.all([
+      this.#runCounted('commit', schedule, signal, suspect.signature),
+      earlyBase || this.#runCounted('base', schedule, signal),
+    ])
+    if (commit && base && !signal.aborted) suspect.addPair(witness, commit, base)
   }
 
   async #shrink(suspect: Suspect): Promise<void> {
     const { signature } = suspect
     const { roundRuns, hits, repeatsMax, firstRuns, lastRuns } = this.#effort
-    const original = bestWitness(suspect)
+    const original = suspect.witness
     await this.#repeat(original, signature, firstRuns - original.runs)
     // It is tried again with the next schedule that shows it.
     if (original.failed === 0) return
@@ -288,11 +240,7 @@ export class Search {
       if (attempts.length === 0) break
       const witnesses = await Promise.all(
         attempts.map(({ schedule }) =>
-          this.#repeat(
-            { outcome: { ...original.outcome, schedule }, runs: 0, failed: 0 },
-            signature,
-            repeats,
-          ),
+          this.#repeat(witnessOf(original.outcome, schedule), signature, repeats),
         ),
       )
       const failing = attempts.filter((_, index) => (witnesses[index]?.failed ?? 0) >= hits)
@@ -304,7 +252,7 @@ export class Search {
       roundMs = performance.now() - startedMs
     }
     // The runs that chose the schedule would flatter it.
-    const fresh = shortest === original ? original : { ...shortest, runs: 0, failed: 0 }
+    const fresh = shortest === original ? original : witnessOf(shortest.outcome)
     await this.#repeat(fresh, signature, lastRuns - fresh.runs)
     const isReliable = fresh.runs === 0 || (4 * fresh.failed) / fresh.runs >= rate
     suspect.shortest = isReliable ? fresh : original
@@ -316,7 +264,7 @@ export class Search {
       const outcome = await this.#run(
         'commit',
         this.#reseeded(schedule),
-        (one) => one === signature,
+        (one) => one.signature === signature,
       )
       if (outcome === undefined) return
       witness.runs++
@@ -333,7 +281,7 @@ export class Search {
     signal = this.#signal,
     kept?: string,
   ): Promise<Outcome | undefined> {
-    const outcome = await this.#run(side, schedule, (one) => one === kept, signal)
+    const outcome = await this.#run(side, schedule, (one) => one.signature === kept, signal)
     if (outcome !== undefined) this.#count(side, outcome)
     return outcome
   }
@@ -341,12 +289,12 @@ export class Search {
   #run(
     name: 'commit' | 'base',
     schedule: Schedule,
-    isKept: (signature: string) => boolean,
+    isKept: (failure: Failure) => boolean,
     signal = this.#signal,
     onStart?: () => void,
   ): Promise<Outcome | undefined> {
     const keeps = (outcome: Outcome): boolean =>
-      [...findingsOf(outcome).keys()].some(isKept) && this.kept.push(outcome.record?.id ?? '') > 0
+      [...findingsOf(outcome).values()].some(isKept) && this.kept.push(outcome.record?.id ?? '') > 0
     const side = this.#plan[name] as RandomSide
     return this.#runSchedule({ schedule, side, name, keeps, onStart }, signal)
   }
@@ -354,6 +302,7 @@ export class Search {
   #count(side: 'commit' | 'base', outcome: Outcome): void {
     const tally = this.tallies[side]
     tally.runs++
+    for (const kind of outcome.exercised) tally.exercised.add(kind)
     for (const signature of findingsOf(outcome).keys())
       tally.shown.set(signature, (tally.shown.get(signature) ?? 0) + 1)
   }
@@ -386,14 +335,4 @@ export type SearchObserver = {
   explored(outcome: Outcome): void
   /** Called when a failure is first seen, and again if it is blamed on the commit. */
   found(failure: Failure, status: 'new' | undefined): void
-}
-
-/** The schedule that is most likely to show the signature again, for its cost. Of equals, the first has a kept run. */
-export function bestWitness({ witnesses, shortest }: Suspect): Witness {
-  const worth = ({ runs, failed, outcome }: Witness): number => (failed + 1) / (runs + 2) / (outcome.schedule.members + RUN_COST_IN_MEMBERS)
-  return shortest ?? witnesses.reduce((best, one) => (worth(one) > worth(best) ? one : best))
-}
-
-export function failureOf(suspect: Suspect): Failure {
-  return findingsOf(bestWitness(suspect).outcome).get(suspect.signature) as Failure
 }

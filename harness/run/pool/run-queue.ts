@@ -106,7 +106,7 @@ export class RunQueue implements Disposable {
 }
 
 function programKey({ program, protocol }: RunOptions): string {
-  return [program.name, protocol.probeIntervalMs].join(' ')
+  return [program.name, program.checks, protocol.probeIntervalMs].join(' ')
 }
 
 function clusterKey(options: RunOptions): string {

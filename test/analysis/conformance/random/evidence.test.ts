@@ -11,6 +11,7 @@ const SIGHTED = {
   commitOnly: 0,
   baseOnly: 0,
   both: 0,
+  hidden: 0,
 }
 
 function attribute(commitRate, baseRate, random, first = SIGHTED) {

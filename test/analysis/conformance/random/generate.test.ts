@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { seededRandom } from '../../../../agent/runtime/random.ts'
+import { intensified } from '../../../../analysis/conformance/random/generate.ts'
 import {
   misleads,
   parseSchedule,
@@ -40,4 +42,25 @@ test('only what the subject allows is drawn', () => {
     shareOf(({ features }) => features.reconnectMs === 500),
     1,
   )
+})
+
+test('runs use both builds if there are two', () => {
+  const buildsIn = (all) => new Set(all.map(({ unchecked }) => unchecked))
+  assert.deepEqual(buildsIn(schedules), new Set([undefined]))
+  assert.deepEqual(
+    buildsIn(drawn(20, { ...REPERTOIRE, hasUncheckedBuild: true })),
+    new Set([undefined, true]),
+  )
+})
+
+test('a schedule that is intensified again and again stays valid, and gets no longer', () => {
+  const endOf = ({ steps }) => Math.max(...steps.map(({ atMs, forMs }) => atMs + forMs))
+  const random = seededRandom(1, 0)
+  for (const original of schedules.slice(0, 100)) {
+    let dense = original
+    for (let round = 0; round < 12; round++) dense = intensified(dense, random)
+    assert.equal(parseSchedule(JSON.stringify(dense)).ok, true)
+    assert.equal(endOf(dense), endOf(original))
+    assert.ok(dense.steps.every(({ kind, amount }) => kind !== 'calls' || amount === 900))
+  }
 })

@@ -104,3 +104,13 @@ test('a fixed case fails for a race or a violation too, even if it is exempt', (
     ['failed race', 'failed violation'],
   )
 })
+
+test('the fragments of a large state are a flood only above the limit for bursts', () => {
+  const foundWith = (packets) => judge(new CaseScript().send(12, 16, packets, 100, 1400)).found
+  assert.deepEqual([foundWith(2000), foundWith(6000)], [[], ['flood']])
+})
+
+test('the lines of a crash report are not errors as well', () => {
+  const errors = [ERROR, { ...ERROR, signature: 'panic: index out of range [#]' }]
+  assert.deepEqual(judge(split(), { exits: [PANIC], errors }).errors, [ERROR])
+})

@@ -14,6 +14,9 @@ test('an invalid schedule is refused with the place of the problem', () => {
     scheduleOf([stepOf('loss', { amount: 50 })]),
     scheduleOf([stepOf('explode')]),
     scheduleOf([stepOf('cut', { forMS: 1 })]),
+    scheduleOf([stepOf('pause', { returns: 'move' })]),
+    scheduleOf([stepOf('cut', { peers: [2] })]),
+    scheduleOf([], { repeats: { runs: 1, failed: 9 } }),
   ]
   assert.deepEqual(invalid.map(problemOf), [
     'schemaVersion',
@@ -23,7 +26,11 @@ test('an invalid schedule is refused with the place of the problem', () => {
     'steps.0.amount',
     'steps.0.kind',
     'steps.0',
+    'steps.0',
+    'steps.0',
+    'repeats',
   ])
+  assert.equal(parseSchedule(JSON.stringify(scheduleOf([], { signatur: 'a' }))).ok, false)
 })
 
 test('another run has another seed with the same low byte', () => {

@@ -144,3 +144,57 @@ test('the random case runs only when it is named, and bad input is refused', asy
   for (const flags of refused)
     assert.equal((await project.run(['check', '.', ...flags])).code, 2, flags.join(' '))
 })
+
+test('a commit cannot avoid a failure by dropping a feature from its adapter', async () => {
+  await using project = await history('fine')
+  for (const [features, source] of [
+    ['{ zip: [null, true] }', 'fine again'],
+    ['{}', 'nil'],
+  ]) {
+    project.write(
+      ADAPTER,
+      `export default { name: 'mine', build: 'cp source built', features: ${features}, command: () => ['true'] }`,
+    )
+    project.git('add', ADAPTER)
+    project.commit(source)
+  }
+  const { code, result } = await project.run(
+    ['check', '.', '--case', 'random', '--against', 'HEAD~1', '--seed', '1'],
+    (options) => (options.features.zip ? bySource(options) : PASSES),
+  )
+  assert.deepEqual(
+    [code, result.cases[0].random.failures[0].schedule.features],
+    [99, { zip: true }],
+  )
+})
+
+test('bisect does not name the commit that renames the function of a race', async () => {
+  await using project = await history('fine', 'fine', 'old', 'old', 'renamed')
+  project.write(
+    'race.json',
+    JSON.stringify(scheduleOf([], { signature: 'race: data race in renamed and g' })),
+  )
+  const { code, result } = await project.run(
+    ['bisect', project.shas[0], 'main', '--schedule', 'race.json'],
+    ({ program }) => {
+      const [name] = builtBy(program).split(' ')
+      const race = { kind: 'race', signature: `data race in ${name} and g`, lines: [], atS: 1 }
+      return name === 'fine' ? PASSES : { ...PASSES, violations: [race] }
+    },
+  )
+  assert.deepEqual([code, result.culprit], [3, null])
+})
+
+test('runs that did not do their work give no tick', async () => {
+  await using project = await history('nil', 'nil')
+  project.write('calls.json', JSON.stringify(scheduleOf([stepOf('calls', { amount: 1 })])))
+  const ignored = await project.run(['check', '.', '--schedule', 'calls.json'], () => PASSES)
+  const ended = await project.run(
+    ['check', '.', '--case', 'random', '--against', 'HEAD~1', '--budget', '2s'],
+    () => panic('nil'),
+  )
+  assert.deepEqual(
+    [ignored.code, ended.result.decision.outcome, ended.result.cases[0].random.judged],
+    [3, 'unproven', 0],
+  )
+})

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
-import { bestWitness, Search } from '../../../../harness/check/random/search.ts'
+import { Search } from '../../../../harness/check/random/search.ts'
 import { leavesWhileCut, REPERTOIRE } from '../../../support/random-schedules.ts'
 
 const hasKind = (kind) => (schedule) => schedule.steps.some((step) => step.kind === kind)
@@ -28,8 +28,16 @@ async function search(commit, base, { runsMax = 600, seed = 1 } = {}) {
       .map((signature) => ({ signature, level: 'error', count: 1 }))
     const failures = shown
       .filter((name) => !name.startsWith('log '))
-      .map((signature) => ({ signature, reason: signature }))
-    return { schedule, failures, errors, exercised: [] }
+      .map((signature) => ({ signature, reason: signature.split(':')[0] }))
+    const exercised = schedule.steps
+      .map(({ kind }) => kind)
+      .filter((kind) => !shown.includes(`no ${kind}`))
+    return {
+      schedule,
+      failures: failures.filter(({ signature }) => !signature.startsWith('no ')),
+      errors,
+      exercised,
+    }
   }
   const plan = { commit: sideOf(commit), base: sideOf(base), seed, budgetMs: 3_600_000 }
   const found = new Search(plan, run, { explored() {}, found() {} }, ended.signal)
@@ -37,7 +45,7 @@ async function search(commit, base, { runsMax = 600, seed = 1 } = {}) {
   const statuses = Object.fromEntries(
     [...found.suspects].map(([name, { status }]) => [name, status]),
   )
-  return { suspects: found.suspects, statuses, runs }
+  return { suspects: found.suspects, statuses, runs, lost: found.lostLoads() }
 }
 
 const NOISE = Array.from({ length: 20 }, (_, index) => [
@@ -54,17 +62,17 @@ test('a new failure is blamed beside a known one, is shrunk, and ends the search
     { runsMax: 2000 },
   )
   assert.deepEqual(statuses, { 'old panic': 'known', 'new panic': 'new' })
-  const { outcome, failed, runs: repeats } = bestWitness(suspects.get('new panic'))
+  const { outcome, failed, runs: repeats } = suspects.get('new panic').witness
   assert.ok(leavesWhileCut(outcome.schedule) && outcome.schedule.steps.length <= 3)
   assert.ok(repeats === 8 && failed >= 3 && runs < 2000)
 })
 
-test('failures that one run of the base repeats cost no further runs of it', async () => {
+test('failures that one run of the base repeats cost no pairs', async () => {
   const known = ['a', 'b', 'c', 'd'].map((name) => [name, always])
   const { suspects, statuses } = await search(known, known, { runsMax: 100 })
   assert.deepEqual(Object.values(statuses), Array(4).fill('known'))
   assert.deepEqual(
-    [...suspects.values()].flatMap(({ paired }) => paired.base),
+    [...suspects.values()].flatMap(({ pairs }) => pairs),
     [],
   )
 })
@@ -121,4 +129,43 @@ test('a no-op with flaky failures and many errors fails at most 1 in 20 checks',
       failed++
   }
   assert.ok(failed <= 3, `${failed} of 60`)
+})
+
+const SEEDS = [1000, 2000, 3000, 4000, 5000, 6000, 7000, 8000]
+async function statusesOverSeeds(commit, base) {
+  const results = await Promise.all(
+    SEEDS.map((seed) => search(commit, base, { runsMax: 400, seed })),
+  )
+  return [...new Set(results.map(({ statuses }) => statuses[commit[0][0]]))]
+}
+
+test('a known signature does not excuse a second cause, or a much higher rate', async () => {
+  const crash = ['exited: SIGSEGV', always]
+  assert.deepEqual(await statusesOverSeeds([crash], [[crash[0], hasKind('pause')]]), ['new'])
+  assert.deepEqual(await statusesOverSeeds([crash], [[...crash, 0.05]]), ['new'])
+})
+
+test('a known crash or race stays known when its function is renamed', async () => {
+  for (const start of ['exited: panic: nil map in', 'race: data race in f and']) {
+    const [commit, base] = ['newName', 'oldName'].map((name) => [
+      [`${start} ${name}`, hasKind('pause'), 0.5],
+    ])
+    assert.deepEqual(await statusesOverSeeds(commit, base), ['known'])
+    assert.deepEqual(await statusesOverSeeds([...commit, ...base], base), ['new'])
+  }
+})
+
+test('a crash that repeats does not pass because the base crashes in another way', async () => {
+  const crash = [['exited: SIGSEGV', always]]
+  assert.deepEqual(await statusesOverSeeds(crash, [['exited: SIGABRT', hasKind('pause')]]), ['new'])
+  assert.deepEqual(await statusesOverSeeds(crash, [['exited: SIGABRT', always]]), ['inconclusive'])
+})
+
+test('a load is lost only if the base accepts it and the commit does not', async () => {
+  const lacking = [['no calls', always]]
+  const lost = async (commit, base) => (await search(commit, base, { runsMax: 30 })).lost
+  assert.deepEqual(
+    [await lost(lacking, []), await lost(lacking, lacking), await lost([], lacking)],
+    [['calls'], [], []],
+  )
 })
