@@ -15,6 +15,7 @@ import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { withFeatures } from '../../subjects/own-agent.ts'
 import type { CasePlan } from '../plan.ts'
 import { type Rules, scheduleScenario } from './scenario.ts'
+import { Turns } from './turns.ts'
 
 /** One commit of the subject, opened for the random case. */
 export type RandomSide = {
@@ -53,16 +54,10 @@ export function scheduleRunner(
   context: Context & { readonly executor: Executor },
 ): RunSchedule {
   const { executor } = context
-  const waiting: (() => void)[] = []
-  let [started, running, hasAnyFormed] = [0, 0, false]
+  const turns = new Turns(executor.width)
+  let [started, hasAnyFormed] = [0, false]
   return async ({ schedule, side, name, keeps, onStart }, signal) => {
-    if (++running > executor.width) await new Promise<void>((resolve) => waiting.push(resolve))
-    using _slot = {
-      [Symbol.dispose]() {
-        running--
-        waiting.shift()?.()
-      },
-    }
+    using _turn = await turns.take()
     if (signal.aborted) return undefined
     const run = (schedule.unchecked && side.unchecked) || side.run
     const { features } = schedule

@@ -20,6 +20,7 @@ import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import type { Outcome, RandomSide, RunSchedule } from './runner.ts'
 import { Suspect, type Tallies, type Witness, witnessOf } from './suspect.ts'
+import { Turns } from './turns.ts'
 
 export type SearchPlan = {
   readonly commit: RandomSide
@@ -43,6 +44,7 @@ const EFFORT = {
   },
 }
 const PAIRS_AT_ONCE_MAX = 8
+const ERRORS_AT_ONCE_MAX = 2
 const IDLE_ROUNDS_MAX = 3
 
 export class Search {
@@ -66,6 +68,8 @@ export class Search {
   readonly #tasks = new Set<Promise<unknown>>()
   readonly #busy = new Set<Suspect>()
   readonly #screens = new WeakMap<Schedule['steps'], Promise<Outcome | undefined>>()
+  /** Most errors are ordinary, and some run of the base clears them while they wait. */
+  readonly #errorTurns = new Turns(ERRORS_AT_ONCE_MAX)
   readonly #tested = { errors: 0, failures: 0 }
   /** The loads that the commit has not accepted, and that the base was therefore given. */
   readonly #offered = new Set<string>()
@@ -186,6 +190,7 @@ export class Search {
   async #attribute(suspect: Suspect): Promise<void> {
     const screen = await this.#screen(suspect.witness.outcome)
     if (screen && suspect.isClearedBy(screen)) return void suspect.weigh()
+    using _turn = suspect.isError ? await this.#errorTurns.take(() => suspect.sightings) : undefined
     const decided = new AbortController()
     const signal = AbortSignal.any([this.#signal, decided.signal])
     const pairs = new Set<Promise<void>>()
