@@ -145,7 +145,7 @@ function drawFaults(draft: Draft): Step[] {
 
 function drawDamage({ dice, all, spanMs }: Draft): Step {
   const protocol = dice.one([undefined, undefined, 'udp', 'tcp'] as const)
-  const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount: dice.scale(0.05, 0.7) }
+  const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount: dice.scale(0.15, 0.8) }
   return { kind: 'damage', ...damage, ...(protocol && { protocol }) }
 }
 

@@ -1,13 +1,15 @@
 /** Damages the payload of an IPv4 packet, and repairs its lengths and checksums so that the receiver's kernel accepts it. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { claimsMemory, fitStream, mutatePayload } from './memberlist.ts'
-import { oneOf } from './mutations.ts'
+import { oneOf, smallCount } from './mutations.ts'
 
 const MTU = 1500
 const [TCP, UDP] = [6, 17]
 const [MORE_FRAGMENTS, FRAGMENT_OFFSET, FIN] = [0x2000, 0x1fff, 0x01]
 /** A mutation is drawn again if it changes nothing, does not fit, or claims too much memory. */
 const ATTEMPTS = 32
+/** A large packet has many fields and is rare among the probes, so it gets several mutations. */
+const MUTATIONS = { max: 8, bytesEach: 32 }
 /**
  * Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others.
  * The draw uses the lowest byte of the network's seed, which the repeats of a schedule keep.
@@ -33,9 +35,11 @@ export function damagePacket(
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
   const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed % 256, 0))
+  const mutationsMax = Math.min(MUTATIONS.max, 1 + payload.length / MUTATIONS.bytesEach)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    let changed = mutatePayload(payload, random, byteShare)
-    if (random() < 0.25) changed = mutatePayload(changed, random, byteShare)
+    let changed: Uint8Array = payload
+    for (let left = smallCount(mutationsMax, random); left > 0; left--)
+      changed = mutatePayload(changed, random, byteShare)
     if (protocol === TCP && changed.length !== payload.length) {
       const fitted = random() < 0.9 ? fitStream(changed, payload) : undefined
       changed = fitted ?? changed.subarray(0, payload.length)
