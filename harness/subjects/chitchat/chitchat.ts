@@ -20,9 +20,9 @@ const FEATURES = {
   protocol_version: [null, 0],
   catchup_callback: [null, true],
   extra_liveness_predicate: [null, null, true],
-  initialStateBytes: [null, null, null, 2000, 60_000, 150_000],
-  initialValueBytesMax: [null, 3000],
-  nodeIdPadding: [null, null, null, 250, 1000],
+  initialStateBytes: [null, null, 2000, 60_000, 150_000],
+  initialValueBytesMax: [null, 300, 3000],
+  nodeIdPadding: [null, null, 1000],
 }
 
 export const chitchatCrate = crateLibrary({
