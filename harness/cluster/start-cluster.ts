@@ -51,8 +51,6 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     readonly environment?: (reach: Place['reach']) => Promise<Readonly<Record<string, string>>>
     /** Starts the members as a tool needs them. With `isForLastOnly`, the command of the others stays as it is. */
     readonly launch?: ToolLaunch & { readonly isForLastOnly?: boolean }
-    /** Replaces the usual wait for convergence, for members that cannot report their peers. */
-    readonly convergenceMs?: number
     /** Observes the packets of a virtual network. */
     readonly packets?:
       | undefined
@@ -138,7 +136,7 @@ export async function startCluster(
   )
   resources.defer(() => stopMembers(cluster, launch))
 
-  const deadlineMs = spec.convergenceMs ?? convergenceDeadlineMs(spec)
+  const deadlineMs = convergenceDeadlineMs(spec)
   if (cluster.startError === undefined) observer.started?.(cluster, deadlineMs, network)
   const forming = { ...spec, deadlineMs, cpu, network, networkLost: networkLost.signal }
   const formation = await awaitFormation(cluster, forming)

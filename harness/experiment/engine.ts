@@ -163,13 +163,13 @@ class Scheduler<T extends Trial> {
   }
 
   /** Attempts these trials at the same time, until all are usable or out of attempts. Returns no results if interrupted. */
-  async #measure(unit: readonly TrialResult<T>[]): Promise<TrialResult<T>[]> {
+  async #measure(unit: readonly TrialResult<T>[]): Promise<readonly TrialResult<T>[]> {
     const cause = unit.flatMap(
       ({ trial }) => this.#recentLosses(trial)[LOST_IN_A_ROW_MAX - 1] ?? [],
     )[0]
     if (cause !== undefined && !this.#signal.aborted) {
       const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
-      return unit.map((storedResult) => ({ ...storedResult, problem, isGivenUp: true }))
+      return unit.map((storedResult) => ({ ...storedResult, problem }))
     }
     const problems: RunProblem[] = []
     for (let results = unit; !this.#signal.aborted; ) {
@@ -184,12 +184,11 @@ class Scheduler<T extends Trial> {
           continue
         }
       }
-      return results.map((result) => {
-        const { trial, problem } = result
+      for (const { trial, problem } of results) {
         if (trial.arm !== undefined && !this.#plan.neverGivesUp)
           this.#lostInARow.set(trial.arm, problem ? [...this.#recentLosses(trial), problem] : [])
-        return { ...result, isGivenUp: this.#recentLosses(trial).length >= LOST_IN_A_ROW_MAX }
-      })
+      }
+      return results
     }
     return []
   }

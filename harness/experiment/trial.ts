@@ -32,8 +32,6 @@ export type TrialResult<T extends Trial = Trial> = Attempt & {
   readonly rejected: readonly RunProblem[]
   /** The trial was finished earlier, and has been read from disk. */
   readonly isStored: boolean
-  /** The remaining trials of this trial's arm are skipped. */
-  readonly isGivenUp?: boolean
 }
 
 /** The options of a run that lasts until its scenario ends, and has no use for RTTs. */

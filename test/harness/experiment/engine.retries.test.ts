@@ -140,15 +140,8 @@ describe('an unusable attempt', () => {
       ['a1 x1', 'a2 x2', 'a3 x3'],
     )
     assert.deepEqual(
-      results.map(({ trial, isGivenUp, record }) => `${trial.name} ${isGivenUp} ${record?.id}`),
-      [
-        'a1 false a1-2',
-        'x1 false x1-2',
-        'a2 true a2-2',
-        'x2 false x2-2',
-        'a3 true undefined',
-        'x3 false x3-2',
-      ],
+      results.map(({ trial, record }) => `${trial.name} ${record?.id}`),
+      ['a1 a1-2', 'x1 x1-2', 'a2 a2-2', 'x2 x2-2', 'a3 undefined', 'x3 x3-2'],
     )
   })
 })
