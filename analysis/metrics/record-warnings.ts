@@ -11,6 +11,7 @@ import {
   plural,
 } from '../formatting/format.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
+import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
@@ -196,20 +197,14 @@ function timedOut({ probes, faults }: RecordWithoutWarnings): Warning[] {
 
 function unbalanced({ probes }: RecordWithoutWarnings): Warning[] {
   const { intended, skipped, sent, acked, ackedIndirect, timedOut: lost, inFlight } = probes
-  const begun = sumOf([sent, skipped])
-  const ended = sumOf([acked, ackedIndirect, lost, inFlight])
+  const begun = totalIfKnown([sent, skipped])
+  const ended = totalIfKnown([acked, ackedIndirect, lost, inFlight])
   return when(
     differ(intended, begun) || differ(sent, ended),
     'counts-do-not-balance',
     `of ${formatCount(intended)} intended probe cycles, ${formatCount(sent)} were sent and ${formatCount(skipped)} skipped; ${formatCount(ended)} have a known outcome`,
     'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
   )
-}
-
-/** Null if any of the counts is unknown. */
-function sumOf(counts: readonly (number | null)[]): number | null {
-  const known = counts.filter((count) => count !== null)
-  return known.length < counts.length ? null : known.reduce((sum, count) => sum + count, 0)
 }
 
 /** Whether two counts differ. False if either is unknown. */

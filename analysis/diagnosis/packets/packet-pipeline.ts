@@ -5,6 +5,7 @@ import type { Frame } from '../../readers/packets/capture-reader.ts'
 import { Deduplicator } from '../../readers/packets/deduplicator.ts'
 import { BACKWARD_JUMP_S, type FrameSink } from '../../readers/packets/merge-captures.ts'
 import type { Sighting } from '../../readers/packets/packet.ts'
+import { totalsByName } from '../../statistics/totals.ts'
 import type { CoverageWarning, SourceCoverage } from '../model/coverage.ts'
 import type { Observation, ObservationSink } from '../model/observation.ts'
 import { captureWarnings, gapWarning, type NamedSummary } from './capture-warnings.ts'
@@ -82,12 +83,8 @@ export class PacketPipeline implements FrameSink {
   coverage(captures: readonly NamedSummary[]): SourceCoverage {
     const { counts } = this.observer
     const { understood, ...skippedCounts } = counts.packets
-    const skipped: Record<string, number> = {}
-    for (const byReason of [skippedCounts, ...captures.map((capture) => capture.skipped)]) {
-      for (const [reason, count] of Object.entries(byReason)) {
-        if (count > 0) skipped[reason] = (skipped[reason] ?? 0) + count
-      }
-    }
+    const byReason = [skippedCounts, ...captures.map((capture) => capture.skipped)]
+    const skipped = totalsByName(byReason.flatMap(Object.entries).filter(([, count]) => count > 0))
     const warnings = captureWarnings(captures, this.observer, skipped, this.#options.hasKeys)
     return {
       source: captures.length === 1 ? (this.#names[0] ?? '') : plural(captures.length, 'capture'),

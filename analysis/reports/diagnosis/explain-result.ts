@@ -4,6 +4,7 @@ import { spanOf } from '../../diagnosis/history/events.ts'
 import type { SourceCoverage } from '../../diagnosis/model/coverage.ts'
 import type { Cause, Finding, Incident, Place } from '../../diagnosis/model/finding.ts'
 import type { Fault } from '../../records/fault.ts'
+import { totalsByName } from '../../statistics/totals.ts'
 import type { ReportWarning } from '../document.ts'
 import { describeFinding } from './describe-finding.ts'
 import { describeGaps, describeHarmless, describeWarnings } from './describe-gaps.ts'
@@ -204,14 +205,10 @@ function scopeOf({ scope, fromS }: Incident): ExplainIncident['scope'] {
 
 function totalCoverage(diagnosis: Diagnosis): ExplainResult['coverage'] {
   const { coverage, members, history } = diagnosis
-  const skipped: Record<string, number> = {}
-  for (const [reason, count] of coverage.flatMap((source) => Object.entries(source.skipped))) {
-    skipped[reason] = (skipped[reason] ?? 0) + count
-  }
   return {
     read: coverage.reduce((sum, { read }) => sum + read, 0),
     understood: coverage.reduce((sum, { understood }) => sum + understood, 0),
-    skipped,
+    skipped: totalsByName(coverage.flatMap((source) => Object.entries(source.skipped))),
     members,
     from: isoTime(history.span.fromS, diagnosis),
     to: isoTime(history.span.toS, diagnosis),

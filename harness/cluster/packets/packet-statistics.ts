@@ -5,6 +5,7 @@ import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observ
 import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
 import { Samples } from '../../../analysis/metrics/latency/samples.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
+import { totalsByName } from '../../../analysis/statistics/totals.ts'
 import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { EvidenceLog } from './evidence-log.ts'
 
@@ -57,13 +58,8 @@ export class PacketStatistics {
 
   /** Datagrams that could not be fully read, by reason. */
   get unread(): Record<string, number> {
-    const unread: Record<string, number> = {}
-    for (const traffic of this.#traffic.values()) {
-      for (const [reason, count] of Object.entries(traffic.totals().malformed)) {
-        unread[reason] = (unread[reason] ?? 0) + count
-      }
-    }
-    return unread
+    const totals = [...this.#traffic.values()].map((traffic) => traffic.totals())
+    return totalsByName(totals.flatMap(({ malformed }) => Object.entries(malformed)))
   }
 }
 

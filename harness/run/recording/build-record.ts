@@ -17,6 +17,7 @@ import {
   type Warning,
 } from '../../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../../analysis/records/traffic.ts'
+import { totalIfKnown, totalsByName } from '../../../analysis/statistics/totals.ts'
 import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import { byResource, type CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
@@ -333,10 +334,7 @@ function recordedScenarioOptions({
 
 /** A total is unknown if any agent's count is unknown. */
 function sumProbeCounts(counts: readonly ProbeCounts[]): ProbeCounts {
-  const total = (key: keyof ProbeCounts) =>
-    counts.reduce<number | null>((sum, { [key]: one }) => {
-      return sum === null || one === null ? null : sum + one
-    }, 0)
+  const total = (key: keyof ProbeCounts) => totalIfKnown(counts.map((one) => one[key]))
   const keys = Object.keys(UNKNOWN_COUNTS) as (keyof ProbeCounts)[]
   return Object.fromEntries(keys.map((key) => [key, total(key)])) as ProbeCounts
 }
@@ -348,12 +346,9 @@ function messageLoad(
 ): RunRecord['messages'] {
   if (perAgent.every(({ messages }) => messages === null)) return null
   const byType: NonNullable<RunRecord['messages']>['byType'] = {}
-  const malformed: Record<string, number> = {}
+  const malformed = perAgent.flatMap(({ messages }) => Object.entries(messages?.malformed ?? {}))
   let [count, bytes] = [0, 0]
   for (const { messages } of perAgent) {
-    for (const [reason, times] of Object.entries(messages?.malformed ?? {})) {
-      malformed[reason] = (malformed[reason] ?? 0) + times
-    }
     for (const [kind, sent] of Object.entries(messages?.sent ?? {})) {
       const sum = byType[kind]
       byType[kind] = {
@@ -371,7 +366,7 @@ function messageLoad(
     sentPerMemberPerSecond: memberSeconds > 0 ? count / memberSeconds : 0,
     bytesPerMemberPerSecond: memberSeconds > 0 ? bytes / memberSeconds : 0,
     byType,
-    malformed,
+    malformed: totalsByName(malformed),
   }
 }
 
