@@ -1,21 +1,23 @@
 /** Counts the lines of a capture by kind, and keeps the first few unrecognized ones. */
 import type { LineCounts, ParseOutcome } from './syscall.ts'
 
-const UNRECOGNIZED_SHOWN = 10
+export const UNRECOGNIZED_SHOWN = 10
 const SHOWN_CHARS = 200
 
 export type LineKind = Exclude<keyof LineCounts, 'lines'>
 
+export const NO_LINES = {
+  lines: 0,
+  calls: 0,
+  signals: 0,
+  exits: 0,
+  notices: 0,
+  continuations: 0,
+  unrecognized: 0,
+}
+
 export class LineCounter {
-  readonly #counts: Record<keyof LineCounts, number> = {
-    lines: 0,
-    calls: 0,
-    signals: 0,
-    exits: 0,
-    notices: 0,
-    continuations: 0,
-    unrecognized: 0,
-  }
+  readonly #counts = { ...NO_LINES }
   readonly #unrecognized: { line: number; text: string }[] = []
 
   count(kind: LineKind, text: string): void {

@@ -39,7 +39,7 @@ export type RelayAttempt = {
 }
 
 /** Returns the outcome in the form that a run's probe table uses. */
-export function cycleOutcome({ answer }: Ping): 'acked' | 'acked-indirect' | 'timed-out' {
+export function cycleOutcome({ answer }: Pick<Ping, 'answer'>) {
   if (answer === undefined) return 'timed-out'
   return answer.by === 'target' ? 'acked' : 'acked-indirect'
 }

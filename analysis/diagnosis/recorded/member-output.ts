@@ -1,4 +1,5 @@
 /** Reads the log lines in a run's `events.jsonl` for errors that its tables do not record. */
+import { isObject, parseJson } from '../../readers/logs/fields.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type LogFile, LogReader } from '../logs/log-reader.ts'
@@ -35,7 +36,9 @@ export class MemberOutput {
    * tables.
    */
   push(json: string): void {
-    const { process, line } = json.includes('"line":"') ? parseLine(json) : {}
+    // The last line of an interrupted run may be incomplete.
+    const entry = json.includes('"line":"') ? parseJson(json) : undefined
+    const { process, line } = isObject(entry) ? entry : {}
     const member = this.#record.perAgent[Number(process)]?.agent
     if (typeof line !== 'string' || member === undefined) return
     const file = this.#files.get(member) ?? this.#reader.open(member, member)
@@ -70,14 +73,5 @@ export class MemberOutput {
       observer: ref.source,
       ref: { source: 'events.jsonl', line: 0, text: ref.text },
     })
-  }
-}
-
-/** The last line of an interrupted run may be incomplete. */
-function parseLine(json: string): { readonly process?: unknown; readonly line?: unknown } {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return {}
   }
 }

@@ -3,6 +3,7 @@
  * thread, name, time and result of each call. The arguments are parsed when a sink asks for them. Every line is counted
  * by its kind.
  */
+import { NO_LINES, UNRECOGNIZED_SHOWN } from '../line-counter.ts'
 import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import {
   asciiText,
@@ -42,7 +43,6 @@ type TornLine = {
   readonly args: Uint8Array
 }
 
-const UNRECOGNIZED_SHOWN = 10
 const SHOWN_BYTES = 200
 const MESSAGE_BYTES_MAX = 1024
 
@@ -60,15 +60,7 @@ export class StraceParser implements CaptureParser {
   readonly #names = new ByteTable<CallName>(1024, callName)
   readonly #call = new StraceCall()
   readonly #unrecognized: { line: number; text: string }[] = []
-  readonly #counts = {
-    lines: 0,
-    calls: 0,
-    signals: 0,
-    exits: 0,
-    notices: 0,
-    continuations: 0,
-    unrecognized: 0,
-  }
+  readonly #counts = { ...NO_LINES }
   /** The call that began most recently. A later line may continue it without a `resumed` marker. */
   #lastBeginning: Beginning | undefined
   /** Used instead of `#lastBeginning` if that call's line broke off, and is therefore counted as unrecognized for now. */

@@ -5,6 +5,7 @@
 import { z } from 'zod'
 import { type AgentEvent, VIOLATION_CODE } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES, PROBE_OUTCOMES } from '../../../agent/protocol/event.ts'
+import { isObject, parseJson } from '../../../analysis/readers/logs/fields.ts'
 import { areMemberRows, type MemberRow } from './member-rows.ts'
 
 const count = z.number().int().nonnegative()
@@ -146,13 +147,9 @@ export type LineDefaults = { readonly agent?: string; readonly timeNs?: number }
 
 /** Reads one line of an agent's stdout. */
 export function parseAgentLine(line: string, defaults: LineDefaults = {}): ParsedLine {
-  let value: unknown
-  try {
-    value = JSON.parse(line)
-  } catch {
-    return { ok: false, problem: `not JSON: ${excerpt(line)}` }
-  }
-  if (isObject(value) && 'event' in value && value.event === 'violation')
+  const value = parseJson(line)
+  if (value === undefined) return { ok: false, problem: `not JSON: ${excerpt(line)}` }
+  if (isObject(value) && value['event'] === 'violation')
     Object.assign(value, { event: 'error', code: VIOLATION_CODE, fatal: false })
   const parsed = parseEvent(isObject(value) ? withDefaults(value, defaults) : value)
   if (!parsed.success) {
@@ -194,17 +191,13 @@ function withDefaults(line: { agent?: unknown; timeNs?: unknown }, defaults: Lin
 function parseEvent(line: unknown): z.ZodSafeParseResult<AgentEvent> {
   const parsed = agentEvent.safeParse(line)
   if (parsed.success || !isObject(line) || !('event' in line)) return parsed
-  const strict = STRICT_FIELDS.get(line.event) ?? []
+  const strict = STRICT_FIELDS.get(line['event']) ?? []
   const unusable = parsed.error.issues.map(({ path: [field] }) => field)
   const rest = Object.entries(line).filter(
     ([field]) => strict.includes(field) || !unusable.includes(field),
   )
   const retried = agentEvent.safeParse(Object.fromEntries(rest))
   return retried.success ? retried : parsed
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 function excerpt(line: string): string {

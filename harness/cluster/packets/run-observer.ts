@@ -4,13 +4,13 @@
  * was due: its intended time is its send time.
  */
 import { PacketObserver } from '../../../analysis/diagnosis/packets/packet-observer.ts'
-import type { Ping } from '../../../analysis/diagnosis/packets/ping.ts'
+import { cycleOutcome, type Ping } from '../../../analysis/diagnosis/packets/ping.ts'
 import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets/view-tracker.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
-import { type ObservedCycle, outcomeOf } from '../telemetry/cycle-spans.ts'
+import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { PacketStatistics } from './packet-statistics.ts'
 
 export type CycleListener = (ping: Ping, endedNs: number) => void
@@ -91,7 +91,8 @@ export function probesEvent(cycle: ObservedCycle, timeNs: number): ReceivedProbe
     transit: { sentNs },
     answer,
   } = cycle
-  const row = [cycle.cycle ?? 0, 0, sentNs, sentNs, answer?.atNs ?? null, outcomeOf(cycle)] as const
+  const outcome = cycleOutcome(cycle)
+  const row = [cycle.cycle ?? 0, 0, sentNs, sentNs, answer?.atNs ?? null, outcome] as const
   return { event: 'probes', agent, timeNs, targets: [target], rows: [row] }
 }
 

@@ -3,9 +3,12 @@
  * from packets also has the target's and the relays' spans.
  */
 import { randomBytes } from 'node:crypto'
-import type { ProbeOutcome } from '../../../agent/protocol/event.ts'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
-import type { Ping, RelayAttempt } from '../../../analysis/diagnosis/packets/ping.ts'
+import {
+  cycleOutcome,
+  type Ping,
+  type RelayAttempt,
+} from '../../../analysis/diagnosis/packets/ping.ts'
 import type { Packet, Transit } from '../../../analysis/readers/packets/packet.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { OtlpAttribute, OtlpSpan } from './otlp.ts'
@@ -121,7 +124,7 @@ export function cycleSpans(
     [ATTRIBUTES.source]: source,
     ...(sequence !== undefined && { [ATTRIBUTES.sequence]: sequence }),
     ...(answer?.by === 'target' && { [ATTRIBUTES.rtt]: (answer.atNs - transit.sentNs) / 1e9 }),
-    [ATTRIBUTES.outcome]: outcomeOf(ping),
+    [ATTRIBUTES.outcome]: cycleOutcome(ping),
   }
   const cycleTimes = { startNs: ping.intendedNs ?? transit.sentNs, endNs: endedNs }
   const root = add(prober, {
@@ -144,11 +147,6 @@ export function cycleSpans(
   addAnswer(ping, prober, direct)
   for (const attempt of ping.relays) addRelay(attempt, root)
   return spans
-}
-
-export function outcomeOf({ answer }: ObservedCycle): ProbeOutcome {
-  if (answer === undefined) return 'timed-out'
-  return answer.by === 'target' ? 'acked' : 'acked-indirect'
 }
 
 function endOf(transit: Transit | undefined): number | undefined {
