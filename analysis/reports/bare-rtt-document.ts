@@ -4,12 +4,14 @@ import type { Distribution } from '../records/run-record.ts'
 import { type Document, presentOf, textOf } from './document.ts'
 import { latencyTable } from './latency-table.ts'
 
-export function bareRttDocument(measured: {
+export type BareRttResult = {
   readonly gapS: number
   readonly rtt: Distribution
+  /** Round trips that were not answered within a second. */
   readonly lost: number
-}): Document {
-  const { gapS, rtt, lost } = measured
+}
+
+export function bareRttDocument({ gapS, rtt, lost }: BareRttResult): Document {
   return {
     command: 'bare-rtt',
     title: 'Baseline RTT',

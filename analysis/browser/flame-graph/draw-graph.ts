@@ -1,24 +1,16 @@
 /** Draws the visible boxes onto a canvas. */
 import { DARK, LIGHT } from '../../charts/palette.ts'
 import { LABEL_INK } from '../../reports/flamegraph/graph-colors.ts'
-import type { Arrangement } from './arrangement.ts'
 import { boxColor, type Scheme } from './box-color.ts'
-import type { Matches } from './matches.ts'
 import { labelFor, nameAt } from './node-text.ts'
 import { ROW_PX, shownBoxes, WIDTH_MIN_PX } from './shown-boxes.ts'
+import type { State } from './state.ts'
 
 const FONT = '12px ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace'
 /** The total padding to the left and right of a label. */
 const MARGINS_PX = 7
 
-export type Picture = {
-  readonly arrangement: Arrangement
-  readonly zoom: number
-  readonly selected: number
-  /** −1 if the pointer is not over a node. */
-  readonly hovered: number
-  /** The search results, or undefined if there is no search. */
-  readonly matches: Matches | undefined
+export type Picture = Pick<State, 'arrangement' | 'zoom' | 'selected' | 'hovered' | 'matches'> & {
   /** The y coordinate of a row on the canvas. */
   readonly topOf: (depth: number) => number
   readonly scheme: Scheme

@@ -4,12 +4,13 @@ import { dataOf } from '../page-element.ts'
 import { type Arrangement, arrange, type Choice } from './arrangement.ts'
 import type { Matches, Search } from './matches.ts'
 
-type State = {
+export type State = {
   view: GraphSheet
   choice: Choice
   /** Derived from `view` and `choice`. */
   arrangement: Arrangement
   search: Search
+  /** The search results, or undefined if there is no search. */
   matches: Matches | undefined
   /** Callers are at the bottom. */
   isFlame: boolean

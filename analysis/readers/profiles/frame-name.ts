@@ -33,7 +33,7 @@ const TIERS: Readonly<Record<string, Tier>> = {
   '*': 'turbofan',
 }
 
-export type ScriptSymbol = {
+export type NamedFrame = {
   readonly name: string
   readonly file: string
   readonly line: number
@@ -41,7 +41,7 @@ export type ScriptSymbol = {
 }
 
 /** Parses `JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8`. Returns undefined for other symbols. */
-export function scriptSymbol(symbol: string): ScriptSymbol | undefined {
+export function scriptSymbol(symbol: string): NamedFrame | undefined {
   const tagged =
     /^(?:JS|LazyCompile|Function|Script|Eval|InterpretedFunction|Callback|RegExp|wasm|Wasm):([~^+*]?)'?(.*)$/s.exec(
       symbol,

@@ -1,9 +1,9 @@
 /** Reads the collapsed stacks that async-profiler writes with the options `threads,ann,lib,dot`. */
 import { linesOf } from '../../records/text-lines.ts'
 import { JVM_FILE } from './code-origin.ts'
-import { javaName, nativeName } from './frame-name.ts'
+import { javaName, type NamedFrame, nativeName } from './frame-name.ts'
 import { KERNEL_FILE } from './layers.ts'
-import { KERNEL_ENTRY, type NamedFrame, native } from './perf-frames.ts'
+import { KERNEL_ENTRY, native } from './perf-frames.ts'
 import type { Profile, Tier } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
 

@@ -3,17 +3,9 @@
  * V8's trampolines and bytecode handlers and the kernel's entry code are removed.
  */
 import { JVM_FILE } from './code-origin.ts'
-import { javaName, nativeName, objectName, scriptSymbol } from './frame-name.ts'
+import { javaName, type NamedFrame, nativeName, objectName, scriptSymbol } from './frame-name.ts'
 import { KERNEL_FILE } from './layers.ts'
 import type { PerfFrame } from './perf-line.ts'
-import type { Tier } from './profile.ts'
-
-export type NamedFrame = {
-  readonly name: string
-  readonly file: string
-  readonly line: number
-  readonly tier: Tier | undefined
-}
 
 const UNKNOWN = '[unknown]'
 /** V8's entry and exit code for JavaScript, as named in the binary (`Builtins_`) and in the perf map (`Builtin:`). */

@@ -4,10 +4,9 @@ import type { RttHistograms } from '../../charts/comparison-distribution.ts'
 import type { Sides } from '../../charts/comparison-runs.ts'
 import type { ShiftFunction } from '../../metrics/comparison/shift-function.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
-import type { SyscallDiff } from '../../metrics/syscalls/diff.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Link } from '../document.ts'
-import type { DiffTools } from '../syscalls/syscall-diff.ts'
+import type { DiffedTraces } from '../syscalls/syscall-diff.ts'
 
 /** The label and description of one side's runs. */
 export type SideAbout = {
@@ -28,13 +27,7 @@ export type ComparisonFindings = {
   readonly shift: ShiftFunction | undefined
   /** Change per RTT segment; undefined if a side has no segments. */
   readonly segments: SegmentChanges | undefined
-  readonly syscalls:
-    | {
-        readonly diff: SyscallDiff
-        readonly tools: DiffTools
-        readonly names: { readonly a: string; readonly b: string }
-      }
-    | undefined
+  readonly syscalls: DiffedTraces | undefined
   /** CPU profiles of the untimed trials. */
   readonly profiles?: ProfileDiff | undefined
   /** Reports and flame graphs of captures, by path relative to the page. */

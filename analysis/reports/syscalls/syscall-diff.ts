@@ -33,6 +33,12 @@ export type DiffTools = { readonly a: string | null; readonly b: string | null }
 
 type DiffNames = { readonly a: string; readonly b: string }
 
+export type DiffedTraces = {
+  readonly diff: SyscallDiff
+  readonly names: DiffNames
+  readonly tools: DiffTools
+}
+
 const COUNT_WORDS: Readonly<Record<DiffVerdict, string>> = {
   more: 'more',
   less: 'fewer',

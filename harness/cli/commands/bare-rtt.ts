@@ -1,18 +1,11 @@
 /** `swimbench bare-rtt`: measures this machine's baseline RTT, without any protocol. */
 
-import type { Distribution } from '../../../analysis/records/run-record.ts'
+import type { BareRttResult } from '../../../analysis/reports/bare-rtt-document.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { duration, refuse, type Values } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
-
-type BareRttResult = {
-  readonly gapS: number
-  readonly rtt: Distribution
-  /** Round trips that were not answered within a second. */
-  readonly lost: number
-}
 
 /** All samples are kept in memory until the end. */
 const ROUNDS_MAX = 1_000_000

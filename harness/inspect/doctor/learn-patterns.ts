@@ -1,6 +1,6 @@
 /** Finds the log lines in which a program reports itself ready and a peer alive or dead, by trying it in a cluster. */
 
-import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { ClusterOptions } from '../../cluster/processes/cluster-options.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
@@ -9,7 +9,6 @@ import { UserError } from '../../machine/errors.ts'
 import { boundSockets } from '../../machine/port-owner.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { portOf } from '../../subjects/identity.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { type Example, type Examples, exampleIn, WORDS } from '../../subjects/starting-adapter.ts'
 
@@ -21,11 +20,7 @@ export type PlainLog = {
   readonly examples: Examples
 }
 
-type Trial = {
-  readonly program: MemberProgram
-  readonly protocol: ProtocolConfig
-  readonly signal: AbortSignal
-}
+type Trial = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'>
 type TrialObserver = { note(text: string): void; line(text: string): void }
 
 export const FIX_EXIT = 'Fix the cause of the exit.'

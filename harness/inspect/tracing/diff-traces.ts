@@ -2,9 +2,9 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { diffSummaries, type SyscallDiff } from '../../../analysis/metrics/syscalls/diff.ts'
+import { diffSummaries } from '../../../analysis/metrics/syscalls/diff.ts'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
-import type { DiffTools } from '../../../analysis/reports/syscalls/syscall-diff.ts'
+import type { DiffedTraces } from '../../../analysis/reports/syscalls/syscall-diff.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
@@ -16,12 +16,6 @@ export type LoadedTrace = {
   readonly name: string
   readonly tool: string
   readonly report: SyscallReport
-}
-
-export type DiffedTraces = {
-  readonly diff: SyscallDiff
-  readonly names: { readonly a: string; readonly b: string }
-  readonly tools: DiffTools
 }
 
 export async function diffTraces(a: string, b: string, resultsDir: string): Promise<DiffedTraces> {
