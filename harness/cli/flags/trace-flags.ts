@@ -7,7 +7,6 @@ import type { TargetRequest } from '../../inspect/target/target.ts'
 import type { ToolChoice } from '../../inspect/tracing/choose-tool.ts'
 import type { TraceOptions } from '../../inspect/tracing/record-trace.ts'
 import { closest } from '../../machine/closest.ts'
-import { UserError } from '../../machine/errors.ts'
 import { choice, refuse, text, type Values } from '../../machine/option.ts'
 import { type CallFilter, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
 import {
@@ -120,15 +119,12 @@ export function callFilterFrom(text: string): CallFilter {
   if (text === 'all') return undefined
   if (text === 'network') return NETWORK_CALLS
   const names = text.split(',').map((name) => name.trim())
-  for (const name of names) if (!KNOWN_CALLS.has(name)) throw unknownCall(name)
-  return new Set(names)
-}
-
-function unknownCall(name: string): UserError {
-  const closestName = closest(name, ['network', 'all', ...KNOWN_CALLS])
+  const unknown = names.find((name) => !KNOWN_CALLS.has(name))
+  if (unknown === undefined) return new Set(names)
+  const closestName = closest(unknown, ['network', 'all', ...KNOWN_CALLS])
   const hint = closestName === undefined ? '' : ` Did you mean ${closestName}?`
-  return new UserError(`--filter: unknown system call ${JSON.stringify(name)}`, {
-    suggestion: `Use network, all, or a list such as --filter sendto,recvmmsg.${hint}`,
-    exitCode: 2,
-  })
+  refuse(
+    `--filter: unknown system call ${JSON.stringify(unknown)}`,
+    `Use network, all, or a list such as --filter sendto,recvmmsg.${hint}`,
+  )
 }

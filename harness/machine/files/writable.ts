@@ -1,7 +1,8 @@
 /** Checks that output can be written: before long work, and after an external tool has failed. */
 import { stat, statfs } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { messageOf, systemCode, UserError } from '../errors.ts'
+import { messageOf, systemCode } from '../errors.ts'
+import { refuse } from '../option.ts'
 import { writeFailure } from './capture.ts'
 import { removeLeftovers, writeWhole } from './write.ts'
 
@@ -10,19 +11,16 @@ const FULL_BELOW_BYTES = 64 * 1024
 
 /** Throws a usage error if no file can be created at `path`. An existing file is left untouched. */
 export async function refuseUnwritable(path: string, flag: string): Promise<void> {
-  const refusal = (problem: string) =>
-    new UserError(`${flag} ${path}: ${problem}`, {
-      suggestion: 'Name a file in a writable directory.',
-      exitCode: 2,
-    })
+  const refusePath = (problem: string) =>
+    refuse(`${flag} ${path}: ${problem}`, 'Name a file in a writable directory.')
   const existing = await stat(path).catch(() => undefined)
-  if (/^-?$|\/$/.test(path) || existing?.isFile() === false) throw refusal('not a regular file')
+  if (/^-?$|\/$/.test(path) || existing?.isFile() === false) refusePath('not a regular file')
   const probe = `${basename(path)}.${process.pid}.probe`
   try {
     await writeWhole(dirname(path), probe, '')
   } catch (error) {
     const code = error instanceof Error ? systemCode(error.cause) : undefined
-    throw refusal(`cannot create a file in ${dirname(path)} (${code ?? messageOf(error)})`)
+    refusePath(`cannot create a file in ${dirname(path)} (${code ?? messageOf(error)})`)
   }
   await removeLeftovers([join(dirname(path), probe)])
 }

@@ -105,7 +105,10 @@ async function parseFile(
       const head = Buffer.from(new Uncoloured().read(bytes.subarray(0, HEAD_BYTES))).toString(
         'latin1',
       )
-      if (head.startsWith(PERF_DATA)) throw perfDataError(path)
+      if (head.startsWith(PERF_DATA)) {
+        const advice = `For a CPU profile, use swimbench flamegraph. For perf trace record data, convert it first: perf trace -i ${shellWord(path)} -o trace.txt`
+        refuse(`${nameOf(path)} is a binary perf recording`, advice)
+      }
       const format = formatOf(head)
       tool = format.tool
       parser = format.parser(sink, { tid, originS })
@@ -195,13 +198,6 @@ function noDataError(warnings: readonly Warning[]): UserError {
       suggestion: first?.advice ?? 'Check that the process made system calls while it was traced.',
     },
   )
-}
-
-function perfDataError(path: string): UserError {
-  return new UserError(`${nameOf(path)} is a binary perf recording`, {
-    exitCode: 2,
-    suggestion: `For a CPU profile, use swimbench flamegraph. For perf trace record data, convert it first: perf trace -i ${shellWord(path)} -o trace.txt`,
-  })
 }
 
 function nameOf(path: string): string {
