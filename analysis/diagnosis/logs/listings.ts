@@ -3,7 +3,7 @@
  * observations. They are processed after all other input, for two reasons: a list without a timestamp is dated to the
  * end of the input, and each pod or ring entry must be matched to the name that the logs use for it.
  */
-import { plural } from '../../formatting/format.ts'
+import { firstFew, plural } from '../../formatting/format.ts'
 import {
   EMPTY_LOG,
   type MemberRow,
@@ -306,9 +306,6 @@ function warnOfServers(list: readonly ListedRow<MemberRow>[]): void {
 }
 
 function namesOf(rows: readonly ListedRow[]): string {
-  const names = rows
-    .slice(0, NAMES_SHOWN)
-    .map(({ row }) => row.name)
-    .join(', ')
-  return rows.length > NAMES_SHOWN ? `${names} and ${rows.length - NAMES_SHOWN} more` : names
+  const names = rows.map(({ row }) => row.name)
+  return firstFew(names, NAMES_SHOWN)
 }

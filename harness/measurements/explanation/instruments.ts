@@ -19,6 +19,7 @@ import { targetOf } from '../../inspect/target/target.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess, readText, readThreads } from '../../machine/process-info.ts'
 import { perfAvailability } from '../../machine/tools/perf.ts'
@@ -225,14 +226,13 @@ export class StackTable {
     const ids = frames.map((frame) => this.#frame(frame))
     const byThread = new Map<number | undefined, Samples>()
     for (const { tid, tree } of threads) {
-      const samples = byThread.get(tid) ?? []
-      byThread.set(tid, samples)
+      const samples = getOrInsert(byThread, tid, () => [])
       tree.samples.forEach((count, node) => {
         if (count === 0) return
         const stack: number[] = []
         for (let at = node; at > 0; at = tree.parents[at] ?? 0)
           stack.unshift(ids[tree.frames[at] ?? 0] ?? 0)
-        const id = internValue(this.#stacks, stack.join(), this.stacks, stack)
+        const id = getOrInsert(this.#stacks, stack.join(), () => this.stacks.push(stack) - 1)
         samples.push([id, count, Number((tree.self[node] ?? 0).toPrecision(6))])
       })
     }
@@ -245,12 +245,7 @@ export class StackTable {
     const repository = goPackage(name)?.split('/')[2] ?? ''
     const isSubject = this.#subjects.some((subject) => isNamedAfter(subject, repository))
     const layer = originalLayer === 'library' && isSubject ? 'own' : originalLayer
-    return internValue(this.#frames, `${file}\n${name}`, this.frames, { name, file, layer })
+    const frame = { name, file, layer }
+    return getOrInsert(this.#frames, `${file}\n${name}`, () => this.frames.push(frame) - 1)
   }
-}
-
-function internValue<T>(ids: Map<string, number>, key: string, values: T[], value: T): number {
-  const id = ids.get(key) ?? values.push(value) - 1
-  ids.set(key, id)
-  return id
 }
