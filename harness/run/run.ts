@@ -56,8 +56,7 @@ export async function recordRun(
   if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) stopYoungGenerationGrowth()
   refuseUndecidable(options, scenario, observer.spectator !== undefined)
   const startedAt = new Date()
-  const runLabel = { scenario: scenario.name, nodes: options.nodes }
-  const id = options.name ?? newRunId(runLabel, startedAt, Math.random)
+  const id = options.name ?? newRunId(scenario.name, options.nodes, startedAt)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
   const run = new MeasuredRun(options, monitor)
   let recorded: RunRecord

@@ -53,7 +53,7 @@ export async function watchPackets(options: WatchOptions): Promise<WatchResult> 
   }
   await using metrics = await MetricsExport.open(capture, options)
   if (metrics !== undefined) watchers.push(metrics)
-  const folder = join(tracesDir, newId('watch', new Date(), Math.random))
+  const folder = join(tracesDir, newId('watch'))
   const paths = await runTcpdump(capture, watchers, folder, options)
   capture.pipeline.flush()
   const diagnosis = diagnose(store, [capture.coverage()])

@@ -50,8 +50,8 @@ export type RunFacts = {
   readonly faults: RunRecord['faults']
   readonly spansReceived: number
   readonly forwarding?: Forwarding | undefined
-  readonly networkUsage: NetworkUsage | undefined
-  readonly witnessed: Witnessed | undefined
+  readonly networkUsage?: NetworkUsage | undefined
+  readonly witnessed?: Witnessed | undefined
   readonly rttWithheld?: string | undefined
   readonly updates?: RunRecord['updates'] | undefined
   /** The facts were replayed from the journal of a killed run. */

@@ -39,11 +39,11 @@ const RECOVERED: Warning = {
 
 export type MeasuredFacts = RunFacts & {
   /** Undefined when no spans were received. */
-  readonly spansPath: string | undefined
+  readonly spansPath?: string | undefined
   /** The share of the raw captures that was dropped. */
-  readonly capturesLeftOut: number
+  readonly capturesLeftOut?: number
   /** Telemetry requests refused because they did not come from the run's agents. */
-  readonly unauthorizedRequests: number
+  readonly unauthorizedRequests?: number
   /** Probe cycles that were sent and have no reported outcome. */
   readonly unaccounted: number
   readonly warnings: readonly Warning[]
@@ -122,8 +122,8 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...networkWarnings(facts.networkUsage),
     ...unknownMemberWarnings(views.unknownMembers),
-    ...refusedTelemetryWarnings(facts.unauthorizedRequests),
-    ...leftOut(measurement, facts.capturesLeftOut),
+    ...refusedTelemetryWarnings(facts.unauthorizedRequests ?? 0),
+    ...leftOut(measurement, facts.capturesLeftOut ?? 0),
     ...parts.missing,
   ]
   record.thresholds = checkThresholds(record, options.thresholds ?? [])

@@ -83,13 +83,10 @@ export async function simulateRun(
 ): Promise<RunRecord> {
   const { name: id, resultsDir, tracesDir, thresholds = [], report = true } = options
   const facts = await performSimulated(options, environment, observer)
-  if (report) {
-    const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
-    const noCaptures = { spansPath: undefined, capturesLeftOut: 0, unauthorizedRequests: 0 }
-    return keepRun(folders, { ...facts, ...noCaptures })
-  }
+  const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
+  if (report) return keepRun(folders, facts)
   const record: RunRecord = { ...buildRecord(facts, new Parts()), warnings: [...facts.warnings] }
   record.thresholds = checkThresholds(record, thresholds)
-  await writeRecord(join(resultsDir, id), record)
+  await writeRecord(folders.results, record)
   return record
 }

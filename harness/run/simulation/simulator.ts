@@ -20,7 +20,7 @@ const memory = new MemoryBudget()
 /** A single run, with its tables and report. */
 export async function simulateOne(options: RunOptions, observer: RunObserver): Promise<RunRecord> {
   const { name: scenario } = await plannedScenario(options)
-  const name = newRunId({ scenario, nodes: options.nodes }, new Date(), Math.random)
+  const name = newRunId(scenario, options.nodes)
   await using simulator = new Simulator(await readEnvironment())
   return await simulator.run({ ...options, name, report: true }, observer)
 }
