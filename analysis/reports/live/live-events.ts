@@ -5,8 +5,7 @@ import { ABSENT, firstFew, formatDuration } from '../../formatting/format.ts'
 import { InferredIncarnations } from '../../metrics/detection/incarnations.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { Cell } from '../document.ts'
-import type { LiveNote, LiveState } from './live-state.ts'
-import { evidencePath, runningOf } from './live-state.ts'
+import { evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 
 /** The approximate number of recent events to extract. It limits how many state changes are read. */
 const EVENTS_MAX = 50

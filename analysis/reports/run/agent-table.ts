@@ -12,8 +12,7 @@ import {
 } from '../../formatting/format.ts'
 import { processOf } from '../../metrics/process-of.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
-import type { Cell, Table } from '../document.ts'
-import { numberColumn, tableFrom, textColumn } from '../document.ts'
+import { type Cell, numberColumn, type Table, tableFrom, textColumn } from '../document.ts'
 
 /** With more agents than this, the table is sorted slowest first and a terminal shows only the top rows. */
 const AGENTS_IN_ORDER_MAX = 16

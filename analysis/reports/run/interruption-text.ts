@@ -3,8 +3,7 @@
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { Healings } from '../../metrics/detection/healings.ts'
 import type { InterruptionSummary } from '../../metrics/detection/interruptions.ts'
-import type { HeadlineNumber } from '../document.ts'
-import { numberOf } from '../document.ts'
+import { type HeadlineNumber, numberOf } from '../document.ts'
 
 const PAST_PARTICIPLES = { pause: 'paused', cut: 'cut off' } as const
 

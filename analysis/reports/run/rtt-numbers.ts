@@ -11,8 +11,7 @@ import {
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
-import type { HeadlineNumber } from '../document.ts'
-import { numberOf } from '../document.ts'
+import { type HeadlineNumber, numberOf } from '../document.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
 const SOURCES: Readonly<Record<RttSource, string>> = {

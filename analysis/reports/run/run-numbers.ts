@@ -14,8 +14,7 @@ import { healthyDeaths, healthySuspicions } from '../../metrics/detection/health
 import { lossTheory } from '../../metrics/detection/loss-theory.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import type { HeadlineNumber } from '../document.ts'
-import { numberOf } from '../document.ts'
+import { type HeadlineNumber, numberOf } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'
 
 const METRIC_GROUPS = ['falsePositives', 'rtt', 'cpu'] as const

@@ -4,8 +4,7 @@ import { ABSENT } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
 import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import type { Cell, Table } from '../document.ts'
-import { tableOf } from '../document.ts'
+import { type Cell, type Table, tableOf } from '../document.ts'
 
 /**
  * Returns undefined if the run has no thresholds. While the run is in progress (`isOver` is false), a threshold without

@@ -12,8 +12,7 @@ import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
 import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
-import type { HeadlineNumber } from '../document.ts'
-import { numberOf, presentOf } from '../document.ts'
+import { type HeadlineNumber, numberOf, presentOf } from '../document.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
 export function syscallNumbers({ report, cost, tool, updates }: SyscallFindings): HeadlineNumber[] {
