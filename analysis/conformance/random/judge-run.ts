@@ -16,6 +16,8 @@ import { misleads, type Schedule } from './schedule.ts'
 
 export type JudgedRun = {
   readonly failures: readonly Failure[]
+  /** The signatures that appeared before healing. */
+  readonly early?: readonly string[]
   /** What members logged. Empty if the schedule misleads them. */
   readonly errors: readonly MemberError[]
   /** Why the run was not judged in full. Its failures are certain all the same. */
@@ -60,8 +62,12 @@ export function judgeRun(
   const names = marks.map(({ name }) => name)
   const steps = names.filter((name) => name.startsWith(RANDOM_MARKS.step))
   const hasViews = isTimely && names.includes('recovered')
+  const healedS = history && healedAtS(history)
+  const violations = record.violations?.filter(({ atS }) => atS < (healedS ?? 0))
+  const early = healedS === undefined ? failures : reportedViolations({ ...record, violations })
   return {
     failures,
+    early: early.map(({ signature }) => signature),
     errors: isMisled ? [] : loggedErrors(record),
     doubt: doubtAbout(record, shortage?.summary, broken?.detail, failures.length > 0),
     exercised: [

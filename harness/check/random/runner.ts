@@ -42,6 +42,8 @@ export type RunRequest = {
   readonly name: string
   /** Whether to keep the run's folders. Hundreds of runs that show nothing are not worth their disk space. */
   keeps?(outcome: Outcome): boolean
+  /** Ends the run soon after healing, without judging its recovery. */
+  readonly isBrief?: boolean | undefined
   /** Called when the machine had room for the run. */
   readonly onStart?: (() => void) | undefined
 }
@@ -56,13 +58,13 @@ export function scheduleRunner(
   const { executor } = context
   const turns = new Turns(executor.width)
   let [started, hasAnyFormed] = [0, false]
-  return async ({ schedule, side, name, keeps, onStart }, signal) => {
+  return async ({ schedule, side, name, keeps, isBrief, onStart }, signal) => {
     using _turn = await turns.take()
     if (signal.aborted) return undefined
     const run = (schedule.unchecked && side.unchecked) || side.run
     const { features } = schedule
     const rules = side.rulesFor(features)
-    using scenario = registerScenario(scheduleScenario(schedule, rules), 'check-random')
+    using scenario = registerScenario(scheduleScenario(schedule, rules, isBrief), 'check-random')
     const options = {
       ...SCRIPTED,
       ...run,

@@ -54,7 +54,7 @@ const REJOINS_MAX = 3
 /** A numbered member of the schedule. A move changes its address. */
 type Slot = { address: Member; isBusy: boolean; interfaceUp?: Promise<void> }
 
-export function scheduleScenario(schedule: Schedule, rules: Rules): Scenario {
+export function scheduleScenario(schedule: Schedule, rules: Rules, isBrief = false): Scenario {
   const { limits } = rules
   // Programs end with code 0 or 1 on purpose, and the others may then go on.
   const isBroken = (history: History): boolean =>
@@ -76,7 +76,8 @@ export function scheduleScenario(schedule: Schedule, rules: Rules): Scenario {
         const performer = new Performer(stage, schedule)
         await trial.watch(Promise.all(schedule.steps.map((step) => performer.perform(step))))
         trial.mark(RANDOM_MARKS.healed)
-        if (misleads(schedule)) await trial.wait((2 * rules.paceMs) / 1000)
+        if (isBrief) await trial.wait(limits.settleS)
+        else if (misleads(schedule)) await trial.wait((2 * rules.paceMs) / 1000)
         else await expectRecovery(trial, stage, performer.done, rules)
         stage.mark(MARKS.finished)
       } catch (error) {

@@ -8,7 +8,11 @@ import { seededRandom } from '../../../agent/runtime/random.ts'
 import type { Failure } from '../../../analysis/conformance/judge.ts'
 import { wantsPairs } from '../../../analysis/conformance/random/evidence.ts'
 import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
-import { ERROR_PREFIX, findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import {
+  ERROR_PREFIX,
+  endingOf,
+  findingsOf,
+} from '../../../analysis/conformance/random/judge-run.ts'
 import {
   isAmong,
   LOADS,
@@ -18,7 +22,7 @@ import {
 import { Shrinker } from '../../../analysis/conformance/random/shrink.ts'
 import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { seedOf } from '../../experiment/trial.ts'
-import type { Outcome, RandomSide, RunSchedule } from './runner.ts'
+import type { Outcome, RandomSide, RunRequest, RunSchedule } from './runner.ts'
 import { Suspect, type Tallies, type Witness, witnessOf } from './suspect.ts'
 import { Turns } from './turns.ts'
 
@@ -29,6 +33,12 @@ export type SearchPlan = {
   readonly budgetMs: number
   /** Repeats this schedule instead of drawing others, and does not shrink it. */
   readonly replay?: { readonly schedule: Schedule; readonly runs: number } | undefined
+}
+
+type Request = Pick<RunRequest, 'schedule' | 'isBrief' | 'onStart'> & {
+  /** The run's folders are kept if it has such a finding. */
+  isKept?(finding: Failure): boolean
+  readonly signal?: AbortSignal
 }
 
 /** Real runs take seconds, and simulated runs a small part of that. */
@@ -115,18 +125,18 @@ export class Search {
     return { runs, failed: shown.get(signature) ?? 0 }
   }
 
-  async #explore(schedule: Schedule, onStart: () => void): Promise<void> {
+  async #explore(schedule: Schedule, started: () => void): Promise<void> {
     const isNews = (one: Failure): boolean =>
       !this.suspects.has(one.signature) && !this.#isOrdinary(one)
     let startedMs: number | undefined
-    const outcome = await this.#run('commit', schedule, isNews, this.#signal, () => {
+    const onStart = (): void => {
       startedMs ??= performance.now()
-      onStart()
-    })
+      started()
+    }
+    const outcome = await this.#runCounted('commit', { schedule, isKept: isNews, onStart })
     if (startedMs !== undefined)
       this.timesMs[outcome ? 'finished' : 'cut'].push(performance.now() - startedMs)
     if (outcome === undefined) return
-    this.#count('commit', outcome)
     this.#observer.explored(outcome)
     for (const failure of findingsOf(outcome).values()) {
       if (this.#isOrdinary(failure)) continue
@@ -181,8 +191,11 @@ export class Search {
   }
 
   /** One run of the base clears most errors and known failures, and all those of one schedule share it. */
-  #screen({ schedule }: Outcome): Promise<Outcome | undefined> {
-    const screen = this.#screens.get(schedule.steps) ?? this.#runCounted('base', schedule)
+  #screen(outcome: Outcome): Promise<Outcome | undefined> {
+    const { schedule, early } = outcome
+    const isBrief = early?.includes(endingOf(outcome)?.signature ?? '')
+    const screen =
+      this.#screens.get(schedule.steps) ?? this.#runCounted('base', { schedule, isBrief })
     this.#screens.set(schedule.steps, screen)
     return screen
   }
@@ -216,21 +229,20 @@ export class Search {
     // A pair is fair under any schedule, so half of them try to improve on a witness that mostly misses.
     if (!this.#plan.replay && 2 * witness.failed < witness.runs && this.#random() < 0.5)
       witness = witnessOf(witness.outcome, intensified(witness.outcome.schedule, this.#random))
-    const schedule = this.#reseeded(witness.outcome.schedule)
+    const request = { ...this.#repeatOf(witness, suspect), signal }
     // The side that starts first has a slightly different machine, so chance chooses it.
-    const earlyBase = this.#random() < 0.5 && this.#runCounted('base', schedule, signal)
+    const earlyBase = this.#random() < 0.5 && this.#runCounted('base', request)
     const [commit, base] = await Promise.all([
-      this.#runCounted('commit', schedule, signal, suspect.signature),
-      earlyBase || this.#runCounted('base', schedule, signal),
+      this.#runCounted('commit', request),
+      earlyBase || this.#runCounted('base', request),
     ])
     if (commit && base && !signal.aborted) suspect.addPair(witness, commit, base)
   }
 
   async #shrink(suspect: Suspect): Promise<void> {
-    const { signature } = suspect
     const { roundRuns, hits, repeatsMax, firstRuns, lastRuns } = this.#effort
     const original = suspect.witness
-    await this.#repeat(original, signature, firstRuns - original.runs)
+    await this.#repeat(original, suspect, firstRuns - original.runs)
     // It is tried again with the next schedule that shows it.
     if (original.failed === 0) return
     const rate = (original.failed + 1) / (original.runs + 1)
@@ -245,7 +257,7 @@ export class Search {
       if (attempts.length === 0) break
       const witnesses = await Promise.all(
         attempts.map(({ schedule }) =>
-          this.#repeat(witnessOf(original.outcome, schedule), signature, repeats),
+          this.#repeat(witnessOf(original.outcome, schedule), suspect, repeats),
         ),
       )
       const failing = attempts.filter((_, index) => (witnesses[index]?.failed ?? 0) >= hits)
@@ -258,58 +270,41 @@ export class Search {
     }
     // The runs that chose the schedule would flatter it.
     const fresh = shortest === original ? original : witnessOf(shortest.outcome)
-    await this.#repeat(fresh, signature, lastRuns - fresh.runs)
+    await this.#repeat(fresh, suspect, lastRuns - fresh.runs)
     const isReliable = fresh.runs === 0 || (4 * fresh.failed) / fresh.runs >= rate
     suspect.shortest = isReliable ? fresh : original
   }
 
-  async #repeat(witness: Witness, signature: string, count: number): Promise<Witness> {
-    const { schedule } = witness.outcome
+  async #repeat(witness: Witness, suspect: Suspect, count: number): Promise<Witness> {
     const repeat = async (): Promise<void> => {
-      const outcome = await this.#run(
-        'commit',
-        this.#reseeded(schedule),
-        (one) => one.signature === signature,
-      )
-      if (outcome === undefined) return
-      witness.runs++
-      if (findingsOf(outcome).has(signature))
-        Object.assign(witness, { outcome, failed: witness.failed + 1 })
+      const outcome = await this.#run('commit', this.#repeatOf(witness, suspect))
+      if (outcome !== undefined) suspect.addRepeat(witness, outcome)
     }
     await Promise.all(Array.from({ length: Math.max(0, count) }, repeat))
     return witness
   }
 
-  async #runCounted(
-    side: 'commit' | 'base',
-    schedule: Schedule,
-    signal = this.#signal,
-    kept?: string,
-  ): Promise<Outcome | undefined> {
-    const outcome = await this.#run(side, schedule, (one) => one.signature === kept, signal)
-    if (outcome !== undefined) this.#count(side, outcome)
-    return outcome
+  #repeatOf({ outcome }: Witness, { signature, isEarly }: Suspect): Request {
+    const schedule = reseeded(outcome.schedule, Math.ceil(this.#random() * 2 ** 24))
+    return { schedule, isBrief: isEarly, isKept: (one) => one.signature === signature }
   }
 
-  #run(
-    name: 'commit' | 'base',
-    schedule: Schedule,
-    isKept: (failure: Failure) => boolean,
-    signal = this.#signal,
-    onStart?: () => void,
-  ): Promise<Outcome | undefined> {
-    const keeps = (outcome: Outcome): boolean =>
-      [...findingsOf(outcome).values()].some(isKept) && this.kept.push(outcome.record?.id ?? '') > 0
-    const side = this.#plan[name] as RandomSide
-    return this.#runSchedule({ schedule, side, name, keeps, onStart }, signal)
-  }
-
-  #count(side: 'commit' | 'base', outcome: Outcome): void {
-    const tally = this.tallies[side]
+  async #runCounted(name: keyof Tallies, request: Request): Promise<Outcome | undefined> {
+    const outcome = await this.#run(name, request)
+    if (outcome === undefined) return undefined
+    const tally = this.tallies[name]
     tally.runs++
     for (const kind of outcome.exercised) tally.exercised.add(kind)
     for (const signature of findingsOf(outcome).keys())
       tally.shown.set(signature, (tally.shown.get(signature) ?? 0) + 1)
+    return outcome
+  }
+
+  #run(name: keyof Tallies, request: Request): Promise<Outcome | undefined> {
+    const { isKept = () => false, signal = this.#signal, ...rest } = request
+    const keeps = (outcome: Outcome): boolean =>
+      [...findingsOf(outcome).values()].some(isKept) && this.kept.push(outcome.record?.id ?? '') > 0
+    return this.#runSchedule({ ...rest, side: this.#plan[name] as RandomSide, name, keeps }, signal)
   }
 
   /** The first error ends the search. */
@@ -321,10 +316,6 @@ export class Search {
       })
       .finally(() => this.#tasks.delete(tracked))
     this.#tasks.add(tracked)
-  }
-
-  #reseeded(schedule: Schedule): Schedule {
-    return reseeded(schedule, Math.ceil(this.#random() * 2 ** 24))
   }
 
   #isBlamed(): boolean {

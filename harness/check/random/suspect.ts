@@ -71,6 +71,11 @@ export class Suspect {
     return findingsOf(this.witness.outcome).get(this.signature) as Failure
   }
 
+  /** Repeats need not wait for recovery if the failure comes before it. */
+  get isEarly(): boolean {
+    return this.witness.outcome.early?.includes(this.signature) === true
+  }
+
   sight(outcome: Outcome): void {
     if (++this.sightings <= WITNESSES_MAX || this.#isDueForRetest())
       this.witnesses.push(witnessOf(outcome))
@@ -92,11 +97,17 @@ export class Suspect {
     return this.pairs.length === 0 && this.#isInBase(screen)
   }
 
+  /** Returns whether the run has shown it. */
+  addRepeat(witness: Witness, outcome: Outcome): boolean {
+    const isShown = findingsOf(outcome).has(this.signature)
+    witness.runs++
+    if (isShown) Object.assign(witness, { outcome, failed: witness.failed + 1 })
+    return isShown
+  }
+
   addPair(witness: Witness, commit: Outcome, base: Outcome): void {
     this.pairs.push({ commit, base })
-    witness.runs++
-    if (!findingsOf(commit).has(this.signature)) return
-    Object.assign(witness, { outcome: commit, failed: witness.failed + 1 })
+    if (!this.addRepeat(witness, commit)) return
     if (this.#isHiddenIn(base)) witness.hidden++
     if (!this.witnesses.includes(witness)) this.witnesses.push(witness)
   }

@@ -20,6 +20,8 @@ type WaitingRun = QueuedRun & {
 }
 
 const POLL_MS = 100
+/** The load of one random schedule says little about the next, which must not wait for an empty pool. */
+const RANDOM_CORES_MAX = 0.2
 
 export class RunQueue implements Disposable {
   #waiting: WaitingRun[] = []
@@ -68,7 +70,8 @@ export class RunQueue implements Disposable {
       const kind = clusterKey(options)
       if (cost === undefined || (this.#settledKinds.has(kind) && !monitor.isSettled)) continue
       if (monitor.isSettled) this.#settledKinds.add(kind)
-      const typical = { ...cost, cores: cost.typicalCores }
+      const cores = Math.min(cost.typicalCores, options.features ? RANDOM_CORES_MAX : Infinity)
+      const typical = { ...cost, cores, typicalCores: cores }
       this.#costs.set(kind, typical)
       this.#memberCosts.set(programKey(options), scaleCost(typical, 1 / options.nodes))
     }

@@ -114,3 +114,11 @@ test('the lines of a crash report are not errors as well', () => {
   const errors = [ERROR, { ...ERROR, signature: 'panic: index out of range [#]' }]
   assert.deepEqual(judge(split(), { exits: [PANIC], errors }).errors, [ERROR])
 })
+
+test('only a failure before healing can be repeated without the recovery', () => {
+  const violations = [RACE, { ...BROKEN, atS: 11 }]
+  assert.deepEqual(judge(split(), { violations, exits: [PANIC] }).early, [
+    'race: data race in f and g',
+  ])
+  assert.equal(judge(split(), { exits: [PANIC], marks: [] }).early.length, 1)
+})
