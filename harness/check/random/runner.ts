@@ -1,5 +1,6 @@
 /** Runs schedules on the commit or its base, as many at once as the machine allows, and judges each run. */
 
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import type { Repertoire } from '../../../analysis/conformance/random/generate.ts'
@@ -44,6 +45,8 @@ export type RunRequest = {
   keeps?(outcome: Outcome): boolean
   /** Ends the run soon after healing, without judging its recovery. */
   readonly isBrief?: boolean | undefined
+  /** Of the runs that wait, the one with the highest starts next. */
+  readonly priority?: number
   /** Called when the machine had room for the run. */
   readonly onStart?: (() => void) | undefined
 }
@@ -56,9 +59,16 @@ export function scheduleRunner(
   context: Context & { readonly executor: Executor },
 ): RunSchedule {
   const { executor } = context
-  const turns = new Turns(executor.width)
+  // The pool admits runs in order of arrival, so few may wait there.
+  const [queue, turns] = [new Turns(availableParallelism()), new Turns(executor.width)]
   let [started, hasAnyFormed] = [0, false]
-  return async ({ schedule, side, name, keeps, isBrief, onStart }, signal) => {
+  return async ({ schedule, side, name, keeps, isBrief, priority = 0, onStart }, signal) => {
+    using waiting = new DisposableStack()
+    waiting.use(await queue.take(() => priority))
+    const start = (): void => {
+      waiting.dispose()
+      onStart?.()
+    }
     using _turn = await turns.take()
     if (signal.aborted) return undefined
     const run = (schedule.unchecked && side.unchecked) || side.run
@@ -92,12 +102,7 @@ export function scheduleRunner(
       {
         signal,
         executor,
-        observer: {
-          note() {},
-          step() {},
-          progress: () => onStart?.(),
-          busy: (text) => text && onStart?.(),
-        },
+        observer: { note() {}, step() {}, progress: start, busy: (text) => text && start() },
       },
     )
     const { record, error } = result ?? {}

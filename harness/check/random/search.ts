@@ -35,7 +35,7 @@ export type SearchPlan = {
   readonly replay?: { readonly schedule: Schedule; readonly runs: number } | undefined
 }
 
-type Request = Pick<RunRequest, 'schedule' | 'isBrief' | 'onStart'> & {
+type Request = Pick<RunRequest, 'schedule' | 'isBrief' | 'priority' | 'onStart'> & {
   /** The run's folders are kept if it has such a finding. */
   isKept?(finding: Failure): boolean
   readonly signal?: AbortSignal
@@ -191,17 +191,17 @@ export class Search {
   }
 
   /** One run of the base clears most errors and known failures, and all those of one schedule share it. */
-  #screen(outcome: Outcome): Promise<Outcome | undefined> {
+  #screen(outcome: Outcome, priority = 0): Promise<Outcome | undefined> {
     const { schedule, early } = outcome
     const isBrief = early?.includes(endingOf(outcome)?.signature ?? '')
     const screen =
-      this.#screens.get(schedule.steps) ?? this.#runCounted('base', { schedule, isBrief })
+      this.#screens.get(schedule.steps) ?? this.#runCounted('base', { schedule, isBrief, priority })
     this.#screens.set(schedule.steps, screen)
     return screen
   }
 
   async #attribute(suspect: Suspect): Promise<void> {
-    const screen = await this.#screen(suspect.witness.outcome)
+    const screen = await this.#screen(suspect.witness.outcome, suspect.priority)
     if (screen && suspect.isClearedBy(screen)) return void suspect.weigh()
     using _turn = suspect.isError ? await this.#errorTurns.take(() => suspect.sightings) : undefined
     const decided = new AbortController()
@@ -284,9 +284,9 @@ export class Search {
     return witness
   }
 
-  #repeatOf({ outcome }: Witness, { signature, isEarly }: Suspect): Request {
+  #repeatOf({ outcome }: Witness, { signature, isEarly, priority }: Suspect): Request {
     const schedule = reseeded(outcome.schedule, Math.ceil(this.#random() * 2 ** 24))
-    return { schedule, isBrief: isEarly, isKept: (one) => one.signature === signature }
+    return { schedule, isBrief: isEarly, priority, isKept: (one) => one.signature === signature }
   }
 
   async #runCounted(name: keyof Tallies, request: Request): Promise<Outcome | undefined> {

@@ -29,7 +29,7 @@ export type Tallies = Record<
 const WITNESSES_MAX = 50
 /** Starting, healing and recording a run cost about as much as this many more members, and this much more time. */
 const OVERHEAD = { members: 5, ms: 10_000 }
-/** A race or a violation names its bug. A crash or a split may have several causes, and is tested again sooner. */
+/** A violation or a function names its bug. A bare signal or a split may have several causes, and is tested again sooner. */
 const RETEST_AT_SIGHTINGS = { precise: 8, coarse: 2 }
 
 export class Suspect {
@@ -54,7 +54,7 @@ export class Suspect {
     this.isError = reason === 'new-error'
     this.#tallies = tallies
     this.#retestAt =
-      RETEST_AT_SIGHTINGS[reason === 'race' || reason === 'violation' ? 'precise' : 'coarse']
+      RETEST_AT_SIGHTINGS[/^(?:race|violation): | in \S+$/.test(signature) ? 'precise' : 'coarse']
   }
 
   /** The schedule that is most likely to give evidence, for its cost. Of equals, the first has a kept run. */
@@ -74,6 +74,13 @@ export class Suspect {
   /** Repeats need not wait for recovery if the failure comes before it. */
   get isEarly(): boolean {
     return this.witness.outcome.early?.includes(this.signature) === true
+  }
+
+  /** What has repeated on the commit alone comes first, and then a failure that has not been tried. */
+  get priority(): number {
+    if (this.status === undefined) return 0
+    const { isOnBase, commitOnly, pairs } = this.weigh()
+    return isOnBase ? 0 : commitOnly + Number(pairs === 0 && !this.isError)
   }
 
   sight(outcome: Outcome): void {

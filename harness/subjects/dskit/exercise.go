@@ -19,7 +19,7 @@ import (
 )
 
 // A key's name holds the second in which it is written, and every member deletes the keys of earlier seconds.
-const keysPrefix, keysPerSecond, keyLifetimeS = "exercise/", 16, 2
+const keysPrefix, keyLifetimeS = "exercise/", 2
 
 type user struct {
 	kv               *gossip.KV
@@ -50,7 +50,9 @@ func startUser(kv *gossip.KV, rings *gossip.Client, statusPage http.Handler) []c
 
 func prefixAt(second int64) string { return fmt.Sprint(keysPrefix, second, "/") }
 
+// A few keys are contended, and most are used once.
 func liveKey(random *rand.Rand) string {
+	keysPerSecond := []int{8, 4096, 4096}[random.Intn(3)]
 	return fmt.Sprint(prefixAt(time.Now().Unix()), random.Intn(keysPerSecond))
 }
 
@@ -81,14 +83,16 @@ func (u user) expect(holds bool, message string) {
 	}
 }
 
-func (u user) write(random *rand.Rand) {
+func (u user) write(random *rand.Rand) { u.writeKey(random, liveKey(random)) }
+
+func (u user) writeKey(random *rand.Rand, key string) {
 	size := []int{1, 100, 4000}[random.Intn(3)]
 	if random.Intn(50) == 0 {
 		size = 200_000
 	}
 	payload := make([]byte, random.Intn(size))
 	random.Read(payload)
-	u.registers.CAS(context.Background(), liveKey(random), func(current any) (any, bool, error) {
+	u.registers.CAS(context.Background(), key, func(current any) (any, bool, error) {
 		return successor(current, payload), true, nil
 	})
 }
@@ -143,8 +147,12 @@ func (u user) decline(*rand.Rand) {
 	u.expect(value == nil && err == nil, "Get returned a value or an error for an absent key")
 }
 
+// A run may use no other call, so a delete and a watch write their own keys.
 func (u user) remove(random *rand.Rand) {
-	u.expect(u.registers.Delete(context.Background(), liveKey(random)) == nil, "Delete failed")
+	key := liveKey(random)
+	u.writeKey(random, key)
+	time.Sleep(time.Duration(random.Intn(200)) * time.Millisecond)
+	u.expect(u.registers.Delete(context.Background(), key) == nil, "Delete failed")
 }
 
 // A watch ends when its context does, or after a few notifications. Its callback may be slow.
@@ -163,13 +171,21 @@ func (u user) watch(random *rand.Rand, start func(ctx context.Context, wantsMore
 	})
 }
 
+// The write follows once the watch has begun.
+func (u user) writeSoon(random *rand.Rand) string {
+	key, own := liveKey(random), rand.New(rand.NewSource(random.Int63()))
+	time.AfterFunc(10*time.Millisecond, func() { u.writeKey(own, key) })
+	return key
+}
+
 func (u user) watchKey(random *rand.Rand) {
 	u.watch(random, func(ctx context.Context, wantsMore func() bool) {
-		u.registers.WatchKey(ctx, liveKey(random), func(any) bool { return wantsMore() })
+		u.registers.WatchKey(ctx, u.writeSoon(random), func(any) bool { return wantsMore() })
 	})
 }
 
 func (u user) watchPrefix(random *rand.Rand) {
+	u.writeSoon(random)
 	u.watch(random, func(ctx context.Context, wantsMore func() bool) {
 		u.registers.WatchPrefix(ctx, keysPrefix, func(key string, value any) bool {
 			u.expect(strings.HasPrefix(key, keysPrefix), "WatchPrefix notified a key without the prefix")
