@@ -1,4 +1,5 @@
 /** Parses the command line of an agent process. Invalid arguments are returned as an error message. */
+import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import type { ProtocolConfig } from '../protocol/config.ts'
 import { METADATA_BYTES_MAX } from '../protocol/message.ts'
@@ -10,7 +11,6 @@ import type { AgentBinding } from '../runtime/thread-messages.ts'
 import type { Environment } from '../telemetry/environment.ts'
 import { TRANSPORTS, type TransportChoice } from '../transport/transport.ts'
 import { formatAddress, parseAddress } from '../wire/address.ts'
-import { readKeyFile } from './key-file.ts'
 import type { ProcessOptions } from './telemetry-thread.ts'
 
 const DEFAULT_CLUSTER = 'swimbench'
@@ -31,6 +31,9 @@ const REPORT_MS_MAX = 60_000
 const WITHOUT_KEY_VARIABLE = 'SWIMBENCH_WITHOUT_KEY'
 /** Skips the warm-up, for runs in which RTT does not matter. It is a variable for the same reason. */
 const COLD_VARIABLE = 'SWIMBENCH_COLD'
+const KEY_CHARS_MIN = 16
+const KEY_CHARS_MAX = 4096
+const KEY_ADVICE = 'create a key with: (umask 077; head -c 32 /dev/urandom | base64 > FILE)'
 const WILDCARDS = new Set(['0.0.0.0', '::'])
 
 export type CommandLine =
@@ -122,10 +125,24 @@ function parseOrThrow(args: readonly string[], environment: Environment): Comman
   }
 }
 
+/** The cluster's shared secret comes from a file, because other users can see a process's arguments. */
 function readSecret(path: string): string {
-  const keyFile = readKeyFile(path)
-  if (keyFile.ok) return keyFile.secret
-  throw new UsageProblem(`--key-file ${keyFile.problem}`)
+  let secret: string
+  try {
+    secret = decode(readFileSync(path)).trim()
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException).code ?? 'UNKNOWN'
+    throw new UsageProblem(`--key-file ${path} cannot be read (${code}); ${KEY_ADVICE}`)
+  }
+  if (KEY_CHARS_MIN <= secret.length && secret.length <= KEY_CHARS_MAX) return secret
+  const size = `${secret.length} characters, but a key needs ${KEY_CHARS_MIN} to ${KEY_CHARS_MAX}`
+  throw new UsageProblem(`--key-file ${path} has ${size}; ${KEY_ADVICE}`)
+}
+
+/** Windows PowerShell saves text as UTF-16 with a byte order mark. */
+function decode(bytes: Buffer): string {
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]
+  return encoding === undefined ? bytes.toString() : new TextDecoder(encoding).decode(bytes)
 }
 
 function reportInterval(text: string | undefined): number {

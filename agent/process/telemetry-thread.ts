@@ -17,15 +17,10 @@ import {
   Pauses,
   type ThreadName,
 } from '../runtime/pauses.ts'
-import {
-  type RunningProtocol,
-  startInThisThread,
-  startInWorker,
-} from '../runtime/start-protocol.ts'
+import { type RunningProtocol, startProtocol } from '../runtime/start-protocol.ts'
 import type { EventBatch, FromProtocolThread, ThreadOptions } from '../runtime/thread-messages.ts'
-import type { Environment } from '../telemetry/environment.ts'
-import { isTelemetryWanted } from '../telemetry/environment.ts'
-import { NO_TELEMETRY, openTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
+import { type Environment, isTelemetryWanted } from '../telemetry/environment.ts'
+import { NO_TELEMETRY, Telemetry } from '../telemetry/telemetry.ts'
 import { formatAddress } from '../wire/address.ts'
 import { parseCommand } from './commands.ts'
 import { exerciseMetadata } from './exercise.ts'
@@ -72,7 +67,9 @@ export class TelemetryThread {
   readonly #batchDelays = new Pauses()
   readonly #notices = new Notices()
   readonly #finished = Promise.withResolvers<number>()
-  #telemetry: Telemetry = NO_TELEMETRY
+  /** Resolves with the exit code when everything has been written. */
+  readonly finished = this.#finished.promise
+  #telemetry: Telemetry | undefined
   #exitCode = 0
   #flushMs = FLUSH_MS
   #shutdownMode: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
@@ -82,17 +79,13 @@ export class TelemetryThread {
     this.#options = options
     this.#context = context
     const { isTelemetryOn: _, isOneThread, ...threadOptions } = options
-    const startProtocol = isOneThread ? startInThisThread : startInWorker
     this.#protocol = startProtocol(
       { ...threadOptions, taken: this.#processedEvents.buffer },
-      { onMessage: (message) => this.#receive(message), onCrash: (error) => this.#onCrash(error) },
+      isOneThread,
+      (message) => this.#receive(message),
+      (error) => this.#onCrash(error),
     )
     observeGarbageCollection((pause) => this.#recordGcPause('telemetry', pause))
-  }
-
-  /** Resolves with the exit code when everything has been written. */
-  get finished(): Promise<number> {
-    return this.#finished.promise
   }
 
   /** Leaves the cluster gracefully, then exits. Other members see this agent as left. */
@@ -202,7 +195,7 @@ export class TelemetryThread {
       this.#reportProblem('transport-fallback', advice)
     }
     if (this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)) {
-      this.#telemetry = openTelemetry({
+      this.#telemetry = new Telemetry({
         environment: this.#context.environment,
         clock: this.#clock,
         version: version.version,
@@ -216,9 +209,9 @@ export class TelemetryThread {
   #onBatch(batch: EventBatch): void {
     const delayMs = Math.max(0, this.#clock.nowMs() - batch.atMs)
     this.#batchDelays.add(delayMs)
-    this.#telemetry.delayed(delayMs)
+    this.#telemetry?.delayed(delayMs)
     for (const pause of batch.gc) this.#recordGcPause('protocol', pause)
-    this.#telemetry.droppedElsewhere(batch.eventsDropped)
+    this.#telemetry?.droppedElsewhere(batch.eventsDropped)
     const memberChanges = batch.members === undefined ? [] : memberRows(batch.members)
     for (const [index, rows] of memberChanges) {
       const lines = this.#agents[index]?.lines
@@ -230,7 +223,7 @@ export class TelemetryThread {
       // The state change of a `member` event was written above.
       const line = event.kind === 'member' ? agent.lines.update(event) : agent.lines.take(event)
       if (line !== undefined) this.#write(line)
-      if (event.kind !== 'member') this.#telemetry.record(agent.lines.agent, event)
+      if (event.kind !== 'member') this.#telemetry?.record(agent.lines.agent, event)
     }
     for (const [index, answers] of batch.answers) {
       const lines = this.#agents[index]?.lines
@@ -239,7 +232,7 @@ export class TelemetryThread {
     for (const [index, totals] of batch.totals ?? []) {
       const agent = this.#agents[index]
       if (agent === undefined) continue
-      this.#telemetry.observe(agent.lines.agent, totals)
+      this.#telemetry?.observe(agent.lines.agent, totals)
       this.#writeProbes(agent, batch.atMs)
       this.#write(agent.lines.stats(batch.atMs, totals, this.#processTotals()))
       for (const text of this.#notices.take(totals.messages.malformed)) {
@@ -252,7 +245,7 @@ export class TelemetryThread {
   #recordGcPause(thread: ThreadName, pause: GcPause): void {
     const [, durationMs] = pause
     this.#gc[thread].add(durationMs)
-    this.#telemetry.paused(thread, pause)
+    this.#telemetry?.paused(thread, pause)
   }
 
   #writeProbes(agent: Agent, atMs: number): void {
@@ -279,7 +272,7 @@ export class TelemetryThread {
     if (this.#shutdownMode === 'now') return
     this.#shutdownMode = 'now'
     clearTimeout(this.#deadline)
-    await this.#telemetry.shutdown(this.#flushMs)
+    await this.#telemetry?.shutdown(this.#flushMs)
     for (const { lines, stopped } of this.#agents) {
       if (stopped === undefined) continue
       const { event: _, ...totals } = lines.stats(
@@ -296,7 +289,7 @@ export class TelemetryThread {
   /** Totals that all agents of a process share. */
   #processTotals() {
     return {
-      telemetry: this.#telemetry.totals(),
+      telemetry: this.#telemetry?.totals() ?? NO_TELEMETRY,
       runtime: {
         telemetryDelay: this.#batchDelays.totals(),
         gc: { protocol: this.#gc.protocol.totals(), telemetry: this.#gc.telemetry.totals() },

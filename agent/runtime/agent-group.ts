@@ -34,6 +34,8 @@ export class AgentGroup {
   /** In the order of `options.agents`. An agent that has stopped is undefined. */
   readonly #hosts: (AgentHost | undefined)[] = []
   readonly #ended = Promise.withResolvers<void>()
+  /** Resolves when the last agent has stopped. */
+  readonly ended = this.#ended.promise
 
   /** Binds all sockets. On failure, closes them all and rejects with a `BindError`. */
   static async open(options: GroupOptions, dependencies: GroupParts): Promise<AgentGroup> {
@@ -72,11 +74,6 @@ export class AgentGroup {
 
   get addresses(): readonly Address[] {
     return this.#hosts.map((host) => host?.address ?? '')
-  }
-
-  /** Resolves when the last agent has stopped. */
-  get ended(): Promise<void> {
-    return this.#ended.promise
   }
 
   /** Joins the agents a few at a time. Without seeds, the first starts a new cluster and the others join it. */

@@ -45,10 +45,7 @@ export type HostOptions = {
 
 export type StopReason = (Effect & { readonly kind: 'stop' })['why'] | 'closed'
 /** The agent's totals, except those of telemetry, which the other thread counts. */
-export type HostTotals = Omit<AgentTotals, 'telemetry'> & {
-  /** Membership updates waiting to be piggybacked. */
-  readonly newsQueued: number
-}
+export type HostTotals = Omit<AgentTotals, 'telemetry'> & Pick<SwimTotals, 'newsQueued'>
 
 /** The totals of an agent that has its sockets and has not been started. */
 const NOT_STARTED: SwimTotals = {

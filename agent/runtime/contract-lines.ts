@@ -12,13 +12,26 @@ import type {
 } from '../contract.ts'
 import { UPDATE_ID_CHARS } from '../contract.ts'
 import type { MemberEvent, ProbeCycleEvent, ProtocolEvent } from '../protocol/event.ts'
+import { LIMITS, type Limit } from '../protocol/limits.ts'
 import type { Address } from '../protocol/message.ts'
 import { AddressList } from './address-list.ts'
 import type { HostTotals } from './agent-host.ts'
 import type { Answers } from './answer-log.ts'
 import { nanoseconds } from './clock.ts'
-import { LIMIT_ADVICE } from './limit-advice.ts'
 import type { MemberRows } from './member-log.ts'
+
+const ADVICE = 'Look for members that you did not start.'
+/** The warning shown when an agent reaches one of its resource limits. */
+const LIMIT_ADVICE: Readonly<Record<Limit, string>> = {
+  members: `reached the limit of ${LIMITS.members} members and accepts no more. ${ADVICE}`,
+  exchange: `received thousands of new members in one state sync and ignored most of them. ${ADVICE}`,
+  strangers: `ignored newly announced members that do not respond. ${ADVICE}`,
+  news: 'dropped membership updates because its gossip queue is full. State sync will repair the gaps.',
+  relays: 'refused indirect probe requests because too many were in flight.',
+  unheard: `refused to ping members from which it has never received a message. ${ADVICE}`,
+  questions: 'postponed verifying some members because too many checks were in flight.',
+  incarnations: `received implausible incarnation numbers and queried those members directly. ${ADVICE}`,
+}
 
 export class ContractLines {
   readonly agent: Address

@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from 'node:worker_threads'
 import { BindError } from '../transport/transport.ts'
-import { AgentGroup, type GroupParts } from './agent-group.ts'
+import { AgentGroup } from './agent-group.ts'
 import { type ChosenDriver, chooseDriver } from './choose-driver.ts'
 import { monotonicClock } from './clock.ts'
 import { type GcPause, observeGarbageCollection } from './pauses.ts'
@@ -31,37 +31,29 @@ export async function runProtocol(
     post({ kind: 'failed', ...failureOf(options, chosen) })
     return
   }
+  const { driver, transport, fallback } = chosen
   try {
-    await runAgents(options, chosen, port, post)
+    const taken = new Int32Array(options.taken)
+    const pauses: GcPause[] = []
+    // Before the warm-up: the first entry changes a hidden class that messages share, and V8 then discards their code.
+    observeGarbageCollection((pause) => pauses.push(pause))
+    if (transport === 'ffi' && !options.isCold) await warmUp(options, driver)
+    const group = await AgentGroup.open(options, {
+      driver,
+      taken: () => Atomics.load(taken, 0),
+      gc: () => pauses.splice(0),
+      post,
+    })
+    pauses.length = 0
+    const { addresses } = group
+    post({ kind: 'ready', atMs: driver.clock.nowMs(), transport, fallback, addresses })
+    port.on('message', (command: ToProtocolThread) => group.execute(command))
+    void group.ended.then(() => port.close())
+    group.start()
   } catch (error) {
     if (!(error instanceof BindError)) throw error
     post({ kind: 'failed', code: error.code, message: error.message })
   }
-}
-
-async function runAgents(
-  options: ThreadOptions,
-  { driver, transport, fallback }: ChosenDriver & { ok: true },
-  port: MessagePort,
-  post: GroupParts['post'],
-): Promise<void> {
-  const taken = new Int32Array(options.taken)
-  const pauses: GcPause[] = []
-  // Before the warm-up: the first entry changes a hidden class that messages share, and V8 then discards their code.
-  observeGarbageCollection((pause) => pauses.push(pause))
-  if (transport === 'ffi' && !options.isCold) await warmUp(options, driver)
-  const group = await AgentGroup.open(options, {
-    driver,
-    taken: () => Atomics.load(taken, 0),
-    gc: () => pauses.splice(0),
-    post,
-  })
-  pauses.length = 0
-  const { addresses } = group
-  post({ kind: 'ready', atMs: driver.clock.nowMs(), transport, fallback, addresses })
-  port.on('message', (command: ToProtocolThread) => group.execute(command))
-  void group.ended.then(() => port.close())
-  group.start()
 }
 
 function failureOf(

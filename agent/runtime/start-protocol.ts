@@ -12,15 +12,24 @@ export interface RunningProtocol {
   terminate(): Promise<void>
 }
 
-export type ProtocolListener = {
-  readonly onMessage: (message: FromProtocolThread) => void
-  readonly onCrash: (error: unknown) => void
-}
-
-export function startInWorker(
+export function startProtocol(
   options: ThreadOptions,
-  { onMessage, onCrash }: ProtocolListener,
+  isOneThread: boolean,
+  onMessage: (message: FromProtocolThread) => void,
+  onCrash: (error: unknown) => void,
 ): RunningProtocol {
+  if (isOneThread) {
+    const { port1: telemetryPort, port2: protocolPort } = new MessageChannel()
+    telemetryPort.on('message', onMessage)
+    // Loaded only here: usually the worker alone needs the protocol and its transports.
+    import('./run-protocol.ts')
+      .then(({ runProtocol }) => runProtocol(options, protocolPort, undefined))
+      .catch(onCrash)
+    return {
+      send: (command) => telemetryPort.postMessage(command),
+      terminate: async () => telemetryPort.close(),
+    }
+  }
   const file = `./protocol-thread${extname(import.meta.url)}`
   const worker = new Worker(new URL(file, import.meta.url), {
     workerData: options,
@@ -33,21 +42,5 @@ export function startInWorker(
     async terminate() {
       await worker.terminate()
     },
-  }
-}
-
-export function startInThisThread(
-  options: ThreadOptions,
-  { onMessage, onCrash }: ProtocolListener,
-): RunningProtocol {
-  const { port1: telemetryPort, port2: protocolPort } = new MessageChannel()
-  telemetryPort.on('message', onMessage)
-  // Loaded only here: usually the worker alone needs the protocol and its transports.
-  import('./run-protocol.ts')
-    .then(({ runProtocol }) => runProtocol(options, protocolPort, undefined))
-    .catch(onCrash)
-  return {
-    send: (command) => telemetryPort.postMessage(command),
-    terminate: async () => telemetryPort.close(),
   }
 }

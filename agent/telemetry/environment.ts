@@ -72,23 +72,24 @@ function namedExporters(environment: Environment, signal: Signal): string[] {
   return [...new Set(list.toLowerCase().match(/[^\s,]+/g))]
 }
 
+/** The options of the SDK's batch processor. */
 export type BatchSettings = {
-  readonly queueSizeMax: number
-  readonly batchSizeMax: number
-  readonly delayMs: number
-  readonly timeoutMs: number
+  readonly maxQueueSize: number
+  readonly maxExportBatchSize: number
+  readonly scheduledDelayMillis: number
+  readonly exportTimeoutMillis: number
 }
 
 /** The specification's defaults, except for a longer queue: an agent can create thousands of spans per second. */
 export function batchSettings(environment: Environment): BatchSettings {
   const read = (name: string, fallback: number): number =>
     Math.ceil(positiveSetting(environment, `OTEL_BSP_${name}`) ?? fallback)
-  const queueSizeMax = read('MAX_QUEUE_SIZE', 8192)
+  const maxQueueSize = read('MAX_QUEUE_SIZE', 8192)
   return {
-    queueSizeMax,
-    batchSizeMax: Math.min(read('MAX_EXPORT_BATCH_SIZE', 512), queueSizeMax),
-    delayMs: read('SCHEDULE_DELAY', 5000),
-    timeoutMs: read('EXPORT_TIMEOUT', 30_000),
+    maxQueueSize,
+    maxExportBatchSize: Math.min(read('MAX_EXPORT_BATCH_SIZE', 512), maxQueueSize),
+    scheduledDelayMillis: read('SCHEDULE_DELAY', 5000),
+    exportTimeoutMillis: read('EXPORT_TIMEOUT', 30_000),
   }
 }
 

@@ -2,7 +2,10 @@
  * Sets up the OpenTelemetry SDK for an agent. The SDK is slow to load, so this file is imported only when an
  * exporter is configured, and after the agents have started.
  */
-import { context, metrics, propagation, trace } from '@opentelemetry/api'
+
+import { format } from 'node:util'
+import { context, DiagLogLevel, diag, metrics, propagation, trace } from '@opentelemetry/api'
+import { diagLogLevelFromString } from '@opentelemetry/core'
 import { JsonTraceSerializer, ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer'
 import { defaultResource, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { NodeSDK } from '@opentelemetry/sdk-node'
@@ -12,13 +15,13 @@ import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import type { Clock } from '../runtime/clock.ts'
 import { ATTRIBUTES, SERVICE_NAME } from './attributes.ts'
-import { batchSettings, type Environment, setting } from './environment.ts'
+import { batchSettings, type Environment, SIGNALS, setting } from './environment.ts'
 import { metricReaders } from './metric-readers.ts'
 import { METRIC_VIEWS, Metrics } from './metrics.ts'
 import { destinationOf } from './otlp/destination.ts'
+import { redact } from './otlp/redact.ts'
 import { OtlpSender } from './otlp/sender.ts'
 import { PrimedIds } from './primed-ids.ts'
-import { logToStderr } from './sdk-log.ts'
 import { AccountedProcessor, accountedExporter, SpanLedger } from './span-ledger.ts'
 import { SpanRecorder } from './span-recorder.ts'
 import { WallTime } from './wall-time.ts'
@@ -96,7 +99,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
   for (const api of [trace, metrics, context, propagation]) api.disable()
   const recorder = new SpanRecorder(tracer, ids, new WallTime(options.clock))
   const instruments = new Metrics(meter, options.totals)
-  const queueSizeFull = Math.max(1, batch.queueSizeMax - SPANS_PER_EVENT_MAX)
+  const queueSizeFull = Math.max(1, batch.maxQueueSize - SPANS_PER_EVENT_MAX)
   return {
     ledger,
     metrics: instruments,
@@ -106,7 +109,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
       recorder.record(agent, event)
     },
     async shutdown() {
-      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.batchSizeMax) await exportEnd.promise
+      while (ledger.waiting > FLUSH_BATCHES_MAX * batch.maxExportBatchSize) await exportEnd.promise
       // When one batch fails, the SDK no longer waits for the other batches, so the loop below waits for them.
       await sdk.shutdown().catch(() => {})
       while (ledger.queued > 0) await exportEnd.promise
@@ -135,4 +138,21 @@ function firstOnly(problem: SdkOptions['problem']): SdkOptions['problem'] {
     if (!isReported) problem(message)
     isReported = true
   }
+}
+
+/** Replaces the SDK's own logger, which would write to stdout among the agent's JSON lines. */
+function logToStderr(environment: Environment): void {
+  const level = setting(environment, 'OTEL_LOG_LEVEL')
+  if (level === undefined) return
+  // Invalid settings are reported where the exporters are created.
+  const destinations = SIGNALS.flatMap(
+    (signal) => destinationOf(environment, signal, () => {}) ?? [],
+  )
+  // Runs store this log, so credentials are removed.
+  const log = (...words: unknown[]): void =>
+    console.error(destinations.reduce(redact, format(...words)))
+  diag.setLogger(
+    { error: log, warn: log, info: log, debug: log, verbose: log },
+    { logLevel: diagLogLevelFromString(level) ?? DiagLogLevel.INFO, suppressOverrideMessage: true },
+  )
 }

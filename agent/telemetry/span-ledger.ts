@@ -82,15 +82,9 @@ export class AccountedProcessor extends BatchSpanProcessor {
   readonly #queueSizeMax: number
 
   constructor(exporter: SpanExporter, ledger: SpanLedger, batch: BatchSettings) {
-    super({
-      exporter,
-      maxQueueSize: batch.queueSizeMax,
-      maxExportBatchSize: batch.batchSizeMax,
-      scheduledDelayMillis: batch.delayMs,
-      exportTimeoutMillis: batch.timeoutMs,
-    })
+    super({ exporter, ...batch })
     this.#ledger = ledger
-    this.#queueSizeMax = batch.queueSizeMax
+    this.#queueSizeMax = batch.maxQueueSize
   }
 
   override onEnd(span: ReadableSpan): void {

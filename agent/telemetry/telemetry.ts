@@ -15,26 +15,13 @@ const EVENTS_MAX = 65_536
 /** The limit on delay and pause measurements kept while the SDK loads. Far fewer occur in practice. */
 const EARLY_MEASUREMENTS_MAX = 4096
 
-export type Telemetry = Pick<QueuedTelemetry, keyof QueuedTelemetry>
 export type TelemetryOptions = Omit<SdkOptions, 'totals' | 'settled'>
 
-/** Used when telemetry is disabled. */
-export const NO_TELEMETRY: Telemetry = {
-  record: () => {},
-  observe: () => {},
-  delayed: () => {},
-  paused: () => {},
-  droppedElsewhere: () => {},
-  totals: () => ({ spansStarted: 0, spansExported: 0, spansDropped: 0, eventsDropped: 0 }),
-  shutdown: () => Promise.resolve(),
-}
+/** The totals when telemetry is disabled. */
+export const NO_TELEMETRY = { spansStarted: 0, spansExported: 0, spansDropped: 0, eventsDropped: 0 }
 
 /** Accepts events at once, and loads the SDK in the background. */
-export function openTelemetry(options: TelemetryOptions): Telemetry {
-  return new QueuedTelemetry(options)
-}
-
-class QueuedTelemetry {
+export class Telemetry {
   readonly #queue: [Address, ProtocolEvent][] = []
   /** Events before this index have been processed. */
   #head = 0

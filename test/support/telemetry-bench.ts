@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import type { TestContext } from 'node:test'
 import type { ProbeCycleEvent } from '../../agent/protocol/event.ts'
 import { monotonicClock } from '../../agent/runtime/clock.ts'
-import { openTelemetry, type Telemetry } from '../../agent/telemetry/telemetry.ts'
+import { Telemetry } from '../../agent/telemetry/telemetry.ts'
 import { OtlpReceiver } from './otlp-receiver.ts'
 
 export const AGENT = '127.0.0.1:9000'
@@ -36,7 +36,7 @@ export async function telemetryBench(
   t.after(() => {
     if (receiver.status === 200) assert.deepEqual(problems, [])
   })
-  const telemetry = openTelemetry({
+  const telemetry = new Telemetry({
     environment: process.env,
     clock,
     version: '1.2.3',

@@ -41,14 +41,14 @@ export class SpanExporter {
   /** Queues the spans of one trace. A trace is sampled or dropped as a whole. */
   add(trace: readonly MemberSpan[]): void {
     if (this.#sender === undefined || this.#isEnding || Math.random() >= this.#samplingRatio) return
-    if (this.#queue.length + trace.length > this.#batch.queueSizeMax) {
+    if (this.#queue.length + trace.length > this.#batch.maxQueueSize) {
       this.#problem ??=
         'the export queue overflowed; check the collector or raise OTEL_BSP_MAX_QUEUE_SIZE'
       return
     }
     this.#queue.push(...trace)
-    if (this.#queue.length >= this.#batch.batchSizeMax) this.#flush()
-    else this.#timer ??= setTimeout(() => this.#flush(), this.#batch.delayMs).unref()
+    if (this.#queue.length >= this.#batch.maxExportBatchSize) this.#flush()
+    else this.#timer ??= setTimeout(() => this.#flush(), this.#batch.scheduledDelayMillis).unref()
   }
 
   /** Sends the remaining spans. Returns the first reason that spans were lost, if any were. */
@@ -69,7 +69,7 @@ export class SpanExporter {
   async #drain(): Promise<void> {
     const sender = await this.#sender
     while (sender !== undefined && this.#queue.length > 0) {
-      const spans = this.#queue.splice(0, this.#batch.batchSizeMax)
+      const spans = this.#queue.splice(0, this.#batch.maxExportBatchSize)
       const delivery = await sender.send(this.#request(spans))
       if (delivery.outcome !== 'accepted') this.#problem ??= delivery.problem
       // During shutdown, stop at the first failure, so that an unreachable collector costs one timeout, not one per

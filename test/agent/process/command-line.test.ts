@@ -130,3 +130,15 @@ describe('the command line', () => {
     for (const [args, expected] of cases) assert.match(problemOf(...args), expected)
   })
 })
+
+test('a key is the same in UTF-8 and UTF-16', async () => {
+  await using folder = await temporaryFolder()
+  const path = join(folder.path, 'key')
+  const secret = '0123456789abcdef'
+  const text = `\ufeff${secret}\r\n`
+  for (const saved of [text, Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()]) {
+    await writeFile(path, saved)
+    const parsed = parseCommandLine(['--bind', '127.0.0.1:0', '--key-file', path])
+    assert.equal(parsed.ok && parsed.options.secret, secret)
+  }
+})

@@ -39,10 +39,10 @@ test('batches follow OTEL_BSP_*, and a batch is never larger than the queue', ()
   assert.deepEqual(
     batchSettings({ OTEL_BSP_MAX_QUEUE_SIZE: '100', OTEL_BSP_SCHEDULE_DELAY: 'x' }),
     {
-      queueSizeMax: 100,
-      batchSizeMax: 100,
-      delayMs: 5000,
-      timeoutMs: 30_000,
+      maxQueueSize: 100,
+      maxExportBatchSize: 100,
+      scheduledDelayMillis: 5000,
+      exportTimeoutMillis: 30_000,
     },
   )
 })
