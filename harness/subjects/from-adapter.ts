@@ -2,14 +2,15 @@
 import { join as joinPath } from 'node:path'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom } from '../../agent/protocol/presets.ts'
-import type { Finding, Machine } from '../machine/doctor/finding.ts'
+import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
+import type { Machine } from '../machine/doctor/finding.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { requireLinux } from '../machine/platform.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
 import { buildMember } from './building/build-member.ts'
 import { asksForChecks } from './checked-build.ts'
-import { hostOf, identityOf, portOf } from './identity.ts'
+import { identityOf } from './identity.ts'
 import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
 import type { LibrarySimulator } from './simulator.ts'
 
@@ -28,10 +29,9 @@ const SAMPLE = {
 
 /** An adapter that `doctor` lists. */
 export type BuiltInAdapter = Adapter &
-  Pick<KnownImplementation, 'packages' | 'isIn'> & {
+  Pick<KnownImplementation, 'packages' | 'isIn' | 'examine'> & {
     /** Builds nothing. Undefined if it cannot be run here. */
     findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
-    examine?(machine: Machine): Promise<Finding>
     readonly simulator?: LibrarySimulator
   }
 

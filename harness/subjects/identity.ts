@@ -15,11 +15,3 @@ export function identityOf(
   const advertise = overrides?.advertise ?? address
   return { address, advertise, name: overrides?.name ?? overrides?.advertise ?? name }
 }
-
-export function hostOf(address: string): string {
-  return address.slice(0, address.lastIndexOf(':'))
-}
-
-export function portOf(address: string): number {
-  return Number(address.slice(address.lastIndexOf(':') + 1))
-}

@@ -15,7 +15,6 @@ import { alertmanager } from './servers/alertmanager.ts'
 import { consul } from './servers/consul.ts'
 import { valkey } from './servers/valkey.ts'
 import { adapterObject, userAdapter } from './user/find-adapter.ts'
-import { installedVersion } from './versions.ts'
 
 /** A built-in name, a command, the path of a folder or an adapter file, an adapter object, or one of these after lookup. */
 export type SubjectSpec = string | Adapter | Implementation
@@ -53,13 +52,6 @@ export function implementationIn(folder: string): KnownImplementation | undefine
 /** The nearest folder, from `start` up, that has an adapter or is a library's checkout. Loads no adapter. */
 export function subjectFolder(start: string): string | undefined {
   return nearestFolder(start, (one) => hasAdapter(one) || implementationIn(one) !== undefined)
-}
-
-/** The installed version. Undefined if the implementation has no way to find it. */
-export async function versionOf(implementation: Implementation): Promise<string | undefined> {
-  return 'findVersion' in implementation
-    ? installedVersion(implementation as KnownImplementation)
-    : undefined
 }
 
 /** Builds and starts nothing. Relative paths start in `folder`, by default the working directory. */

@@ -1,9 +1,9 @@
 /** Drafts an adapter for a command. If it prints plain logs, the patterns are made from its own lines. */
 import { basename, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
+import { hostOf } from '../../analysis/readers/packets/address.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
-import { hostOf } from './identity.ts'
 import { isShellScript, programName } from './program-name.ts'
 
 /** A line of output, and the address of the member that it is about. */

@@ -3,7 +3,7 @@ import { thisMachine } from '../machine/doctor/examine.ts'
 import type { Machine } from '../machine/doctor/finding.ts'
 import { installCommand } from '../machine/doctor/tools.ts'
 import { ToolUnavailableError } from '../machine/errors.ts'
-import type { KnownImplementation } from './implementation.ts'
+import type { Implementation, KnownImplementation } from './implementation.ts'
 
 /** The first version number in a text. */
 export function versionIn(text: string): string | undefined {
@@ -16,8 +16,11 @@ export async function debianVersion(machine: Machine, name: string): Promise<str
   return output?.code === 0 ? versionIn(output.text) : undefined
 }
 
-/** The installed version. If there is none, throws an error that says how to install it. */
-export async function installedVersion(implementation: KnownImplementation): Promise<string> {
+/** Undefined if the implementation has no way to find it. If it is not installed, the error says how to install it. */
+export async function installedVersion(
+  implementation: Implementation | KnownImplementation,
+): Promise<string | undefined> {
+  if (!('findVersion' in implementation)) return undefined
   const machine = thisMachine()
   const version = await implementation.findVersion(machine)
   if (version !== undefined) return version

@@ -1,10 +1,11 @@
 /** The members of one cluster by name: their addresses and data folders. Disposal removes the folders. */
 import { join } from 'node:path'
 import type { MemberState } from '../../../agent/protocol/event.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
 import { getOrInsert } from '../../machine/get-or-insert.ts'
-import { hostOf, identityOf } from '../../subjects/identity.ts'
+import { identityOf } from '../../subjects/identity.ts'
 import type { MemberOptions } from '../../subjects/implementation.ts'
 import { ClusterIds } from './event-ids.ts'
 

@@ -1,6 +1,7 @@
 /** Advice for a cluster that has not converged, from what its members sent. */
+
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import type { Contacts } from '../../network/messages.ts'
-import { hostOf } from '../../subjects/identity.ts'
 import { formatMembers } from './describe-views.ts'
 import type { MemberViews } from './views.ts'
 

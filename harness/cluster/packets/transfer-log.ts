@@ -1,10 +1,10 @@
 /** Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. No payload is kept. */
 import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { type Packet, TCP_FLAGS } from '../../../analysis/readers/packets/packet.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import { hostOf } from '../../subjects/identity.ts'
 import { Connection, type Exchange, setUpExchanges } from './connection-set-up.ts'
 
 type MutableTransfer = { -readonly [Field in keyof Transfer]: Transfer[Field] }

@@ -3,10 +3,10 @@
  * injects faults and stops them. Use it with `await using`: after disposal, none of its processes is left.
  */
 
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
-import { hostOf } from '../../subjects/identity.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
 import { Incarnations } from '../members/incarnations.ts'

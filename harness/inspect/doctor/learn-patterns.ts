@@ -1,5 +1,6 @@
 /** Finds the log lines in which a program reports itself ready and a peer alive or dead, by trying it in a cluster. */
 
+import { portOf } from '../../../analysis/readers/packets/address.ts'
 import type { ClusterOptions } from '../../cluster/processes/cluster-options.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
@@ -8,7 +9,6 @@ import { startCluster } from '../../cluster/start-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { boundSockets } from '../../machine/port-owner.ts'
 import { waitFor } from '../../machine/wait.ts'
-import { portOf } from '../../subjects/identity.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { type Example, type Examples, exampleIn, WORDS } from '../../subjects/starting-adapter.ts'
 

@@ -24,11 +24,11 @@ import {
   KNOWN,
   refuseFolder,
   type SubjectSpec,
-  versionOf,
 } from '../../subjects/registry.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject, type Subject, type SubjectRequest } from '../../subjects/subject.ts'
+import { installedVersion } from '../../subjects/versions.ts'
 import { agentFiles, buildAgent, refuseUnknownProject } from './build-agent.ts'
 import { forgetBuild } from './build-cache.ts'
 import {
@@ -88,7 +88,7 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
   if (name === undefined || implementation === undefined) {
     return resolveRevision(await repositoryAt(folder), name)
   }
-  const version = await versionOf(implementation)
+  const version = await installedVersion(implementation)
   if (name !== implementation.name && isFolder(name)) {
     const checkout = [implementation.name, version ?? [], 'in', name].flat().join(' ')
     return { name, commit: null, checkout, subject: 'its current files' }

@@ -5,8 +5,8 @@
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
 import { MEMBERS_STALLED, when } from '../../../analysis/metrics/record-warnings.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
-import { hostOf } from '../../subjects/identity.ts'
 import type { AgentLife } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 

@@ -1,12 +1,12 @@
 /** Grafana's dskit: memberlist over TCP only, carrying the hash ring of Loki, Mimir and Tempo. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import type { Features } from '../adapter.ts'
 import { goModule } from '../building/go.ts'
 import type { Library } from '../building/library.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
-import { hostOf, portOf } from '../identity.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { memberlistDeadlines, stateSyncDueMs } from '../memberlist/deadlines.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'

@@ -2,10 +2,10 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { refuse } from '../../machine/option.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
-import { hostOf, portOf } from '../identity.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import {
   configureMultiples,

@@ -1,8 +1,9 @@
 /** Consul client agents, which form a LAN gossip pool without any server. */
+
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Member } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
-import { hostOf, portOf } from '../identity.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { serfGuarantees } from '../serf/guarantees.ts'
 import { swimDetection } from '../swim-detection.ts'

@@ -1,8 +1,8 @@
 /** Valkey Cluster, and Redis Cluster by path. Primaries ping each other over TCP, and a majority declares a failure. */
 import { join } from 'node:path'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import type { Member, Peer, RunningMember } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
-import { hostOf, portOf } from '../identity.ts'
 import { installedServer } from './installed-server.ts'
 
 /** For the 100 ms cluster timer, the once-a-second gossip and our polling. */

@@ -1,14 +1,16 @@
 /** Users' adapters: in a file, or passed to the library as an object. */
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
+import { maskCommand, maskOutput } from '../../machine/credentials.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { requireUserModule } from '../../machine/user-module.ts'
 import type { Adapter } from '../adapter.ts'
+import { runStep } from '../building/build-step.ts'
+import { buildScript } from '../checked-build.ts'
 import { fromAdapter } from '../from-adapter.ts'
 import type { Implementation } from '../implementation.ts'
 import { ADAPTER_FILE } from '../project-folder.ts'
-import { buildProject } from './build-project.ts'
 import { withGuardedCallbacks } from './guard-callbacks.ts'
 import { validateAdapter } from './validate-adapter.ts'
 
@@ -16,6 +18,7 @@ import { validateAdapter } from './validate-adapter.ts'
 const FILE = /^(.+\.[cm]?[jt]s)(?:@(.+))?$/
 /** A path that starts with `/`, `./` or `../`, as no git ref does. */
 const PATH = /^\.{0,2}\/\S+$/
+const LAST_LINES = 12
 
 const registeredAdapters = new Map<string, Implementation>()
 
@@ -82,13 +85,23 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   }
 }
 
+/** Runs an adapter's `build` in the user's own folder. Commits are built and cached by `measurements/building/`. */
 function withBuild(adapter: Adapter, cwd: string): Adapter {
   const { name, build } = adapter
   if (build === undefined) return adapter
   return {
     ...adapter,
     async prepare(request) {
-      await buildProject(name, build, cwd, request.note, request.checked)
+      // Only the project's build tool knows what is out of date, so the command runs every time.
+      request.note(`Building ${name}: ${maskCommand(build)}`)
+      const script = buildScript(build, request.checked)
+      const { failure } = await runStep(`the build of ${name}`, 'sh', ['-c', script], { cwd })
+      if (failure !== undefined) {
+        const lastLines = maskOutput(failure).trim().split('\n').slice(-LAST_LINES).join('\n')
+        throw new UserError(`${name} does not build\n${lastLines}`.trim(), {
+          suggestion: `Fix the source, or the adapter's build command: ${maskCommand(build)}`,
+        })
+      }
       return (await adapter.prepare?.(request)) ?? { program: [] }
     },
   }
