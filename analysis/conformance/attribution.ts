@@ -58,7 +58,9 @@ export function attribute(runs: Runs, ofBase: Runs, firstRuns = 1): Attributed {
     ({ commit, base }) =>
       base.failed === 0 || !(isLast || (tried >= RUNS.blame && commit.failed <= base.failed)),
   )
-  if (unknown.length === 0) return answer('known', kinds[0])
+  // A rename is only a guess, so it excuses the commit and does not clear it.
+  const guess = kinds.find(({ signature }) => countOf(ofBase, signature ?? undefined).failed === 0)
+  if (unknown.length === 0) return answer(guess ? 'flaky' : 'known', guess ?? kinds[0])
   const open = unknown.find(
     ({ commit, base }) =>
       commit.failed > 1 || Math.min(commit.runs, base.runs) < RUNS.unrepeated || tried <= firstRuns,

@@ -36,7 +36,7 @@ import { writeStored } from '../records/store/json-files.ts'
 import { BISECTION_FILE } from '../records/store/recorded-folders.ts'
 import { repeatCase } from './check.ts'
 import type { CasePlan } from './plan.ts'
-import { findSchedule, repeatSchedule } from './random/bisect-schedule.ts'
+import { findSchedule, type Repeated, repeatSchedule } from './random/bisect-schedule.ts'
 import type { RandomSide } from './random/runner.ts'
 
 export type CommitPlan = Omit<CasePlan, 'resultsDir' | 'tracesDir'> & {
@@ -196,11 +196,9 @@ async function judgeCommit(
       ? decideRate(countSought(ofCommit.map(signatureOf), signatures), bisection, isLast)
       : decideCaseEnds(search.good as CaseRuns, caseRuns, count, isLast)
     const figures = { blocks: caseRuns.runs, change: null, interval: null, caseRuns }
-    const known = (await repeat(bisection.good, 0)).map(({ signature }) => signature)
-    const similar = ofCommit.find(
-      ({ signature = '' }) =>
-        !known.includes(signature) && signatures.some((one) => mayBeRenamed(one, signature)),
-    )
+    const known = (await repeat(bisection.good, 0)).flatMap(allSignaturesOf)
+    const unknown = ofCommit.flatMap(allSignaturesOf).filter((one) => !known.includes(one))
+    const similar = unknown.find((other) => signatures.some((one) => mayBeRenamed(one, other)))
     // Calling this commit good could blame a later one that has only renamed a function.
     if (
       endsStep &&
@@ -208,7 +206,7 @@ async function judgeCommit(
       similar &&
       (isLast || decision.verdict !== 'undecided')
     ) {
-      const reason = `it may have the same failure under another name: ${similar.signature}`
+      const reason = `it may have the same failure under another name: ${similar}`
       return { sha: commit.sha, verdict: 'skipped', confidence: null, ...figures, reason }
     }
     if (decision.verdict === 'undecided' && !isLast) continue
@@ -240,6 +238,10 @@ function signaturesOfEnds(ofGood: readonly Judgement[], ofBad: readonly Judgemen
 
 function signatureOf({ result, reason, signature }: Judgement): string | null {
   return result === 'failed' ? (signature ?? reason) : null
+}
+
+function allSignaturesOf({ signature, others }: Repeated): readonly string[] {
+  return others ?? (signature === undefined ? [] : [signature])
 }
 
 function countCaseRuns(judgements: readonly Judgement[], signatures: readonly string[]): CaseRuns {

@@ -28,6 +28,8 @@ const SUSPICIOUS = 25
 export const REPEATS_OF_NOTE = 5
 /** Pairs to spend for each sighting, and for each pair that has repeated it. Most rare errors never repeat. */
 const PAIRS = { failure: { sighting: 8, repeat: 8 }, error: { sighting: 2, repeat: 5 } }
+/** The test of a known failure ends if neither side has shown it in this many pairs. */
+const QUIET_PAIRS_MAX = 3
 const SIMULATED_PAIRS_FACTOR = 4
 
 /** `rank` counts the signatures of this kind that were tested, up to this one. */
@@ -47,7 +49,8 @@ export function wantsPairs(evidence: Evidence, rank: number, isSimulated: boolea
   const { isError, sightings, pairs, commitOnly, baseOnly, both } = evidence
   const status = statusOf(evidence, rank)
   if (status === 'new' || (status === 'known' && isError)) return false
-  if (status === 'known' && pairs > 0 && commitOnly <= 2 * (baseOnly + both)) return false
+  const isTested = baseOnly + both > 0 || pairs >= QUIET_PAIRS_MAX
+  if (status === 'known' && isTested && commitOnly <= 2 * (baseOnly + both)) return false
   const { sighting, repeat } = PAIRS[isError ? 'error' : 'failure']
   return (
     pairs <

@@ -63,7 +63,7 @@ export function judgeRun(
   const steps = names.filter((name) => name.startsWith(RANDOM_MARKS.step))
   const hasViews = isTimely && names.includes('recovered')
   const healedS = history && healedAtS(history)
-  const violations = record.violations?.filter(({ atS }) => atS < (healedS ?? 0))
+  const violations = record.violations?.filter(({ atS }) => atS < (healedS ?? 0)) ?? []
   const early = healedS === undefined ? failures : reportedViolations({ ...record, violations })
   return {
     failures,

@@ -9,7 +9,6 @@ import {
 } from '../../../analysis/conformance/random/schedule.ts'
 import { scheduleText } from '../../../analysis/conformance/random/schedule-text.ts'
 import type { Judgement } from '../../../analysis/conformance/result.ts'
-import { mayBeRenamed } from '../../../analysis/metrics/flaws/signature.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
@@ -23,6 +22,9 @@ import {
 } from './runner.ts'
 
 type SidePlan = CasePlan & { readonly side: RandomSide }
+
+/** A run of a schedule may have several failures other than the sought one. */
+export type Repeated = Judgement & { readonly others?: readonly string[] }
 
 /** A resumed bisection follows the schedule that it began with. */
 const SCHEDULE_FILE = 'schedule.json'
@@ -59,11 +61,11 @@ export async function findSchedule(
 /** Adds runs to the `earlier` ones until there are `count`. */
 export async function repeatSchedule(
   schedule: Schedule,
-  earlier: readonly Judgement[],
+  earlier: readonly Repeated[],
   count: number,
   plan: SidePlan,
   context: Context,
-): Promise<Judgement[]> {
+): Promise<Repeated[]> {
   await using executor = context.executor ?? (await executorFor(plan))
   const { resultsDir, tracesDir, side } = plan
   const run = scheduleRunner({ resultsDir, tracesDir }, { ...context, executor })
@@ -84,13 +86,13 @@ export async function repeatSchedule(
   ]
 }
 
-/** Another crash may have hidden the sought failure, and counts as a different one. A pass keeps a similar signature. */
-function judgementOf(outcome: Outcome, sought: string | undefined): Judgement {
+/** Another crash may have hidden the sought failure, and counts as a different one. Other findings hide nothing. */
+function judgementOf(outcome: Outcome, sought: string | undefined): Repeated {
   const { failures, doubt } = outcome
   const failure = sought === undefined ? failures[0] : findingsOf(outcome).get(sought)
   if (failure !== undefined) return failure
-  const { signature } = failures.find((one) => mayBeRenamed(one.signature, sought ?? '')) ?? {}
+  const others = failures.map(({ signature }) => signature)
   if (couldShow(outcome, sought ?? ''))
-    return { ...INTERRUPTED, result: 'passed', reason: null, ...(signature && { signature }) }
-  return endingOf(outcome) ?? doubt ?? INTERRUPTED
+    return { ...INTERRUPTED, result: 'passed', reason: null, others }
+  return { ...(endingOf(outcome) ?? doubt ?? INTERRUPTED), others }
 }

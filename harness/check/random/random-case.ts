@@ -94,7 +94,7 @@ export async function performRandomCase(
   await search.perform().finally(() => observer.busy?.(undefined))
   const rank = ({ status }: Suspect): number => WORST_FIRST.indexOf(status)
   const suspects = [...search.suspects.values()]
-    .filter(isReported)
+    .filter((suspect) => isReported(suspect, search))
     .sort(
       (a, b) =>
         rank(a) - rank(b) || Number(a.isError) - Number(b.isError) || b.sightings - a.sightings,
@@ -140,10 +140,9 @@ export async function performRandomCase(
 }
 
 /** Errors and unfinished runs are ordinary under faults, unless they keep repeating on the commit alone. */
-function isReported(suspect: Suspect): boolean {
-  const { signature, status = 'new' } = suspect
+function isReported({ signature, status = 'new' }: Suspect, search: Search): boolean {
   if (!signature.startsWith(ERROR_PREFIX) || status === 'new') return true
-  return status !== 'known' && suspect.weigh().commitOnly >= REPEATS_OF_NOTE
+  return status !== 'known' && search.countOf('commit', signature).failed > REPEATS_OF_NOTE
 }
 
 /** A commit cannot pass by no longer taking the steps that its base takes, or those of the given schedule. */

@@ -13,12 +13,7 @@ import {
   endingOf,
   findingsOf,
 } from '../../../analysis/conformance/random/judge-run.ts'
-import {
-  isAmong,
-  LOADS,
-  reseeded,
-  type Schedule,
-} from '../../../analysis/conformance/random/schedule.ts'
+import { LOADS, reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
 import { Shrinker } from '../../../analysis/conformance/random/shrink.ts'
 import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { seedOf } from '../../experiment/trial.ts'
@@ -117,7 +112,7 @@ export class Search {
     while (this.#tasks.size > 0) await Promise.all(this.#tasks)
     clearTimeout(timer)
     if (this.#error !== undefined) throw this.#error
-    if (this.#plan.base) for (const suspect of this.suspects.values()) suspect.weigh()
+    if (this.#plan.base) for (const suspect of this.suspects.values()) suspect.conclude()
   }
 
   countOf(side: 'commit' | 'base', signature: string): Proportion {
@@ -138,26 +133,22 @@ export class Search {
       this.timesMs[outcome ? 'finished' : 'cut'].push(performance.now() - startedMs)
     if (outcome === undefined) return
     this.#observer.explored(outcome)
-    for (const failure of findingsOf(outcome).values()) {
-      if (this.#isOrdinary(failure)) continue
-      const suspect = this.suspects.get(failure.signature) ?? new Suspect(failure, this.tallies)
-      this.suspects.set(failure.signature, suspect)
-      suspect.sight(outcome)
-      if (suspect.sightings === 1 && !suspect.isError) this.#observer.found(failure, undefined)
-      if (!this.#busy.has(suspect) && !suspect.shortest) this.#spawn(this.#investigate(suspect))
-    }
-    for (const { kind } of this.#plan.base && !outcome.doubt && !outcome.failures[0]
-      ? schedule.steps
-      : []) {
-      if (
-        !isAmong(LOADS, kind) ||
-        this.tallies.commit.exercised.has(kind) ||
-        this.#offered.has(kind)
-      )
-        continue
+    for (const finding of findingsOf(outcome).values()) this.#sight(finding, outcome)
+    if (!this.#plan.base || outcome.doubt || outcome.failures[0]) return
+    for (const kind of LOADS.filter((load) => schedule.steps.some((step) => step.kind === load))) {
+      if (this.tallies.commit.exercised.has(kind) || this.#offered.has(kind)) continue
       this.#offered.add(kind)
       this.#spawn(this.#screen(outcome))
     }
+  }
+
+  #sight(finding: Failure, outcome: Outcome): void {
+    if (this.#isOrdinary(finding)) return
+    const suspect = this.suspects.get(finding.signature) ?? new Suspect(finding, this.tallies)
+    this.suspects.set(finding.signature, suspect)
+    suspect.sight(outcome)
+    if (suspect.sightings === 1 && !suspect.isError) this.#observer.found(finding, undefined)
+    if (!this.#busy.has(suspect) && !suspect.shortest) this.#spawn(this.#investigate(suspect))
   }
 
   /** The loads that only the base's members accept. */
@@ -237,6 +228,8 @@ export class Search {
       earlyBase || this.#runCounted('base', request),
     ])
     if (commit && base && !signal.aborted) suspect.addPair(witness, commit, base)
+    for (const other of commit?.failures ?? [])
+      if (commit && !this.suspects.has(other.signature)) this.#sight(other, commit)
   }
 
   async #shrink(suspect: Suspect): Promise<void> {

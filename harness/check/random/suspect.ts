@@ -138,8 +138,20 @@ export class Suspect {
     return evidence
   }
 
+  /** Sets the final status. A rename is only a guess, so it excuses the commit and does not clear it. */
+  conclude(): void {
+    this.weigh()
+    const isGuess = !this.isError && !this.#tallies.base.shown.has(this.signature)
+    if (this.status === 'known' && isGuess) this.status = 'flaky'
+  }
+
   #isDueForRetest(): boolean {
-    return this.status === 'known' && !this.isError && this.sightings >= this.#retestAt
+    const { commit, base } = this.#tallies
+    // Many known failures must leave time for the search.
+    const isCrowded = 3 * base.runs > commit.runs && this.sightings < RETEST_AT_SIGHTINGS.precise
+    return (
+      this.status === 'known' && !this.isError && !isCrowded && this.sightings >= this.#retestAt
+    )
   }
 
   #isInBase(run: Outcome): boolean {

@@ -68,13 +68,13 @@ test('a new failure is blamed whenever the first run shows it, even if the base 
   assert.ok(sharesOf(0.5, 0).new > 0.45)
 })
 
-test('a known crash stays known when its function is renamed, and another crash there is new', () => {
+test('a known crash is not blamed when its function is renamed, and another crash there is new', () => {
   const crashes = (cause) =>
     Array(6).fill({ result: 'failed', signature: `exited: panic: ${cause}` })
   const statusOf = (cause) =>
     attribute(crashes(cause), crashes('nil map in swim.probe')).attribution.status
   assert.deepEqual(
     ['nil map in swim.probeNode', 'send on a channel that was closed in swim.probe'].map(statusOf),
-    ['known', 'new'],
+    ['flaky', 'new'],
   )
 })

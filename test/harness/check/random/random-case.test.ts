@@ -179,7 +179,8 @@ test('bisect does not name the commit that renames the function of a race', asyn
     ({ program }) => {
       const [name] = builtBy(program).split(' ')
       const race = { kind: 'race', signature: `data race in ${name} and g`, lines: [], atS: 1 }
-      return name === 'fine' ? PASSES : { ...PASSES, violations: [race] }
+      const known = { ...race, signature: 'data race in f and g' }
+      return { ...PASSES, violations: name === 'fine' ? [known] : [known, race] }
     },
   )
   assert.deepEqual([code, result.culprit], [3, null])

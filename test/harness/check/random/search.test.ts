@@ -145,12 +145,12 @@ test('a known signature does not excuse a second cause, or a much higher rate', 
   assert.deepEqual(await statusesOverSeeds([crash], [[...crash, 0.05]]), ['new'])
 })
 
-test('a known crash or race stays known when its function is renamed', async () => {
+test('a known crash or race is neither blamed nor cleared when its function is renamed', async () => {
   for (const start of ['exited: panic: nil map in', 'race: data race in f and']) {
     const [commit, base] = ['newName', 'oldName'].map((name) => [
       [`${start} ${name}`, hasKind('pause'), 0.5],
     ])
-    assert.deepEqual(await statusesOverSeeds(commit, base), ['known'])
+    assert.deepEqual(await statusesOverSeeds(commit, base), ['flaky'])
     assert.deepEqual(await statusesOverSeeds([...commit, ...base], base), ['new'])
   }
 })
@@ -168,4 +168,17 @@ test('a load is lost only if the base accepts it and the commit does not', async
     [await lost(lacking, []), await lost(lacking, lacking), await lost([], lacking)],
     [['calls'], [], []],
   )
+})
+
+test('a failure that only the repeats of another show is a suspect too', async () => {
+  const seen = new Set()
+  const isRepeat = ({ steps }) => seen.has(steps) || !seen.add(steps)
+  const { statuses } = await search(
+    [
+      ['first', always],
+      ['second', isRepeat],
+    ],
+    [],
+  )
+  assert.deepEqual(Object.keys(statuses), ['first', 'second'])
 })
