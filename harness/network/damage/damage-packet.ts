@@ -9,7 +9,7 @@ const [MORE_FRAGMENTS, FRAGMENT_OFFSET, FIN] = [0x2000, 0x1fff, 0x01]
 /** A mutation is drawn again if it changes nothing, does not fit, or claims too much memory. */
 const ATTEMPTS = 32
 /** A large packet has many fields and is rare among the probes, so it gets several mutations. */
-const MUTATIONS = { max: 8, bytesEach: 32 }
+const MUTATIONS = { max: 8, fragileMax: 1.5, bytesEach: 32 }
 /**
  * Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others.
  * The draw uses the lowest byte of the network's seed, which the repeats of a schedule keep.
@@ -35,7 +35,12 @@ export function damagePacket(
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
   const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed % 256, 0))
-  const mutationsMax = Math.min(MUTATIONS.max, 1 + payload.length / MUTATIONS.bytesEach)
+  // A segment that shrinks and cannot be padded ends its stream, and several mutations nearly always shrink it.
+  const isFragile = protocol === TCP && fitStream(payload, payload) === undefined
+  const mutationsMax = Math.min(
+    isFragile ? MUTATIONS.fragileMax : MUTATIONS.max,
+    1 + payload.length / MUTATIONS.bytesEach,
+  )
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     let changed: Uint8Array = payload
     for (let left = smallCount(mutationsMax, random); left > 0; left--)
