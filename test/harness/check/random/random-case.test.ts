@@ -99,8 +99,11 @@ test('bisect --case random follows the failure of BAD, and a commit with another
 
 test('a known failure passes, and runs that cannot be judged do not', async () => {
   await using project = await history('nil', 'nil')
-  const flags = ['check', '.', '--case', 'random', '--budget', '2s', '--seed', '1']
-  const known = await project.run([...flags, '--against', 'HEAD~1'])
+  const flags = ['check', '.', '--case', 'random', '--budget', '8s', '--seed', '1']
+  // A tick needs 20 runs that the crash has not ended.
+  const known = await project.run([...flags, '--against', 'HEAD~1'], (options) =>
+    options.nodes === 3 ? bySource(options) : PASSES,
+  )
   assert.deepEqual(
     [known.code, known.result.decision.outcome, known.result.cases[0].against.status],
     [0, 'passed', 'known'],
