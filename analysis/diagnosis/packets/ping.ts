@@ -39,7 +39,9 @@ export type RelayAttempt = {
 }
 
 /** Returns the outcome in the form that a run's probe table uses. */
-export function cycleOutcome({ answer }: Pick<Ping, 'answer'>) {
+export function cycleOutcome({
+  answer,
+}: Pick<Ping, 'answer'>): 'acked' | 'acked-indirect' | 'timed-out' {
   if (answer === undefined) return 'timed-out'
   return answer.by === 'target' ? 'acked' : 'acked-indirect'
 }

@@ -17,6 +17,7 @@ import { LOADS, reseeded, type Schedule } from '../../../analysis/conformance/ra
 import { Shrinker } from '../../../analysis/conformance/random/shrink.ts'
 import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { seedOf } from '../../experiment/trial.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import type { Outcome, RandomSide, RunRequest, RunSchedule } from './runner.ts'
 import { Suspect, type Tallies, type Witness, witnessOf } from './suspect.ts'
 import { Turns } from './turns.ts'
@@ -144,8 +145,11 @@ export class Search {
 
   #sight(finding: Failure, outcome: Outcome): void {
     if (this.#isOrdinary(finding)) return
-    const suspect = this.suspects.get(finding.signature) ?? new Suspect(finding, this.tallies)
-    this.suspects.set(finding.signature, suspect)
+    const suspect = getOrInsert(
+      this.suspects,
+      finding.signature,
+      () => new Suspect(finding, this.tallies),
+    )
     suspect.sight(outcome)
     if (suspect.sightings === 1 && !suspect.isError) this.#observer.found(finding, undefined)
     if (!this.#busy.has(suspect) && !suspect.shortest) this.#spawn(this.#investigate(suspect))
@@ -227,9 +231,10 @@ export class Search {
       this.#runCounted('commit', request),
       earlyBase || this.#runCounted('base', request),
     ])
-    if (commit && base && !signal.aborted) suspect.addPair(witness, commit, base)
-    for (const other of commit?.failures ?? [])
-      if (commit && !this.suspects.has(other.signature)) this.#sight(other, commit)
+    if (commit === undefined) return
+    if (base && !signal.aborted) suspect.addPair(witness, commit, base)
+    for (const other of commit.failures)
+      if (!this.suspects.has(other.signature)) this.#sight(other, commit)
   }
 
   async #shrink(suspect: Suspect): Promise<void> {

@@ -45,7 +45,7 @@ export class Suspect {
   readonly witnesses: Witness[] = []
   readonly pairs: Record<keyof Tallies, Outcome>[] = []
   readonly #tallies: Tallies
-  readonly #screens: Outcome[] = []
+  readonly #screens = new Set<Outcome>()
   #firstWitness = 0
   #retestAt: number
 
@@ -100,7 +100,7 @@ export class Suspect {
 
   /** Whether this run of the base has it too. The commit's failure chose that run, so a pass is no evidence. */
   isClearedBy(screen: Outcome): boolean {
-    this.#screens.push(screen)
+    this.#screens.add(screen)
     return this.pairs.length === 0 && this.#isInBase(screen)
   }
 
@@ -131,7 +131,7 @@ export class Suspect {
     const isOnBase =
       this.#tallies.base.shown.has(signature) ||
       counts.both + counts.baseOnly > 0 ||
-      this.#screens.some((screen) => this.#isInBase(screen)) ||
+      [...this.#screens].some((screen) => this.#isInBase(screen)) ||
       (isError && counts.commitOnly >= REPEATS_OF_NOTE && this.#isReworded())
     const evidence = { ...counts, isError, sightings, isOnBase, pairs: pairs.length }
     if (this.status !== 'new') this.status = statusOf(evidence, Math.max(1, this.rank))
