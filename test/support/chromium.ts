@@ -22,9 +22,13 @@ export const CHROMIUM_MISSING: string | false =
     ? 'Chromium is not installed: sudo apt-get install chromium, or set CHROMIUM to its path'
     : false
 
-export function launchChromium(): Promise<Browser> {
+/** Playwright's 30 s are too short for a page that shares two cores with compilers and with clusters at real-time priority. */
+const STEP_MS_MAX = 150_000
+
+export async function launchChromium(): Promise<Browser> {
   if (executable === undefined) throw new Error('Chromium is not installed, and CI requires it')
-  return chromium.launch({ executablePath: executable, headless: true, args: FLAGS })
+  const browser = await chromium.launch({ executablePath: executable, headless: true, args: FLAGS })
+  return browser.on('context', (context) => context.setDefaultTimeout(STEP_MS_MAX))
 }
 
 function findChromium(): string | undefined {
