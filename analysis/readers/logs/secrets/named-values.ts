@@ -51,6 +51,9 @@ const ERROR_TYPE = /(?:^|\.)(?:[A-Z]\w*)?(?:Error|Exception|Warning|Failure)$|^E
 const FAILED_ACTION =
   /\b(?:(?:error|failed|while) [a-z]+ing|(?:failed to|unable to|cannot|can't|could not|couldn't) [a-z]+)((?: [a-z]+){0,3}) $/i
 
+/** What follows a name in a stack frame: no arguments in Go, the rest of a Rust path, or a place in a script. */
+const FRAME_END = /\((?:\.{3})?\)(?!\S)|::(?<=^ {0,9}\d{1,3}: \S{1,200})| \(\S{1,300}:\d+:\d+\)$/my
+
 /** A secret's name, and what stands between it and its value. */
 type Label = { readonly name: string; readonly separator: string; readonly before: string }
 
@@ -59,7 +62,8 @@ export function namedValues(text: string): Span[] {
   NAME.lastIndex = 0
   for (let match = NAME.exec(text); match !== null; match = NAME.exec(text)) {
     const [, name = '', separator = ''] = match
-    if (!isSecretName(name)) continue
+    FRAME_END.lastIndex = match.index + name.length
+    if (!isSecretName(name) || FRAME_END.test(text)) continue
     const before = text.slice(Math.max(0, match.index - 80), match.index)
     const label = { name, separator, before }
     const span = valueAt(text, NAME.lastIndex, label)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { exitSignature, raceSignature } from '../../../../analysis/metrics/flaws/signature.ts'
 import { lastLinesIn } from '../../../../analysis/readers/crash-report.ts'
+import { redact } from '../../../../analysis/readers/logs/redact.ts'
 import { RaceReader } from '../../../../harness/cluster/processes/race-reader.ts'
 
 const signatureOf = (output: string): string =>
@@ -52,4 +53,24 @@ ${goStack('main.main')}==================\n  later\nFound 1 data race(s)`
     assert.deepEqual(rest, ['[ERR] other', '  later'])
     assert.deepEqual(signatures, ['data race in lib.get and lib.put'])
   }
+})
+
+test('a function whose name suggests a secret still names its failure', () => {
+  for (const call of ['()', '(...)', '(0xc0000b89c0)', '(0xc0000b89c0, {0xc000012340, 0x10})']) {
+    const stack = `example.com/lib.(*Keyring).AddKey${call}\n\t/src/keyring.go:9 +0x1d\nmain.main()\n`
+    assert.deepEqual(
+      [
+        signatureOf(`panic: oops\n\ngoroutine 7 [running]:\n${stack}`),
+        raceSignature(redact(`Write at 0x1 by goroutine 2:\n${stack}`)),
+      ],
+      ['panic: oops in lib.(*Keyring).AddKey', 'data race in lib.(*Keyring).AddKey'],
+    )
+  }
+  for (const frame of [
+    '   3: lib::keyring::Keyring::add_key',
+    '    at Keyring.addKey (file:///src/ring.js:12:3)',
+  ])
+    assert.equal(redact(frame), frame)
+  for (const line of ['password::hunter2', 'setPassword()hunter2)', 'setKey(hunter2)'])
+    assert.doesNotMatch(redact(line), /hunter2/)
 })
