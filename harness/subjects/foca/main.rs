@@ -59,7 +59,9 @@ fn main() -> Result<()> {
             Input::Command(Command::Shutdown) => return Ok(()),
         };
         if let Err(error) = outcome {
-            eprintln!("[ERROR] foca: {error}");
+            // Half a line, from a member that is killed, would be read as another error.
+            let line = format!("[ERROR] foca: {error}\n");
+            eprint!("{line}");
         }
         member.refresh(&mut runtime)?;
     }
