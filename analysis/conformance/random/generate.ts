@@ -29,7 +29,7 @@ export type Repertoire = {
 }
 
 /** The share of runs that have each of these. Runs with one of the first two are judged less, so they are a minority. */
-const SHARES = { damage: 0.25, misconfiguration: 0.05, steady: 0.6, burst: 0.35, unchecked: 0.6 }
+const SHARES = { damage: 0.3, misconfiguration: 0.05, steady: 0.6, burst: 0.35, unchecked: 0.6 }
 /** Encryption rejects damaged packets before they are parsed, so such runs keep this share of the defaults. */
 const DEFAULTS_UNDER_DAMAGE = 0.7
 export const PACE_MS_MIN = 1000
@@ -145,7 +145,9 @@ function drawFaults(draft: Draft): Step[] {
 
 function drawDamage({ dice, all, spanMs }: Draft): Step {
   const protocol = dice.one([undefined, undefined, 'udp', 'tcp'] as const)
-  const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount: dice.scale(0.15, 0.8) }
+  // Streams are much rarer than datagrams.
+  const amount = dice.scale(protocol === 'tcp' ? 0.5 : 0.15, 0.8)
+  const damage = { atMs: 0, forMs: 1.5 * spanMs, members: all, amount }
   return { kind: 'damage', ...damage, ...(protocol && { protocol }) }
 }
 

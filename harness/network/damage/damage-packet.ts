@@ -1,6 +1,6 @@
 /** Damages the payload of an IPv4 packet, and repairs its lengths and checksums so that the receiver's kernel accepts it. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { claimsMemory, fitStream, mutatePayload } from './memberlist.ts'
+import { claimsMemory, fitStream, mutatePayload, type Style } from './memberlist.ts'
 import { oneOf, smallCount } from './mutations.ts'
 
 const MTU = 1500
@@ -14,7 +14,7 @@ const MUTATIONS = { max: 8, fragileMax: 1.5, bytesEach: 32 }
  * Each network draws one of these, so that a defect that one kind of mutation finds at once does not hide the others.
  * The draw uses the lowest byte of the network's seed, which the repeats of a schedule keep.
  */
-const BYTE_SHARES = [0, 0, 0.3, 0.3, 1]
+const STYLES: readonly Style[] = [0, 0, 0.1, 0.6, 'cut', 'change']
 
 /**
  * Returns a damaged copy, or undefined if the packet has no payload to damage. A TCP segment keeps its length, and so
@@ -34,17 +34,17 @@ export function damagePacket(
   const payload = packet.subarray(start)
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
-  const byteShare = oneOf(BYTE_SHARES, seededRandom(networkSeed % 256, 0))
+  const style = oneOf(STYLES, seededRandom(networkSeed % 256, 0))
   // A segment that shrinks and cannot be padded ends its stream, and several mutations nearly always shrink it.
   const isFragile = protocol === TCP && fitStream(payload, payload) === undefined
   const mutationsMax = Math.min(
     isFragile ? MUTATIONS.fragileMax : MUTATIONS.max,
-    1 + payload.length / MUTATIONS.bytesEach,
+    typeof style === 'string' ? 1 : 1 + payload.length / MUTATIONS.bytesEach,
   )
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     let changed: Uint8Array = payload
     for (let left = smallCount(mutationsMax, random); left > 0; left--)
-      changed = mutatePayload(changed, random, byteShare)
+      changed = mutatePayload(changed, random, style)
     if (protocol === TCP && changed.length !== payload.length) {
       const fitted = random() < 0.9 ? fitStream(changed, payload) : undefined
       changed = fitted ?? changed.subarray(0, payload.length)

@@ -7,7 +7,7 @@ import { withoutLabel } from '../../../analysis/readers/memberlist/envelope.ts'
 import { unpackLzw } from '../../../analysis/readers/memberlist/lzw.ts'
 import { TYPES } from '../../../analysis/readers/memberlist/message.ts'
 import { integer, mapOffset, mutateMessage, readValue, tokenAt, withHeader } from './msgpack.ts'
-import { below, mutateBytes, type Random } from './mutations.ts'
+import { below, mutateBytes, mutateHeader, type Random } from './mutations.ts'
 
 type Layer = {
   readonly parts: readonly Uint8Array[]
@@ -24,13 +24,17 @@ const COMPRESSED = Buffer.from('\x09\x82\xa4Algo\x00\xa3Buf', 'latin1')
 const COMPRESSED_SHORT = Buffer.from('\x09\x81\xa3Buf', 'latin1')
 const [CLEAR, END, CODE_MAX] = [256, 257, 4095]
 
-/** `byteShare` is the share of MessagePack messages that are mutated by byte instead of by value. */
-export function mutatePayload(bytes: Uint8Array, random: Random, byteShare: number): Uint8Array {
+/** What happens to the header of one layer, or the share of messages that are mutated by byte instead of by value. */
+export type Style = 'cut' | 'change' | number
+
+export function mutatePayload(bytes: Uint8Array, random: Random, style: Style): Uint8Array {
   const layer = unwrap(bytes)
-  if (layer === undefined) return mutateMessage(bytes, random, byteShare)
-  if (random() < OUTSIDE * byteShare) return mutateBytes(bytes, random)
+  if (typeof style === 'string') {
+    if (layer === undefined || random() < 2 * OUTSIDE) return mutateHeader(bytes, random, style)
+  } else if (layer === undefined) return mutateMessage(bytes, random, style)
+  else if (random() < OUTSIDE * style) return mutateBytes(bytes, random)
   const at = below(layer.parts.length, random)
-  const part = mutatePayload(layer.parts[at] as Uint8Array, random, byteShare)
+  const part = mutatePayload(layer.parts[at] as Uint8Array, random, style)
   return layer.wrap(layer.parts.with(at, part))
 }
 

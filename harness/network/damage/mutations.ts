@@ -18,6 +18,13 @@ export function smallCount(max: number, random: Random): number {
   return Math.floor((max + 1) ** random())
 }
 
+/** Types, counts and lengths come first, and a decoder may assume that they are present and small. */
+export function mutateHeader(bytes: Uint8Array, random: Random, how: 'cut' | 'change'): Uint8Array {
+  const at = smallCount(Math.min(16, bytes.length), random) - 1
+  if (how === 'cut' || bytes.length === 0) return bytes.subarray(0, at)
+  return bytes.with(at, oneOf([...BOUNDARY_BYTES, below(16, random), below(256, random)], random))
+}
+
 export function mutateBytes(bytes: Uint8Array, random: Random): Uint8Array {
   // Headers decide how the rest is read, so a quarter of the mutations go to the first bytes.
   const at = below(random() < 0.25 ? Math.min(8, bytes.length) : bytes.length, random)

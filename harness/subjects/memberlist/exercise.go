@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const reliableBytesMax = 70_000
+const reliableBytesMax, batchMax = 70_000, 800
 
 // Every member holds these, so that each can be the primary key at any time.
 var sharedKeys = [][]byte{bytes.Repeat([]byte{1}, 16), bytes.Repeat([]byte{2}, 24), bytes.Repeat([]byte{3}, 32)}
@@ -187,8 +187,17 @@ func anyBroadcast(random *rand.Rand, message []byte, finished *int32) memberlist
 	return []memberlist.Broadcast{b, namedBroadcast{b}, uniqueBroadcast{b}, uniqueBroadcast{b}}[random.Intn(4)]
 }
 
+// Sometimes fills a whole packet at once, with as many messages as that takes.
 func (a *application) broadcast(random *rand.Rand) {
-	if message := seal(random, sizeUpTo(random, a.roomBytes), "message"); len(message) > 0 && a.hasRoom(message) {
+	size, count := sealBytes+sizeUpTo(random, a.roomBytes-sealBytes), 1
+	if random.Intn(8) == 0 {
+		size = sealBytes << uint(random.Intn(5))
+		count = a.roomBytes / size
+		if room := batchMax - a.NumQueued(); count > room {
+			count = room
+		}
+	}
+	for message := seal(random, size, "message"); count > 0 && a.hasRoom(message); count-- {
 		a.QueueBroadcast(anyBroadcast(random, message, new(int32)))
 	}
 }

@@ -24,7 +24,7 @@ test('every kind of step and cluster size occurs, but no kind in most runs', () 
     const share = shareOf(({ steps }) => steps.some((step) => step.kind === kind))
     assert.ok(share > 0 && share < 0.85, `${kind}: ${share}`)
   }
-  assert.ok(shareOf(misleads) < 0.3)
+  assert.ok(shareOf(misleads) < 0.4)
   assert.ok(shareOf(leavesWhileCut) > 0.01)
 })
 

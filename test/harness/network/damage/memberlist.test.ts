@@ -9,6 +9,7 @@ import {
   claimsMemory,
   fitStream,
   mutatePayload,
+  type Style,
 } from '../../../../harness/network/damage/memberlist.ts'
 
 const hex = (text: string): Buffer => Buffer.from(text, 'hex')
@@ -28,9 +29,9 @@ function pushPull(stateLength: string, state = ''): Buffer {
   )
 }
 
-function mutants(bytes: Uint8Array): Uint8Array[] {
+function mutants(bytes: Uint8Array, style: Style = 0.3): Uint8Array[] {
   const random = seededRandom(1, 0)
-  return Array.from({ length: 2000 }, () => mutatePayload(bytes, random, 0.3))
+  return Array.from({ length: 2000 }, () => mutatePayload(bytes, random, style))
 }
 
 test('most damage goes inside the label, checksum, compound message and compression', () => {
@@ -90,4 +91,14 @@ test('finds lengths that a receiver would allocate, also inside compression and 
   assert.deepEqual(claims.map(claimsMemory), [true, true, true, true])
   const harmless = [ALIVE, pushPull('ff'), hex('0281a55365714e6fceffffffff')]
   assert.deepEqual(harmless.map(claimsMemory), [false, false, false])
+})
+
+test('the header of every layer is often cut to nothing, or given an extreme value', () => {
+  const compound = Buffer.concat([Uint8Array.of(7, 1, 0, ALIVE.length), ALIVE])
+  const count = (style: Style, expected: Uint8Array) =>
+    mutants(compound, style).filter((one) => Buffer.from(one).equals(expected)).length
+  assert.ok(count('cut', hex('')) > 100)
+  assert.ok(count('cut', hex('07010000')) > 100)
+  assert.ok(count('change', compound.with(1, 0x80)) > 4)
+  assert.ok(count('change', compound.with(4, 0xff)) > 4)
 })
