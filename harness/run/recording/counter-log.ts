@@ -44,11 +44,14 @@ export class CounterLog {
         max: -Infinity,
         ends: new Map(),
       }))
-      if (levels === undefined || timeNs > endedAtNs + ANSWER_NS_MAX) continue
+      // The last reading is requested once a partner run has ended too. A late one still shows growth.
+      const isLate = timeNs > endedAtNs + ANSWER_NS_MAX
+      const hasEnd = (levels?.ends.get(life)?.[1].atNs ?? 0) > endedAtNs - GROWTH_NS_MIN
+      if (levels === undefined || (isLate && hasEnd)) continue
       const reading = { atNs: timeNs, total: value }
       const first = timeNs < beganAtNs ? reading : levels.ends.get(life)?.[0]
       levels.ends.set(life, [first ?? reading, reading])
-      if (timeNs < beganAtNs) continue
+      if (timeNs < beganAtNs || isLate) continue
       levels.count += 1
       levels.sum += value
       levels.max = Math.max(levels.max, value)

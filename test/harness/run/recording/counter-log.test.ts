@@ -100,6 +100,19 @@ describe('the counters of a run', () => {
     assert.deepEqual(replay({ readings: [[5, 99]] }).gauge, { name: 'g', mean: null, max: null })
   })
 
+  test('of a gauge show its growth even if the last reading is late', () => {
+    assert.equal(
+      replay({
+        readings: [
+          [10, 5],
+          [21, 27],
+          [25, 0],
+        ],
+      }).gauge?.growthPerS,
+      2,
+    )
+  })
+
   test('keep a bounded number of short names, with a warning', () => {
     const log = new CounterLog({ beganAtNs: 0, endedAtNs: 1 })
     assert.deepEqual([log.recorded(1, 1), log.warnings()], [undefined, []])
