@@ -71,14 +71,14 @@ export function exitSignature({ lastLines, code, signal }: MemberExit): string {
   const frame = frameFile === file ? (lastLines.map(frameIn).find(Boolean) ?? file) : file
   // Rust prints the message on the line after the place.
   const rustAt = lastLines.findIndex((line) => /\bpanicked at .*:$/.test(line))
+  const isCause = (line: string): boolean =>
+    (CAUSE.test(line) || (signal === null && ERROR.test(line))) &&
+    !FRAMES.some((pattern) => pattern.test(line))
+  // A Python exception can have any name.
+  const isRaised = (line: string): boolean =>
+    /^File "/.test(lastLines[0] ?? '') && /^[\w.]*[A-Z]\w*(?:: |$)/.test(line)
   const message =
-    rustAt >= 0
-      ? lastLines[rustAt + 1]
-      : lastLines.find(
-          (line) =>
-            (CAUSE.test(line) || (signal === null && ERROR.test(line))) &&
-            !FRAMES.some((pattern) => pattern.test(line)),
-        )
+    rustAt >= 0 ? lastLines[rustAt + 1] : (lastLines.find(isCause) ?? lastLines.find(isRaised))
   const cause = message === undefined ? (signal ?? `code ${code}`) : lineSignature(message)
   return frame === undefined ? cause : `${cause} in ${frame}`
 }

@@ -41,7 +41,10 @@ impl Host for Runtime {
         // foca has no way to learn of a failed send, so it counts as a lost packet.
         match self.socket.send_to(data, to) {
             // In the random case, damaged packets name addresses of every kind.
-            Err(error) if !contract::is_random_case() => eprintln!("cannot send to {to}: {error}"),
+            Err(error) if !contract::is_random_case() => {
+                let line = format!("cannot send to {to}: {error}\n");
+                eprint!("{line}");
+            }
             _ => {}
         }
     }

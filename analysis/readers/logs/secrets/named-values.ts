@@ -51,8 +51,12 @@ const ERROR_TYPE = /(?:^|\.)(?:[A-Z]\w*)?(?:Error|Exception|Warning|Failure)$|^E
 const FAILED_ACTION =
   /\b(?:(?:error|failed|while) [a-z]+ing|(?:failed to|unable to|cannot|can't|could not|couldn't) [a-z]+)((?: [a-z]+){0,3}) $/i
 
+/** A component or a module that a message begins with, or the outcome that follows any name, as in "token: expired". */
+const MESSAGE =
+  /(?:\b(?:keyring|session|encrypt|signature|[A-Z][a-z]+Keys)|\w::\w+): [a-z]{2,12}$|: [a-z]{4,10}ed$/
 /** What follows a name in a stack frame: no arguments in Go, the rest of a Rust path, or a place in a script. */
-const FRAME_END = /\((?:\.{3})?\)(?!\S)|::(?<=^ {0,9}\d{1,3}: \S{1,200})| \(\S{1,300}:\d+:\d+\)$/my
+const FRAME_END =
+  /\((?:\.{3})?\)(?!\S)|>{0,4}::(?<=^ {0,9}\d{1,3}: \S{1,200}(?: as \S{1,200})?)[\w:<>{}#&, ]{1,300}$| \(\S{1,300}:\d+:\d+\)$/my
 
 /** A secret's name, and what stands between it and its value. */
 type Label = { readonly name: string; readonly separator: string; readonly before: string }
@@ -91,8 +95,10 @@ function isSecretName(name: string): boolean {
 function isErrorText(text: string, [from, to]: Span, { name, separator, before }: Label): boolean {
   // C and Rust quote a failed assertion in backticks. That is source code, not a SAML assertion.
   if (/^assertion$/i.test(name) && separator === ' ' && text[from - 1] === '`') return true
+  if (text.startsWith('Assertion `', from)) return true
   const value = text.slice(from, to)
   if (/pass|pw|\bpin\b|secret/i.test(name) || /[a-z]{16}/i.test(value)) return false
+  if (value.length <= 12 && MESSAGE.test(text.slice(Math.max(0, from - 60), to))) return true
   // A field such as `TokenError=…` or `"TokenError": …` has a value, not a message.
   if (ERROR_TYPE.test(name) && /^\]?[:( ]\s*$/.test(separator))
     return !value.split(' ').some(looksGenerated)

@@ -68,9 +68,40 @@ test('a function whose name suggests a secret still names its failure', () => {
   }
   for (const frame of [
     '   3: lib::keyring::Keyring::add_key',
+    '   4: <lib::Peer as lib::Auth>::sign',
+    "m: m.c:3: add_key: Assertion `n>5' failed.",
     '    at Keyring.addKey (file:///src/ring.js:12:3)',
   ])
     assert.equal(redact(frame), frame)
-  for (const line of ['password::hunter2', 'setPassword()hunter2)', 'setKey(hunter2)'])
+  for (const line of [
+    'password::hunter2',
+    'setPassword()hunter2)',
+    'setKey(hunter2)',
+    '1: Auth::Basic("hunter2")',
+  ])
     assert.doesNotMatch(redact(line), /hunter2/)
+})
+
+test('the message of a component is kept, and a secret in its place is not', () => {
+  for (const line of [
+    '[WARN] lib: keyring: empty',
+    'ERROR lib::auth: send failed',
+    'Failed to encrypt: short buffer',
+    'ListKeys: lost reply',
+    'token: expired',
+  ])
+    assert.equal(redact(line), line)
+  for (const line of [
+    'auth: swordfish',
+    'password: expired',
+    'session: a8f3k2',
+    'token: swordfish',
+  ])
+    assert.equal(redact(line).split(' ')[1], '[redacted]')
+})
+
+test('a Python exception of any name is part of the signature', () => {
+  const output =
+    'Traceback (most recent call last):\n  File "m.py", line 2, in f\n    raise gone\nlib.PeerGone: 7 left\n'
+  assert.equal(signatureOf(output), 'lib.PeerGone: # left in f')
 })
