@@ -132,7 +132,8 @@ export async function buildSide(
   const inspect = async (side: OpenedBuild, built?: BuiltCheckout) => {
     const { isBuiltIn, isOurs } = side.program
     const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
-    const canStart = isBuilt && !isBuiltIn && !isOurs
+    // A simulator is no member, and would never report that it is ready.
+    const canStart = isBuilt && !isBuiltIn && !isOurs && building.open === undefined
     const options = { signal: building.signal, canStart }
     const inspected = await inspectSide(side.subject, built, options)
     // What the build installs is identified by the commit, and the next build replaces it.

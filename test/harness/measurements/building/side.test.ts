@@ -12,6 +12,7 @@ import {
   type ProjectCommands,
   resolveSide,
 } from '../../../../harness/measurements/building/side.ts'
+import { openSubject } from '../../../../harness/subjects/subject.ts'
 import { isGone } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
@@ -63,8 +64,9 @@ async function workshop() {
     repository.git('commit', '--quiet', '-m', word)
   }
   const notes: string[] = []
-  const build = async (ref: string, commands: ProjectCommands, place = '') =>
+  const build = async (ref: string, commands: ProjectCommands, place = '', more = {}) =>
     buildSide(join(repository.path, place), await resolveRevision(repository.path, ref), {
+      ...more,
       project: commands,
       cache: join(base.path, 'cache'),
       signal: new AbortController().signal,
@@ -74,6 +76,16 @@ async function workshop() {
 }
 
 describe('a commit of a project without built-in support', () => {
+  test('is started once to find its files, unless it is opened as a simulator', async () => {
+    await using shop = await workshop()
+    const mark = join(shop.repository.path, 'started')
+    const commands = { build: `${BUILD} && echo 'touch "${mark}"' >> bin/member`, start: START }
+    await shop.build('main', commands, '', { open: openSubject })
+    assert.equal(existsSync(mark), false)
+    await shop.build('main', commands)
+    assert.equal(existsSync(mark), true)
+  })
+
   test('is built by its own command, once, and its members run in its checkout', async () => {
     await using shop = await workshop()
     const { program } = await shop.build('main~1', { build: BUILD, start: START })
