@@ -34,7 +34,8 @@ export function damagePacket(
   const payload = packet.subarray(start)
   if (payload.length === 0) return undefined
   const random = seededRandom(seed, 0)
-  const style = oneOf(STYLES, seededRandom(networkSeed % 256, 0))
+  const drawn = oneOf(STYLES, seededRandom(networkSeed % 256, 0))
+  const style = isFragment && drawn === 'cut' ? 'change' : drawn
   // A segment that shrinks and cannot be padded ends its stream, and several mutations nearly always shrink it.
   const isFragile = protocol === TCP && fitStream(payload, payload) === undefined
   const mutationsMax = Math.min(

@@ -34,37 +34,45 @@ const socket = require('node:dgram').createSocket('udp4').bind(async () => {
 })`
 
 describe('damage in a virtual network', { skip }, () => {
-  test('reaches the program in every datagram and stream, and is counted', {
-    timeout: 20_000,
-  }, async () => {
-    await using network = await VirtualNetwork.open({ seed: 1 })
-    const [sender, , receiver] = [
-      await network.addHost(),
-      await network.addHost(),
-      await network.addHost(),
-    ]
-    const { file, args } = receiver.enter(process.execPath, ['-e', RECEIVE])
-    await using program = await startCommand(file, args, { bound: true })
-    const lines = program.lines()
-    assert.equal((await lines.next()).value, 'ready')
-    const udp = await network.disturb({ damage: 1, protocol: 'udp' })
-    const tcp = await network.disturb({ damage: 1, protocol: 'tcp' })
-    await runIn(sender, ['-e', SEND, receiver.address])
-    const received = { udp: [] as Buffer[], tcp: [] as Buffer[] }
-    for (let count = 0; count < 4 * COUNT; count++) {
-      const [kind, bytes = ''] = String((await lines.next()).value).split(' ')
-      received[kind as 'udp' | 'tcp'].push(Buffer.from(bytes, 'hex'))
-    }
-    for (const bytes of [...received.udp, ...received.tcp]) {
-      assert.ok([100, 4000].every((size) => !bytes.equals(Buffer.alloc(size, 'abc'))))
-    }
-    assert.equal(received.udp.filter(({ length }) => length === 4000).length, COUNT)
-    assert.ok(received.tcp.some(({ length }) => length === 4000))
-    assert.ok(received.tcp.some(({ length }) => length < 4000))
-    // A broadcast has two receivers.
-    assert.equal((await udp.counts()).damaged, 4 * COUNT)
-    assert.ok(((await tcp.counts()).damaged ?? 0) >= COUNT)
-  })
+  const styles = [
+    { style: 'mixed', seed: 0, streams: ['cut', 'whole'] },
+    { style: 'changed headers', seed: 1, streams: ['whole'] },
+    { style: 'cut headers', seed: 2, streams: ['cut'] },
+  ]
+  for (const { style, seed, streams } of styles)
+    test(`reaches the program in every datagram and stream, and is counted: ${style}`, {
+      timeout: 20_000,
+    }, async () => {
+      await using network = await VirtualNetwork.open({ seed })
+      const [sender, , receiver] = [
+        await network.addHost(),
+        await network.addHost(),
+        await network.addHost(),
+      ]
+      const { file, args } = receiver.enter(process.execPath, ['-e', RECEIVE])
+      await using program = await startCommand(file, args, { bound: true })
+      const lines = program.lines()
+      assert.equal((await lines.next()).value, 'ready')
+      const udp = await network.disturb({ damage: 1, protocol: 'udp' })
+      const tcp = await network.disturb({ damage: 1, protocol: 'tcp' })
+      await runIn(sender, ['-e', SEND, receiver.address])
+      const received = { udp: [] as Buffer[], tcp: [] as Buffer[] }
+      for (let count = 0; count < 4 * COUNT; count++) {
+        const [kind, bytes = ''] = String((await lines.next()).value).split(' ')
+        received[kind as 'udp' | 'tcp'].push(Buffer.from(bytes, 'hex'))
+      }
+      for (const bytes of [...received.udp, ...received.tcp]) {
+        assert.ok([100, 4000].every((size) => !bytes.equals(Buffer.alloc(size, 'abc'))))
+      }
+      assert.equal(received.udp.filter(({ length }) => length === 4000).length, COUNT)
+      assert.deepEqual(
+        new Set(received.tcp.map(({ length }) => (length === 4000 ? 'whole' : 'cut'))),
+        new Set(streams),
+      )
+      // A broadcast has two receivers.
+      assert.equal((await udp.counts()).damaged, 4 * COUNT)
+      assert.ok(((await tcp.counts()).damaged ?? 0) >= COUNT)
+    })
 
   test("every link of the network ends in one of the network's own namespaces", async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
