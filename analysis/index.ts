@@ -29,6 +29,16 @@ export {
 export { extentText, rangeText } from './formatting/metric-text.ts'
 export { printable, printableLines, printableStrings } from './formatting/printable.ts'
 export { shellWord } from './formatting/shell-word.ts'
+export type { Place } from './judgement/flaws/run-values.ts'
+export type {
+  History,
+  HistorySeries,
+  HistoryStep,
+  LineCommit,
+} from './judgement/history/history.ts'
+export type { Since } from './judgement/history/points.ts'
+export { SAMPLE_UNITS } from './judgement/history/sample-runs.ts'
+export { POINTS_MIN as HISTORY_POINTS_MIN } from './judgement/history/steps.ts'
 export {
   circumstanceName,
   circumstanceText,
@@ -37,7 +47,6 @@ export {
 } from './metrics/comparison/circumstances.ts'
 export { BLOCKS_MIN, noiseFloors } from './metrics/comparison/judge.ts'
 export { bareRttP50S, type Metric, usualMetrics } from './metrics/comparison/metrics.ts'
-export type { Place } from './metrics/comparison/run-values.ts'
 export {
   type RunHistogram,
   type ShiftFunction,
@@ -50,15 +59,6 @@ export { Detections } from './metrics/detection/detections.ts'
 export { healthyDeaths } from './metrics/detection/healthy-members.ts'
 export { isolationsOf } from './metrics/detection/isolations.ts'
 export { isUp, type Outage } from './metrics/detection/outages.ts'
-export type {
-  History,
-  HistorySeries,
-  HistoryStep,
-  LineCommit,
-} from './metrics/history/history.ts'
-export type { Since } from './metrics/history/points.ts'
-export { SAMPLE_UNITS } from './metrics/history/sample-runs.ts'
-export { POINTS_MIN as HISTORY_POINTS_MIN } from './metrics/history/steps.ts'
 export { AGENTS_MAX, CycleFigures, figuresOf } from './metrics/latency/cycle-figures.ts'
 export { ProbeSample } from './metrics/latency/probe-sample.ts'
 export { quantileInterval, samplesNeeded } from './metrics/latency/quantile-interval.ts'

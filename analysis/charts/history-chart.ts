@@ -2,8 +2,8 @@
 
 import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
-import type { History, HistoryPoint, HistorySeries } from '../metrics/history/history.ts'
-import { clampOutliers } from '../metrics/history/strays.ts'
+import type { History, HistoryPoint, HistorySeries } from '../judgement/history/history.ts'
+import { clampOutliers } from '../judgement/history/strays.ts'
 import { axisStyle, byteTicks, categoryAxis, round, titled, UNIT_FORMATS } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { idOf } from './comparison-runs.ts'

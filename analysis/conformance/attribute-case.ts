@@ -1,11 +1,11 @@
 /** Applies `attribute` to the runs of one fixed case at a commit and at its base, and says how many more it needs. */
-import { attribute } from '../metrics/failures/attribute.ts'
-import { isRelative } from '../metrics/failures/failure.ts'
+import { attribute } from '../judgement/failures/attribute.ts'
+import { isRelative } from '../judgement/failures/failure.ts'
 import {
   type AttributedFailure,
   attributeTallies,
   countShown,
-} from '../metrics/failures/failure-tally.ts'
+} from '../judgement/failures/failure-tally.ts'
 import type { FailureTally } from '../records/failures.ts'
 import type { Proportion } from '../statistics/fisher.ts'
 import { type Attribution, type Judgement, storedStatusOf } from './result.ts'

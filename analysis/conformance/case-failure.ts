@@ -1,5 +1,5 @@
 /** Presents a failure as the judgement of a conformance case. */
-import type { Failure } from '../metrics/failures/failure.ts'
+import type { Failure } from '../judgement/failures/failure.ts'
 import type { FailureIdentity, FailureKind } from '../records/failures.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'

@@ -1,6 +1,6 @@
 /** Decides a check once. Its mark, headline, exit code and JUnit report all come from the stored decision. */
 import { formatDurationShort, plural } from '../formatting/format.ts'
-import { describeExits, lastLinesOf } from '../metrics/member-exits.ts'
+import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
 import type { RunFailure, ShownFailure } from '../records/failures.ts'
 import {

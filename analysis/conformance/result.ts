@@ -1,7 +1,7 @@
 /** The format of `check.json` and `swimbench check --json`. */
 
 import { z } from 'zod'
-import type { FailureBlame } from '../metrics/failures/attribute.ts'
+import type { FailureBlame } from '../judgement/failures/attribute.ts'
 import { invalidRuns } from '../records/cpu-delay.ts'
 import { failureIdentity, runFailure, shownFailure } from '../records/failures.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'

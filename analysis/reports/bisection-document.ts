@@ -4,9 +4,9 @@
  */
 
 import { plural } from '../formatting/format.ts'
-import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
+import { describeFailures } from '../judgement/failures/run-failures.ts'
+import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
-import { describeFailures } from '../metrics/run-failures.ts'
 import type { Bisection, BisectionCommit, BisectionStep } from '../records/bisection.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'
 import {

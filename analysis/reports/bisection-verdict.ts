@@ -2,10 +2,10 @@
 
 import { plural } from '../formatting/format.ts'
 import { changeText, isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
+import { isAmbiguous } from '../judgement/failures/failure.ts'
+import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
-import { isAmbiguous } from '../metrics/failures/failure.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
-import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import { soughtFailure, startsFailing } from '../searches/bisection/failure-search.ts'
 import { CommitGraph, GOOD } from '../searches/bisection/graph.ts'

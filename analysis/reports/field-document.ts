@@ -5,6 +5,7 @@
 
 import { captionOf, fieldPanel, panelMetrics } from '../charts/field-panels.ts'
 import { ABSENT, formatNumber, plural } from '../formatting/format.ts'
+import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
 import {
   conditionsOf,
   INTERVALS,
@@ -30,7 +31,6 @@ import {
   valueText,
   variantsOf,
 } from '../metrics/field/standings.ts'
-import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { Entry, Field, Variant } from '../records/field.ts'
 import {
   type Block,

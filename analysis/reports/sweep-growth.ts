@@ -1,7 +1,7 @@
 /** The part of a sweep's report about scripted peers: a member's costs at each size, and how they grow. */
 import { ABSENT, formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
+import { standingFlaws } from '../judgement/flaws/use-of-run.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
-import { standingFlaws } from '../metrics/flaws/use-of-run.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'

@@ -14,8 +14,8 @@ import {
   parseCheck,
 } from '../../analysis/conformance/result.ts'
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
-import { flawOf } from '../../analysis/metrics/flaws/assess-run.ts'
-import { useOfRun } from '../../analysis/metrics/flaws/use-of-run.ts'
+import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
+import { useOfRun } from '../../analysis/judgement/flaws/use-of-run.ts'
 import { LOOKS, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'

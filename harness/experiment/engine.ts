@@ -1,7 +1,7 @@
 /** Performs a plan of trials: in order, as many at once as the executor allows, repeating those that are unusable. */
 import { plural } from '../../analysis/formatting/format.ts'
-import type { Command, FlawKind } from '../../analysis/metrics/flaws/treatments.ts'
-import { type RunProblem, useOfRun } from '../../analysis/metrics/flaws/use-of-run.ts'
+import type { Command, FlawKind } from '../../analysis/judgement/flaws/treatments.ts'
+import { type RunProblem, useOfRun } from '../../analysis/judgement/flaws/use-of-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { inParallel } from '../cluster/processes/in-parallel.ts'
 import { UserError } from '../machine/errors.ts'

@@ -1,8 +1,8 @@
 /** A trial is one planned run. This file also has the orders in which plans arrange their trials. */
 
 import { seededRandom } from '../../agent/runtime/random.ts'
-import type { RunProblem } from '../../analysis/metrics/flaws/use-of-run.ts'
-import { INVALID_ADVICE } from '../../analysis/metrics/invalid-runs.ts'
+import { INVALID_ADVICE } from '../../analysis/judgement/flaws/invalid-runs.ts'
+import type { RunProblem } from '../../analysis/judgement/flaws/use-of-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { UserError } from '../machine/errors.ts'
 import type { RunOptions } from '../run/run-options.ts'

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { flawOf } from '../../analysis/metrics/flaws/assess-run.ts'
+import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
 import { nodesFrom } from '../cluster/peers/peer-options.ts'
 import { updateOptions } from '../cluster/workload/update-options.ts'
 import { writeDuration } from '../machine/duration.ts'

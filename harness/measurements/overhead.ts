@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { formatDuration, plural } from '../../analysis/formatting/format.ts'
-import { countInvalid, invalidRunWarnings } from '../../analysis/metrics/invalid-runs.ts'
+import { countInvalid, invalidRunWarnings } from '../../analysis/judgement/flaws/invalid-runs.ts'
 import { type ArmRun, armCosts } from '../../analysis/metrics/overhead/arms.ts'
 import { overheadWarnings } from '../../analysis/metrics/overhead/overhead-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'

@@ -1,7 +1,7 @@
 /** One run from start to record: checks the options, starts the cluster, measures it and stores the result. */
 
 import { join } from 'node:path'
-import { flawOf } from '../../analysis/metrics/flaws/assess-run.ts'
+import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { formationError } from '../cluster/formation.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'

@@ -7,11 +7,14 @@
  * replacement, deals their runs to the sides at random, and applies the real stopping rule and judgement.
  */
 import { shuffle } from 'simple-statistics'
-import { rule, settle } from '../../analysis/metrics/comparison/decide.ts'
-import { outcomesOf } from '../../analysis/metrics/flaws/assess-sides.ts'
-import { countFailures } from '../../analysis/metrics/run-failures.ts'
-import { requiredMetrics, STAGES, type StageName } from '../../analysis/metrics/sections/checks.ts'
-import { STAGE_LOOKS } from '../../analysis/metrics/sections/judge-metrics.ts'
+import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
+import { outcomesOf } from '../../analysis/judgement/flaws/assess-sides.ts'
+import {
+  requiredMetrics,
+  STAGES,
+  type StageName,
+} from '../../analysis/judgement/sections/checks.ts'
+import { STAGE_LOOKS } from '../../analysis/judgement/sections/judge-metrics.ts'
 import {
   CANNOT_PUBLISH,
   errorShareOf,
@@ -19,7 +22,8 @@ import {
   isStageDecided,
   type MeasuredStage,
   withSections,
-} from '../../analysis/metrics/sections/judge-sections.ts'
+} from '../../analysis/judgement/sections/judge-sections.ts'
+import { rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 import { readBlocks, storedPlan } from '../../harness/measurements/blocks/block-set.ts'

@@ -5,7 +5,7 @@ import {
   type FlawKind,
   faultOf,
   treatmentOf,
-} from '../../analysis/metrics/flaws/treatments.ts'
+} from '../../analysis/judgement/flaws/treatments.ts'
 import { FAILURE_KINDS, type FailureKind } from '../../analysis/records/failures.ts'
 import { MEANINGS } from './flaw-meanings.ts'
 import { code, generatedPage, table } from './markdown.ts'

@@ -32,6 +32,7 @@ const FOLDER_LAYERS: Readonly<Record<string, readonly string[]>> = {
     'conformance',
     'diagnosis',
     'searches',
+    'judgement',
     'metrics',
     'statistics',
     'formatting',

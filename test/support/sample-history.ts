@@ -1,8 +1,11 @@
 /** Synthetic runs and commits for tests of `history`, which need no repository. */
 
 import { METRICS, type Quantity } from '../../analysis/index.ts'
-import { buildHistory, type HistoryRequest } from '../../analysis/metrics/history/build-history.ts'
-import type { History, HistoryRun, LineCommit } from '../../analysis/metrics/history/history.ts'
+import {
+  buildHistory,
+  type HistoryRequest,
+} from '../../analysis/judgement/history/build-history.ts'
+import type { History, HistoryRun, LineCommit } from '../../analysis/judgement/history/history.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
 import { randomFrom } from './sample-run.ts'
 

@@ -1,6 +1,6 @@
 /** The HTML and Markdown functions of 0.1.0. Each builds the current document and renders it. */
 import type { Chart } from '../../charts/chart.ts'
-import type { History } from '../../metrics/history/history.ts'
+import type { History } from '../../judgement/history/history.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import { reportProfiles } from '../../metrics/profiles/report-profiles.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'

@@ -1,10 +1,15 @@
 /** Judges one run of the random case from its record. Unlike a fixed case, a run can have several failures. */
-import { failureOf, hidesOthers, isCrashKind, isRelative } from '../../metrics/failures/failure.ts'
-import { failuresOf } from '../../metrics/failures/failures-of.ts'
-import { loggedErrors } from '../../metrics/failures/reported-failures.ts'
-import { flawOf } from '../../metrics/flaws/assess-run.ts'
-import { lineSignature } from '../../metrics/flaws/signature.ts'
-import { exitsOf } from '../../metrics/member-exits.ts'
+import {
+  failureOf,
+  hidesOthers,
+  isCrashKind,
+  isRelative,
+} from '../../judgement/failures/failure.ts'
+import { failuresOf } from '../../judgement/failures/failures-of.ts'
+import { exitsOf } from '../../judgement/failures/member-exits.ts'
+import { loggedErrors } from '../../judgement/failures/reported-failures.ts'
+import { flawOf } from '../../judgement/flaws/assess-run.ts'
+import { lineSignature } from '../../judgement/signatures/signature.ts'
 import type { FailureIdentity, FailureKind } from '../../records/failures.ts'
 import type { MemberError } from '../../records/member-errors.ts'
 import type { RunRecord } from '../../records/run-record.ts'

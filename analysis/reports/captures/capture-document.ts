@@ -1,6 +1,6 @@
 /** The report of a capture: a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
-import { describeExits, lastLinesOf } from '../../metrics/member-exits.ts'
+import { describeExits, lastLinesOf } from '../../judgement/failures/member-exits.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import { type Document, type Part, part, presentOf, tableOf, warningsOf } from '../document.ts'

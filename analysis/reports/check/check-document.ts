@@ -3,7 +3,7 @@
 import { attributionText, decisionOf, standingOf } from '../../conformance/decision.ts'
 import type { CaseResult, CheckResult } from '../../conformance/result.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
-import { invalidRunWarnings } from '../../metrics/invalid-runs.ts'
+import { invalidRunWarnings } from '../../judgement/flaws/invalid-runs.ts'
 import {
   asideOf,
   type Block,

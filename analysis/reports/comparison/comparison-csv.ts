@@ -1,6 +1,7 @@
 /** A comparison for spreadsheets: a row per metric, in base units, an empty cell where nothing was measured. */
+
+import { type CostCell, cellsOf } from '../../judgement/cost/judge-cost.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
-import { type CostCell, cellsOf } from '../../metrics/cost/judge-cost.ts'
 import { MEASURES } from '../../metrics/cost/measures.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { csvField } from '../../records/csv.ts'

@@ -5,7 +5,7 @@ import { changesChart } from '../../charts/comparison-changes.ts'
 import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
-import { quoteOfFailures } from '../../metrics/comparison/failed-runs.ts'
+import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {

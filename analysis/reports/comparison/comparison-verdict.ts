@@ -8,12 +8,12 @@ import {
   marginText,
   sizeText,
 } from '../../formatting/metric-text.ts'
+import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import { isRequiredMetric } from '../../judgement/sections/checks.ts'
+import { flawsOf, rule } from '../../judgement/verdicts/comparison.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
-import { flawsOf, rule } from '../../metrics/comparison/decide.ts'
-import { failuresText } from '../../metrics/comparison/failed-runs.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
 import { isOnlyNotWorse, leaningOf, reachesMargin } from '../../metrics/comparison/leaning.ts'
-import { isRequiredMetric } from '../../metrics/sections/checks.ts'
 import {
   type Comparison,
   type Decision,

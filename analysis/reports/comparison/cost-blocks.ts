@@ -1,8 +1,8 @@
 /** The cost of a member in a comparison's report: one row for each phase, then the cause, then every value. */
 import { ABSENT, formatCount } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
-import { VERDICT_MARKS } from '../../metrics/comparison/decide.ts'
-import { type CostCell, cellsOf, isListed, leadingCell } from '../../metrics/cost/judge-cost.ts'
+import { type CostCell, cellsOf, isListed, leadingCell } from '../../judgement/cost/judge-cost.ts'
+import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import { COST_MEASURES, type Cost, type CostMeasure } from '../../records/cost.ts'

@@ -1,8 +1,8 @@
 /** The wording of `compare --cost`: its headline, and its values and functions as text. */
 import { formatBytes, formatCount, formatDuration, formatNumber } from '../../formatting/format.ts'
 import { changeText } from '../../formatting/metric-text.ts'
-import { costClause, culpritOf, shortName } from '../../metrics/cost/describe-change.ts'
-import { type CostCell, cellsOf, leadingCell } from '../../metrics/cost/judge-cost.ts'
+import { costClause, culpritOf, shortName } from '../../judgement/cost/describe-change.ts'
+import { type CostCell, cellsOf, leadingCell } from '../../judgement/cost/judge-cost.ts'
 import { MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { Verdict } from '../../records/comparison.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'

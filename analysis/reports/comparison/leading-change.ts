@@ -1,5 +1,5 @@
 /** Chooses the one change outside the primary metrics that a comparison's headline names. */
-import { flawsOf } from '../../metrics/comparison/decide.ts'
+import { flawsOf } from '../../judgement/verdicts/comparison.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import type { Change, Comparison } from '../../records/comparison.ts'
 import { secondaryChanges } from './change-summary.ts'

@@ -7,8 +7,8 @@ import {
   marginText,
   metricText,
 } from '../../formatting/metric-text.ts'
+import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
-import { VERDICT_MARKS } from '../../metrics/comparison/decide.ts'
 import { leaningOf, verdictLabel } from '../../metrics/comparison/leaning.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { type Cell, numberColumn, type Table, tableOfItems, textColumn } from '../document.ts'

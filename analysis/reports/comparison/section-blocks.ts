@@ -2,9 +2,9 @@
 
 import { changeClause } from '../../formatting/metric-text.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
-import { VERDICT_MARKS } from '../../metrics/comparison/decide.ts'
+import { METRIC_CHECKS } from '../../judgement/sections/checks.ts'
+import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
-import { METRIC_CHECKS } from '../../metrics/sections/checks.ts'
 import type {
   Comparison,
   MetricComparison,

@@ -7,15 +7,15 @@ import { historyChart } from '../../charts/history-chart.ts'
 import { plural } from '../../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../../formatting/metric-text.ts'
 import { printableStrings } from '../../formatting/printable.ts'
-import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type {
   History,
   HistoryPoint,
   HistorySeries,
   HistoryStep,
-} from '../../metrics/history/history.ts'
-import { POINTS_MIN } from '../../metrics/history/steps.ts'
-import { clampOutliers } from '../../metrics/history/strays.ts'
+} from '../../judgement/history/history.ts'
+import { POINTS_MIN } from '../../judgement/history/steps.ts'
+import { clampOutliers } from '../../judgement/history/strays.ts'
+import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import {
   asideOf,
   asSentence,

@@ -2,13 +2,13 @@
 
 import { firstFew, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
-import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type {
   History,
   HistorySeries,
   HistoryStep,
   OtherGroup,
-} from '../../metrics/history/history.ts'
+} from '../../judgement/history/history.ts'
+import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 
 const DIFFERENCES_NAMED = 4
 

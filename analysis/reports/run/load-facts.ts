@@ -7,7 +7,7 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { growthSuffix } from '../../metrics/memory-stops.ts'
+import { growthSuffix } from '../../judgement/failures/memory-stops.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Fact } from '../document.ts'
 import { pausesText } from './run-facts.ts'

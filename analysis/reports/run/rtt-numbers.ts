@@ -7,8 +7,8 @@ import {
   formatInterval,
   plural,
 } from '../../formatting/format.ts'
+import { flawOf } from '../../judgement/flaws/assess-run.ts'
 import { rttSourceOf } from '../../metrics/comparison/measurement-methods.ts'
-import { flawOf } from '../../metrics/flaws/assess-run.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
   missingPercentile,

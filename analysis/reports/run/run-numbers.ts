@@ -9,11 +9,11 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import { growthSuffix } from '../../judgement/failures/memory-stops.ts'
 import { labelOf } from '../../metrics/comparison/metrics.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { lossTheory } from '../../metrics/detection/loss-theory.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
-import { growthSuffix } from '../../metrics/memory-stops.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type HeadlineNumber, numberOf } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'

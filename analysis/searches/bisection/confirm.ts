@@ -3,7 +3,7 @@
  * a bug that was fixed later, and not BAD's. Some commits after it are therefore tested too. If one of them is good,
  * the crashes before it were another bug's, and the search goes on after it.
  */
-import { isAmbiguous } from '../../metrics/failures/failure.ts'
+import { isAmbiguous } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import { samplesOf, startsFailing } from './failure-search.ts'
 import { CommitGraph, GOOD } from './graph.ts'

@@ -1,6 +1,7 @@
 /** Judges one commit of `bisect --cost` from its runs against GOOD. */
+
+import { valuesOf } from '../../judgement/cost/judge-cost.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
-import { valuesOf } from '../../metrics/cost/judge-cost.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import type { CostRun } from '../../records/cost.ts'
 import { decideCommit, decideEnds, type Look } from './decide.ts'

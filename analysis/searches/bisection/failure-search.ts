@@ -3,8 +3,8 @@
  * The model has two failure rates, one before the culprit and one from it on. `attribute` decides whether
  * the ends differ. Which end a commit is like is decided by Bayes factors, which may be looked at after every run.
  */
-import { attribute } from '../../metrics/failures/attribute.ts'
-import { answersTo, severityOf } from '../../metrics/failures/failure.ts'
+import { attribute } from '../../judgement/failures/attribute.ts'
+import { answersTo, severityOf } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import type { FailureCount, FailureIdentity } from '../../records/failures.ts'
 import type { Proportion } from '../../statistics/fisher.ts'

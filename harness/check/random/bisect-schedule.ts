@@ -15,7 +15,7 @@ import {
   hidesOthers,
   identityOf,
   isRelative,
-} from '../../../analysis/metrics/failures/failure.ts'
+} from '../../../analysis/judgement/failures/failure.ts'
 import type { FailureIdentity } from '../../../analysis/records/failures.ts'
 import type { SearchedRun } from '../../../analysis/searches/bisection/failure-search.ts'
 import type { Context } from '../../experiment/engine.ts'

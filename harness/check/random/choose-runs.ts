@@ -4,7 +4,7 @@ import { seededRandom } from '../../../agent/runtime/random.ts'
 import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
 import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
 import { reseeded } from '../../../analysis/conformance/random/schedule.ts'
-import { isCrashKind, severityOf } from '../../../analysis/metrics/failures/failure.ts'
+import { isCrashKind, severityOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 import {
   isBlamed,

@@ -1,6 +1,6 @@
 /** Finds the damage that may have caused a crash. */
 import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
-import { isCrashKind } from '../../../analysis/metrics/failures/failure.ts'
+import { isCrashKind } from '../../../analysis/judgement/failures/failure.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Mutation } from '../../network/damage/damage-log.ts'
 

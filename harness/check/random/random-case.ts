@@ -8,7 +8,7 @@ import { isAmong, LOADS, type Schedule } from '../../../analysis/conformance/ran
 import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { severityOf } from '../../../analysis/metrics/failures/failure.ts'
+import { severityOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
 import { removeFolder } from '../../machine/files/write.ts'

@@ -2,16 +2,16 @@
 import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { couldShow, endingOf } from '../../../analysis/conformance/random/judge-run.ts'
 import { type Attribution, storedStatusOf } from '../../../analysis/conformance/result.ts'
-import { attribute, type FailureBlame } from '../../../analysis/metrics/failures/attribute.ts'
+import { attribute, type FailureBlame } from '../../../analysis/judgement/failures/attribute.ts'
 import {
   failureOf,
   isAmbiguous,
   isCrashKind,
   isRelative,
   likenessOf,
-} from '../../../analysis/metrics/failures/failure.ts'
-import { isRewording } from '../../../analysis/metrics/failures/rewording.ts'
-import { isSameLogMessage } from '../../../analysis/metrics/flaws/varying-names.ts'
+} from '../../../analysis/judgement/failures/failure.ts'
+import { isRewording } from '../../../analysis/judgement/failures/rewording.ts'
+import { isSameLogMessage } from '../../../analysis/judgement/signatures/varying-names.ts'
 import type { MemberError } from '../../../analysis/records/member-errors.ts'
 import { fisherP, type Proportion } from '../../../analysis/statistics/fisher.ts'
 import type { Outcome } from './runner.ts'

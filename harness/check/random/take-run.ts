@@ -1,7 +1,7 @@
 /** The half of the search's machine that learns from a run. search.ts explains the terms. */
 import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { LOADS } from '../../../analysis/conformance/random/schedule.ts'
-import { answersTo, isRelative } from '../../../analysis/metrics/failures/failure.ts'
+import { answersTo, isRelative } from '../../../analysis/judgement/failures/failure.ts'
 import { cover } from './coverage.ts'
 import type { Outcome } from './runner.ts'
 import {

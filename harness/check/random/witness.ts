@@ -1,7 +1,7 @@
 /** The schedules with which a failure is repeated, and the choice among them. */
 import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { endMsOf, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import { isCrashKind, isRelative } from '../../../analysis/metrics/failures/failure.ts'
+import { isCrashKind, isRelative } from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 
 /** A schedule that may show a failure, and how its repeats went. */

@@ -3,10 +3,10 @@
  * precedence over every verdict.
  */
 
-import { exitCodeUnder, rule } from '../../../analysis/metrics/comparison/decide.ts'
-import { isCrashKind } from '../../../analysis/metrics/failures/failure.ts'
-import { failuresOf } from '../../../analysis/metrics/failures/failures-of.ts'
-import { standingFlaws } from '../../../analysis/metrics/flaws/use-of-run.ts'
+import { isCrashKind } from '../../../analysis/judgement/failures/failure.ts'
+import { failuresOf } from '../../../analysis/judgement/failures/failures-of.ts'
+import { standingFlaws } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { exitCodeUnder, rule } from '../../../analysis/judgement/verdicts/comparison.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'

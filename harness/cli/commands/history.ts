@@ -1,8 +1,8 @@
 /** `swimbench history`: a metric over commits, and where it changed. */
 
 import { Args, Flags, type Interfaces } from '@oclif/core'
-import { withFormerHistory } from '../../../analysis/metrics/history/former-history.ts'
-import type { History as HistoryResult } from '../../../analysis/metrics/history/history.ts'
+import { withFormerHistory } from '../../../analysis/judgement/history/former-history.ts'
+import type { History as HistoryResult } from '../../../analysis/judgement/history/history.ts'
 import { refuse } from '../../machine/option.ts'
 import type { HistoryOptions, SinceRequest } from '../../measurements/history/read-history.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'

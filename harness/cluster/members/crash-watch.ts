@@ -1,6 +1,6 @@
 /** Follows one process's output for crash reports. It sees every line, also in a flood, and keeps a bounded number. */
-import { formerSignaturesAfter } from '../../../analysis/metrics/flaws/former-signatures.ts'
-import { crashSignature, exitSignature } from '../../../analysis/metrics/flaws/signature.ts'
+import { formerSignaturesAfter } from '../../../analysis/judgement/signatures/former-signatures.ts'
+import { crashSignature, exitSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import {
   type Describing,

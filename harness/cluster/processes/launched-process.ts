@@ -9,7 +9,7 @@ import {
   type MemberLine,
   VIOLATION_CODE,
 } from '../../../agent/contract.ts'
-import { memoryStopText } from '../../../analysis/metrics/memory-stops.ts'
+import { memoryStopText } from '../../../analysis/judgement/failures/memory-stops.ts'
 import { isCrash, lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import { SecretLines } from '../../../analysis/readers/logs/secrets/secret-lines.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'

@@ -1,6 +1,6 @@
 /** Advice for a member that did not become ready. */
 
-import { memoryAdvice } from '../../../analysis/metrics/memory-stops.ts'
+import { memoryAdvice } from '../../../analysis/judgement/failures/memory-stops.ts'
 import type { Exit } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'

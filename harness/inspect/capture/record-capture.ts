@@ -4,7 +4,7 @@
  */
 import { readdirSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { describeExits, lastLinesOf } from '../../../analysis/metrics/member-exits.ts'
+import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { CYCLE_SOURCE_WORDS } from '../../../analysis/records/probe-cycles.ts'

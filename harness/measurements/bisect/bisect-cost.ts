@@ -3,15 +3,15 @@
  * comparison of GOOD and BAD chooses them. Every other commit runs only as far as that phase.
  */
 import { join } from 'node:path'
-import { settle } from '../../../analysis/metrics/comparison/decide.ts'
-import { failuresText } from '../../../analysis/metrics/comparison/failed-runs.ts'
+import { judgeCost, leadingCell } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
+import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import {
   type CostMetric,
   costMetricId,
   costMetricNamed,
 } from '../../../analysis/metrics/cost/cost-metrics.ts'
-import { judgeCost, leadingCell } from '../../../analysis/metrics/cost/judge-cost.ts'
-import { describeFailure } from '../../../analysis/metrics/run-failures.ts'
 import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
 import type { CostRun } from '../../../analysis/records/cost.ts'
 import { judgeCostStep } from '../../../analysis/searches/bisection/cost-step.ts'

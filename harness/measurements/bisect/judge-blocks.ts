@@ -3,18 +3,21 @@
  * failure that BAD has more often, or else a metric.
  */
 
-import { blamedSide, isSuspected } from '../../../analysis/metrics/comparison/failed-runs.ts'
-import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
+import { blamedSide, isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
   causeOf,
   failureOf,
   hidesOthers,
   identityOf,
-} from '../../../analysis/metrics/failures/failure.ts'
-import { failuresOf } from '../../../analysis/metrics/failures/failures-of.ts'
-import { outcomesOf, type SideRuns } from '../../../analysis/metrics/flaws/assess-sides.ts'
-import { useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
-import { countFailures, describeFailures } from '../../../analysis/metrics/run-failures.ts'
+} from '../../../analysis/judgement/failures/failure.ts'
+import { failuresOf } from '../../../analysis/judgement/failures/failures-of.ts'
+import {
+  countFailures,
+  describeFailures,
+} from '../../../analysis/judgement/failures/run-failures.ts'
+import { outcomesOf, type SideRuns } from '../../../analysis/judgement/flaws/assess-sides.ts'
+import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
 import type { RunFailure } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'

@@ -5,18 +5,18 @@
 
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { FailureCounts } from '../../../analysis/metrics/comparison/failed-runs.ts'
-import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
+import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
   defaultPrimary,
   outcomesOf,
   type SideRuns,
-} from '../../../analysis/metrics/flaws/assess-sides.ts'
-import { useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
-import { countInvalid } from '../../../analysis/metrics/invalid-runs.ts'
-import { countFailures } from '../../../analysis/metrics/run-failures.ts'
-import { requiredMetrics, STAGES } from '../../../analysis/metrics/sections/checks.ts'
-import { errorShareOf } from '../../../analysis/metrics/sections/judge-sections.ts'
+} from '../../../analysis/judgement/flaws/assess-sides.ts'
+import { countInvalid } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+import { runValues } from '../../../analysis/judgement/flaws/run-values.ts'
+import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { requiredMetrics, STAGES } from '../../../analysis/judgement/sections/checks.ts'
+import { errorShareOf } from '../../../analysis/judgement/sections/judge-sections.ts'
 import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { executed } from '../../../analysis/records/executed.ts'

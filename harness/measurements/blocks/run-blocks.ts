@@ -1,8 +1,8 @@
 /** Measures the blocks of a comparison or of one step of a bisection, and saves each as it finishes. */
 
-import { isSuspected } from '../../../analysis/metrics/comparison/failed-runs.ts'
+import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
 import { type Context, type Plan, runPlan, usualProblem } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
 import type { Position, StepView } from '../../experiment/progress.ts'

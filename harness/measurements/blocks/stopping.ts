@@ -1,17 +1,17 @@
 /** When a comparison ends early: at a verdict, when its time budget is spent, or when blocks keep being lost. */
 
-import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
-import { settle } from '../../../analysis/metrics/comparison/decide.ts'
 import {
   blamedSide,
   type FailureCounts,
   isSuspected,
-} from '../../../analysis/metrics/comparison/failed-runs.ts'
+} from '../../../analysis/judgement/failures/failed-runs.ts'
+import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/judgement/flaws/assess-sides.ts'
+import type { StageName } from '../../../analysis/judgement/sections/checks.ts'
+import { isStageDecided } from '../../../analysis/judgement/sections/judge-sections.ts'
+import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
-import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/metrics/flaws/assess-sides.ts'
-import type { StageName } from '../../../analysis/metrics/sections/checks.ts'
-import { isStageDecided } from '../../../analysis/metrics/sections/judge-sections.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import {

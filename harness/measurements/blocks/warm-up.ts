@@ -1,8 +1,8 @@
 /** One discarded run of each build, so that the first block is like the others. */
 
 import { join } from 'node:path'
-import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
-import { describeFailure } from '../../../analysis/metrics/run-failures.ts'
+import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
+import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Context, runPlan, usualProblem } from '../../experiment/engine.ts'
 import { clusterExecutor } from '../../experiment/executors.ts'

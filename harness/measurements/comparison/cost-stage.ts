@@ -1,8 +1,8 @@
 /** The last stage of `compare --all`: the runs of `--cost`, in a subfolder of the comparison. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import type { CostStage } from '../../../analysis/metrics/sections/cost-section.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'

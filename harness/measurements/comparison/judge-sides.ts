@@ -2,26 +2,26 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { withTrialExits } from '../../../analysis/judgement/failures/failed-runs.ts'
+import {
+  defaultPrimary,
+  flawsOfSides,
+  flawWarnings,
+} from '../../../analysis/judgement/flaws/assess-sides.ts'
+import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+import { withCostSection } from '../../../analysis/judgement/sections/cost-section.ts'
+import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
+import { evidenceOf, withSections } from '../../../analysis/judgement/sections/judge-sections.ts'
+import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
 import { counterChanges } from '../../../analysis/metrics/changes/counter-changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
-import { settle } from '../../../analysis/metrics/comparison/decide.ts'
-import { withTrialExits } from '../../../analysis/metrics/comparison/failed-runs.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
 import {
   type RunHistogram,
   shiftFunction,
 } from '../../../analysis/metrics/comparison/shift-function.ts'
-import {
-  defaultPrimary,
-  flawsOfSides,
-  flawWarnings,
-} from '../../../analysis/metrics/flaws/assess-sides.ts'
-import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
-import { withCostSection } from '../../../analysis/metrics/sections/cost-section.ts'
-import { countersUnderLoad } from '../../../analysis/metrics/sections/judge-metrics.ts'
-import { evidenceOf, withSections } from '../../../analysis/metrics/sections/judge-sections.ts'
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'

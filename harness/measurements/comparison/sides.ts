@@ -2,6 +2,21 @@
 
 import { join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
+import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
+import {
+  countFailures,
+  describeFailure,
+} from '../../../analysis/judgement/failures/run-failures.ts'
+import {
+  flawsOfPrograms,
+  outcomesOf,
+  type SideRuns,
+} from '../../../analysis/judgement/flaws/assess-sides.ts'
+import { countInvalid, invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+import { runValues } from '../../../analysis/judgement/flaws/run-values.ts'
+import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
+import type { Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
 import {
   circumstanceName,
   circumstancesOf,
@@ -9,23 +24,11 @@ import {
   contradictions,
   groupComparable,
 } from '../../../analysis/metrics/comparison/circumstances.ts'
-import type { FailureCounts } from '../../../analysis/metrics/comparison/failed-runs.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
-import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
-import {
-  flawsOfPrograms,
-  outcomesOf,
-  type SideRuns,
-} from '../../../analysis/metrics/flaws/assess-sides.ts'
-import { useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
-import { countInvalid, invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
 import { acksEarly } from '../../../analysis/metrics/latency/early-ack.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
-import { countFailures, describeFailure } from '../../../analysis/metrics/run-failures.ts'
-import type { CostStage } from '../../../analysis/metrics/sections/cost-section.ts'
-import type { Stages } from '../../../analysis/metrics/sections/judge-sections.ts'
 import type { CompareOptions, ComparisonFlaw, Side } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'

@@ -5,17 +5,17 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { isCandidateBroken } from '../../../analysis/metrics/comparison/failed-runs.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { leaningOf } from '../../../analysis/metrics/comparison/leaning.ts'
-import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
-import type { CheckedMetric, StageName } from '../../../analysis/metrics/sections/checks.ts'
+import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
+import type { CheckedMetric, StageName } from '../../../analysis/judgement/sections/checks.ts'
 import {
   isOpen,
   judgeMetrics,
   seemsImproved,
-} from '../../../analysis/metrics/sections/judge-metrics.ts'
-import { CANNOT_PUBLISH, type Stages } from '../../../analysis/metrics/sections/judge-sections.ts'
+} from '../../../analysis/judgement/sections/judge-metrics.ts'
+import { CANNOT_PUBLISH, type Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { leaningOf } from '../../../analysis/metrics/comparison/leaning.ts'
+import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { canPublish } from '../../../analysis/metrics/updates.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'

@@ -1,8 +1,8 @@
 /** Makes cost runs of two builds side by side, and turns whatever happens in them into stored runs. */
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { memoryShortage } from '../../../analysis/judgement/failures/memory-stops.ts'
 import { isJudged } from '../../../analysis/metrics/cost/measures.ts'
-import { memoryShortage } from '../../../analysis/metrics/memory-stops.ts'
 import { COST_MEASURES, type CostPhaseName, type CostRun } from '../../../analysis/records/cost.ts'
 import type { RunFailure } from '../../../analysis/records/failures.ts'
 import { seedOf } from '../../experiment/trial.ts'

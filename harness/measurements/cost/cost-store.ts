@@ -1,7 +1,7 @@
 /** Finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
 import { join } from 'node:path'
-import { costHistoryRuns } from '../../../analysis/metrics/cost/cost-metrics.ts'
-import type { HistoryRun } from '../../../analysis/metrics/history/history.ts'
+import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
+import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
 import { type CostMeasurement, parseCostMeasurement } from '../../../analysis/records/cost.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readJson } from '../../records/store/json-files.ts'

@@ -1,5 +1,5 @@
 /** A whole cost measurement of two builds: the rounds, the stored result, and then the explanation. */
-import { judgeCost, leadingCell } from '../../../analysis/metrics/cost/judge-cost.ts'
+import { judgeCost, leadingCell } from '../../../analysis/judgement/cost/judge-cost.ts'
 import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import { storable } from '../../experiment/storage.ts'

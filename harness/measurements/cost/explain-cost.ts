@@ -4,13 +4,13 @@ import {
   type CountedPhase,
   countedFunctions,
   profiledFunctions,
-} from '../../../analysis/metrics/cost/cost-functions.ts'
+} from '../../../analysis/judgement/cost/cost-functions.ts'
 import {
   type CostCell,
   cellsOf,
   isListed,
   valuesOf,
-} from '../../../analysis/metrics/cost/judge-cost.ts'
+} from '../../../analysis/judgement/cost/judge-cost.ts'
 import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import {

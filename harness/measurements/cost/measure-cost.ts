@@ -1,13 +1,13 @@
 /** Adds rounds of cost runs until there is a verdict, and falls back to CPU time if instructions cannot be counted. */
 import { basename } from 'node:path'
 import { formatCount, formatPercent } from '../../../analysis/formatting/format.ts'
-import { blamedSide, isSuspected } from '../../../analysis/metrics/comparison/failed-runs.ts'
 import {
   type CostCriteria,
   type CostJudgement,
   judgeCost,
   type Measured,
-} from '../../../analysis/metrics/cost/judge-cost.ts'
+} from '../../../analysis/judgement/cost/judge-cost.ts'
+import { blamedSide, isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import type { CostRun } from '../../../analysis/records/cost.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'

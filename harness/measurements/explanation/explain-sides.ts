@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { describeExits, lastLinesOf } from '../../../analysis/metrics/member-exits.ts'
+import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import {
   type Explanation,
   type MemberTrial,

@@ -6,10 +6,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldOverview } from '../../../analysis/charts/field-panels.ts'
+import { countInvalid } from '../../../analysis/judgement/flaws/invalid-runs.ts'
 import { variantTitle } from '../../../analysis/metrics/field/conditions.ts'
 import { RUNS_MIN } from '../../../analysis/metrics/field/estimate.ts'
 import { hasValues, VARIANTS, variantsOf } from '../../../analysis/metrics/field/standings.ts'
-import { countInvalid } from '../../../analysis/metrics/invalid-runs.ts'
 import {
   type Entry,
   FIELD_VERSION,

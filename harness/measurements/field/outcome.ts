@@ -1,10 +1,10 @@
 /** The values from one attempt at a field run, and whether the run should be repeated. */
 
+import { flawOf } from '../../../analysis/judgement/flaws/assess-run.ts'
+import { type RunProblem, useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'
-import { flawOf } from '../../../analysis/metrics/flaws/assess-run.ts'
-import { type RunProblem, useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Attempt } from '../../experiment/trial.ts'

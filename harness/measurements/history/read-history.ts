@@ -4,20 +4,17 @@ import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
-import {
-  COST_METRICS,
-  costMetricNamed,
-  usualCostMetrics,
-} from '../../../analysis/metrics/cost/cost-metrics.ts'
-import { useOfRun } from '../../../analysis/metrics/flaws/use-of-run.ts'
+import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
 import {
   buildHistory,
   historyRun,
   sampleHistory,
-} from '../../../analysis/metrics/history/build-history.ts'
-import type { History } from '../../../analysis/metrics/history/history.ts'
-import type { Since } from '../../../analysis/metrics/history/points.ts'
+} from '../../../analysis/judgement/history/build-history.ts'
+import { usualCostMetrics } from '../../../analysis/judgement/history/cost-history.ts'
+import type { History } from '../../../analysis/judgement/history/history.ts'
+import type { Since } from '../../../analysis/judgement/history/points.ts'
+import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { closest } from '../../machine/closest.ts'

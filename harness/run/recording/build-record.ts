@@ -2,9 +2,9 @@
 
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
-import { isInjected } from '../../../analysis/metrics/member-exits.ts'
 import { withCosts } from '../../../analysis/metrics/updates.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Environment } from '../../../analysis/records/environment.ts'

@@ -1,5 +1,5 @@
 /** Groups the fatal reports that members survived by signature, and takes the lines of all fatal reports out of the errors. */
-import { crashSignature } from '../../../analysis/metrics/flaws/signature.ts'
+import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import type { MemberCrash } from '../../../analysis/records/member-crash.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { SurvivedCrash } from '../../cluster/members/crash-watch.ts'

@@ -1,8 +1,8 @@
 /** Groups the warnings and errors in members' output by signature, in bounded memory. */
 import { asWarning } from '../../../analysis/diagnosis/logs/warning.ts'
-import { formerLineSignature } from '../../../analysis/metrics/flaws/former-signatures.ts'
-import { lineSignature } from '../../../analysis/metrics/flaws/signature.ts'
-import { familyOf, isSameLogMessage } from '../../../analysis/metrics/flaws/varying-names.ts'
+import { formerLineSignature } from '../../../analysis/judgement/signatures/former-signatures.ts'
+import { lineSignature } from '../../../analysis/judgement/signatures/signature.ts'
+import { familyOf, isSameLogMessage } from '../../../analysis/judgement/signatures/varying-names.ts'
 import { levelInFields, levelInHeader } from '../../../analysis/readers/logs/member-level.ts'
 import { quotable } from '../../../analysis/readers/logs/redact.ts'
 import { unwrap } from '../../../analysis/readers/logs/unwrap.ts'

@@ -1,12 +1,12 @@
 /** Warnings about a run that cannot be derived from its record alone. */
 
 import { formatCount, formatPercent, plural } from '../../../analysis/formatting/format.ts'
+import { memoryAdvice, steepGrowth } from '../../../analysis/judgement/failures/memory-stops.ts'
 import {
   MEMBERS_NOT_PROBING,
   passiveMembers,
 } from '../../../analysis/metrics/detection/passive-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
-import { memoryAdvice, steepGrowth } from '../../../analysis/metrics/memory-stops.ts'
 import {
   FORWARDING_CHANGED,
   PACKETS_UNOBSERVED,

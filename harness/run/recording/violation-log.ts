@@ -1,7 +1,7 @@
 /** Groups the members' violations and data races by signature, in bounded memory. */
 import { type ErrorEvent, VIOLATION_CODE } from '../../../agent/contract.ts'
-import { formerRaceSignature } from '../../../analysis/metrics/flaws/former-signatures.ts'
-import { crashSignature, lineSignature } from '../../../analysis/metrics/flaws/signature.ts'
+import { formerRaceSignature } from '../../../analysis/judgement/signatures/former-signatures.ts'
+import { crashSignature, lineSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { reportIn } from '../../../analysis/readers/crash-report.ts'
 import { quotable } from '../../../analysis/readers/logs/redact.ts'
 import type { MemberViolation } from '../../../analysis/records/member-violation.ts'

@@ -4,7 +4,7 @@ import type { ChartOption, Json } from '../../../analysis/charts/chart.ts'
 import { chartIdOf, historyChart } from '../../../analysis/charts/history-chart.ts'
 import { LIGHT } from '../../../analysis/charts/palette.ts'
 import { renderSvg } from '../../../analysis/index.ts'
-import type { History, HistorySeries } from '../../../analysis/metrics/history/history.ts'
+import type { History, HistorySeries } from '../../../analysis/judgement/history/history.ts'
 import {
   historyOf,
   metricNamed,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { assessRun } from '../../../analysis/judgement/flaws/assess-run.ts'
 import {
   circumstancesOf,
   contradictions,
 } from '../../../analysis/metrics/comparison/circumstances.ts'
-import { assessRun } from '../../../analysis/metrics/flaws/assess-run.ts'
 import { peerWarnings, withoutScriptedTimings } from '../../../analysis/metrics/peers.ts'
 import { FLAWLESS } from '../../support/flawed-runs.ts'
 

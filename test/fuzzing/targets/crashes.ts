@@ -1,6 +1,6 @@
 /** The readers of crash reports, as they see a member's output. */
 import assert from 'node:assert/strict'
-import { crashSignature } from '../../../analysis/metrics/flaws/signature.ts'
+import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { crashReport } from '../../../analysis/records/member-crash.ts'
 import { CrashWatch } from '../../../harness/cluster/members/crash-watch.ts'
 import { LogBudget } from '../../../harness/cluster/members/log-budget.ts'

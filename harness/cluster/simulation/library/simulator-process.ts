@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import type { AgentEvent } from '../../../../agent/contract.ts'
-import { memoryStopText } from '../../../../analysis/metrics/memory-stops.ts'
+import { memoryStopText } from '../../../../analysis/judgement/failures/memory-stops.ts'
 import { isCrash } from '../../../../analysis/readers/crash-report.ts'
 import type { CrashReport } from '../../../../analysis/records/member-crash.ts'
 import { type RunningCommand, startCommand } from '../../../machine/command.ts'

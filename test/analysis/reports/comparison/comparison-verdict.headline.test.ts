@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { VERDICT_MARKS } from '../../../../analysis/metrics/comparison/decide.ts'
+import { VERDICT_MARKS } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { verdictLabel } from '../../../../analysis/metrics/comparison/leaning.ts'
 import {
   decisionOf,

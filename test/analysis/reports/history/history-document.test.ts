@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { sampleHistory } from '../../../../analysis/metrics/history/build-history.ts'
-import type { History } from '../../../../analysis/metrics/history/history.ts'
+import { sampleHistory } from '../../../../analysis/judgement/history/build-history.ts'
+import type { History } from '../../../../analysis/judgement/history/history.ts'
 import { historyDocument } from '../../../../analysis/reports/history/history-document.ts'
 import { HOSTILE } from '../../../support/hostile-record.ts'
 import {

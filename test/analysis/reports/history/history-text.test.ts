@@ -4,7 +4,7 @@ import type {
   History,
   HistorySeries,
   HistoryStep,
-} from '../../../../analysis/metrics/history/history.ts'
+} from '../../../../analysis/judgement/history/history.ts'
 import {
   bisectText,
   commonText,

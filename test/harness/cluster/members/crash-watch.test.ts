@@ -5,7 +5,7 @@ import {
   crashSiteOf,
   exitSignature,
   formerSignaturesOf,
-} from '../../../../analysis/metrics/flaws/signature.ts'
+} from '../../../../analysis/judgement/signatures/signature.ts'
 import { isCrash } from '../../../../analysis/readers/crash-report.ts'
 import { CrashWatch } from '../../../../harness/cluster/members/crash-watch.ts'
 import { CrashLog } from '../../../../harness/run/recording/crash-log.ts'

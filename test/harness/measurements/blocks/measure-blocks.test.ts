@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
-import { blamedSide } from '../../../../analysis/metrics/comparison/failed-runs.ts'
+import { blamedSide } from '../../../../analysis/judgement/failures/failed-runs.ts'
 import { balancedPairs } from '../../../../harness/experiment/trial.ts'
 import { readBlocks, storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import {

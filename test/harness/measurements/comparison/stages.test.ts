@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { countersUnderLoad } from '../../../../analysis/metrics/sections/judge-metrics.ts'
+import { countersUnderLoad } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import { earlyAckMark } from '../../../../harness/measurements/comparison/sides.ts'
 import { toExplain } from '../../../../harness/measurements/comparison/stages.ts'
 import { type Behaviour, stagedRuns } from '../../../support/staged-runs.ts'

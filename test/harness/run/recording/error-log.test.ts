@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { isSameLogMessage } from '../../../../analysis/metrics/flaws/varying-names.ts'
+import { isSameLogMessage } from '../../../../analysis/judgement/signatures/varying-names.ts'
 import { sustainedGrowth } from '../../../../analysis/metrics/resource-growth.ts'
 import { LogBudget } from '../../../../harness/cluster/members/log-budget.ts'
 import { ErrorLog } from '../../../../harness/run/recording/error-log.ts'

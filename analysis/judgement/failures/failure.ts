@@ -1,0 +1,151 @@
+/** One failure of the subject in one run, and how two failures relate. `failures-of.ts` lists those of a record. */
+import {
+  FAILURE_KINDS,
+  type FailureIdentity,
+  type FailureKind,
+  type ShownFailure,
+} from '../../records/failures.ts'
+import { treatmentOf } from '../flaws/treatments.ts'
+import { mayBeRenamed } from '../signatures/signature.ts'
+import { isSameLogMessage } from '../signatures/varying-names.ts'
+
+export type Failure = FailureIdentity & {
+  /** Null if it is a failure of the cluster. */
+  readonly member: string | null
+  readonly evidence: {
+    readonly observed: string
+    /** The member's own words: a crash report, the two accesses of a race, or a logged line. */
+    readonly quote: readonly string[]
+    /** Null if the record does not say when. */
+    readonly atS: number | null
+    /** File and line, if the member's report has them. */
+    readonly location: string | null
+  }
+}
+
+/** Stored schedules and checks contain these, so they never change. */
+const LABELS: Partial<Record<FailureKind, string>> = {
+  exit: 'exited',
+  'exit-on-stop': 'exited',
+  'thread-crash': 'exited',
+  'thread-crash-on-stop': 'exited',
+  race: 'race',
+  violation: 'violation',
+  'logged-error': 'error',
+  incomplete: 'error',
+}
+
+const CRASH_KINDS: readonly FailureKind[] = [
+  'exit',
+  'thread-crash',
+  'exit-on-stop',
+  'thread-crash-on-stop',
+]
+
+const ENDING_KINDS: readonly FailureKind[] = [
+  'exit',
+  'thread-crash',
+  'exit-on-stop',
+  'flood',
+  'growth',
+  'not-formed',
+  'not-converged',
+  'peers-unknown',
+  'hung',
+]
+
+export function failureOf(
+  kind: FailureKind,
+  cause: string,
+  evidence: Pick<Failure['evidence'], 'observed'> & Partial<Failure['evidence']>,
+  more: Partial<Pick<Failure, 'member' | 'hasStack' | 'formerSignatures'>> = {},
+): Failure {
+  const { member = null, hasStack = false } = more
+  const label = LABELS[kind]
+  const signature = label === undefined ? cause : `${label}: ${cause}`
+  const formerSignatures = (more.formerSignatures ?? []).filter((former) => former !== signature)
+  return {
+    kind,
+    signature,
+    ...(formerSignatures.length > 0 && { formerSignatures }),
+    member,
+    hasStack,
+    evidence: { quote: [], atS: null, location: null, ...evidence },
+  }
+}
+
+export function identityOf(failure: FailureIdentity): FailureIdentity {
+  const { kind, signature, hasStack, formerSignatures } = failure
+  return { kind, signature, hasStack, ...(formerSignatures && { formerSignatures }) }
+}
+
+/** The form in which results store a failure. */
+export function shownOf(failure: Failure): ShownFailure {
+  const { quote, location } = failure.evidence
+  return {
+    ...identityOf(failure),
+    ...(quote.length > 0 && { quote }),
+    ...(location !== null && { location }),
+  }
+}
+
+/** The signature without its label, as comparisons and their bisections store it. */
+export function causeOf({ kind, signature }: Pick<FailureIdentity, 'kind' | 'signature'>): string {
+  const label = LABELS[kind]
+  return label === undefined ? signature : signature.slice(`${label}: `.length)
+}
+
+/** Whether it ends a run or takes a member out of it, so that other failures cannot appear. */
+export function hidesOthers(kind: FailureKind): boolean {
+  return ENDING_KINDS.includes(kind)
+}
+
+/** Whether a process or one of its threads ended. */
+export function isCrashKind(kind: FailureKind): boolean {
+  return CRASH_KINDS.includes(kind)
+}
+
+/** Whether it is ordinary under faults, so that it means something only if the base lacks it. */
+export function isRelative(kind: FailureKind): boolean {
+  return treatmentOf(kind, 'check') === 'weigh'
+}
+
+/** 0 is the worst. */
+export function severityOf(kind: FailureKind): number {
+  return FAILURE_KINDS.indexOf(kind)
+}
+
+/** Whether different bugs may have this signature: it is a crash, and no stack says where. */
+export function isAmbiguous({ kind, hasStack }: FailureIdentity): boolean {
+  return isCrashKind(kind) && !hasStack
+}
+
+/**
+ * Two crashes without a stack may be different bugs with one message or signal. Two with similar signatures may be one
+ * bug before and after a rename. Both are `probably-same`, which excuses a commit but does not clear it.
+ */
+export function likenessOf(
+  one: FailureIdentity,
+  other: FailureIdentity,
+): 'same' | 'probably-same' | 'different' {
+  if (one.signature === other.signature)
+    return isAmbiguous(one) || isAmbiguous(other) ? 'probably-same' : 'same'
+  if (one.kind === 'logged-error' && other.kind === 'logged-error')
+    return isSameLogMessage(one.signature, other.signature) ? 'same' : 'different'
+  const isComparable = isCrashKind(one.kind)
+    ? isCrashKind(other.kind)
+    : one.kind === other.kind && (one.kind === 'race' || one.kind === 'violation')
+  const isRenamed =
+    isComparable && mayBeRenamed(causeOf(one), causeOf(other), one.kind === 'violation')
+  return isRenamed ? 'probably-same' : 'different'
+}
+
+/** Whether a schedule or a bisection that stores this signature, with or without its label, means this failure. */
+export function answersTo(failure: FailureIdentity, stored: string): boolean {
+  const { kind, signature, formerSignatures = [] } = failure
+  const isStored = (name: string): boolean =>
+    name === stored || (kind === 'logged-error' && isSameLogMessage(name, stored))
+  return [signature, ...formerSignatures].some(
+    (name) => isStored(name) || isStored(causeOf({ kind, signature: name })),
+  )
+}

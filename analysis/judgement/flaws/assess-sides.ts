@@ -1,0 +1,287 @@
+/**
+ * Finds what only the runs of two sides together can show: a side that lacks the metrics that the other has, or misses
+ * more updates. Timings cannot show this, because a side that drops its work may be faster for it.
+ */
+
+import { mean, sum } from 'simple-statistics'
+import { formatPercent, plural } from '../../formatting/format.ts'
+import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
+import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
+import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
+import { type ComparisonFlaw, SAME_PROGRAM } from '../../records/comparison.ts'
+import type { Executed } from '../../records/executed.ts'
+import type { RunFailure } from '../../records/failures.ts'
+import type { RunRecord, Warning } from '../../records/run-record.ts'
+import type { Proportion } from '../../statistics/fisher.ts'
+import { meanDifference } from '../../statistics/mean-difference.ts'
+import { studentTWithin } from '../../statistics/student-t.ts'
+import { attribute } from '../failures/attribute.ts'
+import { assessRun, type Flaw, flawOf, spoiledIn, spoils } from './assess-run.ts'
+import type { Command, FlawKind } from './treatments.ts'
+import { FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
+
+type Runs = readonly RunRecord[]
+type Sides<T> = { readonly base: T; readonly candidate: T }
+
+export type SideRuns = {
+  /** Every attempt that is evidence about the side. */
+  readonly attempts: Runs
+  /** Those whose values are compared. In a paired design, the runs at the same index form a block. */
+  readonly compared: Runs
+}
+
+export type Question = {
+  readonly command: Command
+  readonly primary: readonly string[]
+  readonly isPaired: boolean
+}
+
+/** One-sided levels at which a side misses clearly more, and perhaps more. The test is repeated after every block. */
+const ALPHA = { clear: 0.001, suspected: 0.01 }
+const RUNS_MIN = 4
+/** The smallest difference that matters in the share of missed deliveries. */
+const MISSED_MARGIN = 0.001
+const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
+
+/** One entry for each attempt that failed or lasted to its end. An interrupted run without a failure proves nothing. */
+export function outcomesOf(
+  sides: Sides<SideRuns>,
+  question: Question,
+): Sides<(RunFailure | null)[]> {
+  const [base, candidate] = [sides.base.compared, sides.candidate.compared]
+  const p = excessP(candidate, base, question.isPaired)
+  const paired = new Map([
+    ...(question.isPaired ? unmeasuredRuns(base, candidate, question.primary) : []),
+    ...(question.isPaired ? unmeasuredRuns(candidate, base, question.primary) : []),
+    ...missedUpdates({ base, candidate }, question, p),
+    ...cutUpdates({ base, candidate }),
+  ])
+  const shared = sharedKinds({ base, candidate })
+  const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FlawKind[]) =>
+    attempts.flatMap((record) => {
+      const isValid = compared.includes(record) || !useOfRun(record, question.command).problem
+      const { failure } = useOfRun(record, question.command, isValid ? excused : FULL_RUN_FAILURES)
+      return failure ?? paired.get(record) ?? (record.outcome === 'complete' ? [null] : [])
+    })
+  return {
+    // What the base lacks does not excuse a candidate that misses clearly more.
+    base: ofSide(sides.base, p <= ALPHA.clear ? FULL_RUN_FAILURES : shared),
+    candidate: ofSide(sides.candidate, wrongIn(candidate) > 10 * wrongIn(base) ? [] : shared),
+  }
+}
+
+/** Missed crashes and flaws of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
+function sharedKinds({ base, candidate }: Sides<Runs>): FlawKind[] {
+  return FULL_RUN_FAILURES.filter((kind) => {
+    const [before, after] = [base, candidate].map((runs) => ({
+      runs: runs.length,
+      failed: runs.filter((record) => flawOf(record, kind)).length,
+    })) as [Proportion, Proportion]
+    const { status } = attribute({ base: before, candidate: after, isRelative: true })
+    const isAlike = status === 'known' || (status === 'fixed' && after.failed > 0)
+    return kind !== 'saturated' && isAlike
+  })
+}
+
+/**
+ * The flaws of the compared runs that deny the result a ✓: one for each kind and side. A flaw that is not the subject's
+ * stands only if most runs have it, and one that spoils metrics only if they are primary.
+ */
+export function flawsOfSides(sides: Sides<Runs>, { command, primary }: Question): ComparisonFlaw[] {
+  const shared = sharedKinds(sides)
+  const flaws = Object.entries(sides).flatMap(([side, runs]): ComparisonFlaw[] => {
+    const notes = runs.flatMap((record) => [
+      ...useOfRun(record, command).notes.filter((flaw) => affects(flaw, record, primary)),
+      ...assessRun(record, shared),
+    ])
+    return [...Map.groupBy(notes, ({ kind }) => kind).values()].flatMap((found) => {
+      const { kind, fault, summary, advice } = found[0] as Flaw
+      if (fault !== 'subject' && 2 * found.length <= runs.length) return []
+      const where = `in ${found.length} of the ${side}'s ${plural(runs.length, 'run')}`
+      const isUnmeasured = fault === 'swimbench'
+      return {
+        kind,
+        message: `${where}, ${summary}`,
+        advice,
+        ...(isUnmeasured && { isUnmeasured }),
+      }
+    })
+  })
+  if (!shared.includes('crashes-missed')) flaws.push(...missedCrashes(sides.candidate, primary))
+  if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return flaws
+  const message =
+    'only the candidate reports just the ids of its updates, so it may be cutting them'
+  return [...flaws, { kind: 'updates-unchecked', message, advice: null }]
+}
+
+/** A crash that is never detected has no detection time, so the times of the other runs would flatter the candidate. */
+function missedCrashes(candidate: Runs, primary: readonly string[]): ComparisonFlaw[] {
+  const missed = candidate.filter((record) => flawOf(record, 'crashes-missed')).length
+  if (missed === 0 || !primary.some((id) => id.startsWith('detection.'))) return []
+  const message = `the detection times leave out the crashes that ${missed} of the candidate's ${plural(candidate.length, 'run')} missed`
+  return [{ kind: 'crashes-missed', message, advice: null, isUnmeasured: true }]
+}
+
+function affects(flaw: Flaw, record: RunRecord, primary: readonly string[]): boolean {
+  if (flaw.fault !== 'swimbench') return true
+  return primary.some((id) =>
+    flaw.kind === 'packets-unobserved' ? isUnobserved(id, record) : spoils(flaw, id),
+  )
+}
+
+/** What each side ran, as flaws. The same build on both sides is the purpose of an A/A test, so callers skip that. */
+export function flawsOfPrograms(base?: Executed, candidate?: Executed): ComparisonFlaw[] {
+  const relation = relatePrograms(base, candidate)
+  const text = describeRelation(relation)
+  if (text === undefined) return []
+  if ('path' in relation) return [{ kind: SAME_PROGRAM, ...text }]
+  return [{ kind: relation.adaptersDiffer ? 'adapters-differ' : 'identical-programs', ...text }]
+}
+
+/** The scenario's usual metrics. If swimbench could not measure a side's RTT, CPU time is judged too. */
+export function defaultPrimary(sides: Sides<Runs>): readonly string[] {
+  const usual = usualMetricsOf([...sides.base, ...sides.candidate])
+  const needsCpu = usual.includes('rtt.p50') && isMostlySpoiled(sides, 'rtt.p50')
+  return needsCpu ? [...usual, 'cpu.perAgent'] : usual
+}
+
+export function isMostlySpoiled(sides: Sides<Runs>, metric: string): boolean {
+  return Object.values(sides).some(
+    (runs) => 2 * runs.filter((record) => spoiledIn(record)(metric)).length > runs.length,
+  )
+}
+
+/** The flaws that have advice are warnings too. The code of one of them is older than its kind. */
+export function flawWarnings(flaws: readonly ComparisonFlaw[]): Warning[] {
+  return flaws.flatMap(({ kind, message, advice }) =>
+    advice === null
+      ? []
+      : { code: kind === 'not-probing' ? MEMBERS_NOT_PROBING : kind, message, advice },
+  )
+}
+
+export function hasAnyMetric(run: RunRecord | undefined, ids: readonly string[]): boolean {
+  return METRICS.some(({ id, of }) => ids.includes(id) && run && (of(run) ?? null) !== null)
+}
+
+/**
+ * The runs of a side that never has a primary metric, in the blocks where the other side has one. Such a commit no
+ * longer answers probes or detects crashes. Different implementations may simply report different things.
+ */
+function unmeasuredRuns(
+  runs: Runs,
+  others: Runs,
+  primary: readonly string[],
+): [RunRecord, RunFailure][] {
+  const isOurFailure = (run: RunRecord): boolean => primary.some(spoiledIn(run))
+  if (runs.some((run) => hasAnyMetric(run, primary) || isOurFailure(run))) return []
+  const symptom = `had no ${primary.join(' or ')}`
+  const detail = primary.some((metric) => metric.startsWith('detection.'))
+    ? 'the other side detected its crashes in the same time'
+    : 'the other side was measured with the same settings'
+  return runs
+    .filter(
+      (run, at) =>
+        run.implementation.name === others[at]?.implementation.name &&
+        hasAnyMetric(others[at], primary),
+    )
+    .map((run) => [run, failure(run, 'convergence', symptom, detail)])
+}
+
+function failure(
+  { id, config }: RunRecord,
+  name: RunFailure['name'],
+  symptom: string,
+  detail: string,
+  advice: string | null = null,
+): RunFailure {
+  const common = { run: id, nodes: config.nodes, exits: [], isAtStart: false }
+  return { name, ...common, symptom, detail, signature: symptom, advice }
+}
+
+/** `p` is that of the test that the candidate misses more. */
+function missedUpdates(
+  { base, candidate }: Sides<Runs>,
+  { primary, isPaired }: Question,
+  p: number,
+): Map<RunRecord, RunFailure> {
+  const failures = new Map<RunRecord, RunFailure>()
+  const fail = (record: RunRecord, symptom: string, detail: string, advice?: string) =>
+    failures.set(record, failure(record, 'updates', symptom, detail, advice))
+  for (const record of p <= ALPHA.clear ? candidate : [...base, ...candidate]) {
+    const missed = `${formatPercent(missedOf(record))} of deliveries were missed`
+    const unknownId = primary.find((id) => fallsOnMissing(record, id))
+    if (missedOf(record) === 1)
+      fail(record, 'delivered no update', missed, 'swimbench run with the same flags says why')
+    else if (unknownId !== undefined)
+      fail(
+        record,
+        `had no ${unknownId}`,
+        missed,
+        'Use a lower --updates rate, or name other metrics with --primary',
+      )
+  }
+  const failMisses = (worse: Runs, better: Runs, runs: Runs): void => {
+    const [more, fewer] = [worse, better].map((side) => formatPercent(mean(side.map(missedOf))))
+    for (const record of runs.filter((run) => !failures.has(run) && missedOf(run) > 0))
+      fail(record, 'missed more updates', `${more} of deliveries, against ${fewer}`)
+  }
+  if (p <= ALPHA.clear) failMisses(candidate, base, candidate)
+  else if (excessP(base, candidate, isPaired) <= ALPHA.clear) failMisses(base, candidate, base)
+  // One failed run keeps the verdict open, without blaming the candidate.
+  else if (p <= ALPHA.suspected)
+    failMisses(candidate, base, candidate.toSorted((a, b) => missedOf(b) - missedOf(a)).slice(0, 1))
+  return failures
+}
+
+/** A constant prefix is a failure only against a base that is known to print more. */
+function cutUpdates({ base, candidate }: Sides<Runs>): [RunRecord, RunFailure][] {
+  const known = base.flatMap((record) => checkedChars(record) ?? [])
+  if (known.length === 0) return []
+  const baseChars = Math.min(...known)
+  return candidate.flatMap((record) => {
+    const chars = record.updates?.prefixChars
+    if (chars === undefined || chars >= baseChars) return []
+    const detail = `members printed ${chars} characters of each update, against ${baseChars}`
+    const advice = 'If the member shortens payloads only to print them, make it print all of each'
+    return [[record, failure(record, 'updates', 'cut its updates', detail, advice)]]
+  })
+}
+
+/** How much of every payload is known to have arrived intact. Records before 0.6.0 do not say. */
+function checkedChars(record: RunRecord): number | undefined {
+  const { updates } = record
+  if (updates?.damaged !== 0 || printsOnlyIds(record)) return undefined
+  const hasDeliveries = updates.missed !== null && updates.missed < 1
+  return hasDeliveries ? (updates.prefixChars ?? updates.bytes) : undefined
+}
+
+function printsOnlyIds({ updates }: RunRecord): boolean {
+  return !!updates?.unchecked && updates.prefixChars === undefined
+}
+
+/** The deliveries that were damaged or repeated. */
+function wrongIn(runs: Runs): number {
+  return sum(runs.map(({ updates }) => (updates?.damaged ?? 0) + (updates?.repeated ?? 0)))
+}
+
+function missedOf({ updates }: RunRecord): number {
+  return updates?.missed ?? 0
+}
+
+function fallsOnMissing({ updates }: RunRecord, id: string): boolean {
+  const [, field, percentile] = PERCENTILE_ID.exec(id) ?? []
+  if (updates === undefined || field === undefined) return false
+  const { missing, rough } = updates[field as 'latency' | 'full']
+  return missing > 0 && rough[percentile as 'p50' | 'p99'] === null
+}
+
+/** The p-value of a t test that `one` misses more than `other`. Square roots even out the variance of rare misses. */
+function excessP(one: Runs, other: Runs, isPaired: boolean): number {
+  const isMeasured = [...one, ...other].every(({ updates }) => updates !== undefined)
+  if (!isMeasured || Math.min(one.length, other.length) < RUNS_MIN) return 1
+  if (mean(one.map(missedOf)) - mean(other.map(missedOf)) < MISSED_MARGIN) return 1
+  const [more = [], fewer = []] = [one, other].map((runs) => runs.map(missedOf).map(Math.sqrt))
+  const { mean: excess, error, degrees } = meanDifference(fewer, more, isPaired)
+  return (1 - studentTWithin(excess / error, degrees)) / 2
+}

@@ -1,0 +1,162 @@
+/** Builds a history from runs: selects the comparable ones, orders them, and searches for change points. */
+
+import {
+  circumstancesOf,
+  differences,
+  groupComparable,
+} from '../../metrics/comparison/circumstances.ts'
+import { spreadOf } from '../../metrics/comparison/compare-metric.ts'
+import { METRICS, PEER_METRICS, usualMetrics } from '../../metrics/comparison/metrics.ts'
+import type { Side } from '../../records/comparison.ts'
+import type { Quantity } from '../../records/quantity.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { runValues } from '../flaws/run-values.ts'
+import type { History, HistoryRun, HistorySeries, LineCommit, OtherGroup } from './history.ts'
+import { historyWarnings } from './history-warnings.ts'
+import { isWithin, lineOf, type PointWithRuns, pointsOf, type Since } from './points.ts'
+import { findSteps } from './steps.ts'
+
+export type HistoryRequest = {
+  readonly runs: readonly HistoryRun[]
+  /** If undefined, the usual metrics for this kind of run are shown. */
+  readonly metrics: readonly Quantity[] | undefined
+  /** The first-parent history, oldest first; undefined if no repository was found. */
+  readonly commits: readonly LineCommit[] | undefined
+  readonly since: Since | undefined
+  /** The id of a run. Only runs comparable with it are shown. By default, the group with the most commits is shown. */
+  readonly like: string | undefined
+}
+
+export function historyRun(record: RunRecord): HistoryRun {
+  const { node, kernel } = record.environment
+  return {
+    ...runValues(record),
+    commit: record.commit,
+    hasCrashes: record.detection.length > 0,
+    circumstances: circumstancesOf(record),
+    versions: { Node: node, kernel },
+  }
+}
+
+/**
+ * Builds metric series over commits; undefined if no run qualifies. If the repository has none of the commits,
+ * runs are ordered by time.
+ */
+export function buildHistory({
+  runs,
+  metrics,
+  commits,
+  since,
+  like,
+}: HistoryRequest): History | undefined {
+  const repositoryLine = commits === undefined ? undefined : lineOf(commits)
+  const line =
+    repositoryLine !== undefined && runs.some((run) => repositoryLine.has(run.commit?.sha))
+      ? repositoryLine
+      : undefined
+  const offLine = line === undefined ? [] : runs.filter((run) => !line.has(run.commit?.sha))
+  const runsInRange = runs.filter(
+    (run) => (line === undefined || line.has(run.commit?.sha)) && isWithin(run, since, line),
+  )
+  const groups = groupComparable(runsInRange).sort(mostCommitsFirst)
+  const chosenGroup =
+    like === undefined ? groups[0] : groups.find((group) => group.some(({ id }) => id === like))
+  if (chosenGroup === undefined) return undefined
+  const allPoints = pointsOf(chosenGroup, line)
+  const points = since?.kind === 'last' ? lastCommits(allPoints, since.commits) : allPoints
+  const hasPeers = chosenGroup.some(({ values }) => typeof values['peers.joinTime'] === 'number')
+  const defaultIds = hasPeers
+    ? PEER_METRICS
+    : usualMetrics(
+        chosenGroup.some(({ hasCrashes }) => hasCrashes),
+        chosenGroup.some(({ values }) => typeof values['updates.missed'] === 'number'),
+      )
+  const quantities = metrics ?? METRICS.filter(({ id }) => defaultIds.includes(id))
+  const series = quantities.map((metric) => seriesOf(points, metric))
+  const order = line === undefined ? 'time' : 'commits'
+  return {
+    order,
+    circumstances: chosenGroup[0]?.circumstances ?? {},
+    samples: null,
+    points: points.map(({ point }) => point),
+    series,
+    others: groups
+      .filter((group) => group !== chosenGroup)
+      .map((group) => otherGroup(chosenGroup, group))
+      // The sort is stable, so equally similar groups keep their order, with the most commits first.
+      .sort((one, other) => one.differences.length - other.differences.length),
+    warnings: historyWarnings({ order, points, series, offLine }),
+  }
+}
+
+/**
+ * Builds a history from plain samples, one point per run in the order given. `about` describes what counts as a
+ * run.
+ */
+export function sampleHistory(
+  { label, runs }: Side,
+  quantities: readonly Quantity[],
+  about: string,
+  since: number | undefined,
+): History {
+  const points = runs.slice(since === undefined ? 0 : -since).map(
+    (run): PointWithRuns => ({
+      point: {
+        label: run.id,
+        sha: null,
+        dirty: false,
+        subject: null,
+        at: null,
+        position: null,
+        runs: [run.id],
+      },
+      runs: [{ ...run, commit: null, circumstances: {}, versions: {} }],
+    }),
+  )
+  const series = quantities.map((quantity) => seriesOf(points, quantity))
+  return {
+    order: 'given',
+    circumstances: {},
+    samples: `${label}: ${about}`,
+    points: points.map(({ point }) => point),
+    series,
+    others: [],
+    warnings: historyWarnings({ order: 'given', points, series, offLine: [] }),
+  }
+}
+
+function seriesOf(points: readonly PointWithRuns[], quantity: Quantity): HistorySeries {
+  const { id, title, unit, better } = quantity
+  const spreads = points.map(({ runs }) => spreadOf(runs.flatMap((run) => run.values[id] ?? [])))
+  return { id, title, unit, better, spreads, ...findSteps(points, spreads, quantity) }
+}
+
+/** The points of the last `count` commits, including those of their runs with uncommitted changes. */
+function lastCommits(points: readonly PointWithRuns[], count: number): readonly PointWithRuns[] {
+  const names = [...new Set(points.map(({ point }) => point.sha ?? point.label))].slice(-count)
+  return points.filter(({ point }) => names.includes(point.sha ?? point.label))
+}
+
+function mostCommitsFirst(one: readonly HistoryRun[], other: readonly HistoryRun[]): number {
+  const latest = (runs: readonly HistoryRun[]) =>
+    runs
+      .map(({ startedAt }) => startedAt)
+      .sort()
+      .at(-1)
+  const isOlder = (latest(one) ?? '') < (latest(other) ?? '')
+  return commitsIn(other) - commitsIn(one) || other.length - one.length || (isOlder ? 1 : -1)
+}
+
+function commitsIn(runs: readonly HistoryRun[]): number {
+  return new Set(runs.map(({ id, commit }) => commit?.sha ?? id)).size
+}
+
+function otherGroup(shownRuns: readonly HistoryRun[], group: readonly HistoryRun[]): OtherGroup {
+  const [here, there] = [shownRuns[0]?.circumstances, group[0]?.circumstances]
+  return {
+    runs: group.length,
+    commits: commitsIn(group),
+    run: group.at(-1)?.id ?? '',
+    differences: differences(here ?? {}, there ?? {}),
+  }
+}

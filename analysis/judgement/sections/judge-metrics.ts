@@ -1,0 +1,123 @@
+/**
+ * Judges the metrics of one stage by t tests on their blocks.
+ *
+ * - regression, improvement: the estimate reaches the margin, and the change is shown to exceed half of it. All metrics
+ *   and looks share one error rate.
+ * - improvement, for a required metric: the estimate reaches the margin, and the change is shown to be below zero, as in
+ *   a plain comparison. An improvement fails no gate, so it has an error rate of its own.
+ * - equivalent: a one-sided 95 % bound rules out a change for the worse of the size of the margin. A section needs that
+ *   of all its required metrics at once, so this level needs no adjustment.
+ */
+
+import { counterChanges } from '../../metrics/changes/counter-changes.ts'
+import { compareSides } from '../../metrics/comparison/compare-sides.ts'
+import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
+import { isOnlyNotWorse, leaningOf } from '../../metrics/comparison/leaning.ts'
+import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { studentTQuantile } from '../../statistics/student-t.ts'
+import { weightedMean } from '../../statistics/weighted-mean.ts'
+import { runValues } from '../flaws/run-values.ts'
+import { type CheckedMetric, METRIC_CHECKS, type MetricCheck, type StageName } from './checks.ts'
+
+/** The runs at the same index form a block. */
+export type Blocks = Readonly<Record<'base' | 'candidate', readonly RunRecord[]>>
+
+/** The block counts at which a stage may stop. */
+export const STAGE_LOOKS: Readonly<Record<StageName, readonly number[]>> = {
+  steady: [BLOCKS_MIN, 9, 14, 40],
+  crash: [12, 24],
+  updates: [BLOCKS_MIN, 9, 14, 40],
+}
+
+/** The chance that any metric is a false regression. */
+const ERROR_RATE = 0.02
+const BOUND_COVERAGE = 0.9
+/** One-sided, for each of the 14 looks at required metrics. A false improvement then has a chance of at most 5 %. */
+const IMPROVEMENT_ALPHA = 0.0035
+const PAIRED = { normalizeBy: 'none', design: 'interleaved', seed: 0 } as const
+
+export function judgeMetrics(stage: StageName, blocks: Blocks, margin: number): CheckedMetric[] {
+  const checks = METRIC_CHECKS.filter((check) => check.stage === stage)
+  const primary = checks.map(({ metric }) => metric)
+  const sideOf = (label: keyof Blocks): Side => ({
+    label,
+    runs: pairedSide(blocks, label).runs.map((run) => {
+      const values = Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null]))
+      return { ...run, values }
+    }),
+  })
+  const options = { ...PAIRED, margin, primary }
+  const { metrics } = compareSides(sideOf('base'), sideOf('candidate'), options)
+  return checks.flatMap((check) =>
+    metrics
+      .filter(({ metric, change }) => metric === check.metric && change !== null)
+      .map((metric) => ({ ...check, result: judged(metric, check) })),
+  )
+}
+
+/** The members' counters and gauges that changed in the runs with updates. */
+export function countersUnderLoad(blocks: Blocks, margin: number): Change[] {
+  const options = { ...PAIRED, margin, primary: [] }
+  const changes = counterChanges(
+    pairedSide(blocks, 'base'),
+    pairedSide(blocks, 'candidate'),
+    options,
+  )
+  return changes.map((change) => ({ ...change, stage: 'updates' }))
+}
+
+function pairedSide(blocks: Blocks, label: keyof Blocks): Side {
+  const runs = blocks[label].map((record, at) =>
+    runValues(record, { block: at + 1, order: 'first' }),
+  )
+  return { label, runs }
+}
+
+function judged(metric: MetricComparison, check: MetricCheck): MetricComparison {
+  const { scale, blocks, baseLevel } = metric
+  const onScale = (change: number): number => (scale === 'ratio' ? Math.log1p(change) : change)
+  // A heap that is still filling grows on both sides, so a leak must at least double the base's growth.
+  const leakMargin = Math.max(check.leakPerS ?? metric.margin, baseLevel ?? 0)
+  const otherMargin = Math.max(metric.margin, scale === 'ratio' ? (check.marginMin ?? 0) : 0)
+  const margin = check.leak === undefined ? otherMargin : leakMargin
+  const { mean, error, degrees } = weightedMean(
+    blocks.map(({ change }) => onScale(change)),
+    blocks.map(({ weight = 1 }) => weight),
+  )
+  const alpha = ERROR_RATE / METRIC_CHECKS.length / STAGE_LOOKS[check.stage].length
+  const reach = (coverage: number): number => studentTQuantile(coverage, degrees) * error
+  const limit = onScale(margin)
+  const verdictOf = (): Verdict => {
+    if (blocks.length < BLOCKS_MIN) return 'inconclusive'
+    const isShown = Math.abs(mean) >= limit && Math.abs(mean) - reach(1 - 2 * alpha) > limit / 2
+    if (isShown) return mean > 0 ? 'regression' : 'improvement'
+    const isBetter = mean <= -limit && mean + reach(1 - 2 * IMPROVEMENT_ALPHA) < 0
+    if (check.isRequired && isBetter) return 'improvement'
+    return mean + reach(BOUND_COVERAGE) < limit ? 'equivalent' : 'inconclusive'
+  }
+  const verdict = verdictOf()
+  const reason =
+    verdict === 'inconclusive' ? 'a change beyond the margin is neither shown nor ruled out' : null
+  return {
+    ...metric,
+    title: check.title ?? metric.title,
+    margin,
+    verdict,
+    reason,
+    blocksToDecide: null,
+    pAdjusted: null,
+  }
+}
+
+/** Whether further blocks would probably turn an equivalent section into an improvement. */
+export function seemsImproved({ isRequired, result }: CheckedMetric): boolean {
+  return isRequired === true && isOnlyNotWorse(result) && leaningOf(result) === 'better'
+}
+
+/** Whether a metric keeps its section from being equivalent. One that is not required must at least seem worse. */
+export function isOpen({ isRequired, result }: CheckedMetric): boolean {
+  const { verdict, change, interval, margin } = result
+  const seemsWorse = (change ?? 0) >= margin && (interval?.[0] ?? 0) > 0
+  return verdict === 'inconclusive' && (isRequired === true || seemsWorse)
+}

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { storedStatusOf } from '../../../../analysis/conformance/result.ts'
+import { answersTo, likenessOf } from '../../../../analysis/judgement/failures/failure.ts'
+import { threadFailure } from '../../../../analysis/judgement/failures/reported-failures.ts'
+import { isRewording } from '../../../../analysis/judgement/failures/rewording.ts'
+import { THREAD_CRASH } from '../../../support/flawed-runs.ts'
+
+const crash = (cause, hasStack = true) => ({
+  kind: 'exit',
+  signature: `exited: ${cause}`,
+  hasStack,
+})
+
+test('two crashes are certainly the same only with a stack', () => {
+  const split = { kind: 'missed-expectation', signature: 'not-converged: a', hasStack: false }
+  assert.deepEqual(
+    [
+      likenessOf(crash('nil map in probe'), crash('nil map in probe')),
+      likenessOf(crash('SIGSEGV', false), crash('SIGSEGV', false)),
+      likenessOf(crash('nil map in probe'), crash('nil map in probeNode')),
+      likenessOf(crash('SIGSEGV', false), crash('SIGABRT', false)),
+      likenessOf(split, split),
+    ],
+    ['same', 'probably-same', 'probably-same', 'different', 'same'],
+  )
+})
+
+test('a logged error is the same whether or not its varying name was folded', () => {
+  const error = (text) => ({ kind: 'logged-error', signature: `error: ${text}`, hasStack: false })
+  const folded = error('cannot reach the peer <name>')
+  assert.deepEqual(
+    [
+      likenessOf(folded, error('cannot reach the peer alice')),
+      likenessOf(folded, error('cannot write the snapshot')),
+    ],
+    ['same', 'different'],
+  )
+  assert.ok(answersTo(folded, 'cannot reach the peer alice'))
+})
+
+test('a failure that is only probably known is stored as flaky, which denies the ✓', () => {
+  const known = { status: 'known', isSuspicious: false }
+  assert.deepEqual([storedStatusOf(known), storedStatusOf(known, true)], ['known', 'flaky'])
+})
+
+test("a thread's crash answers to the logged error that 0.6.0 took it for", () => {
+  const failure = threadFailure({ ...THREAD_CRASH, formerSignatures: ['thread # panicked at #:'] })
+  const stored = [failure.signature, 'error: thread # panicked at #:', 'error: other']
+  assert.deepEqual(
+    stored.map((one) => answersTo(failure, one)),
+    [true, true, false],
+  )
+})
+
+test('a message is reworded only if it keeps its meaning and its frequency', () => {
+  const logged = (signature, runs = 9, count = 4) => Array(runs).fill({ signature, count })
+  const earlier = logged('memberlist: Failed to decode ping request')
+  assert.deepEqual(
+    [
+      logged('memberlist: cannot parse the ping request'),
+      logged('memberlist: Failed to write the snapshot'),
+      logged('memberlist: join request lost its encryption key'),
+      logged('memberlist: cannot parse the ping request', 2),
+      logged('memberlist: cannot parse the ping request', 9, 40),
+    ].map((now) => isRewording(now, earlier)),
+    [true, false, false, false, false],
+  )
+})
