@@ -2,10 +2,13 @@
  * The type, version and validation of `results/<capture id>/capture.json`: a tool's findings about one process.
  * Each kind of capture adds its own payload.
  */
+
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
+import { memberCrash } from './member-crash.ts'
 import { memberExit } from './member-exit.ts'
+import { memberViolation } from './member-violation.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
 import { peers } from './peers.ts'
 import { perfStatReport } from './perf-stat-report.ts'
@@ -81,6 +84,9 @@ const common = z.object({
   peers: peers.exactOptional(),
   /** The started members that exited unexpectedly, earliest first. Absent if there were none. */
   exits: z.array(memberExit).exactOptional(),
+  /** As in a run's record, with times since the cluster started. Absent if there were none. */
+  crashes: z.array(memberCrash).exactOptional(),
+  violations: z.array(memberViolation).exactOptional(),
   /** Names of raw data in `traces/<capture id>/`. */
   files: z.array(z.string()),
   warnings: z.array(warning),

@@ -2,14 +2,16 @@
  * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
  * members and waits for them to converge. Disposing of the result undoes all of that.
  */
+import { PEERS_FAILED } from '../../analysis/metrics/peers.ts'
 import { FORWARDING_REFUSED, when } from '../../analysis/metrics/record-warnings.ts'
 import { portOf } from '../../analysis/readers/packets/address.ts'
+import type { Conduct } from '../../analysis/records/conduct.ts'
 import type { MemberExit } from '../../analysis/records/member-exit.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../analysis/records/traffic.ts'
 import { CpuDemand } from '../machine/cpu-demand.ts'
-import { UserError } from '../machine/errors.ts'
+import { messageOf, UserError } from '../machine/errors.ts'
 import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { reserveDefaultPorts } from '../machine/ports.ts'
@@ -32,6 +34,7 @@ import { peerFormatOf, refusePeersWith } from './peers/peer-options.ts'
 import { PeersProcess } from './peers/peers-process.ts'
 import { ScriptedPeers } from './peers/scripted-peers.ts'
 import { type ClusterOptions, DEFAULT_CLUSTER_NAME } from './processes/cluster-options.ts'
+import { adapterFailures, ConductLog } from './processes/conduct-log.ts'
 import { makeKeyFile } from './processes/key-file.ts'
 import type { ProcessObserver } from './processes/launched-process.ts'
 import { outputObserver } from './processes/member-output.ts'
@@ -102,6 +105,11 @@ export interface StartedCluster extends AsyncDisposable {
   /** Empty without `keepsCycles`. */
   readonly probes: ProbeLog
   readonly keyFile: string | undefined
+  /**
+   * What has gone wrong with the members and our instruments so far, with times since the start. It is complete once the
+   * cluster has stopped, because a member's last crash report is read when its process ends.
+   */
+  conduct(): Conduct
   /** The unexpected exits so far, earliest first. */
   exits(): MemberExit[]
 }
@@ -133,8 +141,11 @@ export async function startCluster(
 
   using cpu = new CpuDemand()
   let isForming = true
+  const conductLog = new ConductLog()
   const ownObserver: ProcessObserver = {
+    ended: (process) => void conductLog.takeEnd(process),
     event({ pid }, event) {
+      if (event.event === 'error') conductLog.takeError(event)
       if (spec.keepsCycles) probes.take(event)
       if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)
     },
@@ -176,6 +187,11 @@ export async function startCluster(
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
+  const breakdowns: Warning[] = []
+  const noteAs = (code: string) => (error: unknown) =>
+    breakdowns.push({ code, message: messageOf(error), advice: null })
+  network?.failed.catch(noteAs('network-lost'))
+  scriptedPeers?.failed.catch(noteAs(PEERS_FAILED))
   const ownedResources = resources.move()
   return {
     cluster,
@@ -186,6 +202,11 @@ export async function startCluster(
     packetObserver,
     probes,
     keyFile,
+    conduct: () => ({
+      config: { nodes: spec.nodes },
+      ...conductLog.recorded((atNs) => (atNs - cluster.startedAtNs) / 1e9),
+      warnings: [...warnings, ...breakdowns, ...adapterFailures(cluster.processes)],
+    }),
     exits: () =>
       cluster.processes
         .toSorted((a, b) => (a.exit?.atNs ?? 0) - (b.exit?.atNs ?? 0))

@@ -1,6 +1,8 @@
 /** Warnings for results that may reflect the adapter instead of the program. */
+
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import { adapterFailures } from '../cluster/processes/conduct-log.ts'
 import type { LaunchedProcess } from '../cluster/processes/launched-process.ts'
 
 type AdaptedProcess = Pick<LaunchedProcess, 'name'> &
@@ -10,13 +12,8 @@ export function adapterWarnings(
   { detection }: Pick<RunRecord, 'detection'>,
   processes: readonly AdaptedProcess[],
 ): Warning[] {
-  const failed = processes.find(({ adapterFailure }) => adapterFailure !== undefined)
-  if (failed !== undefined) {
-    const message = `swimbench killed ${failed.name}, because ${failed.adapterFailure}`
-    const advice =
-      "Check the adapter, and whether the member hung. If it is only slow, raise the adapter's timeoutMs."
-    return [{ code: 'adapter-failed', message, advice }]
-  }
+  const failures = adapterFailures(processes)
+  if (failures.length > 0) return failures
   const pattern = processes[0]?.unmatchedDeadPattern
   return when(
     pattern !== undefined && detection.length > 0,

@@ -440,7 +440,7 @@ export class MeasuredRun {
   }
 
   #onProcessExit(process: MeasuredProcess, note: (text: string) => void): void {
-    const exit = this.measurement.takeEnd(process)
+    const exit = this.measurement.conduct.takeEnd(process)
     // While the cluster forms, any exit ends the run, and an abort would be taken for an interruption.
     if (exit?.memory && this.#isFormed) this.#abortOnFailure.abort()
     if (process.condition !== 'died') return

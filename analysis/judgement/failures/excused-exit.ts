@@ -1,12 +1,14 @@
 /** Decides whether a member's exit was a correct response to what happened to it. A crash never is. */
+
 import { isCrash } from '../../readers/crash-report.ts'
+import type { Conduct } from '../../records/conduct.ts'
 import type { Fault } from '../../records/fault.ts'
 import { FAULTS, type FaultKind } from '../../records/fault-kinds.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Life, Timeline } from '../../records/timeline.ts'
 
-type Run = Pick<RunRecord, 'hosts' | 'faults' | 'timeline'>
+type Run = Pick<Conduct, 'hosts' | 'timeline'> & Pick<RunRecord, 'faults'>
 
 export function isExcused(exit: MemberExit, run: Run, stopsItself: RegExp | undefined): boolean {
   const { members, memory, lastLines } = exit

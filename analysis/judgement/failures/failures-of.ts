@@ -1,10 +1,10 @@
 /**
- * Lists the failures of a record. Every command takes them from here, and `flaws/treatments.ts` says which kinds it
+ * Lists the failures of a run, or of any other cluster. Every command takes them from here, and `flaws/treatments.ts` says which kinds it
  * has a use for. One failure never hides another: each signature is listed once, the worst first.
  */
 import { isCrash } from '../../readers/crash-report.ts'
+import { type Conduct, isRunRecord } from '../../records/conduct.ts'
 import { FAILURE_KINDS, type FailureKind } from '../../records/failures.ts'
-import type { RunRecord } from '../../records/run-record.ts'
 import { assessRun } from '../flaws/assess-run.ts'
 import {
   type Command,
@@ -50,11 +50,7 @@ const CLUSTER_KINDS = FLAW_KINDS.filter(
     !ITEMIZED.includes(kind),
 )
 
-export function failuresOf(
-  record: RunRecord,
-  command: Command,
-  context: RunContext = {},
-): Failure[] {
+export function failuresOf(record: Conduct, command: Command, context: RunContext = {}): Failure[] {
   const { ofCase = [], stopsItself, accepted = [] } = context
   const isUsed = (kind: FailureKind | FlawKind): boolean =>
     treatmentOf(kind, command) !== 'keep' && !accepted.includes(kind as FlawKind)
@@ -74,7 +70,9 @@ export function failuresOf(
     ...assessRun(record, CLUSTER_KINDS.filter(isUsed)).map(({ kind, signature, detail }) =>
       failureOf(kind as FailureKind, signature, { observed: detail }),
     ),
-    ...(isUsed('logged-error') ? loggedErrors(record).map(errorFailure) : []),
+    ...(isUsed('logged-error') && isRunRecord(record)
+      ? loggedErrors(record).map(errorFailure)
+      : []),
   ]
   const failures = [
     ...exits,

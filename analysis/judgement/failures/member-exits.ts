@@ -1,18 +1,20 @@
 /** Finds and describes the members that exited unexpectedly. */
+
 import { formatDurationShort, plural } from '../../formatting/format.ts'
+import type { Conduct } from '../../records/conduct.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
 import type { Detection, RunRecord } from '../../records/run-record.ts'
 import { isExcused } from './excused-exit.ts'
 import { describeMemoryStops } from './memory-stops.ts'
 
-type Run = Pick<RunRecord, 'exits' | 'perAgent' | 'hosts' | 'faults' | 'timeline'>
+type Run = Pick<Conduct, 'exits' | 'perAgent' | 'hosts' | 'faults' | 'timeline'>
 
 /**
  * The unexpected exits of a run, earliest first, without those that are excused. `stopsItself` is the adapter's pattern
  * for the last output of a member that exits by design.
  */
 export function exitsOf(run: Run, stopsItself?: RegExp): MemberExit[] {
-  const { exits, perAgent } = run
+  const { exits, perAgent = [], faults = [] } = run
   // Older and recovered records have only each member's outcome.
   const allExits: readonly MemberExit[] =
     exits ??
@@ -25,11 +27,11 @@ export function exitsOf(run: Run, stopsItself?: RegExp): MemberExit[] {
         afterS: null,
         lastLines: [],
       }))
-  return allExits.filter((exit) => !isExcused(exit, run, stopsItself))
+  return allExits.filter((exit) => !isExcused(exit, { ...run, faults }, stopsItself))
 }
 
 /** Whether the harness caused this crash. Older records also list a member's own unexpected exits in `detection`. */
-export function isInjected({ member, goneAtS }: Detection, faults: Run['faults']): boolean {
+export function isInjected({ member, goneAtS }: Detection, faults: RunRecord['faults']): boolean {
   return !faults.some(
     ({ kind, to, startedAtS }) => kind === 'died' && startedAtS === goneAtS && to?.includes(member),
   )

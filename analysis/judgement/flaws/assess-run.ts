@@ -32,6 +32,7 @@ import {
   PACKETS_UNOBSERVED,
 } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
+import { type Conduct, isRunRecord } from '../../records/conduct.ts'
 import type { MemberViolation } from '../../records/member-violation.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
 import { describeExits, exitsOf, lastLinesOf } from '../failures/member-exits.ts'
@@ -56,7 +57,7 @@ export type Flaw = {
 }
 
 type Observation = Pick<Flaw, 'summary'> & Partial<Omit<Flaw, 'kind' | 'fault' | 'spoils'>>
-type Rule = (record: RunRecord) => Observation | string | false | undefined
+type Rule<Evidence> = (record: Evidence) => Observation | string | false | undefined
 
 const SPOILS: Partial<Record<FlawKind, readonly string[]>> = {
   'members-unreached': ['cpu.', 'memory.', 'growth.', 'updates.cpuPerUpdate'],
@@ -74,10 +75,11 @@ export function spoils(flaw: Flaw, metric: string): boolean {
   return flaw.spoils.some((prefix) => metric.startsWith(prefix))
 }
 
-/** The flaws among `kinds`, causes before their symptoms. */
-export function assessRun(record: RunRecord, kinds: readonly FlawKind[] = FLAW_KINDS): Flaw[] {
+/** The flaws among `kinds`, causes before their symptoms. A cluster that left no run record has only those of its conduct. */
+export function assessRun(record: Conduct, kinds: readonly FlawKind[] = FLAW_KINDS): Flaw[] {
   return kinds.flatMap((kind) => {
-    const found = RULES[kind](record)
+    const conductRules: Partial<Record<FlawKind, Rule<Conduct>>> = CONDUCT_RULES
+    const found = isRunRecord(record) ? RULES[kind](record) : conductRules[kind]?.(record)
     if (!found) return []
     const finding = typeof found === 'string' ? { summary: found } : found
     const defaults = { detail: finding.summary, advice: null, signature: kind }
@@ -85,14 +87,15 @@ export function assessRun(record: RunRecord, kinds: readonly FlawKind[] = FLAW_K
   })
 }
 
-export function flawOf(record: RunRecord, kind: FlawKind): Flaw | undefined {
+export function flawOf(record: Conduct, kind: FlawKind): Flaw | undefined {
   return assessRun(record, [kind])[0]
 }
 
 /** A few errors are ordinary under faults. This many deny a run its ✓. */
 const MANY_ERROR_LINES = 1000
 
-const RULES: Readonly<Record<FlawKind, Rule>> = {
+/** These need no measurement, so they judge every cluster, whoever started it. */
+const CONDUCT_RULES = {
   'instrument-failed': (record) =>
     warned(record, [
       'network-lost',
@@ -104,6 +107,30 @@ const RULES: Readonly<Record<FlawKind, Rule>> = {
   'short-of-memory': memoryShortage,
   exit: (record) => exited(record, false),
   'thread-crash': (record) => threadCrashed(record, false),
+  'peers-behind': (record) => warned(record, [PEERS_BEHIND]),
+  'not-formed': (record) =>
+    warned(record, [NOT_FORMED], 'the cluster did not form, so nothing was measured'),
+  'not-converged': (record) => {
+    const partialViews = warned(record, ['partial-views'])
+    return (
+      (isRunRecord(record) ? hasNotConverged(record) : partialViews) && {
+        detail: 'the members did not all see each other',
+        ...partialViews,
+        summary: 'not every member saw every other one alive',
+      }
+    )
+  },
+  'peers-unknown': (record) =>
+    !warned(record, [PEERS_BEHIND, PEERS_FAILED]) && warned(record, [PEERS_UNKNOWN]),
+  'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
+  'thread-crash-on-stop': (record) => threadCrashed(record, true),
+  race: (record) => reported(record, 'race', (race) => race),
+  violation: (record) =>
+    reported(record, 'violation', (message) => `a member reported a violation: ${message}`),
+} satisfies Partial<Record<FlawKind, Rule<Conduct>>>
+
+const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
+  ...CONDUCT_RULES,
   'cpu-overload': (record) => {
     const shortage = record.cpuDelay?.isOwnLoad && flawOf(record, 'short-of-cpu')
     return shortage && `the members' own load made the machine ${shortage.summary}`
@@ -112,17 +139,6 @@ const RULES: Readonly<Record<FlawKind, Rule>> = {
     const shortage = record.outcome === 'interrupted' ? undefined : cpuShortage(record)
     return shortage && `short of CPU: ${shortage}`
   },
-  'peers-behind': (record) => warned(record, [PEERS_BEHIND]),
-  'not-formed': (record) =>
-    warned(record, [NOT_FORMED], 'the cluster did not form, so nothing was measured'),
-  'not-converged': (record) =>
-    hasNotConverged(record) && {
-      detail: 'the members did not all see each other',
-      ...warned(record, ['partial-views']),
-      summary: 'not every member saw every other one alive',
-    },
-  'peers-unknown': (record) =>
-    !warned(record, [PEERS_BEHIND, PEERS_FAILED]) && warned(record, [PEERS_UNKNOWN]),
   unfinished: (record) =>
     record.outcome === 'failed' && {
       detail: record.warnings[0]?.message ?? 'the run failed',
@@ -138,11 +154,6 @@ const RULES: Readonly<Record<FlawKind, Rule>> = {
     },
   hung: (record) => record.outcome !== 'interrupted' && warned(record, [MEMBERS_STALLED]),
   'fell-apart': fellApart,
-  'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
-  'thread-crash-on-stop': (record) => threadCrashed(record, true),
-  race: (record) => reported(record, 'race', (race) => race),
-  violation: (record) =>
-    reported(record, 'violation', (message) => `a member reported a violation: ${message}`),
   // The member's host was lost, or the scenario had misconfigured it.
   'excused-exit': (record) => {
     if (memoryShortage(record)) return false
@@ -220,7 +231,7 @@ const RULES: Readonly<Record<FlawKind, Rule>> = {
 
 /** The first warning that has one of these codes. Its message is the summary, unless another is given. */
 function warned(
-  { warnings }: RunRecord,
+  { warnings }: Conduct,
   codes: readonly Warning['code'][],
   summary?: string,
 ): Observation | undefined {
@@ -245,7 +256,7 @@ function times(event: string, count: number | null): string | false {
   return !!count && `${event} ${plural(count, 'time')}`
 }
 
-function exited(record: RunRecord, isOnStop: boolean): Observation | undefined {
+function exited(record: Conduct, isOnStop: boolean): Observation | undefined {
   const all = exitsOf(record)
   const exits = all.filter((exit) => !!exit.isOnStop === isOnStop)
   const [first] = exits
@@ -258,7 +269,7 @@ function exited(record: RunRecord, isOnStop: boolean): Observation | undefined {
   }
 }
 
-function threadCrashed({ crashes = [] }: RunRecord, isOnStop: boolean): Observation | undefined {
+function threadCrashed({ crashes = [] }: Conduct, isOnStop: boolean): Observation | undefined {
   const first = crashes.find((crash) => !!crash.isOnStop === isOnStop)
   if (first === undefined) return undefined
   const { signature, members } = first
@@ -273,7 +284,7 @@ function threadCrashed({ crashes = [] }: RunRecord, isOnStop: boolean): Observat
 }
 
 function reported(
-  { violations = [] }: RunRecord,
+  { violations = [] }: Conduct,
   kind: MemberViolation['kind'],
   summaryOf: (signature: string) => string,
 ): Observation | undefined {

@@ -1,11 +1,12 @@
 /** Applies a command's column of the treatment table to a run: may its values be used, and did the subject fail? */
+import type { Conduct } from '../../records/conduct.ts'
 import type { InvalidRuns } from '../../records/cpu-delay.ts'
 import type { FailureKind, RunFailure, ShownFailure } from '../../records/failures.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { causeOf, type Failure, shownOf } from '../failures/failure.ts'
 import { failuresOf } from '../failures/failures-of.ts'
 import { exitsOf } from '../failures/member-exits.ts'
-import { assessRun, type Flaw, flawOf } from './assess-run.ts'
+import { assessRun, type Flaw } from './assess-run.ts'
 import { type Command, FLAW_KINDS, type FlawKind, treatmentOf } from './treatments.ts'
 
 /**
@@ -63,20 +64,17 @@ export function useOfRun(
   const treated = (...treatments: string[]): Flaw[] =>
     flaws.filter(({ kind }) => treatments.includes(treatmentOf(kind, command)))
   const [unusable] = treated('fail', 'discard', 'void')
-  const counted = failuresOf(record, command, { accepted }).filter(({ kind }) =>
-    ['fail', 'count'].includes(treatmentOf(kind, command)),
-  )
-  const notFormed = flaws.find(({ kind }) => kind === 'not-formed')
+  const counted = countedFailures(record, command, accepted)
   return {
     problem: unusable && { kind: INVALID[unusable.kind] ?? 'failed', message: unusable.detail },
-    failure: storedFailure(record, counted, notFormed),
+    failure: storedFailure(record.id, record, counted, flaws),
     notes: treated('note'),
   }
 }
 
 /** The flaws that matter to a command, up to the first that voids the run. */
 export function standingFlaws(
-  record: RunRecord,
+  record: Conduct,
   command: Command,
   accepted: readonly FlawKind[] = [],
 ): Flaw[] {
@@ -88,12 +86,25 @@ export function standingFlaws(
   return voidAt < 0 ? flaws : flaws.slice(0, voidAt + 1)
 }
 
-/** The worst failure describes the run. */
-function storedFailure(
-  record: RunRecord,
+/** The failures that count against the subject in this command, worst first. */
+export function countedFailures(
+  conduct: Conduct,
+  command: Command,
+  accepted: readonly FlawKind[] = [],
+): Failure[] {
+  return failuresOf(conduct, command, { accepted }).filter(({ kind }) =>
+    ['fail', 'count'].includes(treatmentOf(kind, command)),
+  )
+}
+
+/** The worst failure describes the run. `flaws` are the standing ones. */
+export function storedFailure(
+  run: string,
+  record: Conduct,
   failures: readonly Failure[],
-  notFormed: Flaw | undefined,
+  flaws: readonly Flaw[],
 ): RunFailure | undefined {
+  const notFormed = flaws.find(({ kind }) => kind === 'not-formed')
   // Many crashes have no message, so their time must tell a commit that never starts from one that fails later.
   const shown = failures.map((one) =>
     notFormed && one.kind === 'exit' ? atTheStart(shownOf(one)) : shownOf(one),
@@ -102,16 +113,22 @@ function storedFailure(
   if (worst === undefined) return undefined
   const { kind } = worst
   const common = {
-    run: record.id,
+    run,
     nodes: record.config.nodes,
     exits: exitsOf(record),
     isAtStart: notFormed !== undefined,
     signature: causeOf(worst),
     shown,
   }
-  const [name, symptom] = FAILURES[kind] ?? []
-  if (name === undefined) return { name: 'exit', ...common, advice: notFormed?.advice ?? null }
-  const { detail, advice } = flawOf(record, kind as FlawKind) as Flaw
+  if (kind === 'exit' || kind === 'exit-on-stop')
+    return { name: 'exit', ...common, advice: notFormed?.advice ?? null }
+  // A failure that only its caller saw, such as undone work, has no flaw. Its signature is then its predicate.
+  const [name, symptom] = FAILURES[kind] ?? ['convergence', common.signature]
+  const flaw = assessRun(
+    record,
+    FLAW_KINDS.filter((one) => one === kind),
+  )[0]
+  const { detail = failures[0]?.evidence.observed, advice = null } = flaw ?? {}
   return { name, ...common, symptom, detail, advice }
 }
 

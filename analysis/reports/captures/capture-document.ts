@@ -1,9 +1,20 @@
 /** The report of a capture: a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
+
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
+import { failuresOfConduct } from '../../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../judgement/failures/member-exits.ts'
+import { assessRun } from '../../judgement/flaws/assess-run.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
-import { type Document, type Part, part, presentOf, tableOf, warningsOf } from '../document.ts'
+import {
+  asSentence,
+  type Document,
+  type Part,
+  part,
+  presentOf,
+  tableOf,
+  warningsOf,
+} from '../document.ts'
 import { syscallDocument } from '../syscalls/syscall-document.ts'
 import { findingsOf } from '../syscalls/syscall-findings.ts'
 import { clinicBlocks } from './clinic-blocks.ts'
@@ -29,13 +40,13 @@ export function captureDocument(
 
 function toolDocument(record: CaptureRecord, profiles: readonly Profile[]): Document {
   if (record.kind === 'syscalls')
-    return { ...syscallDocument(findingsOf(record)), ...earlyEndVerdict(record) }
+    return { ...syscallDocument(findingsOf(record)), ...troubleVerdict(record) }
   const { id, kind, tool, target, durationS, cost, warnings } = record
   const { title, blocks } = contentOf(record, profiles)
   return {
     command: kind,
     title: `${title} ${targetLabel(target)}`,
-    ...earlyEndVerdict(record),
+    ...troubleVerdict(record),
     about: [
       id,
       target.startedByUs
@@ -66,16 +77,22 @@ function contentOf(
   return { title: `clinic ${view} for`, blocks: clinicBlocks(conclusion) }
 }
 
-/** A headline for a capture that was cut short or during which a member exited. A complete capture has none. */
-function earlyEndVerdict({
-  outcome,
-  exits = [],
-  target,
-}: CaptureRecord): Pick<Document, 'verdict'> {
+/** A headline for a capture that was cut short, or in which a member failed. Any other capture has none. */
+function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
+  const { outcome, target } = record
+  const nodes = target.cluster?.nodes ?? 1
+  const exits = record.exits?.filter(({ isOnStop }) => !isOnStop) ?? []
   if (exits.length > 0) {
     const effect = outcome === 'target-ended' ? 'ended early' : 'is not of a steady cluster'
-    const text = `${describeExits(exits, target.cluster?.nodes ?? 1)}, so the capture ${effect}.`
+    const text = `${describeExits(exits, nodes)}, so the capture ${effect}.`
     return { verdict: { tone: 'bad', text, quote: lastLinesOf(exits) } }
+  }
+  const conduct = { ...record, config: { nodes } }
+  const [failure] = failuresOfConduct(conduct)
+  if (failure !== undefined) {
+    const { observed, quote } = failure.evidence
+    const summary = assessRun(conduct).find(({ kind }) => kind === failure.kind)?.summary
+    return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
   }
   if (outcome === 'complete') return {}
   const how =

@@ -83,7 +83,8 @@ export async function recordCapture<R extends CaptureRecord>(
       elapsedMs: 0,
       plannedMs: undefined,
     })
-    const record = await buildRecord(capturing)
+    // The members have stopped only now, if the tool's pages needed them.
+    const record = { ...(await buildRecord(capturing)), ...capturing.head }
     await writeCapture(folders, record)
     return { record, folders }
   } catch (error) {
@@ -102,15 +103,7 @@ export async function recordCapture<R extends CaptureRecord>(
 /** The record fields that all captures share, and the tool's own result in `seen`. */
 export type Watched<ToolResult> = Pick<
   CaptureRecord,
-  | 'durationS'
-  | 'outcome'
-  | 'target'
-  | 'cost'
-  | 'exits'
-  | 'updates'
-  | 'scenario'
-  | 'faults'
-  | 'peers'
+  'durationS' | 'outcome' | 'target' | 'cost' | 'updates' | 'scenario' | 'faults' | 'peers'
 > & {
   readonly seen: ToolResult
 }
@@ -121,16 +114,16 @@ export type Overtime = { readonly msMax: number; isEnough(): boolean }
 /** A capture in progress, with the steps that each tool's recorder calls. */
 export class Capturing {
   readonly folders: RunFolders
-  readonly head: RecordHeader
   hasAttached = false
   /** The period from when the tool finished attaching until it was told to stop. */
   window: TimeWindow = { fromNs: 0, toNs: 0 }
+  readonly #header: RecordHeader
   readonly #options: CaptureOptions
   readonly #observer: CaptureObserver
   readonly #outputPath: string
   /** The unexpected exits of members. They are recorded before any member is told to stop. */
   #exits: readonly MemberExit[] = []
-  #nodes = 1
+  #target: Target | undefined
   #hasFailedStart = false
 
   constructor(
@@ -140,13 +133,26 @@ export class Capturing {
     observer: CaptureObserver,
   ) {
     this.folders = folders
-    this.head = head
+    this.#header = head
     this.#options = options
     this.#observer = observer
     this.#outputPath = join(folders.traces, OUTPUT_FILE)
   }
 
   /** Whether the raw data is worth keeping after a failure. */
+  /** The fields that every record has, with the members' conduct. That is complete once the target is disposed of. */
+  get head(): RecordHeader & Pick<CaptureRecord, 'exits' | 'crashes' | 'violations'> {
+    const { exits: all = [], crashes, violations } = this.#target?.conduct() ?? {}
+    // A tool that started a member ends it by itself, so of the later exits only crashes count.
+    const exits = [...this.#exits, ...all.filter(({ isOnStop }) => isOnStop)]
+    return {
+      ...this.#header,
+      ...(exits.length > 0 && { exits }),
+      ...(crashes && { crashes }),
+      ...(violations && { violations }),
+    }
+  }
+
   get hasRawData(): boolean {
     return this.hasAttached || this.#hasFailedStart || this.#exits.length > 0
   }
@@ -160,7 +166,11 @@ export class Capturing {
     const note = (text: string) => this.#observer.note(text)
     const folder = this.folders.traces
     try {
-      return await openTargetOrCluster({ ...options, outputPath, note }, tool && { tool, folder })
+      this.#target = await openTargetOrCluster(
+        { ...options, outputPath, note },
+        tool && { tool, folder },
+      )
+      return this.#target
     } catch (error) {
       const hasOutput = Boolean(statSync(outputPath, { throwIfNoEntry: false })?.size)
       this.#hasFailedStart = hasOutput && !options.signal.aborted
@@ -175,7 +185,7 @@ export class Capturing {
   withExitsAsCause(error: unknown): unknown {
     const exits = this.#exits
     if (exits.length === 0 || !(error instanceof UserError)) return error
-    const lines = [describeExits(exits, this.#nodes), ...lastLinesOf(exits)]
+    const lines = [describeExits(exits, this.#target?.cluster?.nodes ?? 1), ...lastLinesOf(exits)]
     const output = this.files().includes(OUTPUT_FILE)
       ? ` The members' output is in ${this.#outputPath}`
       : ''
@@ -274,7 +284,6 @@ export class Capturing {
         usageWithTool === undefined
           ? null
           : captureCost(control, usageWithTool, rttSourceOf(target, window)),
-      ...(this.#exits.length > 0 && { exits: [...this.#exits] }),
       ...(updates && {
         updates: { rate: updates.rate, bytes: updates.bytes, published: updates.published },
       }),
@@ -325,8 +334,7 @@ export class Capturing {
     if (isGone && memberProcess !== undefined) {
       await this.#wait('waiting for the exit code', msMax, () => memberProcess.condition === 'died')
     }
-    this.#exits = target.exits()
-    this.#nodes = target.cluster?.nodes ?? 1
+    this.#exits = target.conduct().exits ?? []
   }
 
   #wait(phase: string, plannedMs: number, isOver: () => boolean): Promise<WaitResult> {

@@ -2,9 +2,12 @@
  * Tries a program in a small cluster, where one member leaves and one is killed, and lists what its output or its
  * adapter lacks.
  */
+
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
+import { failuresOfConduct } from '../../../analysis/judgement/failures/conduct.ts'
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
+import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { describeViews } from '../../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
@@ -139,11 +142,15 @@ async function examineProgram(
     const retry = await openSubject(withAllPeers(typedCommand))
     return [ALL_PEERS, ...(await examineProgram(retry.program, signal, note, true))]
   }
+  const ofMembership =
+    problem === undefined
+      ? await examineLeaveAndCrash(cluster, serverAdapter, timeoutMs, signal)
+      : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]
+  await cluster.stop()
   return [
     requiredCheck('ready', true, 'members report that they are listening', ''),
-    ...(problem === undefined
-      ? await examineLeaveAndCrash(cluster, serverAdapter, timeoutMs, signal)
-      : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]),
+    ...ofMembership,
+    ...(problem === undefined ? conductFindings(started.conduct()) : []),
     ...warnings
       .filter((one) => one !== problem)
       .map(({ message, advice }) => finding('process', 'warn', message, advice ?? undefined)),
@@ -152,6 +159,14 @@ async function examineProgram(
       : []),
     ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true)] : []),
   ]
+}
+
+/** Any failure here would fail every later run too. */
+function conductFindings(conduct: Conduct): DoctorFinding[] {
+  const advice = 'Fix this first: it counts against the program in every run.'
+  return failuresOfConduct(conduct).map(({ signature, evidence }) =>
+    requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
+  )
 }
 
 async function plainLogFindings(

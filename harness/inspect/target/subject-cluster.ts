@@ -77,7 +77,7 @@ export async function startSubjectCluster(
       },
     }),
   )
-  const { cluster, formation, probes, exits } = started
+  const { cluster, formation, probes, conduct } = started
   options.signal.throwIfAborted()
   if (formation.kind === 'broken') {
     const { outputPath } = options
@@ -119,7 +119,7 @@ export async function startSubjectCluster(
     faults,
     peers,
     pids,
-    exits,
+    conduct,
     warmupMs: Math.min(subject.warmupMs, WARM_UP_MS_MAX),
     get cluster() {
       return {
@@ -131,7 +131,7 @@ export async function startSubjectCluster(
       ...startProblems,
       ...(peers?.warnings ?? []),
       ...(faults?.warnings() ?? []),
-      ...exitedPeerWarnings(exits(), address),
+      ...exitedPeerWarnings(conduct().exits ?? [], address),
       ...pollingWarnings(program),
       ...updateWarnings(workload?.result()),
     ],

@@ -3,7 +3,7 @@
  * Only started processes are ever stopped.
  */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { MemberExit } from '../../../analysis/records/member-exit.ts'
+import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { ProbeLog } from '../../cluster/packets/probe-log.ts'
@@ -56,8 +56,8 @@ export interface Target extends AsyncDisposable {
   readonly warmupMs?: number
   /** Problems with the started cluster so far. */
   warnings(): readonly Warning[]
-  /** The started members that have exited unexpectedly so far, earliest first. */
-  exits(): readonly MemberExit[]
+  /** What has gone wrong with the started members so far. It is complete once the target is disposed of. */
+  conduct(): Conduct
   isAlive(): boolean
   /** The member's whole process tree, `pid` first. Just `pid` for a process that was found. */
   pids(): readonly number[]
@@ -117,7 +117,11 @@ export async function targetOf(
     isOurs: agent !== undefined,
     agent,
     warnings: () => [],
-    exits: () => [agent?.process.unexpectedExit ?? []].flat(),
+    conduct: () => ({
+      config: { nodes: 1 },
+      exits: [agent?.process.unexpectedExit ?? []].flat(),
+      warnings: [],
+    }),
     isAlive: () => isRunning(runningProcess),
     pids: () => [pid],
     memberPids: () => [[pid]],

@@ -112,11 +112,9 @@ export function buildRecord(
     bareRtt: facts.bareRtt,
     runtime: runtimeUseOf(measurement.lives),
     lag: lag ? figures.lag : null,
-    ...(measurement.exits.length > 0 && { exits: [...measurement.exits] }),
     // The journal of a killed run has only events.
     ...(!facts.isRecovered && measurement.loggedErrors()),
-    ...measurement.crashes.recorded((atNs) => measurement.secondsAt(atNs)),
-    ...measurement.violations.recorded((atNs) => measurement.secondsAt(atNs)),
+    ...measurement.conduct.recorded((atNs) => measurement.secondsAt(atNs)),
     ...(facts.peers && {
       peers: { ...facts.peers, ...(options.updates && { load: options.updates }) },
     }),

@@ -5,19 +5,17 @@
 
 import type { AgentEvent, ErrorEvent } from '../../../agent/contract.ts'
 import { type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
-import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts, RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
+import { ConductLog } from '../../cluster/processes/conduct-log.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, increaseOf, type MeasuredProcess } from './agent-life.ts'
 import { CounterLog } from './counter-log.ts'
-import { CrashLog } from './crash-log.ts'
 import { CycleLog } from './cycle-log.ts'
 import { ErrorLog, type LogSource } from './error-log.ts'
 import { ThreadLog } from './thread-log.ts'
 import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
-import { ViolationLog } from './violation-log.ts'
 
 export const UNKNOWN_COUNTS: ProbeCounts = {
   intended: null,
@@ -40,8 +38,6 @@ export class Measurement {
   readonly lives: AgentLife[] = []
   /** Non-fatal errors from the whole run: the first message of each code. */
   readonly agentErrors = new Map<string, string>()
-  /** Includes exits before the measurement window, and those of processes that never became ready. */
-  readonly exits: MemberExit[] = []
   readonly cycles = new CycleLog()
   readonly counters: CounterLog = new CounterLog(this)
   readonly threads: ThreadLog = new ThreadLog(() =>
@@ -53,14 +49,14 @@ export class Measurement {
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
-  readonly violations: ViolationLog = new ViolationLog()
   /** When each host sent packets. Undefined if packets were not observed. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   beganAtNs: number | undefined
   endedAtNs: number | undefined
   isFrozen = false
   readonly #errors = new ErrorLog()
-  readonly crashes: CrashLog = new CrashLog(this.#errors)
+  /** Includes what happened before and after the measurement window. */
+  readonly conduct: ConductLog = new ConductLog(this.#errors)
   readonly #livesOf = new Map<string, AgentLife[]>()
 
   /** `cpuWaitOf` is omitted when the members' processes are not monitored. */
@@ -99,7 +95,7 @@ export class Measurement {
         this.counters.take(this.#lifeOf(event.agent, process), event)
         return
       case 'error':
-        if (!this.violations.take(event)) this.#takeError(event)
+        if (!this.conduct.takeError(event)) this.#takeError(event)
         return
     }
   }
@@ -107,17 +103,6 @@ export class Measurement {
   /** Takes a line that is not an event. Errors during the shutdown depend on the order in which members stop. */
   takeLog(members: readonly string[], text: string, source: LogSource): void {
     if (!this.isFrozen) this.#errors.take(members, text, source)
-  }
-
-  /** Takes the exit and the fatal reports of a process that has ended. */
-  takeEnd(process: MeasuredProcess): MemberExit | undefined {
-    for (const crash of process.crashes?.survived ?? []) this.crashes.take(process.addresses, crash)
-    const exit = process.unexpectedExit ?? process.crashOnStop
-    if (exit === undefined) return undefined
-    const logged = this.#errors.forget(process.crashes?.endingLogLines ?? [])
-    if (logged.length > 0) exit.formerSignatures = [...(exit.formerSignatures ?? []), ...logged]
-    this.exits.push(exit)
-    return exit
   }
 
   loggedErrors(): Pick<RunRecord, 'errors' | 'errorsCut'> {

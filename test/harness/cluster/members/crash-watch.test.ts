@@ -7,8 +7,8 @@ import {
   formerSignaturesOf,
 } from '../../../../analysis/judgement/signatures/signature.ts'
 import { isCrash } from '../../../../analysis/readers/crash-report.ts'
+import { CrashLog } from '../../../../harness/cluster/members/crash-log.ts'
 import { CrashWatch } from '../../../../harness/cluster/members/crash-watch.ts'
-import { CrashLog } from '../../../../harness/run/recording/crash-log.ts'
 import { ErrorLog } from '../../../../harness/run/recording/error-log.ts'
 import { crashCases, RUNTIMES } from '../../../support/crash-fixtures.ts'
 

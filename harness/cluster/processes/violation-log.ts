@@ -6,7 +6,7 @@ import { reportIn } from '../../../analysis/readers/crash-report.ts'
 import { quotable } from '../../../analysis/readers/logs/redact.ts'
 import type { MemberViolation } from '../../../analysis/records/member-violation.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { RACE_CODE } from '../../cluster/processes/race-reader.ts'
+import { RACE_CODE } from './race-reader.ts'
 
 const SIGNATURES_MAX = 50
 /** Of each stack in a race report. */

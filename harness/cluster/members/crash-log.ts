@@ -2,10 +2,14 @@
 import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import type { MemberCrash } from '../../../analysis/records/member-crash.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { SurvivedCrash } from '../../cluster/members/crash-watch.ts'
-import type { ErrorLog } from './error-log.ts'
+import type { SurvivedCrash } from './crash-watch.ts'
 
 const SIGNATURES_MAX = 50
+
+export type LoggedErrors = {
+  /** Removes these lines from the errors, and returns the signatures that they had there. */
+  forget(lines: readonly string[]): string[]
+}
 
 type Entry = Omit<MemberCrash, 'atS' | 'isOnStop' | 'formerSignatures'> & {
   readonly atNs: number
@@ -15,9 +19,9 @@ type Entry = Omit<MemberCrash, 'atS' | 'isOnStop' | 'formerSignatures'> & {
 
 export class CrashLog {
   readonly #found = new Map<string, Entry>()
-  readonly #errors: ErrorLog
+  readonly #errors: LoggedErrors
 
-  constructor(errors: ErrorLog) {
+  constructor(errors: LoggedErrors) {
     this.#errors = errors
   }
 

@@ -1,0 +1,27 @@
+/** Judges a cluster that leaves no run record, such as a cost run or an untimed trial, by the rules of a comparison's runs. */
+import type { Conduct } from '../../records/conduct.ts'
+import type { RunFailure } from '../../records/failures.ts'
+import { countedFailures, standingFlaws, storedFailure } from '../flaws/use-of-run.ts'
+import { type Failure, severityOf } from './failure.ts'
+
+/** What counts against the subject, worst first. A failure of our instruments excuses only what it may have caused. */
+export function failuresOfConduct(conduct: Conduct): Failure[] {
+  return countedFailures(conduct, 'compare')
+}
+
+/** `more` are failures that only the caller can see, such as undone work. Undefined if there is no failure at all. */
+export function runFailureOf(
+  run: string,
+  conduct: Conduct,
+  more: readonly Failure[] = [],
+): RunFailure | undefined {
+  const failures = [...failuresOfConduct(conduct), ...more].sort(
+    (a, b) => severityOf(a.kind) - severityOf(b.kind),
+  )
+  return storedFailure(run, conduct, failures, standingFlaws(conduct, 'compare'))
+}
+
+/** Why the cluster says nothing about the subject: one of our instruments failed, or the machine ran out of memory. */
+export function breakdownOf(conduct: Conduct): string | undefined {
+  return standingFlaws(conduct, 'compare').find(({ fault }) => fault !== 'subject')?.detail
+}

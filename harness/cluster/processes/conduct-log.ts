@@ -1,0 +1,63 @@
+/** Collects what a cluster's members themselves show to be wrong: exits, crash reports, races and violations. */
+import type { ErrorEvent } from '../../../agent/contract.ts'
+import type { Conduct } from '../../../analysis/records/conduct.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
+import { CrashLog, type LoggedErrors } from '../members/crash-log.ts'
+import type { LaunchedProcess } from './launched-process.ts'
+import { ViolationLog } from './violation-log.ts'
+
+/** A simulated process has none of the optional parts. */
+export type EndedProcess = Pick<LaunchedProcess, 'addresses'> &
+  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes'>>
+
+export class ConductLog {
+  /** In the order in which the processes ended. Includes those that never became ready. */
+  readonly #exits: MemberExit[] = []
+  readonly #violations = new ViolationLog()
+  readonly #crashes: CrashLog
+  readonly #errors: LoggedErrors
+
+  /** The lines of crash reports are taken out of `errors`, for a caller that keeps logged errors. */
+  constructor(errors: LoggedErrors = { forget: () => [] }) {
+    this.#errors = errors
+    this.#crashes = new CrashLog(errors)
+  }
+
+  /** Returns false for an ordinary error, which is no misconduct. */
+  takeError(event: ErrorEvent): boolean {
+    return this.#violations.take(event)
+  }
+
+  /** Takes the exit and the fatal reports of a process that has ended. Returns the exit, unless it was an orderly one. */
+  takeEnd(process: EndedProcess): MemberExit | undefined {
+    for (const crash of process.crashes?.survived ?? [])
+      this.#crashes.take(process.addresses, crash)
+    const exit = process.unexpectedExit ?? process.crashOnStop
+    if (exit === undefined) return undefined
+    const logged = this.#errors.forget(process.crashes?.endingLogLines ?? [])
+    if (logged.length > 0) exit.formerSignatures = [...(exit.formerSignatures ?? []), ...logged]
+    this.#exits.push(exit)
+    return exit
+  }
+
+  recorded(secondsAt: (atNs: number) => number): Pick<Conduct, 'exits' | 'crashes' | 'violations'> {
+    return {
+      ...(this.#exits.length > 0 && { exits: [...this.#exits] }),
+      ...this.#crashes.recorded(secondsAt),
+      ...this.#violations.recorded(secondsAt),
+    }
+  }
+}
+
+/** The exit of a member whose adapter failed is our doing, and this warning says so. */
+export function adapterFailures(
+  processes: readonly Partial<Pick<LaunchedProcess, 'name' | 'adapterFailure'>>[],
+): Warning[] {
+  const failed = processes.find(({ adapterFailure }) => adapterFailure !== undefined)
+  if (failed === undefined) return []
+  const message = `swimbench killed ${failed.name}, because ${failed.adapterFailure}`
+  const advice =
+    "Check the adapter, and whether the member hung. If it is only slow, raise the adapter's timeoutMs."
+  return [{ code: 'adapter-failed', message, advice }]
+}
