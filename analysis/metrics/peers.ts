@@ -1,12 +1,14 @@
 /** The limits of a run among scripted peers: the metrics that it cannot have, and what makes the others unreliable. */
 import { formatDuration, plural } from '../formatting/format.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
-import { MEMBERS_STALLED, when } from './record-warnings.ts'
+import { when } from './record-warnings.ts'
 
 /** The codes of the warnings. The first two are failures of swimbench. */
 export const PEERS_FAILED = 'peers-failed'
 export const PEERS_BEHIND = 'peers-behind'
 export const PEERS_UNKNOWN = 'peers-unknown'
+export const PEERS_UNANSWERED = 'probes-unanswered'
+export const PEERS_MISLISTED = 'wrong-member-list'
 export const PEERS_UNSETTLED = 'peers-unsettled'
 export const PEERS_SUSPECTED = 'peers-suspected'
 export const GOSSIP_SATURATED = 'gossip-saturated'
@@ -14,8 +16,6 @@ export const DATAGRAMS_DROPPED = 'datagrams-dropped'
 
 /** For a program that does not state its own. */
 const PROBE_TIMEOUT_S = 0.5
-/** This many of the peers' pings may still await their acks when the measurement ends. */
-const UNANSWERED = { count: 3, share: 0.05 }
 /** Fewer unsent broadcasts are merely waiting for the next rounds of gossip. */
 const BACKLOG_MIN = 100
 
@@ -49,7 +49,7 @@ type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> & {
 
 export function peerWarnings({ peers, implementation, faults }: AmongPeers): Warning[] {
   if (!peers?.script) return []
-  const { lagS, dropped, unreadable, backlog, refutations, pings, acks } = peers.script
+  const { lagS, dropped, unreadable, backlog, refutations } = peers.script
   const timeoutS = Number(implementation.settings['probeTimeoutS'] ?? PROBE_TIMEOUT_S)
   if (lagS > timeoutS || dropped > 0) {
     const symptom =
@@ -70,14 +70,6 @@ export function peerWarnings({ peers, implementation, faults }: AmongPeers): War
       PEERS_FAILED,
       `the scripted peers could not read ${plural(unreadable, 'message')}`,
       'The member may have missed answers. --packets saves a capture.',
-    ),
-    ...when(
-      faults.length === 0 &&
-        unreadable === 0 &&
-        pings - acks > Math.max(UNANSWERED.count, UNANSWERED.share * pings),
-      MEMBERS_STALLED,
-      `a member hung (it answered ${acks} of ${plural(pings, 'ping')})`,
-      'Look for a deadlock or an endless loop, and check the output in events.jsonl.',
     ),
     ...when(
       !!peers.dropped,

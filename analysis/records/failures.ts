@@ -17,6 +17,8 @@ export const FAILURE_KINDS = [
   'not-converged',
   'peers-unknown',
   'hung',
+  'probes-unanswered',
+  'wrong-member-list',
   'fell-apart',
   'missed-expectation',
   'crashes-missed',

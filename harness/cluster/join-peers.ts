@@ -7,6 +7,7 @@ import type { Warning } from '../../analysis/records/run-record.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readTreeUsage } from '../machine/process-sampler.ts'
 import { awaitFormation, brokenFormation, type Formation, type Forming } from './formation.ts'
+import type { WatchedMember } from './peers/conduct-watch.ts'
 import { UNKNOWN_KEY } from './peers/formats/wire-format.ts'
 import type { ScriptedPeers } from './peers/scripted-peers.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
@@ -83,6 +84,7 @@ async function learnAndSettle(
     `a member was still gossiping ${DRAIN_MS_MAX / 1000} s after it had learnt the cluster, so it was not at rest`,
     'Use a longer --warmup, or fewer --peers.',
   )
+  peers.watch(() => watchedMembers(cluster))
   const formation = await awaitFormation(cluster, forming)
   if (formation.kind !== 'converged') return { formation, join, warnings }
   return { formation: { ...formation, atNs: Math.max(formation.atNs, learntAtNs) }, join, warnings }
@@ -102,6 +104,12 @@ async function drain(
   }
   peers.drain(false)
   return false
+}
+
+function watchedMembers({ slots }: ProcessCluster): WatchedMember[] {
+  return slots
+    .filter(({ process, hasLeft }) => process.condition === 'running' && !hasLeft)
+    .map(({ address, process }) => ({ address, pid: process.pid }))
 }
 
 function unknownPeers({ count, missing }: ScriptedPeers): Warning {

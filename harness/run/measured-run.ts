@@ -238,7 +238,9 @@ export class MeasuredRun {
     }
     network?.failed.catch(abortWith('network-lost'))
     cluster.peers?.failed.catch(abortWith(PEERS_FAILED))
-    return await this.measure(cluster, { ...parts, network, packetObserver })
+    const result = await this.measure(cluster, { ...parts, network, packetObserver })
+    this.warnings.push(...(cluster.peers?.misconduct() ?? []))
+    return result
   }
 
   /** When this returns, all members are gone and their output has been read. */

@@ -22,6 +22,10 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   unfinished: 'The run or its scenario failed',
   interrupted: 'The run was interrupted or killed',
   hung: 'A member fell silent for 1.5 s and ten times its longest gap, without faults',
+  'probes-unanswered':
+    "The member left a scripted peer's ping unanswered for 2 s, or ignored over 5 % of them",
+  'wrong-member-list':
+    'The member kept listing a scripted peer that had gone, or stopped listing a running one',
   'fell-apart': 'Without faults, members were declared dead and stayed missing',
   'exit-on-stop': 'A member crashed while it left or stopped',
   violation: 'A member reported that a call broke its contract',

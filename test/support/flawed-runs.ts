@@ -70,6 +70,8 @@ export const FLAWS = {
   unfinished: { outcome: 'failed' },
   interrupted: { outcome: 'interrupted' },
   hung: warned('members-stalled'),
+  'probes-unanswered': warned('probes-unanswered'),
+  'wrong-member-list': warned('wrong-member-list'),
   'fell-apart': {
     falsePositives: { suspicions: 1, deaths: 1 },
     sizes: [{ atS: 1, least: 2, median: 3, most: 3 }],

@@ -19,7 +19,9 @@ import {
   GOSSIP_SATURATED,
   PEERS_BEHIND,
   PEERS_FAILED,
+  PEERS_MISLISTED,
   PEERS_SUSPECTED,
+  PEERS_UNANSWERED,
   PEERS_UNKNOWN,
   PEERS_UNSETTLED,
 } from '../../metrics/peers.ts'
@@ -153,6 +155,8 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
       detail: record.warnings[0]?.message ?? 'the run was interrupted',
     },
   hung: (record) => record.outcome !== 'interrupted' && warned(record, [MEMBERS_STALLED]),
+  'probes-unanswered': (record) => warned(record, [PEERS_UNANSWERED]),
+  'wrong-member-list': (record) => warned(record, [PEERS_MISLISTED]),
   'fell-apart': fellApart,
   // The member's host was lost, or the scenario had misconfigured it.
   'excused-exit': (record) => {

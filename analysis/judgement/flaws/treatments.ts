@@ -56,6 +56,8 @@ const TABLE = {
   'incomplete':             ['subject',   'keep',  'keep',    'keep',    'weigh',   'keep',    'keep'],
   'missed-expectation':     ['subject',   'keep',  'keep',    'keep',    'fail',    'keep',    'keep'],
   'hung':                   ['subject',   'fail',  'fail',    'fail',    'keep',    'fail',    'fail'],
+  'probes-unanswered':      ['subject',   'fail',  'fail',    'fail',    'fail',    'fail',    'fail'],
+  'wrong-member-list':      ['subject',   'fail',  'fail',    'fail',    'fail',    'fail',    'fail'],
   'fell-apart':             ['subject',   'keep',  'count',   'count',   'keep',    'keep',    'keep'],
   'exit-on-stop':           ['subject',   'fail',  'count',   'count',   'fail',    'count',   'keep'],
   'thread-crash-on-stop':   ['subject',   'fail',  'count',   'count',   'fail',    'count',   'keep'],

@@ -36,6 +36,8 @@ const FAILURES: Partial<Record<FlawKind | FailureKind, readonly [RunFailure['nam
   'peers-unknown': ['convergence', 'lost track of its peers'],
   overwhelmed: ['convergence', 'was overwhelmed'],
   hung: ['convergence', 'hung'],
+  'probes-unanswered': ['convergence', 'left probes unanswered'],
+  'wrong-member-list': ['convergence', 'kept a wrong member list'],
   'fell-apart': ['convergence', 'fell apart'],
   'thread-crash': ['convergence', 'had a thread crash'],
   'thread-crash-on-stop': ['convergence', 'had a thread crash when told to stop'],

@@ -1,5 +1,7 @@
 /** The interface through which a run and its scenario control a cluster's scripted peers. `../peers/` implements it. */
 import type { PeerChanges, ScriptCounts } from '../../../analysis/records/peers.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { ReceivedEvent } from './member-rows.ts'
 import type { PeerView } from './reported-views.ts'
 
@@ -55,6 +57,16 @@ export interface Peers {
   /** Starts or stops emptying the real members' broadcast queues. The status tells when they are empty. */
   drain(isOn: boolean): void
   status(): Promise<ScriptStatus>
+
+  /**
+   * The pings that a real member has left unanswered, and the errors in its member list, since the cluster formed. Valid
+   * at any time, also after the stop.
+   */
+  misconduct(): Warning[]
+  /** Keeps the effects of a network fault from counting as misconduct, until the returned function is called. */
+  allowFor(conditions: Conditions): () => void
+  /** The members are about to be stopped, so their conduct is no longer judged. */
+  endWatch(): void
 
   /** The address of the peer with this host, address or name. Undefined for anything else. */
   resolve(text: string): string | undefined

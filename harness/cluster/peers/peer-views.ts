@@ -29,9 +29,18 @@ export class PeerViews {
   }
 
   isGone(peer: string): boolean {
-    return [...this.#views.values()].every(
-      ({ alive, suspect }) => !alive.has(peer) && !suspect.has(peer),
-    )
+    return [...this.#views.keys()].every((member) => !this.lists(member, peer))
+  }
+
+  /** Whether the member lists the peer as alive or suspect. */
+  lists(member: string, peer: string): boolean {
+    const view = this.#views.get(member)
+    return view !== undefined && (view.alive.has(peer) || view.suspect.has(peer))
+  }
+
+  /** The running peers that the member does not list at all. */
+  unlistedBy(member: string): string[] {
+    return [...(this.#views.get(member)?.missing ?? [])].filter((peer) => !this.lists(member, peer))
   }
 
   of(member: string): PeerView[] {

@@ -5,8 +5,7 @@ import { type RunningCommand, startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { compileCache } from '../../machine/files/user-cache.ts'
 import type { VirtualHost } from '../../network/virtual-switch.ts'
-import type { ScriptStatus } from '../members/peers.ts'
-import type { PeersCommand, PeersSetup } from './process/control.ts'
+import type { PeersCommand, PeersSetup, Replies } from './process/control.ts'
 
 const ENTRY = fileURLToPath(new URL(`./process/main${extname(import.meta.url)}`, import.meta.url))
 /** The young generation would otherwise grow to most of the process's memory. */
@@ -17,8 +16,8 @@ export class PeersProcess implements AsyncDisposable {
   /** Rejects when the process has ended unexpectedly. Never resolves. */
   readonly failed: Promise<never>
   readonly #command: RunningCommand
-  /** The requests for the status that await a reply, in the order of the replies. */
-  readonly #pending: PromiseWithResolvers<ScriptStatus>[] = []
+  /** The requests that await a reply, in the order of the replies. */
+  readonly #pending: PromiseWithResolvers<unknown>[] = []
   readonly #failure = Promise.withResolvers<never>()
   #isEnding = false
 
@@ -30,7 +29,7 @@ export class PeersProcess implements AsyncDisposable {
       await startCommand(file, args, { environment, stdin: 'pipe', bound: true }),
     )
     started.send(setup)
-    await started.status()
+    await started.ask('status')
     return started
   }
 
@@ -45,12 +44,12 @@ export class PeersProcess implements AsyncDisposable {
     if (!this.#isEnding) this.#command.stdin?.write(`${JSON.stringify(line)}\n`)
   }
 
-  async status(): Promise<ScriptStatus> {
+  async ask<Kind extends keyof Replies>(kind: Kind): Promise<Replies[Kind]> {
     if (this.#command.exit !== undefined) throw this.#exitError()
-    const reply = Promise.withResolvers<ScriptStatus>()
+    const reply = Promise.withResolvers<unknown>()
     this.#pending.push(reply)
-    this.send({ kind: 'status' })
-    return await reply.promise
+    this.send({ kind })
+    return (await reply.promise) as Replies[Kind]
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

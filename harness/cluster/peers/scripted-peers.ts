@@ -1,17 +1,20 @@
 /** A cluster's scripted peers, as the harness sees them: it decides who runs, and follows what the real members report. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { PeerChanges } from '../../../analysis/records/peers.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { refuse } from '../../machine/option.ts'
+import type { Conditions } from '../../network/conditions/conditions.ts'
 import { isPeerAddress, PEER_HOSTS, peerHost } from '../../network/lan.ts'
 import type { ReceivedEvent } from '../members/member-rows.ts'
 import type { Peers, ScriptStatus } from '../members/peers.ts'
 import type { PeerView } from '../members/reported-views.ts'
+import { ConductWatch, type WatchedMember } from './conduct-watch.ts'
 import { PeerViews } from './peer-views.ts'
 import type { PeersProcess } from './peers-process.ts'
 import type { PeersSetup } from './process/control.ts'
 
-type Script = Pick<PeersProcess, 'send' | 'status' | 'failed'>
-type Setup = Pick<PeersSetup, 'count' | 'port' | 'protocol'>
+type Script = Pick<PeersProcess, 'send' | 'ask' | 'failed'>
+type Setup = Pick<PeersSetup, 'count' | 'port' | 'protocol' | 'isPaced'>
 
 export class ScriptedPeers implements Peers {
   readonly count: number
@@ -23,6 +26,8 @@ export class ScriptedPeers implements Peers {
   readonly #views: PeerViews
   /** The pauses in force, by peer. */
   readonly #pauses = new Map<string, Set<symbol>>()
+  readonly #watch: ConductWatch
+  #protocol: ProtocolConfig
   #addressesTaken = 0
 
   constructor(script: Script, setup: Setup) {
@@ -31,6 +36,17 @@ export class ScriptedPeers implements Peers {
     this.count = setup.count
     this.failed = script.failed
     this.#views = new PeerViews(Array.from({ length: setup.count }, () => this.#nextAddress()))
+    this.#protocol = setup.protocol
+    const views = this.#views
+    this.#watch = new ConductWatch({
+      count: setup.count,
+      isPaced: setup.isPaced === true,
+      protocol: () => this.#protocol,
+      exchanges: () => script.ask('exchanges'),
+      listsGone: (member, peer) => !views.running.has(peer) && views.lists(member, peer),
+      unlistedBy: (member) =>
+        views.unlistedBy(member).filter((peer) => !this.#pauses.get(peer)?.size),
+    })
   }
 
   get running(): readonly string[] {
@@ -98,7 +114,26 @@ export class ScriptedPeers implements Peers {
   }
 
   status(): Promise<ScriptStatus> {
-    return this.#script.status()
+    return this.#script.ask('status')
+  }
+
+  /** Judges the conduct of these members from now on. */
+  watch(members: () => readonly WatchedMember[]): void {
+    void this.#watch.watch(members)
+  }
+
+  misconduct(): Warning[] {
+    return this.#watch.warnings()
+  }
+
+  allowFor(conditions: Conditions): () => void {
+    const entry = { ...conditions }
+    this.#watch.conditions.add(entry)
+    return () => this.#watch.conditions.delete(entry)
+  }
+
+  endWatch(): void {
+    this.#watch.end()
   }
 
   resolve(text: string): string | undefined {
@@ -129,7 +164,9 @@ export class ScriptedPeers implements Peers {
     ])
     const protocol: ProtocolConfig = Object.fromEntries(entries)
     // All of the script's timers need a probe interval.
-    if (protocol.probeIntervalMs >= 1) this.#script.send({ kind: 'configure', protocol })
+    if (!(protocol.probeIntervalMs >= 1)) return
+    this.#protocol = protocol
+    this.#script.send({ kind: 'configure', protocol })
   }
 
   /** When all addresses have been used, those of peers that have gone are used again. */

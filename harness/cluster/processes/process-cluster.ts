@@ -81,7 +81,7 @@ export class ProcessCluster implements Cluster {
   private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
-    this.disturb = this.#place.disturb
+    this.disturb = allowedFor(this.#place.disturb, options.scriptedPeers)
     this.traffic = this.#place.traffic
     this.peers = options.scriptedPeers
     this.#directory = new MemberDirectory(this.peers)
@@ -272,6 +272,7 @@ export class ProcessCluster implements Cluster {
 
   /** Stops all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
+    this.peers?.endWatch()
     await onePerTurn(this.#runningProcesses(), (launched) => launched.stop())
     await this.#directory[Symbol.asyncDispose]()
   }
@@ -442,5 +443,15 @@ export class ProcessCluster implements Cluster {
       )
     }
     return slot
+  }
+}
+
+/** Tells scripted peers of each network fault, so that they do not blame a member for it. */
+function allowedFor(disturb: Cluster['disturb'], peers: Cluster['peers']): Cluster['disturb'] {
+  if (disturb === undefined || peers === undefined) return disturb
+  return async (conditions) => {
+    const endAllowance = peers.allowFor(conditions)
+    const disturbance = await disturb(conditions)
+    return { ...disturbance, end: () => disturbance.end().finally(endAllowance) }
   }
 }

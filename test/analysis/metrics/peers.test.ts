@@ -43,7 +43,6 @@ test('a run among peers has costs but no timings, and that is no flaw', () => {
 test('each limit is charged to its cause', () => {
   assert.deepEqual(flawsOf(amongPeers({}, { dropped: 3 })), ['subject: overwhelmed'])
   assert.deepEqual(flawsOf(amongPeers({ refutations: 1 })), ['subject: overwhelmed'])
-  assert.deepEqual(flawsOf(amongPeers({ acks: 20 })), ['subject: hung'])
   assert.deepEqual(flawsOf(amongPeers({ backlog: 500 })), ['user: gossip-backlog'])
   assert.deepEqual(flawsOf(amongPeers({ unreadable: 9, acks: 20 })), [
     'swimbench: instrument-failed',

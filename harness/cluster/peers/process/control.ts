@@ -1,5 +1,6 @@
 /** The JSON lines between the harness and the peers' process. The first on stdin is `PeersSetup`, which has the keys. */
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
+import type { ScriptStatus } from '../../members/peers.ts'
 import type { FormatName } from '../formats/registry.ts'
 import type { FormatOptions } from '../formats/wire-format.ts'
 import type { ScriptInput } from '../script/peer-script.ts'
@@ -14,7 +15,24 @@ export type PeersSetup = FormatOptions & {
   readonly isPaced?: boolean | undefined
 }
 
-/** Only `status` has a reply, which is a `ScriptStatus`. */
+/** What the members were sent and have answered since the previous request. Times are on CLOCK_MONOTONIC. */
+export type Exchanges = {
+  readonly pings: { readonly member: string; readonly sequence: number; readonly atMs: number }[]
+  readonly acks: { readonly sequence: number; readonly atMs: number }[]
+  /** Each transmission of an update that says that a peer has gone. */
+  readonly departures: {
+    readonly member: string
+    readonly peer: string
+    readonly status: 'dead' | 'left'
+  }[]
+  /** As in `ScriptStatus`. */
+  readonly backlog: number
+}
+
+/** The replies to the commands that have one. */
+export type Replies = { readonly status: ScriptStatus; readonly exchanges: Exchanges }
+
 export type PeersCommand =
   | Exclude<ScriptInput, { kind: 'tick' | 'message' | 'state' }>
   | { readonly kind: 'status' }
+  | { readonly kind: 'exchanges' }

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { Address } from '../../../../agent/protocol/message.ts'
 import { systemCode } from '../../../machine/errors.ts'
+import { nowNs } from '../../../machine/now-ns.ts'
 import { STREAM_BYTES_MAX } from '../formats/memberlist-envelope.ts'
 import {
   connectOnTcp,
@@ -32,13 +33,14 @@ export class DskitTransport implements Transport {
     return listenOnTcp(this.#port, (socket, to) => acceptConnection(socket, to, receiver))
   }
 
-  send({ from, to, bytes }: Datagram): void {
+  send({ from, to, bytes }: Datagram, onSent?: (atMs: number) => void): void {
     const socket = connectOnTcp(from, to).resume()
     socket.on('error', (error) => {
       if (SHORTAGES.includes(systemCode(error) ?? '')) this.dropped++
     })
     // dskit writes each part separately, which makes three segments. Writes before the connection is open would be joined.
     socket.once('connect', () => {
+      onSent?.(nowNs() / 1e6)
       for (const part of framed(from, bytes)) socket.write(part)
       socket.end()
     })
@@ -85,7 +87,7 @@ function readDatagram(socket: Socket, to: Address, receiver: Receiver): void {
     const bytes = frame.subarray(start, -DIGEST_BYTES)
     // A member that exits, or whose write times out, leaves a datagram incomplete. That is packet loss.
     if (!digestOf(bytes).equals(frame.subarray(-DIGEST_BYTES))) return
-    receiver.datagram({ from: frame.toString('latin1', 1, start), to, bytes })
+    receiver.datagram({ from: frame.toString('latin1', 1, start), to, bytes, atMs: nowNs() / 1e6 })
   })
 }
 

@@ -11,7 +11,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     continue
   }
   const command: PeersCommand = JSON.parse(line)
-  if (command.kind === 'status') process.stdout.write(`${JSON.stringify(server.status())}\n`)
+  if (command.kind === 'status' || command.kind === 'exchanges')
+    process.stdout.write(`${JSON.stringify(server[command.kind]())}\n`)
   else server.handle(command)
 }
 process.exit()

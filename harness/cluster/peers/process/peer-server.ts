@@ -8,11 +8,11 @@ import { isPeerAddress, peerHost } from '../../../network/lan.ts'
 import type { ScriptStatus } from '../../members/peers.ts'
 import { FORMATS } from '../formats/registry.ts'
 import type { Connection, WireFormat } from '../formats/wire-format.ts'
-import type { SyncRequest } from '../script/messages.ts'
+import { type Envelope, isMemberUpdate, type SyncRequest } from '../script/messages.ts'
 import { PacedScript } from '../script/paced-script.ts'
 import { PeerScript, type Script, type ScriptInput } from '../script/peer-script.ts'
-import type { PeersSetup } from './control.ts'
-import type { Datagram, Transport } from './transport.ts'
+import type { Exchanges, PeersSetup } from './control.ts'
+import type { ReceivedDatagram, Transport } from './transport.ts'
 import { openTransport } from './transports.ts'
 
 /** The timer fires at least this often, so that its lateness shows how long a ping may have waited. */
@@ -29,6 +29,8 @@ export class PeerServer {
   #lagMs = 0
   #contactedAtNs: number | null = null
   #unreadable: ScriptStatus['unreadable'] = null
+  /** Undefined until the harness first asks for them. */
+  #exchanges: Omit<Exchanges, 'backlog'> | undefined
 
   constructor(setup: PeersSetup) {
     const { count, port, protocol, seed } = setup
@@ -73,24 +75,46 @@ export class PeerServer {
     }
   }
 
+  exchanges(): Exchanges {
+    const none = (): Omit<Exchanges, 'backlog'> => ({ pings: [], acks: [], departures: [] })
+    const exchanges = this.#exchanges ?? none()
+    this.#exchanges = none()
+    return { ...exchanges, backlog: this.#script.backlog }
+  }
+
   handle(input: ScriptInput): void {
     const nowMs = performance.now()
     this.#lagMs = Math.max(this.#lagMs, nowMs - this.#dueMs)
     for (const effect of this.#script.handle(input, nowMs)) {
       if (effect.kind === 'sync') this.#sync(effect)
-      else
-        for (const bytes of this.#format.encode(effect)) this.#transport.send({ ...effect, bytes })
+      else this.#send(effect)
     }
     this.#dueMs = Math.min(this.#script.nextMs, nowMs + TICK_MS_MAX)
     clearTimeout(this.#timer)
     this.#timer = setTimeout(() => this.handle({ kind: 'tick' }), Math.ceil(this.#dueMs - nowMs))
   }
 
-  #receive({ from, to, bytes }: Datagram): void {
+  #send(envelope: Envelope): void {
+    const { from, to: member, message } = envelope
+    const onSent =
+      message.kind === 'ping'
+        ? (atMs: number) =>
+            this.#exchanges?.pings.push({ member, sequence: message.sequence, atMs })
+        : undefined
+    for (const [index, bytes] of this.#format.encode(envelope).entries())
+      this.#transport.send({ from, to: member, bytes }, index === 0 ? onSent : undefined)
+    for (const { member: peer, status } of message.broadcasts.filter(isMemberUpdate)) {
+      if (status === 'dead' || status === 'left')
+        this.#exchanges?.departures.push({ member, peer, status })
+    }
+  }
+
+  #receive({ from, to, bytes, atMs }: ReceivedDatagram): void {
     this.#contactedAtNs ??= nowNs()
     const message = this.#format.decode(bytes, from)
-    if (typeof message === 'string') this.#countUnreadable(message)
-    else this.handle({ kind: 'message', from, to, message })
+    if (typeof message === 'string') return void this.#countUnreadable(message)
+    if (message.kind === 'ack') this.#exchanges?.acks.push({ sequence: message.sequence, atMs })
+    this.handle({ kind: 'message', from, to, message })
   }
 
   #sync({ from, to, isJoin }: SyncRequest): void {

@@ -7,8 +7,11 @@ import { CONNECTION_MS_MAX } from '../formats/wire-format.ts'
 
 export type Datagram = { readonly from: Address; readonly to: Address; readonly bytes: Uint8Array }
 
+/** Times are on CLOCK_MONOTONIC. */
+export type ReceivedDatagram = Datagram & { readonly atMs: number }
+
 export type Receiver = {
-  datagram(datagram: Datagram): void
+  datagram(datagram: ReceivedDatagram): void
   /** A member has opened a stream to the peer `to`. The receiver closes it. */
   stream(socket: Socket, to: Address): void
   /** Something has arrived that is neither. */
@@ -20,7 +23,8 @@ export interface Transport {
   /** The datagrams that it could not send, or did not read in time. */
   readonly dropped: number
   listen(receiver: Receiver): Promise<void>
-  send(datagram: Datagram): void
+  /** `onSent` gets the time at which it left, unless it never does. */
+  send(datagram: Datagram, onSent?: (atMs: number) => void): void
   /** Opens a stream from a peer to a member. It can be written to at once. */
   openStream(from: Address, to: Address): Socket
 }

@@ -32,8 +32,8 @@ export class UdpTransport implements Transport {
     void this.#readDatagrams(receiver)
   }
 
-  send(datagram: Datagram): void {
-    if (!this.#socket.send(datagram)) this.#refusedSends++
+  send(datagram: Datagram, onSent?: (atMs: number) => void): void {
+    if (!this.#socket.send(datagram, onSent)) this.#refusedSends++
   }
 
   async #readDatagrams(receiver: Receiver): Promise<never> {

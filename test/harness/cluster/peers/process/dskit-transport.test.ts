@@ -19,7 +19,7 @@ async function received(bytes) {
   )
   const calls = []
   acceptConnection(socket, PEER, {
-    datagram: (datagram) => calls.push(datagram),
+    datagram: ({ from, to, bytes }) => calls.push({ from, to, bytes }),
     stream: (stream, to) => calls.push(text(stream).then((rest) => ({ rest, to }))),
     unreadable: () => calls.push('unreadable'),
   })

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { MemberConduct } from '../../../../harness/cluster/peers/member-conduct.ts'
+
+const LIMITS = { answerMs: 2000, updateMs: 5000, suspicionMs: 20_000, isPaced: false }
+const [UNANSWERED, MISLISTED] = [['probes-unanswered'], ['wrong-member-list']]
+
+/** The codes of the warnings after one step a second. `stepAt` overrides a step in which nothing happens. */
+function judged(seconds, stepAt, limits = {}) {
+  const conduct = new MemberConduct('member')
+  const idle = { pings: [], acks: [], departures: [], unlisted: [], ownMs: 1000, lossChance: 0 }
+  for (let atS = 0; atS < seconds; atS++)
+    conduct.take({ ...idle, listsGone: () => false, ...stepAt(atS) }, { ...LIMITS, ...limits })
+  return conduct.warnings().map(({ code }) => code)
+}
+
+/** A ping each second. `ackedAt` gives the second of its ack. */
+const pinged =
+  (ackedAt, more = (_atS) => ({})) =>
+  (atS) => ({
+    pings: [{ sequence: atS, atMs: atS * 1000 }],
+    acks: Array.from({ length: atS + 1 }, (_, sequence) => ({ sequence })).filter(
+      ({ sequence }) => ackedAt(sequence) === atS,
+    ),
+    ...more(atS),
+  })
+const frozen = (fromS, toS) => (sentS) => (sentS >= fromS && sentS < toS ? toS : sentS)
+
+test('a freeze is misconduct, whether or not it ends, and a short one is not', () => {
+  assert.deepEqual(judged(25, pinged(frozen(5, 17))), UNANSWERED)
+  assert.deepEqual(judged(25, pinged(frozen(18, 99))), UNANSWERED)
+  assert.deepEqual(judged(25, pinged(frozen(5, 7))), [])
+})
+
+test('time that the member did not have to itself does not count', () => {
+  const stalled = (atS) => (atS >= 5 && atS < 17 ? { ownMs: 0 } : {})
+  assert.deepEqual(judged(25, pinged(frozen(5, 17), stalled)), [])
+})
+
+test('a few ignored pings are tolerated, and many are not', () => {
+  const ignoring = (every) => pinged((sentS) => (sentS % every === 1 ? undefined : sentS))
+  assert.deepEqual([judged(60, ignoring(30)), judged(60, ignoring(3))], [[], UNANSWERED])
+})
+
+test('packet loss excuses silence for as long as chance can explain it', () => {
+  const lossy = (lossChance) => pinged(frozen(5, 99), () => ({ lossChance }))
+  assert.deepEqual(
+    [judged(15, lossy(0.5)), judged(40, lossy(0.5)), judged(40, lossy(1))],
+    [[], UNANSWERED, []],
+  )
+})
+
+test('one unanswered ping suffices only among paced peers, which send no other', () => {
+  const one = (atS) => (atS === 0 ? { pings: [{ sequence: 1, atMs: 0 }] } : {})
+  assert.deepEqual([judged(10, one), judged(10, one, { isPaced: true })], [[], UNANSWERED])
+})
+
+/** The member hears at once that the peers 0 to 29 have gone, and removes each at its own time. */
+const removing = (status, removedAt) => (atS) => ({
+  departures: Array.from({ length: atS === 0 ? 30 : 0 }, (_, peer) => ({ peer, status })),
+  listsGone: (peer) => atS < removedAt(peer),
+})
+
+test('a peer that has left must go soon, and a dead one after the suspicion timeout', () => {
+  const never = () => Number.POSITIVE_INFINITY
+  assert.deepEqual(judged(10, removing('left', never)), MISLISTED)
+  assert.deepEqual(judged(20, removing('dead', never)), [])
+  assert.deepEqual(judged(30, removing('dead', never)), MISLISTED)
+})
+
+test('a member that works through a backlog is not blamed, unless it stops short', () => {
+  const steadily = (peer) => peer
+  const allButOne = (peer) => (peer === 7 ? 99 : peer)
+  assert.deepEqual(judged(40, removing('left', steadily)), [])
+  assert.deepEqual(judged(40, removing('left', allButOne)), MISLISTED)
+})
+
+test('a running peer may be missing for a while, but not for good', () => {
+  const missingUntil = (endS) => (atS) => ({ unlisted: atS < endS ? ['peer'] : [] })
+  assert.deepEqual([judged(90, missingUntil(50)), judged(90, missingUntil(90))], [[], MISLISTED])
+})
