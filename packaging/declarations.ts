@@ -15,7 +15,8 @@ export function writeDeclarations(): void {
     ),
   )
   const entries = [...used].map((path) => relative(DIST, path).replace(/\.d\.ts$/, '.ts'))
-  runCompiler(entries, DIST, { emitDeclarationOnly: true })
+  // Without its internal member, a good `Mark` is the plain text that programs have always written.
+  runCompiler(entries, DIST, { emitDeclarationOnly: true, stripInternal: true })
   // A set's iterator also visits the entries that are added meanwhile.
   for (const path of used) {
     for (const [, module] of readFileSync(path, 'utf8').matchAll(RELATIVE_MODULE))

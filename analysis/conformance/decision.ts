@@ -1,6 +1,15 @@
 /** Decides a check once. Its mark, headline, exit code and JUnit report all come from the stored decision. */
+
 import { formatDurationShort, plural } from '../formatting/format.ts'
 import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
+import {
+  decide,
+  type Mark,
+  type MarkName,
+  storedMark,
+  usableRun,
+} from '../judgement/verdicts/decide.ts'
+import type { Evidence } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
 import type { RunFailure, ShownFailure } from '../records/failures.ts'
 import {
@@ -13,6 +22,8 @@ import {
 } from './result.ts'
 
 const NAMES_MAX = 3
+/** A run that ended for one of these reasons says nothing about the subject. */
+const VOID_REASONS: readonly CaseResult['reason'][] = ['cpu-shortage', 'incomplete', 'interrupted']
 
 /** Earlier releases did not store the decision. */
 export function decisionOf(check: CheckResult): CheckDecision {
@@ -26,10 +37,8 @@ export function decideCheck(check: CheckResult): CheckDecision {
   const undecided = standings.filter(({ result }) => result === 'inconclusive')
   const overall = overallResult(standings)
   const doubt = doubtAbout(check, undecided)
-  const outcome = overall === 'passed' && doubt !== undefined ? 'unproven' : overall
   const [first] = failed
   const exit = exits.find(({ run }) => first?.reason === 'exited' && isRunOf(run, first))
-  const isClean = against && outcome === 'passed' && !interrupted
   const listed = (['known', 'fixed'] as const).flatMap((status) => {
     const names = namesOf(cases.filter((one) => one.against?.status === status))
     return names === '' ? [] : `${status === 'known' ? 'Known' : 'Fixed'}: ${names}`
@@ -39,17 +48,37 @@ export function decideCheck(check: CheckResult): CheckDecision {
     ...(fixed.length > 0 ? [countsText(fixed)] : []),
     ...cases.flatMap(({ random }) => (random ? plural(random.runs, 'random run') : [])),
   ]
-  const sentences = [
-    fixed.length === 0 && outcome === 'passed' && !against ? 'No failure' : [],
-    first ? failureText(failed, exit, against?.name) : (doubt ?? []),
-    isClean ? `No new failure since ${against.name}` : [],
-    listed,
-    `${counts.join(', and ')} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`,
-  ]
+  const sentence = (mark: Mark): string =>
+    [
+      mark === 'good' && against ? `No new failure since ${against.name}` : [],
+      mark === 'good' && fixed.length === 0 && !against ? 'No failure' : [],
+      first ? failureText(failed, exit, against?.name) : (doubt ?? []),
+      listed,
+      `${counts.join(', and ')} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`,
+    ]
+      .flat()
+      .join('. ')
+  const { headline, exitCodeUnder } = decide({
+    required: evidenceOf(check),
+    objections: [
+      interrupted && { mark: 'attention', exitCodes: { always: EXIT_CODES.interrupted } },
+      overall !== 'passed' && {
+        mark: overall === 'failed' ? 'bad' : 'attention',
+        exitCodes: { always: EXIT_CODES[overall] },
+      },
+      doubt !== undefined && { mark: 'attention' },
+    ],
+    sentence,
+  })
+  // A check is always a gate.
+  const exitCode = exitCodeUnder(['check'])
+  const ofAttention = exitCode === EXIT_CODES.passed ? 'unproven' : 'inconclusive'
   return {
-    outcome: interrupted && outcome !== 'failed' ? 'inconclusive' : outcome,
-    exitCode: interrupted ? EXIT_CODES.interrupted : EXIT_CODES[overall],
-    text: sentences.flat().join('. '),
+    outcome: ({ good: 'passed', attention: ofAttention, bad: 'failed' } as const)[
+      headline.tone as MarkName
+    ],
+    exitCode,
+    text: headline.text,
     quote:
       first?.random?.failures[0]?.quote ??
       (first && decisiveFailure(first)?.quote) ??
@@ -57,6 +86,39 @@ export function decideCheck(check: CheckResult): CheckDecision {
     failed: failed.map(({ name }) => name),
     undecided: undecided.map(({ name }) => name),
   }
+}
+
+export function markOfCheck(check: CheckResult): Mark {
+  const marks = {
+    passed: 'good',
+    unproven: 'attention',
+    inconclusive: 'attention',
+    failed: 'bad',
+  } as const
+  return storedMark(marks[decisionOf(check).outcome])
+}
+
+/** A case gets a ✓ for a run that met all its expectations. */
+export function markOfCase(result: CaseResult['result']): Mark {
+  return decide({
+    required: [{ name: 'a run that passed', isPresent: result === 'passed' }],
+    objections: [result === 'failed' && { mark: 'bad' }],
+  }).headline.tone
+}
+
+/** A case that passed, and a usable run of each side. The base is run only where it is needed, but it must be able to. */
+function evidenceOf({ cases, against }: CheckResult): Evidence[] {
+  const isUsable = ({ reason }: Pick<CaseResult, 'reason'>): boolean =>
+    !VOID_REASONS.includes(reason)
+  const hasUsableRun = cases.some(
+    (one) => [one, ...one.runs].some(isUsable) || !!one.random?.judged,
+  )
+  const canRunBase = against?.problem === undefined && against?.neverStarted === undefined
+  return [
+    usableRun(hasUsableRun),
+    ...(against ? [usableRun(canRunBase, against.name)] : []),
+    { name: 'a case that passed', isPresent: cases.some(({ result }) => result === 'passed') },
+  ]
 }
 
 /** `failed 6 of 6 runs, against 0 of 6 on main` */
@@ -94,9 +156,7 @@ function doubtAbout(check: CheckResult, undecided: readonly CaseResult[]): strin
   if (caveat) return caveat
   const exit = unexplainedExit(check)
   if (exit !== undefined) return `In ${exit.run}, ${exitText(exit)}`
-  if (against?.problem !== undefined)
-    return `${against.name} could not be run, so nothing was compared`
-  return cases.some(({ result }) => result === 'passed') ? undefined : 'No case passed'
+  return against?.problem && `${against.name} could not be run, so nothing was compared`
 }
 
 /** Describes the failures of a case that are neither blamed on the commit nor certainly known. */

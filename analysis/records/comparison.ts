@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { cost } from './cost.ts'
 import type { Counters } from './counters.ts'
 import { invalidRuns } from './cpu-delay.ts'
+import { evidence } from './evidence.ts'
 import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
@@ -158,7 +159,7 @@ export const SAME_PROGRAM = 'shared-file'
 
 /** A reason, other than failed runs, why a comparison gets no ✓. */
 const comparisonFlaw = readonlyObject({
-  /** A kind of `metrics/flaws/treatments.ts`, or one that only two sides together can have. */
+  /** A kind of `judgement/flaws/treatments.ts`, or one that only two sides together can have. */
   kind: z.string(),
   /** A clause for the headline. */
   message: z.string(),
@@ -230,6 +231,8 @@ const comparison = readonlyObject({
   failures: failures.optional(),
   /** Absent if there are none. */
   flaws: z.array(comparisonFlaw).readonly().optional(),
+  /** What the question needed for a ✓, and whether the runs showed it. Absent before version 0.8.0. */
+  evidence: z.array(evidence).readonly().optional(),
   /** Absent in files of earlier releases, and in the result of `compareSides`. */
   decision: decision.optional(),
   warnings: z.array(warning).readonly(),

@@ -9,5 +9,5 @@ export type Conduct = Pick<RunRecord, 'exits' | 'crashes' | 'violations' | 'warn
 
 /** Whether it has the measurements of a run too. */
 export function isRunRecord(conduct: Conduct): conduct is RunRecord {
-  return 'falsePositives' in conduct
+  return 'outcome' in conduct
 }

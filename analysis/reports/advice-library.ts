@@ -2,6 +2,7 @@
  * The report of `simulate SUBJECT --advise`: the confirmed settings beside the defaults, and how to apply them. `Wish`
  * is the user's targets, and `inOtherWords` holds the settings in each program's configuration syntax.
  */
+
 import { tradeOffCharts } from '../charts/trade-off.ts'
 import {
   ABSENT,
@@ -13,8 +14,10 @@ import {
   formatPercent,
   plural,
 } from '../formatting/format.ts'
+import { decide } from '../judgement/verdicts/decide.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import { faultOf } from '../searches/advising/library-search.ts'
+import { deathRateEvidence } from '../searches/advising/search.ts'
 import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import {
   asideOf,
@@ -81,7 +84,7 @@ export function libraryAdviceReport(
           : { text: 'No settings are confirmed yet. To continue:', command: resumeCommand },
       ]
   return {
-    verdict: verdictOf(advice, userGoal, search.isOver),
+    verdict: adviceVerdict(advice, userGoal, search.isOver),
     blocks: [
       advised && comparisonTable(advised, defaults, userGoal),
       advised && textOf(aboutDefaults(advised, defaults, userGoal)),
@@ -111,7 +114,7 @@ export function caveatsPart(caveats: readonly Caveat[]): Block | undefined {
   return part('answer', 'limits', 'Limits of this result', blocks)
 }
 
-function verdictOf(
+function adviceVerdict(
   { advised, tried }: LibraryAdvice,
   userGoal: Wish,
   isOver: boolean,
@@ -128,9 +131,12 @@ function verdictOf(
   }
   const { simulatedS, falseDeathsPerDayMax } = advised.metrics
   const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`
-  if (advised.standing === 'good') return { tone: 'good', text: `${detects}, with ${deathRate}` }
   const noFalseDeaths = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
-  return { tone: 'attention', text: `${detects}. There was ${noFalseDeaths}` }
+  return decide({
+    required: [deathRateEvidence(advised.standing)],
+    sentence: (mark) =>
+      mark === 'good' ? `${detects}, with ${deathRate}` : `${detects}. There was ${noFalseDeaths}`,
+  }).headline
 }
 
 function comparisonTable(

@@ -12,10 +12,12 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { shellWord } from '../formatting/shell-word.ts'
+import { decide } from '../judgement/verdicts/decide.ts'
 import type { RunsFigure } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import {
   advised,
+  deathRateEvidence,
   hoursOf,
   type Standing,
   type Tried,
@@ -94,7 +96,7 @@ export function adviceOf(
     })
   }
   return {
-    verdict: verdictOf(best, tried.length, goal, sweep.planned !== undefined),
+    verdict: adviceVerdict(best, tried.length, goal, sweep.planned !== undefined),
     blocks: [
       warningsOf(warnings),
       triedTable(tried),
@@ -125,7 +127,7 @@ export function standingText(point: MeasuredPoint, goal: Wish): string {
   return `${point.name}: ${RESULT_LABELS[triedOf(point, goal).standing].text}`
 }
 
-function verdictOf(
+function adviceVerdict(
   best: TriedPoint | undefined,
   tried: number,
   goal: Wish,
@@ -145,12 +147,10 @@ function verdictOf(
     }
   }
   const detects = `With ${best.point.name}, ${inTime}`
-  return best.standing === 'good'
-    ? { tone: 'good', text: `${detects}, ${deathRate}` }
-    : {
-        tone: 'attention',
-        text: `${detects}; more runs are needed to bound the false positive rate`,
-      }
+  return decide({
+    required: [deathRateEvidence(best.standing)],
+    sentence: (mark) => (mark === 'good' ? `${detects}, ${deathRate}` : detects),
+  }).headline
 }
 
 function triedTable(tried: readonly TriedPoint[]): Table | undefined {

@@ -2,8 +2,9 @@
 
 import { plural } from '../formatting/format.ts'
 import { changeText, isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
-import { isAmbiguous } from '../judgement/failures/failure.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
+import { bisectionQuestion, isOnlyProbable } from '../judgement/verdicts/bisection.ts'
+import { decide } from '../judgement/verdicts/decide.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
@@ -60,12 +61,11 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
       ]
   if (isOver && bisection.isIdle && !bisection.error && !soughtFailure(bisection.steps))
     sentences.push(`${IDLE_NOTE}.`)
-  const isProbable = isOver && bisection.suspects.length > 0 && bisection.sought?.some(isAmbiguous)
-  if (isProbable) sentences.push(NO_STACK_NOTE)
+  if (isOnlyProbable(bisection)) sentences.push(NO_STACK_NOTE)
+  const sentence = presentOf(sentences).join(' ')
   return {
-    tone: outcome === 'found' && !isProbable ? 'good' : 'attention',
+    ...decide({ ...bisectionQuestion(bisection), sentence }).headline,
     word: WORDS[outcome],
-    text: presentOf(sentences).join(' '),
     ...(quote && { quote }),
   }
 }

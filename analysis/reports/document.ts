@@ -3,8 +3,10 @@
  * Markdown and HTML, and a report has no content outside it. Untrusted text goes in unchanged, because each renderer
  * escapes everything that it writes.
  */
+
 import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
+import type { Mark } from '../judgement/verdicts/decide.ts'
 import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 
@@ -27,7 +29,8 @@ export type Document = {
 /** `good`: no action needed. `attention`: usable with care. `bad`: a failure. */
 export type Tone = 'good' | 'attention' | 'bad'
 export type VerdictBlock = {
-  readonly tone: Tone
+  /** Only `decide` can make a good one. */
+  readonly tone: Mark
   readonly word?: string
   readonly text: string
   /** Whether `word` is a label for the text: it is shown with a status mark and followed by a colon. */

@@ -19,7 +19,7 @@ import {
   tableOfItems,
   textColumn,
 } from './document.ts'
-import { verdictOf } from './run/run-verdict.ts'
+import { runVerdict } from './run/run-verdict.ts'
 
 /** A stored result, and the path of its report, if any, relative to the list. */
 export type StoredResult<Result> = { readonly record: Result; readonly page?: string | undefined }
@@ -140,7 +140,7 @@ const RUN_COLUMNS: readonly ColumnOf<RunRecord>[] = [
 ]
 
 function verdictCell(record: RunRecord): Cell {
-  const verdict = verdictOf(record)
+  const verdict = runVerdict(record)
   return verdict.tone === 'good' ? verdict.text : verdict
 }
 

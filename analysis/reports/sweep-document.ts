@@ -17,6 +17,8 @@ import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
 import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
+import { decide, objectionOf } from '../judgement/verdicts/decide.ts'
+import { sweepQuestion } from '../judgement/verdicts/sweep.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import { updateProblems, updateWarnings } from '../metrics/updates.ts'
@@ -99,6 +101,8 @@ type Sweep = {
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   readonly invalidRuns?: InvalidRuns
+  /** Why trials failed in all their attempts. Known only to the command that made them. */
+  readonly problems?: readonly string[]
 }
 
 /** The report of a sweep. */
@@ -112,7 +116,9 @@ export function surveyDocument(sweep: Sweep): Document {
       word: 'Inconclusive',
       text: 'No run was valid.',
     }
-    const verdict = withFailures(noValidRun, sweep.points) ?? noValidRun
+    const verdict = sweep.points.some(({ failures }) => failures)
+      ? (sweepVerdict(noValidRun, sweep) ?? noValidRun)
+      : noValidRun
     const blocks = presentOf([warningsOf(invalid)])
     return { command: sweep.command, title: 'no valid runs', verdict, about: [sweep.id], blocks }
   }
@@ -126,7 +132,7 @@ export function surveyDocument(sweep: Sweep): Document {
   const figures = metricBlocks(points, sweep.points.length)
   const isSimulated = world === 'simulated'
   const advice = sweep.wish && adviceOf(points, sweep.wish, sweep)
-  const verdict = withFailures(advice ? advice.verdict : verdictOn(points), sweep.points)
+  const verdict = sweepVerdict(advice ? advice.verdict : leadingResult(points), sweep)
   const skipped = (sweep.skipped ?? []).map(({ side, reason }) => ({
     code: 'side-unavailable',
     message: `${side} was skipped: ${reason}`,
@@ -168,11 +174,12 @@ export function surveyDocument(sweep: Sweep): Document {
 
 /** The report of a sweep that searched for a library's settings (`simulate SUBJECT --advise`). */
 function libraryAdviceDocument(
-  { id, points }: Sweep,
+  sweep: Sweep,
   wish: Wish,
   search: SearchState,
   records: readonly RunRecord[],
 ): Document {
+  const { id, points } = sweep
   const [first] = records as [RunRecord]
   const advice = libraryAdvice(points, wish, search)
   const { verdict, blocks } = libraryAdviceReport(advice, wish, { id, ...search })
@@ -191,7 +198,7 @@ function libraryAdviceDocument(
       first.config.scenario,
       ...conditions,
     ].join(', '),
-    verdict,
+    verdict: sweepVerdict(verdict, sweep) ?? verdict,
     about: [
       plural(records.length, 'simulated run'),
       `seeds from ${first.seed}${repeatText(first)}`,
@@ -240,18 +247,40 @@ function interruptionWarning(runs: number, { planned, command, id }: Sweep): Blo
   return warningsOf([{ message, advice: null }])
 }
 
-/** Puts members that exited or hung at the start of the headline, because their runs appear in no table. */
-function withFailures(
-  verdict: Document['verdict'],
-  points: readonly SurveyPoint[],
-): Document['verdict'] {
+/**
+ * Adds to the `lead` what any sweep must show. Members that exited or hung come first, because their runs appear in no
+ * table. A sweep that has no lead and no failure gets no headline.
+ */
+function sweepVerdict(lead: Document['verdict'], sweep: Sweep): Document['verdict'] {
+  const { points, planned, problems = [] } = sweep
   const failing = points.flatMap((point) =>
     point.failures ? { name: pointName(point), count: point.failures } : [],
   )
-  if (failing.length === 0) return verdict
-  const texts = failing.map(({ name, count }) => describeFailures(count, `“${name}”`))
-  const text = [...texts, ...(verdict ? [verdict.text] : [])].join('. ')
-  return { tone: 'bad', text, quote: quoteOf(failing.map(({ count }) => count)) }
+  if (lead === undefined && failing.length === 0) return undefined
+  const records = points.flatMap((point) => point.records)
+  const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
+  // A search for settings plans more configurations than it needs, and an interruption is named by itself.
+  const needed = sweep.wish || planned !== undefined ? [] : points
+  const failures = failing.map(({ count }) => count)
+  const { required, objections } = sweepQuestion({
+    unmeasured: needed.filter((point) => point.records.length === 0).map(pointName),
+    hasUsableRun: records.length > 0,
+    failures,
+    hasLostTrial: problems.length > 0,
+    hasMissedThreshold: missed > 0,
+    isInterrupted: planned !== undefined,
+  })
+  const sentence = presentOf([
+    ...failing.map(({ name, count }) => describeFailures(count, `“${name}”`)),
+    missed > 0 ? `${plural(missed, 'run')} missed a threshold` : undefined,
+    lead?.text,
+  ]).join('. ')
+  const { headline } = decide({
+    required,
+    objections: [...objections, objectionOf(lead?.tone)],
+    sentence,
+  })
+  return failing.length > 0 ? { ...headline, quote: quoteOf(failures) } : { ...lead, ...headline }
 }
 
 function pointName({ side, settings }: Pick<SurveyPoint, 'side' | 'settings'>): string {
@@ -259,12 +288,21 @@ function pointName({ side, settings }: Pick<SurveyPoint, 'side' | 'settings'>): 
 }
 
 /** The headline of a sweep without targets: the update rate that was carried, and which configuration detects crashes fastest. */
-function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
+function leadingResult(points: readonly MeasuredPoint[]): Document['verdict'] {
   if (hasPeers(points)) return growthVerdict(points)
   const fastest = points.length > 1 ? soonest(points) : undefined
   const found = capacities(points)
   if (found.length === 0)
-    return fastest && { tone: fastest.isBetter ? 'good' : 'attention', text: fastest.text }
+    return (
+      fastest &&
+      decide({
+        required: [
+          { name: 'detection times', isPresent: points.some(({ crashes }) => crashes > 0) },
+        ],
+        objections: [!fastest.isBetter && { mark: 'attention' }],
+        sentence: fastest.text,
+      }).headline
+    )
   const isRateSwept = points.some(({ settings }) => 'updates' in settings)
   const named = (one: Capacity): string =>
     found.length > 1 ? `“${pointName(one)}” ${capacityText(one)}` : asSentence(capacityText(one))
@@ -275,8 +313,11 @@ function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
   const mayCarry = found.some(
     ({ highest, exceeded }) => highest || exceeded?.problem === 'unjudged',
   )
-  const tone = isGood ? 'good' : mayCarry ? 'attention' : 'bad'
-  return { tone, text: presentOf([...texts, fastest?.text]).join('. ') }
+  return decide({
+    required: [{ name: 'an update rate that was judged', isPresent: mayCarry }],
+    objections: [!isGood && { mark: mayCarry ? 'attention' : 'bad' }],
+    sentence: presentOf([...texts, fastest?.text]).join('. '),
+  }).headline
 }
 
 function metricTable({ figures }: MeasuredPoint): Table | undefined {

@@ -1,6 +1,8 @@
 /** The part of a sweep's report about scripted peers: a member's costs at each size, and how they grow. */
+
 import { ABSENT, formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
 import { standingFlaws } from '../judgement/flaws/use-of-run.ts'
+import { decide } from '../judgement/verdicts/decide.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
@@ -67,7 +69,12 @@ export function growthVerdict(points: readonly MeasuredPoint[]): VerdictBlock | 
   if (leads.length + doubts.length === 0) return undefined
   const isGood = doubts.length === 0 && leads.every(({ figure, growth }) => scales(figure, growth))
   const text = [...leads.map((lead) => lead.text), ...doubts].join('. ')
-  return { tone: isGood ? 'good' : 'attention', text }
+  return decide({
+    // Each lead is a trend over several sizes. Without one, the doubts say why.
+    required: leads.map(({ figure }) => ({ name: `the growth of ${figure}`, isPresent: true })),
+    objections: [!isGood && { mark: 'attention' }],
+    sentence: text,
+  }).headline
 }
 
 /** A table with a column for each size, and a sentence on the growth of each cost. */

@@ -120,7 +120,47 @@ function clusterDepthOf(path: string): number {
   return CLUSTER_LAYERS.includes(folder) ? CLUSTER_LAYERS.indexOf(folder) : Number.NaN
 }
 
+const DECIDE = 'analysis/judgement/verdicts/decide.ts'
+/** The only files besides `decide.ts` whose code may contain these. */
+const NEAR_A_TICK: Readonly<Record<string, readonly string[]>> = {
+  // Its matrix counts the successes in a log, which is no verdict.
+  '✓': ['analysis/reports/diagnosis/incident-blocks.ts'],
+  // These show a decision that is stored in a check or a comparison.
+  '\\bstoredMark\\(': [
+    'analysis/conformance/decision.ts',
+    'analysis/reports/comparison/comparison-document.ts',
+  ],
+  // A cast would get around the type.
+  '\\bas (?:Mark|Headline|VerdictBlock|Answer|Document)\\b': [],
+  "\\bmark: 'good'|\\boutcome: 'passed'": [],
+}
+
 export const RULES: readonly Rule[] = [
+  {
+    sentence: 'only decide makes a ✓',
+    offenders: (tree) =>
+      Object.entries(NEAR_A_TICK).flatMap(([pattern, allowed]) =>
+        containing(
+          modulesIn(tree, ...SOURCE_FOLDERS).filter(
+            ([path]) => ![DECIDE, ...allowed].includes(path),
+          ),
+          new RegExp(pattern),
+        ),
+      ),
+    broken: {
+      [DECIDE]: "const tone = 'good' as Mark",
+      'harness/a.ts': "print('✓ Done')",
+      'analysis/reports/b.ts': "const tone = storedMark('good')",
+      'analysis/reports/c.ts': "const verdict = { tone: 'good', text } as VerdictBlock",
+      'harness/d.ts': "const decision = { mark: 'good', sentence, exitCodes }",
+    },
+    says: [
+      'harness/a.ts: ✓',
+      'analysis/reports/b.ts: storedMark(',
+      'analysis/reports/c.ts: as VerdictBlock',
+      "harness/d.ts: mark: 'good'",
+    ],
+  },
   {
     sentence: 'folders import only from the folders below them',
     offenders: (tree) =>

@@ -29,7 +29,7 @@ export type Fact = readonly [name: string, text: string]
 /** @deprecated Use `runDocument`. */
 export const subjectOf = forBothFormats(run.subjectOf)
 /** @deprecated Use `runDocument`. */
-export const verdictOf = forBothFormats(run.verdictOf)
+export const verdictOf = forBothFormats(run.runVerdict)
 /** @deprecated Use `runDocument`. */
 export const floorText = forBothFormats(bareRttText)
 /** @deprecated Use `runDocument`. */

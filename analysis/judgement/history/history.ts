@@ -100,4 +100,6 @@ export type History = {
   /** Excluded groups of runs, most similar first. */
   readonly others: readonly OtherGroup[]
   readonly warnings: readonly Warning[]
+  /** Describes the failed runs of the commit that was measured last. Absent if it had none. */
+  readonly newestFailure?: string
 }

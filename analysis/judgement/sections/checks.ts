@@ -76,6 +76,8 @@ export const FALSE_POSITIVES: Partial<Record<FailureKind, { text: string; metric
   },
 }
 
+export const CANNOT_PUBLISH = 'the subject cannot publish updates'
+
 export function requiredMetrics(stage: StageName): string[] {
   return METRIC_CHECKS.filter((one) => one.stage === stage && one.isRequired).map(
     (one) => one.metric,

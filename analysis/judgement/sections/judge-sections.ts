@@ -34,6 +34,7 @@ import { failureName } from '../failures/run-failures.ts'
 import { flawsOfSides } from '../flaws/assess-sides.ts'
 import { type ComparisonEvidence, settle } from '../verdicts/comparison.ts'
 import {
+  CANNOT_PUBLISH,
   type CheckedMetric,
   FALSE_POSITIVES,
   METRIC_CHECKS,
@@ -58,7 +59,6 @@ export function errorShareOf(stage: StageName): number {
   return 1 / (STAGES.indexOf(stage) + 1)
 }
 
-export const CANNOT_PUBLISH = 'the subject cannot publish updates'
 /** Rare errors come and go by chance, so one that is undecided is reported only if so many runs have it. */
 const ERROR_RUNS_OF_NOTE = 5
 const ERRORS_SHOWN_MAX = 3

@@ -1,16 +1,20 @@
 /**
- * Decides a comparison. `settle` gives the verdict from the statistics, the failed runs and the flaws. `rule` gives the
- * mark and the exit codes from that result alone. Reports and commands read the stored decision, and judge nothing.
+ * Decides a comparison. `settle` gives the verdict from the statistics, the failed runs and the flaws. `rule` puts that
+ * result to `decide`, for the mark and the exit codes. Reports and commands read the stored decision, and judge nothing.
  */
+
 import { formatPercent } from '../../formatting/format.ts'
+import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import {
   type Change,
   type Comparison,
   type ComparisonFlaw,
   type Decision,
   SAME_PROGRAM,
-  type Verdict,
+  type Section,
+  type Side,
 } from '../../records/comparison.ts'
+import type { Evidence } from '../../records/evidence.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import {
   blamedSide,
@@ -19,30 +23,31 @@ import {
   isSuspected,
 } from '../failures/failed-runs.ts'
 import { failureName, neverStarts } from '../failures/run-failures.ts'
+import { CANNOT_PUBLISH } from '../sections/checks.ts'
+import { decide, usableRun } from './decide.ts'
 
 export type ComparisonEvidence = {
+  /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. */
+  readonly required?: readonly Evidence[] | undefined
   readonly failures?: FailureCounts | undefined
   readonly flaws?: readonly ComparisonFlaw[] | undefined
   /** Why too few valid runs were left, if that is the case. */
   readonly shortfall?: string | undefined
 }
 
-type Settled = Pick<Comparison, 'verdict' | 'reason' | 'changes' | 'failures' | 'flaws'>
+type Settled = Pick<
+  Comparison,
+  'verdict' | 'reason' | 'changes' | 'failures' | 'flaws' | 'evidence'
+>
 
 /** If the candidate lacks updates in this share of its runs, and the base fails too, the measurement has failed. */
 const OVERLOADED_SHARE = 0.25
 
-export const VERDICT_MARKS: Readonly<Record<Verdict, Decision['mark']>> = {
-  regression: 'bad',
-  improvement: 'good',
-  equivalent: 'good',
-  inconclusive: 'attention',
-}
-
 /** `timings` compares the valid runs. */
 export function settle<T extends Settled>(timings: T, evidence: ComparisonEvidence): T & Settled {
-  const { failures, flaws = [], shortfall } = evidence
-  const isUnmeasured = flaws.some((flaw) => flaw.isUnmeasured) && timings.verdict !== 'regression'
+  const { required, failures, flaws = [], shortfall } = evidence
+  const hasGap = flaws.some((flaw) => flaw.isUnmeasured) || required?.some((one) => !one.isPresent)
+  const isUnmeasured = hasGap && timings.verdict !== 'regression'
   // Whatever differs between two runs of one program is not the commit's doing.
   if (flaws.some(({ kind }) => kind === SAME_PROGRAM))
     return { ...timings, verdict: 'inconclusive', changes: [], flaws }
@@ -53,6 +58,7 @@ export function settle<T extends Settled>(timings: T, evidence: ComparisonEviden
     verdict,
     ...(reason && { reason }),
     ...(flaws.length > 0 && { flaws }),
+    ...(required && { evidence: required }),
   }
   const hasFailures = failures !== undefined && failures.base.failed + failures.candidate.failed > 0
   return hasFailures ? (withFailures(comparison, failures) as T & Settled) : comparison
@@ -108,29 +114,79 @@ export function flawsOf({ flaws = [], metrics = [] }: Comparison): readonly Comp
   return [...flaws, { kind: 'updates-missed', message, advice: null }]
 }
 
-/** A ✓ needs a conclusive verdict, no failed run, no flaw and no other regression. It passes every gate. */
-export function rule(comparison: Comparison): Omit<Decision, 'sentence'> {
+/** A ✓ needs all the evidence, a conclusive verdict, no failed run, no flaw and no other regression. */
+export function rule(comparison: Comparison, sentence = ''): Omit<Decision, 'label'> {
   const { verdict, failures, changes = [] } = comparison
   const counts = failures ? [failures.base, failures.candidate] : []
-  const isWorse = [{ verdict }, ...changes].some((one) => one.verdict === 'regression')
+  const isBlamed = failures?.blamed === 'candidate'
   const isVoid = comparison.flaws?.some(({ kind }) => kind === SAME_PROGRAM) === true
-  const hasFailed = failures?.blamed === 'both' || isVoid
-  const isClean = failures === undefined && flawsOf(comparison).length === 0 && !isWorse
   const isUnstartable = counts.some(neverStarts)
-  const ofGate = isUnstartable || hasFailed ? EXIT_CODES.error : EXIT_CODES.passed
   const hasExits = counts.some(({ exited }) => exited > 0)
   // A blamed candidate has no timing verdict either, so it fails every gate.
-  const isUndecided = verdict === 'inconclusive' || failures?.blamed === 'candidate'
-  const mark = hasFailed ? 'bad' : VERDICT_MARKS[verdict]
+  const isUndecided = verdict === 'inconclusive' || isBlamed
+  const { error, failed, inconclusive } = EXIT_CODES
+  const { headline, exitCodeUnder } = decide({
+    // The failures that blame a candidate are all the evidence that there can be.
+    required: isBlamed ? [] : (comparison.evidence ?? formerEvidence(comparison)),
+    objections: [
+      verdict === 'regression' && {
+        mark: 'bad',
+        exitCodes: { regression: failed, 'any-regression': failed },
+      },
+      (failures?.blamed === 'both' || isVoid) && {
+        mark: 'bad',
+        exitCodes: hasExits ? { always: error } : { gated: error },
+      },
+      isUnstartable && { mark: 'attention', exitCodes: { always: error } },
+      isUndecided && !isUnstartable && { mark: 'attention', exitCodes: { inconclusive } },
+      changes.some((one) => one.verdict === 'regression') && {
+        mark: 'attention',
+        exitCodes: { 'any-regression': failed },
+      },
+      (failures !== undefined || flawsOf(comparison).length > 0) && { mark: 'attention' },
+    ],
+    sentence,
+  })
   return {
-    mark: mark === 'good' && !isClean ? 'attention' : mark,
+    mark: headline.tone,
+    sentence: headline.text,
     exitCodes: {
-      none: isUnstartable || hasExits ? ofGate : EXIT_CODES.passed,
-      regression: verdict === 'regression' ? EXIT_CODES.failed : ofGate,
-      'any-regression': isWorse ? EXIT_CODES.failed : ofGate,
-      inconclusive: isUndecided && !isUnstartable ? EXIT_CODES.inconclusive : ofGate,
+      none: exitCodeUnder([]),
+      regression: exitCodeUnder(['regression']),
+      'any-regression': exitCodeUnder(['any-regression']),
+      inconclusive: exitCodeUnder(['inconclusive']),
     },
   }
+}
+
+/** A comparison of an earlier release, or of `compareSides`, lists no evidence. Its verdict is all that it has. */
+function formerEvidence({ verdict }: Comparison): Evidence[] {
+  return verdict === 'inconclusive' ? [] : [{ name: 'a conclusive verdict', isPresent: true }]
+}
+
+/** What a comparison of runs needs: a usable run of each side, and values for the metrics that decide its verdict. */
+export function evidenceOfRuns(
+  sides: Readonly<Record<'base' | 'candidate', Side>>,
+  { metrics, options, sections }: Comparison,
+): Evidence[] {
+  const usable = (['base', 'candidate'] as const).map((side) =>
+    usableRun(sides[side].runs.length > 0, `the ${side}`),
+  )
+  if (sections !== undefined) return [...usable, ...sectionEvidence(sections)]
+  const values = metrics
+    .filter((metric) => countsForVerdict(metric, options))
+    .map(({ title, change }) => ({ name: `${title} on both sides`, isPresent: change !== null }))
+  return [...usable, ...values]
+}
+
+/** A subject without updates has no such section to show. The cost section lists its own evidence. */
+function sectionEvidence(sections: readonly Section[]): Evidence[] {
+  return sections
+    .filter(({ name, summary }) => name !== 'cost' && summary !== CANNOT_PUBLISH)
+    .map(({ name, verdict }) => ({
+      name: `the ${name} section`,
+      isPresent: verdict !== 'unmeasured',
+    }))
 }
 
 /** The exit code under these `--fail-on` values: the highest that any of them gives. */

@@ -79,15 +79,15 @@ function contentOf(
 
 /** A headline for a capture that was cut short, or in which a member failed. Any other capture has none. */
 function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
-  const { outcome, target } = record
-  const nodes = target.cluster?.nodes ?? 1
+  const { outcome, ...facts } = record
+  const nodes = facts.target.cluster?.nodes ?? 1
   const exits = record.exits?.filter(({ isOnStop }) => !isOnStop) ?? []
   if (exits.length > 0) {
     const effect = outcome === 'target-ended' ? 'ended early' : 'is not of a steady cluster'
     const text = `${describeExits(exits, nodes)}, so the capture ${effect}.`
     return { verdict: { tone: 'bad', text, quote: lastLinesOf(exits) } }
   }
-  const conduct = { ...record, config: { nodes } }
+  const conduct = { ...facts, config: { nodes } }
   const [failure] = failuresOfConduct(conduct)
   if (failure !== undefined) {
     const { observed, quote } = failure.evidence

@@ -1,4 +1,5 @@
 /** The wording of a case's result, shared by progress lines, reports and JUnit. */
+import { markOfCase } from '../../conformance/decision.ts'
 import type {
   Attribution,
   CaseEvent,
@@ -7,11 +8,13 @@ import type {
   Result,
 } from '../../conformance/result.ts'
 import { plural } from '../../formatting/format.ts'
+import { symbolOf } from '../../judgement/verdicts/decide.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
 
-export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly tone?: Tone }>> = {
-  passed: { mark: '✓', tone: 'good' },
-  failed: { mark: '✗', tone: 'bad' },
+type Look = { readonly mark: string; readonly tone?: Tone }
+
+/** The results that are neither a pass nor a failure have symbols of their own. */
+const OTHER_LOOKS: Partial<Record<Result, Look>> = {
   'not-guaranteed': { mark: '-' },
   inconclusive: { mark: '?', tone: 'attention' },
   'not-simulated': { mark: '·', tone: 'attention' },
@@ -33,6 +36,11 @@ const ADVICE: Partial<Record<Reason | `${CaseResult['name']} ${Reason}`, string>
     'If the implementation sends no such packets, exempt the case with --not-guaranteed.',
   exited: "The timeline page links to the member's output.",
   leak: 'If departed members are kept for longer by design, state that with --retention.',
+}
+
+export function lookOf(result: Result): Look {
+  const tone = markOfCase(result)
+  return OTHER_LOOKS[result] ?? { mark: symbolOf(tone), tone }
 }
 
 /** `failed 3 of 3`, or for simulated runs `passed 20 of 20 seeds`. Inconclusive repeats are not counted. */

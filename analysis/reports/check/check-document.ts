@@ -1,6 +1,6 @@
 /** The report of `swimbench check`: the cases that fail it, a line per case, then the details of the others. */
 
-import { attributionText, decisionOf, standingOf } from '../../conformance/decision.ts'
+import { attributionText, decisionOf, markOfCheck, standingOf } from '../../conformance/decision.ts'
 import type { CaseResult, CheckResult } from '../../conformance/result.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import { invalidRunWarnings } from '../../judgement/flaws/invalid-runs.ts'
@@ -18,7 +18,7 @@ import {
 } from '../document.ts'
 import {
   caseFacts,
-  LOOKS,
+  lookOf,
   repeatBlock,
   resultText,
   standingText,
@@ -26,25 +26,19 @@ import {
 } from './case-text.ts'
 import { commandBlocks, coverageFacts, failureFacts } from './random-text.ts'
 
-const TONES = {
-  passed: 'good',
-  unproven: 'attention',
-  inconclusive: 'attention',
-  failed: 'bad',
-} as const
 const WORST_FIRST = ['failed', 'inconclusive', 'not-guaranteed', 'not-simulated', 'passed'] as const
 
 /** `linkTo` makes a path relative to the document. */
 export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
   const { implementation, cases, limits, simulation, against } = check
   const casesWith = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
-  const { outcome, text, quote, failed } = decisionOf(check)
+  const { text, quote, failed } = decisionOf(check)
   const ordered = WORST_FIRST.flatMap(casesWith).toSorted(
     (a, b) => Number(failed.includes(b.name)) - Number(failed.includes(a.name)),
   )
   const rows = ordered.map((one) => {
     const { name, durationS } = one
-    const { mark, tone } = LOOKS[standingOf(one)]
+    const { mark, tone } = lookOf(standingOf(one))
     return [
       `${mark} ${name}`,
       { text: standingText(one), tone },
@@ -71,7 +65,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     command: 'check',
     title:
       `${simulation ? 'Simulated conformance' : 'Conformance'} of ${implementation.name} ${implementation.version ?? ''}`.trim(),
-    verdict: { tone: TONES[outcome], text, quote },
+    verdict: { tone: markOfCheck(check), text, quote },
     about: [
       check.id,
       `${simulation ? 'seeds from' : 'seed'} ${check.seed}`,

@@ -2,6 +2,7 @@
 
 import { sentTrafficChart } from '../../charts/sent-traffic.ts'
 import { viewLanesChart } from '../../charts/view-lanes.ts'
+import { markOfCase } from '../../conformance/decision.ts'
 import { allEvents } from '../../conformance/events.ts'
 import type { CaseResult } from '../../conformance/result.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -14,7 +15,7 @@ import {
   presentOf,
   tableOf,
 } from '../document.ts'
-import { caseFacts, eventFact, LOOKS, repeatBlock, resultText } from './case-text.ts'
+import { caseFacts, eventFact, repeatBlock, resultText } from './case-text.ts'
 import { commandBlocks, failureFacts } from './random-text.ts'
 
 const EVENTS_MAX = 500
@@ -30,7 +31,7 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
     command: 'check',
     title: `${result.name}: ${implementation.name} ${implementation.version ?? ''}`.trim(),
     verdict: {
-      tone: LOOKS[result.result].tone ?? 'attention',
+      tone: markOfCase(result.result),
       text: resultText(result.result, result.runs),
       ...(failure && { text: failure.observed, quote: failure.quote }),
     },

@@ -6,6 +6,7 @@ import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
+import { storedMark } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {
@@ -45,7 +46,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
-      tone: mark,
+      tone: storedMark(mark),
       word: label ?? VERDICT_WORDS[verdict],
       ...(failures && { quote: quoteOfFailures(failures) }),
       text: sentence,

@@ -43,7 +43,7 @@ const COST_NOTE = 'What a member spends in a large cluster was not counted; --co
 export function decisionOf(comparison: Comparison): Decision {
   if (comparison.decision) return comparison.decision
   const label = labelOf(comparison)
-  return { ...rule(comparison), ...(label && { label }), sentence: headline(comparison) }
+  return { ...rule(comparison, headline(comparison)), ...(label && { label }) }
 }
 
 /** Replaces the verdict's word where that would contradict the sentence after it. */

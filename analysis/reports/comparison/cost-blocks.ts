@@ -2,12 +2,12 @@
 import { ABSENT, formatCount } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import { type CostCell, cellsOf, isListed, leadingCell } from '../../judgement/cost/judge-cost.ts'
-import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import { COST_MEASURES, type Cost, type CostMeasure } from '../../records/cost.ts'
 import { asideOf, type Block, type Cell, type Fact, part, presentOf, tableOf } from '../document.ts'
 import { functionText, intervalText, ratioText, valueText } from './cost-text.ts'
+import { VERDICT_TONES } from './verdict-tones.ts'
 
 const FUNCTIONS_SHOWN = { leading: 3, other: 1 }
 
@@ -69,7 +69,7 @@ function cellOf(cell: CostCell, hasValues: boolean): Cell {
   const values = isListed(cell) ? `${before} → ${after}  ` : `${after}  `
   const text = `${hasValues ? values : ''}${markOf(cell)}`
   const hasChanged = cell.verdict === 'regression' || cell.verdict === 'improvement'
-  return hasChanged ? { text, tone: VERDICT_MARKS[cell.verdict] } : text
+  return hasChanged ? { text, tone: VERDICT_TONES[cell.verdict] } : text
 }
 
 function markOf(cell: CostCell): string {
@@ -102,7 +102,7 @@ function valueTable(cells: readonly CostCell[]): Block | undefined {
     valueText(cell.measure, cell.candidate),
     ratioText(cell.change),
     intervalText(cell),
-    { text: cell.verdict, tone: VERDICT_MARKS[cell.verdict] },
+    { text: cell.verdict, tone: VERDICT_TONES[cell.verdict] },
   ])
   const columns = ['phase', 'measure', 'base', 'candidate', 'change', '99.9 % interval', 'verdict']
   const look = { texts: [0, 1, 6], ranks: [0, 0, 0, 0, 0, 1, 2], rowsShort: rows.length }

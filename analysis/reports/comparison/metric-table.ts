@@ -7,11 +7,11 @@ import {
   marginText,
   metricText,
 } from '../../formatting/metric-text.ts'
-import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import { leaningOf, verdictLabel } from '../../metrics/comparison/leaning.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { type Cell, numberColumn, type Table, tableOfItems, textColumn } from '../document.ts'
+import { VERDICT_TONES } from './verdict-tones.ts'
 
 /**
  * The base and candidate columns show means over the compared runs, so they differ by exactly the change shown. Medians
@@ -51,7 +51,7 @@ function significanceText({ role, pAdjusted, q }: MetricComparison): string {
 function verdictCell(metric: MetricComparison, { options }: Comparison): Cell {
   const { verdict, role, change } = metric
   const text = verdictLabel(metric)
-  if (countsForVerdict(metric, options)) return { text, tone: VERDICT_MARKS[verdict] }
+  if (countsForVerdict(metric, options)) return { text, tone: VERDICT_TONES[verdict] }
   if (verdict === 'regression' || verdict === 'improvement') return text
   // A bounded metric need not be settled, so "inconclusive" would contradict the headline.
   const isUnchanged = role === 'primary' && change !== null && leaningOf(metric) === undefined

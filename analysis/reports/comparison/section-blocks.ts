@@ -3,7 +3,6 @@
 import { changeClause } from '../../formatting/metric-text.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import { METRIC_CHECKS } from '../../judgement/sections/checks.ts'
-import { VERDICT_MARKS } from '../../judgement/verdicts/comparison.ts'
 import { isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
 import type {
   Comparison,
@@ -12,6 +11,7 @@ import type {
   SectionName,
 } from '../../records/comparison.ts'
 import { type Block, type Cell, presentOf, tableOf } from '../document.ts'
+import { VERDICT_TONES } from './verdict-tones.ts'
 
 const TITLES: Readonly<Record<SectionName, string>> = {
   'round-trips': 'Round trips',
@@ -37,7 +37,7 @@ export function sectionTable(
       ? { text: 'not measured', look: 'quiet' }
       : {
           text: verdict === 'equivalent' && seemsBetter(name) ? 'not worse' : verdict,
-          tone: VERDICT_MARKS[verdict],
+          tone: VERDICT_TONES[verdict],
         },
     summary,
   ])

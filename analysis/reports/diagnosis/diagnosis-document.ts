@@ -1,9 +1,11 @@
 /** The report of `explain` and `watch`: incidents first, then suspicions and what the input covered. */
+
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Incident } from '../../diagnosis/model/finding.ts'
 import { withoutEchoes } from '../../diagnosis/unread.ts'
 import { formatCount, plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
+import { decide } from '../../judgement/verdicts/decide.ts'
 import type { Fault } from '../../records/fault.ts'
 import {
   asideOf,
@@ -66,7 +68,7 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
     fatal !== undefined && first !== undefined && !(first.isCertain && first.isOngoing)
   const listed =
     first && diagnosis.coverage.flatMap((one) => one.warnings).find((one) => one.isHeadline)
-  const { tone, text } = verdictOf(first, diagnosis, member)
+  const { tone, text } = diagnosisVerdict(first, diagnosis, member)
   const incidentVerdict = { tone, text: listed ? `${text}. Also, ${listed.message}` : text }
   const warnings = describeWarnings(diagnosis).filter(
     ({ message }) =>
@@ -127,7 +129,7 @@ export function timelineHint(command: string, member: string): Block {
   return { kind: 'text', text: ['Timeline: ', { text, look: 'code' }] }
 }
 
-function verdictOf(
+function diagnosisVerdict(
   first: Incident | undefined,
   diagnosis: Diagnosis,
   member: string | undefined,
@@ -145,7 +147,11 @@ function verdictOf(
       ? 'A single member, with no peers and no gossip warnings. That is not a problem, unless it was meant to join others.'
       : `${count === 0 ? 'Healthy' : 'Gossip is healthy'} as far as this input shows: members reached each other${citation}${count === 0 ? ', with no sign of a fault' : ''}.`
     const caveat = ` The logs have ${plural(count, 'other warning or error', 'other warnings and errors')} that no rule covers.`
-    return { tone: 'good', text: count === 0 ? text : text + caveat }
+    const hasContact = diagnosis.isSingle || diagnosis.contact !== undefined
+    return decide({
+      required: [{ name: 'contact between two members', isPresent: hasContact }],
+      sentence: count === 0 ? text : text + caveat,
+    }).headline
   }
   const text =
     diagnosis.status === 'problems'

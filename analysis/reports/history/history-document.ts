@@ -15,6 +15,7 @@ import type {
 } from '../../judgement/history/history.ts'
 import { POINTS_MIN } from '../../judgement/history/steps.ts'
 import { clampOutliers } from '../../judgement/history/strays.ts'
+import { decide } from '../../judgement/verdicts/decide.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import {
   asideOf,
@@ -70,7 +71,7 @@ export function historyDocument(untrustedHistory: History): Document {
   return {
     command: 'history',
     title: titleOf(history),
-    verdict: verdictOf(history),
+    verdict: historyVerdict(history),
     about: [commonText(history)],
     blocks: presentOf<Block>([
       listOf(steps),
@@ -106,29 +107,32 @@ function factsOf(circumstances: History['circumstances']): Fact[] {
   ])
 }
 
-/** Leads with the newest change for the worse, or else the newest change. */
-function verdictOf(history: History): VerdictBlock {
-  const { series, points, order } = history
+/** Leads with the failure of the newest runs, then the newest change for the worse, or else the newest change. */
+function historyVerdict(history: History): VerdictBlock {
+  const { series, points, order, newestFailure } = history
   const changes = series
     .flatMap((one) => one.steps.filter(isRelevant).map((step) => ({ one, step })))
     .sort((a, b) => b.step.to - a.step.to)
   const worse = changes.find(({ step }) => step.direction === 'worse')
   const lead = worse ?? changes[0]
-  if (lead !== undefined) {
-    const more = changes.length > 1 ? ` All ${changes.length} changes are listed below.` : ''
-    const text = `${headlineOf(history, lead.one, lead.step)}${more}`
-    return { tone: worse ? 'attention' : 'good', text }
-  }
   const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
-  if (searched.length > 0) {
-    const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
-    const ids = searched.map(({ id }) => id).join(' or ')
-    const text = `No ${kind} change in ${ids} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
-    return { tone: 'good', text }
+  const ofFailure = newestFailure === undefined ? '' : `${asSentence(newestFailure)}. `
+  if (lead === undefined && searched.length === 0) {
+    const ends = series.map((one) => endsText(history, one)).find((text) => text !== undefined)
+    const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
+    return { tone: 'attention', text: ofFailure + presentOf([ends, tooFew]).join(' ') }
   }
-  const ends = series.map((one) => endsText(history, one)).find((text) => text !== undefined)
-  const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
-  return { tone: 'attention', text: ends === undefined ? tooFew : `${ends} ${tooFew}` }
+  const more = changes.length > 1 ? ` All ${changes.length} changes are listed below.` : ''
+  const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
+  const text = lead
+    ? `${headlineOf(history, lead.one, lead.step)}${more}`
+    : `No ${kind} change in ${searched.map(({ id }) => id).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
+  const hasNewestValue = series.some(({ spreads }) => !!spreads.at(-1)?.runs)
+  return decide({
+    required: [{ name: `a value at ${points.at(-1)?.label}`, isPresent: hasNewestValue }],
+    objections: [(worse || ofFailure !== '') && { mark: 'attention' }],
+    sentence: ofFailure + text,
+  }).headline
 }
 
 function isRelevant({ isSlight }: HistoryStep): boolean {

@@ -16,6 +16,7 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import { decide } from '../../judgement/verdicts/decide.ts'
 import { isolationsOf } from '../../metrics/detection/isolations.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
 import { rateText, updateProblems } from '../../metrics/updates.ts'
@@ -62,7 +63,7 @@ export function liveDocument(
   return {
     command,
     title,
-    verdict: withUpdates(verdictOf(state, actualStates), updates),
+    verdict: withUpdates(liveVerdict(state, actualStates), updates),
     about: presentOf([`${formatDuration(durationS)} measured`, story.label || undefined]),
     blocks: presentOf<Block>([
       {
@@ -115,16 +116,18 @@ function actualStatesOf({ members, faults, durationS }: LiveState): string[] {
   })
 }
 
-function verdictOf(
-  { members, views, isPartial }: LiveState,
+function liveVerdict(
+  { members, views, isPartial, faults }: LiveState,
   actualStates: readonly string[],
 ): VerdictBlock {
   const healthy = [...members.keys()].filter((member) => actualStates[member] === 'running')
   const misjudged = new Set<number>()
   let hasAllViews = true
+  let hasAnyView = false
   for (const observer of healthy) {
     const row = views[observer] ?? []
     for (const peer of healthy) {
+      hasAnyView ||= observer !== peer && !!row[peer]
       if (observer === peer || row[peer] === 'alive') continue
       if (isPartial && !row[peer]) hasAllViews = false
       else misjudged.add(peer)
@@ -132,9 +135,16 @@ function verdictOf(
   }
   const misjudgedMembers = healthy.filter((peer) => misjudged.has(peer))
   if (misjudgedMembers.length === 0) {
-    if (!hasAllViews) return { tone: 'good', text: 'No false suspicions observed.' }
     const qualifier = healthy.length === members.length ? '' : ' healthy'
-    return { tone: 'good', text: `All ${healthy.length}${qualifier} members see each other alive.` }
+    const ofViews = hasAllViews
+      ? `All ${healthy.length}${qualifier} members see each other alive.`
+      : 'No false suspicions observed.'
+    const exited = faults.flatMap(({ kind, to }) => (kind === 'died' ? (to ?? []) : []))
+    return decide({
+      required: [{ name: "a member's view", isPresent: hasAnyView || healthy.length === 1 }],
+      objections: [exited.length > 0 && { mark: 'bad' }],
+      sentence: exited.length > 0 ? `Exited unexpectedly: ${firstFew(exited, 3)}.` : ofViews,
+    }).headline
   }
   const names = misjudgedMembers.map((peer) => members[peer]?.address ?? '')
   const nameList = firstFew(names, 3)

@@ -1,5 +1,7 @@
 /** Renders a document as compact GitHub Markdown for a pull request, with all untrusted text escaped. */
+
 import { plural } from '../../formatting/format.ts'
+import type { Tone } from '../document.ts'
 import {
   asSentence,
   type Block,
@@ -23,7 +25,9 @@ export function renderMarkdown({ title, verdict, about, blocks }: Document): str
   const word = verdict?.word === undefined ? '' : `**${markdownText(verdict.word)}.** `
   const parts = [
     `## swimbench: ${markdownText(title)}`,
-    verdict === undefined ? '' : `${MARKS[verdict.tone]} ${word}${markdownText(verdict.text)}`,
+    verdict === undefined
+      ? ''
+      : `${MARKS[verdict.tone as Tone]} ${word}${markdownText(verdict.text)}`,
     verdict?.quote?.length ? blockText({ kind: 'code', lines: verdict.quote }, 3) : '',
     ...blocks.map((block) => blockText(block, 3)),
     about.map(markdownText).join(' · '),

@@ -33,7 +33,7 @@ import { probeText, segmentBlocks } from './rtt-blocks.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
-import { repeatText, subjectOf, verdictOf } from './run-verdict.ts'
+import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
 import { causeSummary } from './slow-cause-text.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
@@ -123,7 +123,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   return {
     command: 'run',
     title: subjectOf(record),
-    verdict: verdictOf(record),
+    verdict: runVerdict(record),
     about: aboutOf(record),
     blocks: presentOf(blocks),
     foldsDetails: true,

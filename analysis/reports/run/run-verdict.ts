@@ -7,6 +7,8 @@ import { errorLinesOf } from '../../judgement/failures/reported-failures.ts'
 import { flawOf } from '../../judgement/flaws/assess-run.ts'
 import { treatmentOf } from '../../judgement/flaws/treatments.ts'
 import { standingFlaws } from '../../judgement/flaws/use-of-run.ts'
+import { decide, type Mark } from '../../judgement/verdicts/decide.ts'
+import { runQuestion } from '../../judgement/verdicts/run.ts'
 import { healingsOf } from '../../metrics/detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
@@ -20,16 +22,18 @@ import { healingSentence, interruptionSentences } from './interruption-text.ts'
 /** So many error lines are mentioned. Many more are a flaw. */
 const ERROR_LINES_OF_NOTE = 100
 
-export function verdictOf(record: RunRecord): VerdictBlock {
+export function runVerdict(record: RunRecord): VerdictBlock {
   const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
   const quote = crashes.length > 0 && {
     quote: [...(crashes.find(({ evidence }) => evidence.quote.length > 0)?.evidence.quote ?? [])],
   }
+  const question = runQuestion(record)
   const flaws = standingFlaws(record, 'run')
   const notFormedAt = flaws.findIndex(({ kind }) => kind === 'not-formed')
   if (notFormedAt >= 0) {
     const causes = flaws.slice(0, notFormedAt + 1).map(({ summary }) => summary)
-    return { tone: 'bad', text: `${asSentence(causes.join('; '))}.`, ...quote }
+    const sentence = `${asSentence(causes.join('; '))}.`
+    return { ...decide({ ...question, sentence }).headline, ...quote }
   }
   const summaries = (isNote: boolean): string[] =>
     flaws
@@ -68,17 +72,20 @@ export function verdictOf(record: RunRecord): VerdictBlock {
       : [healingSentence(healings)]),
   ]
 
-  const tone = problems.length > 0 ? 'bad' : concerns.length > 0 ? 'attention' : 'good'
   const errors = errorLinesOf(record)
   const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !flawOf(record, 'many-errors')
-  const clauses = [
-    ...faultSummary,
-    ...problems,
-    ...concerns,
-    ...(tone === 'bad' ? [] : goodNews),
-    ...(isMentioned ? [errors.text] : []),
-  ]
-  return { tone, text: `${asSentence(clauses.join('; ') || 'nothing was measured')}.`, ...quote }
+  const findings = [...faultSummary, ...problems, ...concerns]
+  const sentence = (mark: Mark): string => {
+    const clauses = [
+      ...findings,
+      ...(mark === 'bad' ? [] : goodNews),
+      ...(isMentioned ? [errors.text] : []),
+    ]
+    return `${asSentence(clauses.join('; ') || 'nothing was measured')}.`
+  }
+  const result = { name: 'any result', isPresent: findings.length + goodNews.length > 0 }
+  const required = [...question.required, result]
+  return { ...decide({ ...question, required, sentence }).headline, ...quote }
 }
 
 /** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */

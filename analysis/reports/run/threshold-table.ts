@@ -2,6 +2,7 @@
 
 import { ABSENT } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
+import { decide, symbolOf } from '../../judgement/verdicts/decide.ts'
 import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Cell, type Table, tableOf } from '../document.ts'
@@ -17,7 +18,11 @@ export function thresholdTable(
   const rows = thresholds.map(({ text, metric, value, unit, reason, isMet }): Cell[] => {
     const title = METRICS.find(({ id }) => id === metric)?.title ?? metric
     if (value === null && !isOver) return [text, ABSENT, 'open', title]
-    const status: Cell = isMet ? { text: '✓ met', tone: 'good' } : { text: '✗ missed', tone: 'bad' }
+    const { tone } = decide({
+      required: [{ name: title, isPresent: value !== null }],
+      objections: [!isMet && { mark: 'bad' }],
+    }).headline
+    const status: Cell = { text: `${symbolOf(tone)} ${isMet ? 'met' : 'missed'}`, tone }
     return [text, reason ?? metricText(unit, value), status, title]
   })
   const columns = ['threshold', 'value', '', 'metric']

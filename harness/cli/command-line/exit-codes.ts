@@ -3,10 +3,11 @@
  * precedence over every verdict.
  */
 
-import { isCrashKind } from '../../../analysis/judgement/failures/failure.ts'
-import { failuresOf } from '../../../analysis/judgement/failures/failures-of.ts'
-import { standingFlaws } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { bisectionQuestion } from '../../../analysis/judgement/verdicts/bisection.ts'
 import { exitCodeUnder, rule } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { decide } from '../../../analysis/judgement/verdicts/decide.ts'
+import { runQuestion } from '../../../analysis/judgement/verdicts/run.ts'
+import { sweepQuestion } from '../../../analysis/judgement/verdicts/sweep.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
@@ -44,20 +45,12 @@ export function gateNote(
     : undefined
 }
 
-export function bisectionExitCode({ outcome }: Pick<Bisection, 'outcome'>): number {
-  if (outcome === 'found') return EXIT_CODES.passed
-  return outcome === 'interrupted' ? EXIT_CODES.interrupted : EXIT_CODES.inconclusive
+export function bisectionExitCode(bisection: Bisection): number {
+  return decide(bisectionQuestion(bisection)).exitCodeUnder([])
 }
 
-/** `--fail-on exit` tells a member's exit, or the crash of one of its threads, from a run that failed for another reason. */
 export function runExitCode(record: RunRecord, failOn: readonly string[]): number {
-  const kinds = standingFlaws(record, 'run').map(({ kind }) => kind)
-  if (kinds.includes('interrupted')) return EXIT_CODES.interrupted
-  const hasExit = failuresOf(record, 'run').some(({ kind }) => isCrashKind(kind))
-  if (hasExit && failOn.includes('exit') && !kinds.includes('instrument-failed'))
-    return EXIT_CODES.failed
-  if (kinds.includes('unfinished')) return EXIT_CODES.error
-  return kinds.includes('thresholds-missed') ? EXIT_CODES.failed : EXIT_CODES.passed
+  return decide(runQuestion(record)).exitCodeUnder(failOn)
 }
 
 export function sweepExitCode(
@@ -65,11 +58,14 @@ export function sweepExitCode(
   isInterrupted: boolean,
   failOn: readonly string[],
 ): number {
-  if (isInterrupted) return EXIT_CODES.interrupted
-  if (failOn.includes('exit') && result.failures?.some(({ exited }) => exited > 0))
-    return EXIT_CODES.failed
-  if (problems.length > 0) return EXIT_CODES.error
-  return missed > 0 ? EXIT_CODES.failed : EXIT_CODES.passed
+  const question = sweepQuestion({
+    hasUsableRun: result.points.length > 0,
+    failures: result.failures ?? [],
+    hasLostTrial: problems.length > 0,
+    hasMissedThreshold: missed > 0,
+    isInterrupted,
+  })
+  return decide(question).exitCodeUnder(failOn)
 }
 
 /** The `--fail-on` flag of `run` and `simulate`. */

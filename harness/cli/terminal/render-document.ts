@@ -4,6 +4,7 @@
  */
 
 import { printable } from '../../../analysis/formatting/printable.ts'
+import { symbolOf } from '../../../analysis/judgement/verdicts/decide.ts'
 import {
   type Block,
   type Cell,
@@ -23,7 +24,6 @@ import { FORMATS, formatOf, paintText } from './paint-text.ts'
 import { type Column, type Cell as PaintedCell, table, wholeTable } from './table.ts'
 import { widthOf, wrap } from './text.ts'
 
-const MARKS: Readonly<Record<Tone, string>> = { good: '✓', attention: '!', bad: '✗' }
 const LEFT_COLUMN: Column = { header: '', align: 'left' }
 const ROWS_MAX = 20
 /** Further timelines are shown only if they have a finding. */
@@ -58,8 +58,8 @@ export function renderDocument(document: Document, layout: Layout): string {
 function verdictLines({ verdict }: Document, { columns, paint }: Layout): string[] {
   if (verdict === undefined) return []
   const { tone, word, text, isLabelled, quote = [] } = verdict
-  const head = isLabelled ? `${MARKS[tone]} ${word}:` : `${word}.`
-  const mark = paint(FORMATS[tone], word === undefined ? MARKS[tone] : printable(head))
+  const head = isLabelled ? `${symbolOf(tone)} ${word}:` : `${word}.`
+  const mark = paint(FORMATS[tone as Tone], word === undefined ? symbolOf(tone) : printable(head))
   const quoted = quote.map((line) => INDENT + printable(line))
   return [...wrap(printable(text), columns, `${mark} `, INDENT), ...quoted]
 }

@@ -12,7 +12,7 @@ import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-ru
 import { withCostSection } from '../../../analysis/judgement/sections/cost-section.ts'
 import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../../analysis/judgement/sections/judge-sections.ts'
-import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
 import { counterChanges } from '../../../analysis/metrics/changes/counter-changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
@@ -99,7 +99,8 @@ export async function judgeSides(
     : { failures: sides.failures, flaws: flawsOfSides(records, question) }
   const flaws = [...(sides.flaws ?? []), ...(evidence.flaws ?? []), ...noiseFlaws(timingComparison)]
   const failures = withTrialExits(evidence.failures, explanation?.trials)
-  const judged = settle(timingComparison, { failures, flaws, shortfall })
+  const required = evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison)
+  const judged = settle(timingComparison, { required, failures, flaws, shortfall })
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||
     judged.failures?.blamed === 'candidate'

@@ -7,12 +7,13 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import type { CheckedMetric, StageName } from '../../../analysis/judgement/sections/checks.ts'
+import { CANNOT_PUBLISH } from '../../../analysis/judgement/sections/checks.ts'
 import {
   isOpen,
   judgeMetrics,
   seemsImproved,
 } from '../../../analysis/judgement/sections/judge-metrics.ts'
-import { CANNOT_PUBLISH, type Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
+import type { Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { leaningOf } from '../../../analysis/metrics/comparison/leaning.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'

@@ -12,6 +12,7 @@ import {
 } from '../../../analysis/judgement/history/build-history.ts'
 import { usualCostMetrics } from '../../../analysis/judgement/history/cost-history.ts'
 import type { History } from '../../../analysis/judgement/history/history.ts'
+import { newestFailureIn } from '../../../analysis/judgement/history/newest-failure.ts'
 import type { Since } from '../../../analysis/judgement/history/points.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
@@ -92,7 +93,10 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
     like,
   })
   if (history === undefined) throw nothingLeft(options)
-  return { history, problems }
+  const records = recorded.runs
+    .map(({ record }) => record)
+    .filter(({ config }) => scenario === undefined || config.scenario === scenario)
+  return { history: { ...history, ...newestFailureIn(records) }, problems }
 }
 
 /** From the runs of `compare --cost`, `compare --all` and `bisect --cost`. */

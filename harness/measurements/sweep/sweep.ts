@@ -335,7 +335,7 @@ export async function writeSurvey(
   const planned = reportOptions.isInterrupted === true ? plannedRuns(plan) : undefined
   const reasons = new Map(plan.points.map(({ side, unavailable }) => [side, unavailable]))
   const skipped = [...reasons].flatMap(([side, reason]) => (reason ? [{ side, reason }] : []))
-  const document = surveyDocument({ ...plan, points, planned, skipped, invalidRuns })
+  const document = surveyDocument({ ...plan, points, planned, skipped, invalidRuns, problems })
   const written = await writeReport(document, folder, reportOptions)
   await writeCharts(folder, allCharts(document.blocks), 'charts/')
   const files = [...written.files, { label: 'runs', path: folder }]

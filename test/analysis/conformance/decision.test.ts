@@ -93,11 +93,11 @@ function checkWith(against, results = ['failed']) {
   return check
 }
 
-test('a base that never started denies the ✓, and is named', () => {
+test('a base that never started fails the gate, and is named', () => {
   const { outcome, exitCode, text } = decideCheck(
     checkOf(['passed'], { against: { ...AGAINST, neverStarted: 'no member became ready' } }),
   )
-  assert.deepEqual([outcome, exitCode], ['unproven', 0])
+  assert.deepEqual([outcome, exitCode], ['inconclusive', 1])
   assert.match(text, /^main never started/)
   assert.doesNotMatch(text, /No new failure/)
 })

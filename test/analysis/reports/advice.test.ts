@@ -36,7 +36,7 @@ describe('the report of a search for settings', () => {
 
   test('says when the simulated time is too short, and how many runs are needed', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 24 }))
-    assert.match(text, /more runs are needed to bound the false positive rate/)
+    assert.match(text, /Missing evidence: a bound on the false positive rate/)
     assert.match(text, /in 24h: .* 3\.69 per day/)
     assert.match(text, /--runs 74/)
   })

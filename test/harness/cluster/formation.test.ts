@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../analysis/reports/run/run-verdict.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { listRuns } from '../../../harness/records/store/store.ts'
 import type { MeasuredProgram } from '../../../harness/run/run-options.ts'
@@ -27,7 +27,7 @@ async function failedRun(script: string) {
   assert.ok(error instanceof UserError, String(error))
   const record = (await listRuns(options.resultsDir)).runs[0]?.record
   assert.ok(record !== undefined)
-  assert.deepEqual([error.exitCode, record.outcome, verdictOf(record).tone], [1, 'failed', 'bad'])
+  assert.deepEqual([error.exitCode, record.outcome, runVerdict(record).tone], [1, 'failed', 'bad'])
   assert.deepEqual(record.falsePositives, { suspicions: null, deaths: null })
   const warnings = new Map(record.warnings.map(({ code, message }) => [code, message]))
   assert.equal(warnings.get('cluster-not-formed'), error.message)

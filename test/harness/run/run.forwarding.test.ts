@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../analysis/reports/run/run-verdict.ts'
 import { openTargetOrCluster } from '../../../harness/inspect/target/target-or-cluster.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
 import { startTrialCluster } from '../../../harness/measurements/explanation/trial-cluster.ts'
@@ -87,6 +87,6 @@ test('packets that the observer missed are told from those that a capture left o
   assert.match(warnings(0, 5, 5)[0].advice, /--forwarding switch/)
   assert.doesNotMatch(warnings(5, 5, 0)[0].advice, /--forwarding/)
   const { record } = sampleRun({ agents: 4, durationS: 30 })
-  assert.equal(verdictOf(record).tone, 'good')
-  assert.equal(verdictOf({ ...record, warnings: warnings(0, 5, 5) }).tone, 'attention')
+  assert.equal(runVerdict(record).tone, 'good')
+  assert.equal(runVerdict({ ...record, warnings: warnings(0, 5, 5) }).tone, 'attention')
 })

@@ -11,7 +11,7 @@ import { countFailures } from '../../../../analysis/judgement/failures/run-failu
 import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
 import { withSections } from '../../../../analysis/judgement/sections/judge-sections.ts'
 import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import {
   decideRateEnds,
   startsFailing,
@@ -93,7 +93,7 @@ test('all commands see the same failures in one record, whatever else went wrong
       }
       assert.equal(fixed.result === 'failed', failures.length > 0)
       assert.equal(fixed.signature, signatures[0])
-      if (failures.length > 0) assert.equal(verdictOf(record).tone, 'bad')
+      if (failures.length > 0) assert.equal(runVerdict(record).tone, 'bad')
     },
   )
   fc.assert(property, { seed: SEED, numRuns: 150 })

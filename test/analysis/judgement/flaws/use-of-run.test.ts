@@ -9,7 +9,7 @@ import {
   treatmentOf,
 } from '../../../../analysis/judgement/flaws/treatments.ts'
 import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { runExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 
@@ -68,10 +68,10 @@ test('a run has a ✓ exactly if no flaw stands, and any other exit code than 0 
   const property = fc.property(fc.subarray([...FLAW_KINDS], { maxLength: 3 }), (kinds) => {
     const record = flawed(...kinds)
     const standing = assessRun(record).filter(({ kind }) => treatmentOf(kind, 'run') !== 'keep')
-    const { tone, text } = verdictOf(record)
+    const { tone, text } = runVerdict(record)
     assert.equal(tone === 'good', standing.length === 0, text)
     if (standing[0]) assert.ok(text.toLowerCase().includes(standing[0].summary.toLowerCase()), text)
-    if (runExitCode(record, ['exit']) !== 0) assert.equal(tone, 'bad', text)
+    if (runExitCode(record, ['exit']) !== 0) assert.notEqual(tone, 'good', text)
   })
   fc.assert(property, { seed: Number(process.env['SEED'] ?? 1), numRuns: 500 })
 })

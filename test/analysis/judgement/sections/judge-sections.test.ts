@@ -2,10 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf } from '../../../../analysis/judgement/flaws/assess-sides.ts'
-import { requiredMetrics } from '../../../../analysis/judgement/sections/checks.ts'
+import { CANNOT_PUBLISH, requiredMetrics } from '../../../../analysis/judgement/sections/checks.ts'
 import { STAGE_LOOKS } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import {
-  CANNOT_PUBLISH,
   errorShareOf,
   evidenceOf,
   isStageDecided,

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { VERDICT_MARKS } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { verdictLabel } from '../../../../analysis/metrics/comparison/leaning.ts'
 import {
   decisionOf,
   headline,
   verdictSentences,
 } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
+import { VERDICT_TONES } from '../../../../analysis/reports/comparison/verdict-tones.ts'
 
 const metric = (title: string, verdict: string, more = {}) => ({
   title,
@@ -33,7 +33,7 @@ const comparison = (verdict: string, metrics: object[], options = {}, more = {})
   ({ verdict, metrics, options: { design: 'interleaved', ...options }, ...more }) as never
 
 test('only an improvement or equivalence has a good tone', () => {
-  const good = Object.entries(VERDICT_MARKS).filter(([, tone]) => tone === 'good')
+  const good = Object.entries(VERDICT_TONES).filter(([, tone]) => tone === 'good')
   assert.deepEqual(Object.keys(Object.fromEntries(good)), ['improvement', 'equivalent'])
 })
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MEMBERS_NOT_PROBING } from '../../../../analysis/metrics/detection/passive-members.ts'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const { record } = sampleRun({ agents: 3, durationS: 5 })
 const warned = (code: string) => ({ warnings: [{ code, message: 'why', advice: null }] })
-const verdict = (changes: object) => verdictOf({ ...record, ...changes })
+const verdict = (changes: object) => runVerdict({ ...record, ...changes })
 
 test('stalled members make the verdict bad, and passive ones need attention', () => {
   assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { subjectOf, verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict, subjectOf } from '../../../../analysis/reports/run/run-verdict.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import { FLAWLESS, FLAWS, THREAD_CRASH } from '../../../support/flawed-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
@@ -11,7 +11,7 @@ const crashed = sampleRun({ agents: 8, durationS: 60, crashes: 4 }).record
 
 describe('the verdict', () => {
   test('of a quiet run is good', () => {
-    assert.deepEqual(verdictOf(steady), {
+    assert.deepEqual(runVerdict(steady), {
       tone: 'good',
       text: 'No false positives; every probe answered.',
     })
@@ -20,22 +20,22 @@ describe('the verdict', () => {
 
   test('has no tick when UDP was blocked, although TCP answered every probe', () => {
     const blocked = { ...faultOf('cut', '127.0.0.1:9001', 1), protocol: 'udp' }
-    assert.equal(verdictOf({ ...steady, faults: [blocked] }).tone, 'attention')
+    assert.equal(runVerdict({ ...steady, faults: [blocked] }).tone, 'attention')
   })
 
   test('makes no claim about states that were not reported', () => {
     assert.equal(
-      verdictOf(untold(steady)).text,
+      runVerdict(untold(steady)).text,
       'No healthy member reported dead (suspicions unknown).',
     )
     const silent = { ...untold(steady), falsePositives: { suspicions: null, deaths: null } }
-    assert.equal(verdictOf(silent).tone, 'attention')
+    assert.equal(runVerdict(silent).tone, 'attention')
     assert.equal(subjectOf(silent), '4 members of serf, steady, 30 s')
   })
 
   test('expects no failure reports after a join', () => {
     const joined = { ...untold(steady), faults: [faultOf('join', '127.0.0.1:9001', 1)] }
-    assert.equal(verdictOf(joined).tone, 'good')
+    assert.equal(runVerdict(joined).tone, 'good')
   })
 
   test('of undetected pauses is good only if the implementation is known to report failures', () => {
@@ -50,14 +50,14 @@ describe('the verdict', () => {
       })),
     }
     assert.deepEqual(
-      [verdictOf(paused).tone, verdictOf(untold(paused)).tone],
+      [runVerdict(paused).tone, runVerdict(untold(paused)).tone],
       ['good', 'attention'],
     )
   })
 
   test('is not good if the members never converged or their output was unreadable', () => {
     const warnings = [{ code: 'unreadable-events', message: '', advice: null }]
-    assert.deepEqual(verdictOf({ ...steady, convergenceS: null, warnings }), {
+    assert.deepEqual(runVerdict({ ...steady, convergenceS: null, warnings }), {
       tone: 'attention',
       text: 'Not every member saw every other one alive; some member output could not be parsed; no false positives; every probe answered.',
     })
@@ -65,7 +65,7 @@ describe('the verdict', () => {
 
   test('is good if every survivor detected the crashes, although probes to the crashed members timed out', () => {
     assert.ok(crashed.probes.timedOut > 0)
-    assert.deepEqual(verdictOf(crashed), {
+    assert.deepEqual(runVerdict(crashed), {
       tone: 'good',
       text: 'All 4 crashes detected by every survivor; no false positives.',
     })
@@ -74,8 +74,8 @@ describe('the verdict', () => {
   test('has no tick when a restarted member stays dead for a survivor', () => {
     const detection = crashed.detection.with(-1, { ...crashed.detection.at(-1), rejoinedAtS: null })
     const warnings = [{ code: 'not-agreed', message: '', advice: null }]
-    assert.equal(verdictOf({ ...crashed, detection }).tone, 'attention')
-    assert.deepEqual(verdictOf({ ...crashed, detection, warnings }), {
+    assert.equal(runVerdict({ ...crashed, detection }).tone, 'attention')
+    assert.deepEqual(runVerdict({ ...crashed, detection, warnings }), {
       tone: 'bad',
       text: '1 restarted member did not rejoin for every survivor.',
     })
@@ -84,7 +84,7 @@ describe('the verdict', () => {
   test('has no tick when the cluster does not reconverge after a fault', () => {
     const toneAfter = (agreedAtS) => {
       const faults = [{ ...faultOf('cut', '127.0.0.1:9001', 1), endedAtS: 5, agreedAtS }]
-      return verdictOf({ ...steady, faults }).tone
+      return runVerdict({ ...steady, faults }).tone
     }
     assert.deepEqual([toneAfter(6), toneAfter(null)], ['good', 'attention'])
   })
@@ -92,16 +92,16 @@ describe('the verdict', () => {
   test('has no tick when a running member is missing from a list at the end', () => {
     const sizes = [{ atS: 20, least: 3, median: 4, most: 4 }]
     const left = [{ ...faultOf('leave', '127.0.0.1:9001', 19), endedAtS: null }]
-    assert.equal(verdictOf({ ...steady, sizes }).tone, 'attention')
-    assert.equal(verdictOf({ ...steady, sizes, faults: left }).tone, 'good')
+    assert.equal(runVerdict({ ...steady, sizes }).tone, 'attention')
+    assert.equal(runVerdict({ ...steady, sizes, faults: left }).tone, 'good')
     const healed = [{ ...faultOf('cut', '127.0.0.1:9001', 19), endedAtS: 29, agreedAtS: 30 }]
-    assert.equal(verdictOf({ ...steady, sizes, faults: healed }).tone, 'good')
+    assert.equal(runVerdict({ ...steady, sizes, faults: healed }).tone, 'good')
   })
 
   test('asks for attention when healthy members were suspected or silent', () => {
     const falsePositives = { suspicions: 2, deaths: 0 }
     const probes = { ...steady.probes, timedOut: 1 }
-    const { tone, text } = verdictOf({ ...steady, falsePositives, probes })
+    const { tone, text } = runVerdict({ ...steady, falsePositives, probes })
     assert.equal(tone, 'attention')
     assert.equal(text, 'Healthy members suspected 2 times; 1 probe timed out.')
   })
@@ -109,7 +109,7 @@ describe('the verdict', () => {
   test('is bad when the run was cut short, agents died, crashes were missed or healthy members declared dead', () => {
     const [first, ...rest] = crashed.detection
     assert.ok(first !== undefined)
-    const { tone, text } = verdictOf({
+    const { tone, text } = runVerdict({
       ...crashed,
       outcome: 'interrupted',
       detection: [{ ...first, allDeadS: null }, ...rest],
@@ -128,7 +128,7 @@ describe('the verdict', () => {
 
   test('is bad where most probes could not be sent, however well the others went', () => {
     const probes = { ...steady.probes, skipped: (steady.probes.sent ?? 0) + 1 }
-    const { tone, text } = verdictOf({ ...steady, probes })
+    const { tone, text } = runVerdict({ ...steady, probes })
     assert.equal(tone, 'bad')
     assert.equal(text, 'Most probes could not be sent in time.')
   })
@@ -137,7 +137,7 @@ describe('the verdict', () => {
 test('a run mentions many error lines, and thousands deny its ✓', () => {
   const verdictWith = (count: number, level = 'error') => {
     const errors = [{ ...FLAWS['many-errors'].errors[0], count, level }]
-    const { tone, text } = verdictOf({ ...FLAWLESS, errors } as never)
+    const { tone, text } = runVerdict({ ...FLAWLESS, errors } as never)
     return [tone, text.includes('cannot decode')]
   }
   assert.deepEqual(
@@ -152,6 +152,6 @@ test('a run mentions many error lines, and thousands deny its ✓', () => {
 })
 
 test('a crashed thread fails the run, and its report is quoted', () => {
-  const { tone, quote } = verdictOf({ ...FLAWLESS, ...FLAWS['thread-crash'] } as never)
+  const { tone, quote } = runVerdict({ ...FLAWLESS, ...FLAWS['thread-crash'] } as never)
   assert.deepEqual([tone, quote], ['bad', THREAD_CRASH.lines])
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const steady = sampleRun({ agents: 3, durationS: 5 }).record
@@ -8,7 +8,7 @@ const crashed = sampleRun({ agents: 4, durationS: 30, crashes: 1 }).record
 const warned = (code: string) => ({ warnings: [{ code, message: '', advice: null }] })
 const probes = (counts: object) => ({ probes: { ...steady.probes, ...counts } })
 const thresholds = (...met: boolean[]) => ({ thresholds: met.map((isMet) => ({ isMet })) })
-const verdict = (changes: object) => verdictOf({ ...steady, ...changes })
+const verdict = (changes: object) => runVerdict({ ...steady, ...changes })
 
 for (const [name, changes, tone] of [
   ['a cluster that did not form', warned('cluster-not-formed'), 'bad'],
@@ -40,7 +40,7 @@ test('a recovered run is described as killed', () => {
 
 test('the verdict counts detected crashes, and is bad if one was missed', () => {
   const [crash] = crashed.detection
-  const withCrashes = (...detection: object[]) => verdictOf({ ...crashed, detection } as never)
+  const withCrashes = (...detection: object[]) => runVerdict({ ...crashed, detection } as never)
   assert.match(withCrashes(crash).text, /^The crash was detected/)
   assert.match(withCrashes(crash, crash).text, /^Both crashes detected/)
   assert.equal(withCrashes(crash, { ...crash, allDeadS: null }).tone, 'bad')

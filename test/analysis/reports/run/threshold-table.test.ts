@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { thresholdTable } from '../../../../analysis/reports/run/threshold-table.ts'
 import { outlineOf } from '../../../support/in-document.ts'
 import { shownRun } from '../../../support/shown-run.ts'
@@ -23,10 +23,10 @@ describe('thresholds in a report', () => {
   })
 
   test('determine the verdict when one is missed', () => {
-    assert.equal(verdictOf(record).tone, 'bad')
-    assert.match(verdictOf(record).text, /1 of 2 thresholds missed/)
+    assert.equal(runVerdict(record).tone, 'bad')
+    assert.match(runVerdict(record).text, /1 of 2 thresholds missed/)
     const met = shownRun({ thresholds: record.thresholds.slice(0, 1) })
-    assert.doesNotMatch(verdictOf(met).text, /threshold/)
+    assert.doesNotMatch(runVerdict(met).text, /threshold/)
   })
 
   test('follow the headline metrics, and are omitted if none were set', () => {

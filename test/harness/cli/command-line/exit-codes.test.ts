@@ -56,7 +56,7 @@ test('an inconclusive bisection has its own exit code', () => {
 test('--fail-on exit fails a simulation in which a member exited', () => {
   const code = (exited: number, failOn: string[]) =>
     sweepExitCode(
-      { result: { failures: [{ exited }] }, problems: [], missed: 0 } as never,
+      { result: { points: [{}], failures: [{ exited }] }, problems: [], missed: 0 } as never,
       false,
       failOn,
     )

@@ -34,10 +34,10 @@ const performed = (outcome: object, isAborted = false) =>
 
 test('a sweep exits for an interruption, then for a problem, then for a missed threshold', async () => {
   const codes = [
-    await performed({ problems: ['a'], missed: 1 }, true),
-    await performed({ problems: ['a'], missed: 1 }),
-    await performed({ problems: [], missed: 1 }),
-    await performed({ problems: [], missed: 0 }),
+    await performed({ result: { points: [{}] }, problems: ['a'], missed: 1 }, true),
+    await performed({ result: { points: [{}] }, problems: ['a'], missed: 1 }),
+    await performed({ result: { points: [{}] }, problems: [], missed: 1 }),
+    await performed({ result: { points: [{}] }, problems: [], missed: 0 }),
   ]
   assert.deepEqual(codes, [130, 1, 99, 0])
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
 import { MEMBERS_UNREACHED } from '../../../../analysis/metrics/record-warnings.ts'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { unreachedMembers } from '../../../../harness/cluster/processes/member-pid.ts'
 import { startCommand } from '../../../../harness/machine/command.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
@@ -19,7 +19,7 @@ test('a run is good only if the gossip port belongs to the process tree of its m
   const { record } = sampleRun({ agents: 4, durationS: 30 })
   const judged = async (port: number) => {
     const warnings = await unreachedMembers([{ process: wrapper, address: `127.0.0.1:${port}` }])
-    return [verdictOf({ ...record, warnings }).tone, ...warnings.map(({ code }) => code)]
+    return [runVerdict({ ...record, warnings }).tone, ...warnings.map(({ code }) => code)]
   }
   assert.deepEqual(await judged(Number(childPort)), ['good'])
   assert.deepEqual(await judged(outside.address().port), ['attention', MEMBERS_UNREACHED])

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
 import {
   leftOut,
@@ -122,7 +122,7 @@ describe('a member that does not probe', () => {
     measurement.begin(0)
     measurement.take(measuredProcess(), stats(first.agent, reportedAtS, {}))
     const run = { ...whole, perAgent }
-    return verdictOf({ ...run, warnings: await runWarnings(run, measurement, 0) })
+    return runVerdict({ ...run, warnings: await runWarnings(run, measurement, 0) })
   }
 
   test('is named in a headline without a tick', async () => {

@@ -1,0 +1,22 @@
+/** The question that a bisection answers. Its ✓ means that the culprit is certain. */
+import type { Bisection } from '../../records/bisection.ts'
+import { EXIT_CODES } from '../../records/exit-codes.ts'
+import { isAmbiguous } from '../failures/failure.ts'
+import type { Question } from './decide.ts'
+
+export function bisectionQuestion(bisection: Bisection): Question {
+  const { outcome, culprit } = bisection
+  const always = outcome === 'interrupted' ? EXIT_CODES.interrupted : EXIT_CODES.inconclusive
+  if (outcome !== 'found')
+    return { required: [], objections: [{ mark: 'attention', exitCodes: { always } }] }
+  return {
+    required: [{ name: 'a culprit', isPresent: !!culprit }],
+    objections: [isOnlyProbable(bisection) && { mark: 'attention' }],
+  }
+}
+
+/** A crash without a stack may be another bug in each commit. */
+export function isOnlyProbable({ outcome, reason, suspects, sought }: Bisection): boolean {
+  const isOver = reason === undefined && outcome !== 'interrupted'
+  return isOver && suspects.length > 0 && sought?.some(isAmbiguous) === true
+}
