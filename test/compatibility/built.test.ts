@@ -62,7 +62,7 @@ for (const release of RELEASES) {
       )
     })
 
-    // Since 0.5.0, the stored capture is of another implementation, whose datagrams are not decoded.
+    // The captures of 0.5.0 and 0.6.0 are of another implementation, whose datagrams are not decoded.
     test('get the datagrams of their raw capture decoded as they were', async () => {
       const [trace = ''] = globSync('traces/*/strace.txt', { cwd: folder.path })
       const { protocol } = (await swimbench(`analyze-trace ${trace}`)).syscalls

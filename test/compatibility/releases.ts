@@ -5,7 +5,15 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { keyPaths } from './surface.ts'
 
-export const RELEASES = ['d7fabc1', 'adf5e96', '37d17c4', 'a3ca451', 'bbf65de', 'ad1203b'] as const
+export const RELEASES = [
+  'd7fabc1',
+  'adf5e96',
+  '37d17c4',
+  'a3ca451',
+  'bbf65de',
+  'ad1203b',
+  '9025641',
+] as const
 export type Release = (typeof RELEASES)[number]
 
 export function releasedFile(release: Release, name: string): string {
