@@ -53,6 +53,29 @@ test("a thread's crash answers to the logged error that 0.6.0 took it for", () =
   )
 })
 
+test('a shared word does not make another error a rewording', () => {
+  const logged = (signature) => [{ signature, count: 1 }]
+  for (const [one, other, isSame] of [
+    ['could not send packet', 'could not decrypt packet', false],
+    ['could not send UDP packet to peer #', 'could not decrypt UDP packet from peer #', false],
+    ['UDP packet send failed', 'UDP packet decryption failed', false],
+    ['failed to install the key: disk full', 'error rotating the key: disk full', false],
+    ['failed to send ping', 'failed to send ack', false],
+    ['failed to join', 'member table is corrupt after join, dropping every entry', false],
+    ['could not send packet', 'error while sending a packet', true],
+    ['could not send packet', 'failed to write datagram', true],
+    ['could not send ping: connection refused', 'connection refused when sending ping', true],
+    ['failed to decode packet header', 'malformed packet header', true],
+    ['failed to send ping: #', 'gossip: failed to send UDP ping to #: #', true],
+    ['dropping message: queue full', 'queue is full, message discarded', true],
+    ['probe timed out', 'probe timeout', true],
+    ['cannot decode', 'decoding failed', true],
+  ] as const) {
+    const both = [isRewording(logged(one), logged(other)), isRewording(logged(other), logged(one))]
+    assert.deepEqual(both, [isSame, isSame], `${one} / ${other}`)
+  }
+})
+
 test('a message is reworded only if it keeps its meaning and its frequency', () => {
   const logged = (signature, runs = 9, count = 4) => Array(runs).fill({ signature, count })
   const earlier = logged('memberlist: Failed to decode ping request')
