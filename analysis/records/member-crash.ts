@@ -43,7 +43,7 @@ export const memberCrash = z.object({
   lines: z.array(z.string()),
   /** Set if every occurrence came after its process had been told to leave or stop. */
   isOnStop: z.literal(true).exactOptional(),
-  /** The signatures that version 0.6.0 gave to the report's lines, which it took for logged errors. */
+  /** The signatures that earlier versions gave to the report's lines, if they took them for logged errors. */
   formerSignatures: z.array(z.string()).exactOptional(),
 })
 

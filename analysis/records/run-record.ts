@@ -341,6 +341,8 @@ const runRecord = z.object({
   exits: z.array(memberExit).exactOptional(),
   /** Fatal reports that are not in `exits`, grouped by signature, earliest first. Absent if there were none. */
   crashes: z.array(memberCrash).exactOptional(),
+  /** The reports that members survived and the adapter's `expectedCrashes` matches. Absent if there were none. */
+  expectedCrashes: z.array(memberCrash.pick({ signature: true, count: true })).exactOptional(),
   /** From the members' start to the end of the measurement, most frequent first. Absent if unknown. */
   errors: z.array(memberError).exactOptional(),
   /** The log lines that `errors` leaves out, because members flooded their logs. Absent if there were none. */

@@ -93,6 +93,11 @@ export interface Traits {
   readonly callNames?: readonly string[]
   /** Matches the last output of a member that exits by design, for example because it was declared dead. */
   readonly stopsItself?: RegExp
+  /**
+   * Matches the signature of a crash report that a member survives by design, such as a Rust panic that it catches. Such
+   * a report is no failure. It never excuses an exit or a data race.
+   */
+  readonly expectedCrashes?: RegExp
 }
 
 /** A duration is in milliseconds. */

@@ -165,6 +165,7 @@ function traitsOf({
   features,
   callNames,
   stopsItself,
+  expectedCrashes,
 }: Adapter): Traits {
   const pollingNote = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes${poll?.updates ? ' and updates' : ''} are seen up to that much late, and answering counts as the member's CPU time.`
   return {
@@ -177,6 +178,7 @@ function traitsOf({
     ...(features && { features }),
     ...(callNames && { callNames }),
     ...(stopsItself && { stopsItself }),
+    ...(expectedCrashes && { expectedCrashes }),
   }
 }
 

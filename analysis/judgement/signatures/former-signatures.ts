@@ -1,6 +1,6 @@
 /**
- * The signatures that version 0.6.0 gave to crashes. Stored schedules and checks name their failures by them, so these
- * patterns must never change, even where they are wrong. Nothing else may use them.
+ * The signatures that versions 0.6.0 and 0.7.0 gave to crashes. Stored schedules and checks name their failures by them,
+ * so these patterns must never change, even where they are wrong. Nothing else may use them.
  */
 import { quotable } from '../../readers/logs/redact.ts'
 import type { MemberExit } from '../../records/member-exit.ts'
@@ -123,6 +123,15 @@ const OPTIONAL_FRAME = /^(?:stack backtrace:| +\d+: .*| {5,}at .*| +#\d+ 0x.*)\n
 export function formerSignaturesAfter(output: string, exit: Omit<Ending, 'lastLines'>): string[] {
   const outputs = new Set([output, output.replace(OPTIONAL_FRAME, '')])
   return [...outputs].map((text) => formerExitSignature({ ...exit, lastLines: lastLinesIn(text) }))
+}
+
+/** The lines of crash reports that version 0.7.0 took for other output. */
+const UNREAD_BY_0_7 = /^(?:goroutine \d+ .*\] \{|Current thread's C stack| *Binary file ").*$/gm
+
+/** Output in which today's readers find what those of 0.7.0 found in the original. Undefined if they agree anyway. */
+export function asReadBy07(output: string): string | undefined {
+  const hidden = output.replace(UNREAD_BY_0_7, '-')
+  return hidden === output ? undefined : hidden
 }
 
 /** What version 0.6.0 called a log message. Our chitchat member then reported failed sends in the library's name. */

@@ -109,7 +109,7 @@ function framesOf(failure: MemberExit | MemberCrash | MemberViolation): StackFra
   return failure.frames ?? reportIn(failure.lines.join('\n'))?.frames
 }
 
-/** The signatures that version 0.6.0 gave to this failure, without their label. Stored schedules have them. */
+/** The signatures that earlier versions gave to this failure, without their label. Stored schedules have them. */
 export function formerSignaturesOf(
   failure: MemberExit | MemberCrash | MemberError | MemberViolation,
 ): string[] {

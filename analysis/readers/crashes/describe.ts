@@ -4,10 +4,12 @@ import type { Frame } from './runtime.ts'
 import type { Sighting } from './scanner.ts'
 
 const STORED_FRAMES_MAX = 8
+/** A quote has a frame more than it needs only if its frames then take at most this many lines. */
 const QUOTED_FRAME_LINES = 3
 /** The folders into which Go, Cargo, pip and npm put packages. */
 const PACKAGE_FOLDER =
   /(?:^|\/)(?:pkg\/mod|vendor|registry\/src|git\/checkouts|(?:site|dist)-packages|node_modules)\//
+const VERSION_SUFFIX = /[@-]v?\d.*/
 const STACK_OVERFLOW = /stack.?overflow|^RecursionError|Maximum call stack/i
 
 export type Describing = {
@@ -17,11 +19,10 @@ export type Describing = {
   readonly mask: (text: string) => string
 }
 
-export function reportFrom(sighting: Sighting, describing: Describing): CrashReport {
+export function reportFrom(sighting: Sighting, { mask, subject }: Describing): CrashReport {
   const { runtime, severity, message, cause, otherFrames } = sighting
-  const { mask, subject } = describing
   const stored = (frames: readonly Frame[]): StackFrame[] =>
-    selected(frames, subject, STORED_FRAMES_MAX).map((frame) => ({
+    innermostFrames(frames, subject, STORED_FRAMES_MAX).map((frame) => ({
       ...(frame.function !== undefined && { function: mask(frame.function) }),
       ...(frame.file !== undefined && { file: mask(frame.file) }),
       ...(frame.line !== undefined && { line: frame.line }),
@@ -32,49 +33,69 @@ export function reportFrom(sighting: Sighting, describing: Describing): CrashRep
     isFatal: severity !== 'caught',
     message: mask(message),
     ...(cause !== undefined && { cause: mask(cause) }),
-    frames: stored(framesOf(sighting)),
+    frames: stored(repeatableStackOf(sighting)),
     ...(otherFrames && { otherFrames: stored(otherFrames) }),
   }
 }
 
-/** The message and the frames that the signature is made from, and the next frame if those are short. */
+/** The report's own lines for its message and the frames of its signature, and for one more frame if they are few. */
 export function quoteFrom(sighting: Sighting, { mask, subject }: Describing): string[] {
-  const frames = framesOf(sighting)
-  const count = frames[0] && isDependency(frames[0], subject) ? 2 : 1
-  const longer = selected(frames, subject, count + 1)
-  const isShort = longer.flatMap(({ text }) => text).length <= QUOTED_FRAME_LINES
-  const quoted = isShort ? longer : selected(frames, subject, count)
-  if (sighting.isInnermostLast) quoted.reverse()
-  return sighting.quote(quoted.flatMap(({ text }) => text)).map(mask)
+  const stack = repeatableStackOf(sighting)
+  const linesOf = (frameCount: number): string[] => {
+    const frames = innermostFrames(stack, subject, frameCount)
+    return (sighting.isInnermostLast ? frames.toReversed() : frames).flatMap(({ text }) => text)
+  }
+  // A signature names the innermost frame. If that is a dependency's, it names the subject's innermost frame too.
+  const signatureFrames = stack[0] && isDependency(stack[0], subject) ? 2 : 1
+  const withOneMore = linesOf(signatureFrames + 1)
+  const lines = withOneMore.length <= QUOTED_FRAME_LINES ? withOneMore : linesOf(signatureFrames)
+  return sighting.quote(lines).map(mask)
 }
 
-/** The innermost frames. The last place goes to the subject's own frame if all before it are a dependency's. */
-function selected(frames: readonly Frame[], subject: string | undefined, count: number): Frame[] {
-  const ownAt = frames.findIndex((frame) => !isDependency(frame, subject))
-  if (ownAt < count) return frames.slice(0, count)
-  return [...frames.slice(0, count - 1), ...frames.slice(ownAt, ownAt + 1)]
+/** At most `count` frames. If all of them are in dependencies, the subject's innermost frame replaces the last. */
+function innermostFrames(
+  stack: readonly Frame[],
+  subject: string | undefined,
+  count: number,
+): Frame[] {
+  const innermost = stack.slice(0, count)
+  const own = stack.find((frame) => !isDependency(frame, subject))
+  return own === undefined || innermost.includes(own) ? innermost : innermost.with(-1, own)
 }
 
-/** A stack can overflow anywhere in its recursion, so the frames start at the same function of the cycle each time. */
-function framesOf({ message, cause = message, frames }: Sighting): readonly Frame[] {
+/**
+ * The frames, starting at the same function whenever the bug repeats. That takes work only for a stack overflow, which
+ * can happen in any function of its recursion: its stack is cut to start at the first of them in alphabetical order.
+ */
+function repeatableStackOf({ message, cause = message, frames }: Sighting): readonly Frame[] {
   if (!STACK_OVERFLOW.test(cause)) return frames
   const names = frames.flatMap((frame) => frame.function ?? []).sort()
-  const first = names.find((name, index) => name === names[index + 1])
-  return first === undefined
-    ? frames
-    : frames.slice(frames.findIndex((one) => one.function === first))
+  const firstRecursive = names.find((name, index) => name === names[index + 1])
+  if (firstRecursive === undefined) return frames
+  return frames.slice(frames.findIndex((frame) => frame.function === firstRecursive))
 }
 
+/** Whether a frame is in an installed package other than the subject itself. */
 function isDependency(frame: Frame, subject: string | undefined): boolean {
-  const [, ...nested] = frame.file?.split(PACKAGE_FOLDER) ?? []
-  const path = nested.at(-1) ?? frame.package
-  if (path === undefined) return false
-  const folders = path.includes('/') ? path.split('/').slice(0, -1) : [path]
-  // A folder's name may end with the package's version.
-  const names = folders.map((folder) => lettersOf(folder.replace(/[@-]v?\d.*/, '')))
-  return subject === undefined || !names.includes(lettersOf(subject))
+  const names = packageNamesOf(frame)
+  if (names === undefined) return false
+  return subject === undefined || !names.map(comparable).includes(comparable(subject))
 }
 
-function lettersOf(name: string): string {
+/**
+ * The names that a frame's package may have, or undefined if the frame is in no installed package. For
+ * `pkg/mod/a.io/gossip@v0.5.0/state.go` they are `a.io` and `gossip`.
+ */
+function packageNamesOf(frame: Frame): string[] | undefined {
+  // Packages can be installed inside packages, and the last one holds the file.
+  const installedPath = frame.file?.split(PACKAGE_FOLDER).slice(1).at(-1) ?? frame.package
+  if (installedPath === undefined) return undefined
+  const parts = installedPath.split('/')
+  const folders = parts.length > 1 ? parts.slice(0, -1) : parts
+  return folders.map((folder) => folder.replace(VERSION_SUFFIX, ''))
+}
+
+/** A package's folder may spell its name with other capitals and separators. */
+function comparable(name: string): string {
   return name.toLowerCase().replace(/[^a-z\d]/g, '')
 }

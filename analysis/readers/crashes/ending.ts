@@ -12,15 +12,23 @@ const ENDED_FROM_OUTSIDE: readonly unknown[] = ['SIGINT', 'SIGKILL', 'SIGTERM', 
 export class ReportSequence {
   readonly #scanner = new CrashScanner((sighting) => this.#add(sighting))
   readonly #onSurvived: (sighting: Sighting) => void
+  readonly #isExpected: (sighting: Sighting) => boolean
   /** Only the last report can have ended the process. */
   #last: Sighting | undefined
   #lastCaught: Sighting | undefined
   /** A traceback of Python's main thread that another report has followed. */
   #ofMainThread: Sighting | undefined
 
-  /** `onSurvived` gets each fatal report that did not end the process. */
-  constructor(onSurvived: (sighting: Sighting) => void = () => {}) {
+  /**
+   * `onSurvived` gets each fatal report that did not end the process. A sequel is normally part of the report before
+   * it, but after one that `isExpected` it is a crash of its own.
+   */
+  constructor(
+    onSurvived: (sighting: Sighting) => void = () => {},
+    isExpected: (sighting: Sighting) => boolean = () => false,
+  ) {
     this.#onSurvived = onSurvived
+    this.#isExpected = isExpected
   }
 
   take(line: string, at?: number): void {
@@ -55,14 +63,14 @@ export class ReportSequence {
     // Such a report may have been logged, and a signal is then a crash of its own.
     if (severity === 'fatal-on-exit' && status?.signal)
       return runtime.exitStatuses.includes(status.signal)
-    const isExpected = how == null ? severity === 'fatal' : runtime.exitStatuses.includes(how)
-    return isExpected || linesAfter <= OTHER_LINES_MAX
+    const isUsualEnd = how == null ? severity === 'fatal' : runtime.exitStatuses.includes(how)
+    return isUsualEnd || linesAfter <= OTHER_LINES_MAX
   }
 
   #add(sighting: Sighting): void {
     const last = this.#last
     if (sighting.severity === 'caught') this.#lastCaught = sighting
-    else if (sighting.severity === 'sequel' && last !== undefined) {
+    else if (sighting.severity === 'sequel' && last !== undefined && !this.#isExpected(last)) {
       const lines = [...last.lines, ...sighting.lines].slice(0, 2 * OTHER_LINES_MAX)
       this.#last = { ...last, lines, end: sighting.end, endAt: sighting.endAt }
     } else {

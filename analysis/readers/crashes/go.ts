@@ -14,9 +14,12 @@ const STANDARD_PACKAGE =
   /^(?:archive|bufio|bytes|cmp|compress|container|context|crypto|database|encoding|errors|expvar|flag|fmt|hash|html|internal|io|iter|log|maps|math|mime|net|os|path|reflect|regexp|runtime|slices|sort|strconv|strings|sync|syscall|testing|text|time|unicode|unique|vendor|weak)(?:\.(?![\w.-]*\/)|\/)/
 const CREATOR = /^created by (\S+)(?: in goroutine \d+)?$/
 const PLACE = /^(\S.*\.\w+:\d+)(?: \+0x[\da-f]+)?(?: fp=.*)?$/
-const GOROUTINE = /^goroutine \d+ .*\]:$/
+/** Since Go 1.27, a goroutine's labels follow its status in braces. They can be so long that the line is cut. */
+const GOROUTINE = /^goroutine \d+ (?:\w+=\S+ )*\[.*(?::$|\{)/
+/** With `GODEBUG=tracebackancestors`, the stacks of the goroutines that started it follow a goroutine's own. */
+const ANCESTOR = /^\[originating from goroutine \d+\]:$/
 const OTHER_PART =
-  /^(?:\[signal |PC=0x|runtime stack:|signal arrived |\.\.\..* elided\.\.\.|exit status \d|\w{2,6} +0x[\da-f]+$|={18}$|Found \d+ data race)/
+  /^(?:\[signal |PC=0x|runtime stack:|signal arrived |non-Go function|goroutine running on other thread|\.\.\..* elided\.\.\.|exit status \d|\w{2,6} +0x[\da-f]+$|={18}$|Found \d+ data race)/
 /** The signals for which the runtime prints stacks and exits. A program may dump its own stacks on any other. */
 const SIGNAL = 'SIG(?:ABRT|BUS|EMT|FPE|ILL|QUIT|SEGV|SYS|TRAP)'
 const ACCESS = /^(?:Previous )?(?:atomic )?(?:read|write) at 0x/i
@@ -95,7 +98,7 @@ class PanicReader implements ReportReader {
 
   take(line: string): boolean {
     const text = line.trim()
-    if (GOROUTINE.test(text)) {
+    if (GOROUTINE.test(text) || ANCESTOR.test(text)) {
       // Goroutine 0 is the runtime's own, on which it handles a signal.
       if (!text.startsWith('goroutine 0 ')) this.#goroutines += 1
       if (this.#goroutines === 1) this.#heading = [text]

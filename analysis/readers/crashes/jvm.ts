@@ -9,7 +9,16 @@ import {
   type Runtime,
 } from './runtime.ts'
 
-const UNCAUGHT = /^(?:Exception in thread "[^"]*" ?)+/
+/** What precedes an exception that ended a thread: the JVM's own words, or those that handlers commonly log. */
+const UNCAUGHT =
+  /^(?:Exception in thread "[^"]*" ?)+|^[Uu]ncaught exception in thread .*?(?: (?=(?:[a-z]\w*\.)+[A-Z])|$)/
+/** Printing an exception needs memory. If that fails, or the program's handler does, the JVM prints only this line. */
+const HANDLER_FAILED =
+  /Exception: [\w.$]{1,200} thrown from the UncaughtExceptionHandler in thread (".*")$/
+/** The JVM ends with `-XX:+ExitOnOutOfMemoryError`, or because it cannot allocate memory for itself. */
+const OUT_OF_MEMORY =
+  /Terminating due to java\.lang\.OutOfMemoryError|There is insufficient memory for the Java Runtime Environment/
+const ONE_LINE_REPORT = new RegExp(`${HANDLER_FAILED.source}|${OUT_OF_MEMORY.source}`)
 const EXCEPTION = /^(?:[\w$]+\.)*[A-Z][\w$]*?[a-z][\w$]*(?:: |:?$)/
 const NATIVE_CRASH = '# A fatal error has been detected by the Java Runtime Environment:'
 /** A frame may start with its class loader and module, and logback adds the name of its jar. */
@@ -22,10 +31,22 @@ const COMMON_PACKAGE =
 
 export const jvm: Runtime = {
   name: 'jvm',
-  start: /Exception in thread "|# A fatal error has been detected by the Java Runtime/,
+  start: new RegExp(
+    `Exception in thread "|[Uu]ncaught exception in thread |${NATIVE_CRASH}|${ONE_LINE_REPORT.source}`,
+  ),
   possibleStart: /(?<![\w.$])(?:[a-z]\w{0,40}\.){1,12}[A-Z][\w$]{0,100}(?:Exception|Error)(?::|$)/,
   exitStatuses: [134, 'SIGABRT'],
-  open: (line) => (line === NATIVE_CRASH ? new NativeCrashReader() : new ExceptionReader(line)),
+  open(line) {
+    if (line === NATIVE_CRASH) return new NativeCrashReader()
+    return line.search(ONE_LINE_REPORT) === 0 ? oneLineReader(line) : new ExceptionReader(line)
+  },
+}
+
+function oneLineReader(message: string): ReportReader {
+  return {
+    take: () => false,
+    finish: () => ({ severity: 'fatal', message, frames: [], quote: () => [message] }),
+  }
 }
 
 type Thrown = { readonly lines: string[]; readonly frames: Frame[]; hasStack: boolean }
@@ -49,11 +70,13 @@ class ExceptionReader implements ReportReader {
     const text = line.trim()
     const { lines, frames, hasStack } = this.#thrown
     const thread = hasStack || this.#hasCause ? undefined : UNCAUGHT.exec(this.#heading)?.[0]
+    const failedThread = HANDLER_FAILED.exec(text)?.[1]
     // The JVM prints the thread and the exception separately, so other output can come between them.
     if (thread && !EXCEPTION.test(this.#heading.slice(thread.length)) && EXCEPTION.test(text)) {
       this.#heading = `${thread.trimEnd()} ${text}`
       this.#thrown = { lines: [this.#heading], frames, hasStack }
-    } else if (text.startsWith('Suppressed: ')) this.#isInSuppressed = true
+    } else if (failedThread !== undefined) return this.#heading.includes(`thread ${failedThread}`)
+    else if (text.startsWith('Suppressed: ')) this.#isInSuppressed = true
     else if (text.startsWith('Caused by: ')) {
       if (this.#isInSuppressed && line.startsWith('\t')) return true
       this.#thrown = { lines: [text], frames: [], hasStack: false }
@@ -83,7 +106,9 @@ class ExceptionReader implements ReportReader {
   finish(): Reading | undefined {
     const { lines, hasStack } = this.#thrown
     const isUncaught = UNCAUGHT.test(this.#heading)
-    if (!isUncaught && !hasStack && !this.#hasCause) return undefined
+    // Only the JVM's own words show an exception without a stack. A program in any language may log the others.
+    if (!this.#heading.startsWith('Exception in thread "') && !hasStack && !this.#hasCause)
+      return undefined
     const messageLines = hasStack ? lines : lines.slice(0, 1)
     return {
       severity: isUncaught ? 'fatal' : 'caught',

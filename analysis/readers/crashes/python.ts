@@ -10,13 +10,32 @@ import {
   type Severity,
 } from './runtime.ts'
 
-/** What precedes the traceback of an exception that ended a thread, a task or a child process. */
-const ENDED =
-  /Exception in thread (?!").{1,200}:$|Task exception was never retrieved$|Exception ignored in thread started by|Process \w{0,20}(?:Process|Worker)-[\d:]{1,20}$/
-const TASK_ENDED = 'Task exception was never retrieved'
+/** What precedes the traceback of an exception that ended a thread or a child process. */
+const THREAD_ENDED =
+  /Exception in thread (?!").{1,200}:$|Exception ignored in thread started by|Process \w{0,20}(?:Process|Worker)-[\d:]{1,20}$/
+/** The same for an asyncio task. */
+const TASK_ENDED =
+  /(?:Task|_GatheringFuture) exception was never retrieved$|unhandled exception during asyncio\.run\(\) shutdown$/
+/** The same for the handler of one connection, in asyncio or `socketserver`. */
+const HANDLER_ENDED =
+  /Unhandled exception in client_connected_cb$|Fatal error: protocol\.\w{1,20}\(\) call failed\.$|Exception (?:occurred|happened) during processing of request from /
+/** A handler ends with one of these when its peer crashes or is cut off, and the server has then lost nothing. */
+const CONNECTION_LOST =
+  /^(?:[\w.]+\.)?(?:Connection\w*|BrokenPipe|IncompleteRead|Timeout|SSLEOF)Error\b/
+/** Programs use these words for exceptions that they catch, too. The event loop adds a line with the callback's handle. */
+const CALLBACK_ENDED = /Exception in callback /
+/** A future often only carries an error that nobody needs any more. It is a crash if it ended a job of an executor. */
+const FUTURE_FAILED = /Future exception was never retrieved$/
+const HEADING = anyOf(THREAD_ENDED, TASK_ENDED, HANDLER_ENDED, CALLBACK_ENDED, FUTURE_FAILED)
+/** asyncio describes the objects involved between its heading and the traceback. */
+const LOOP_CONTEXT = /^(?:future|handle|protocol|task|transport): </
+/** In debug mode it adds the stack that created them. */
+const CREATION_STACK = /^(?:source|handle)_traceback: /
 const JSON_DEPTH_MAX = 3
-const THREAD_START =
-  /(?:threading|multiprocessing[/\\]process)\.py", line \d+, in _bootstrap(?:_inner)?$/
+/** The frames that catch what a thread, a child process or a callback of the event loop did not. */
+const LAST_RESORT =
+  /(?:threading|multiprocessing[/\\]process)\.py", line \d+, in _bootstrap(?:_inner)?$|asyncio[/\\]events\.py", line \d+, in _run$/
+const EXECUTOR = /concurrent[/\\]futures[/\\]thread\.py", line \d+, in run$/
 const FATAL = /Fatal Python error: /
 const TRACEBACK = /(?:\+ Exception Group )?Traceback \(most recent call last\):$/
 const FRAME = /^File "(.+)", line (\d{1,9})(?:,? in (\S+))?$/
@@ -35,21 +54,26 @@ const REQUESTED_END = /^(?:KeyboardInterrupt|SystemExit|[\w.]*CancelledError)\b/
 
 export const python: Runtime = {
   name: 'python',
-  start: new RegExp([ENDED, FATAL, TRACEBACK].map(({ source }) => source).join('|')),
+  start: anyOf(HEADING, FATAL, TRACEBACK),
   // A syntax error in the main script has no heading, and neither has a quote.
   possibleStart: /^ *File "[^"]+", line \d/,
   exitStatuses: [1],
   open: (line) => (FATAL.test(line) ? new FatalErrorReader(line) : new TracebackReader(line)),
 }
 
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'))
+}
+
 /**
- * asyncio reports the end of a task through `logging`, so a JSON formatter puts the heading and the traceback into
- * fields of one line. Returns their lines, or undefined for any other line.
+ * asyncio reports the end of a task or a callback through `logging`, so a JSON formatter puts the heading and the
+ * traceback into fields of one line. Returns their lines, or undefined for any other line.
  */
 export function taskReportIn(line: string): string[] | undefined {
-  if (!line.startsWith('{') || !line.includes(TASK_ENDED)) return undefined
+  if (!line.startsWith('{') || !line.includes('Traceback (most recent call last):'))
+    return undefined
   const texts = textsIn(parseJson(line), JSON_DEPTH_MAX)
-  const heading = texts.find((text) => text.includes(TASK_ENDED))
+  const heading = texts.find((text) => text.split('\n').some((one) => HEADING.test(one)))
   const traceback = texts.find((text) => text.includes('Traceback (most recent call last):\n'))
   if (heading === undefined || traceback === undefined) return undefined
   return [...new Set([heading, traceback])].flatMap((text) => text.split('\n'))
@@ -81,10 +105,8 @@ class Traceback {
   readonly frames: Frame[] = []
   /** The exception's line, and those that follow it. */
   readonly message: string[] = []
-  /** Whether it starts at the top level of the program. A traceback starts where its exception was caught. */
-  isFromTop: boolean | undefined
-  /** Whether it starts where a thread or a child process does, whatever a hook has printed before it. */
-  isFromStart: boolean | undefined
+  /** The line of its first frame. A traceback starts where its exception was caught. */
+  outermost: string | undefined
   /** The source line of the innermost frame. */
   source: string | undefined
   #indent = 0
@@ -94,9 +116,7 @@ class Traceback {
     const text = line.trim()
     const indent = line.length - line.trimStart().length
     if (FRAME.test(text)) {
-      this.isFromTop ??=
-        !text.includes(', in ') || /, in (?:<module>|_run_module_as_main)$/.test(text)
-      this.isFromStart ??= THREAD_START.test(text)
+      this.outermost ??= text
       this.#indent = indent
       this.source = undefined
       // Comprehensions have frames of their own before Python 3.12.
@@ -105,7 +125,7 @@ class Traceback {
       if (frame && this.frames.push(frame) > FRAMES_MAX) this.frames.shift()
       return true
     }
-    if (this.isFromTop === undefined) return false
+    if (this.outermost === undefined) return false
     const isSource =
       this.#indent > 0
         ? indent >= this.#indent
@@ -125,8 +145,10 @@ class Traceback {
 }
 
 class TracebackReader implements ReportReader {
-  /** Set if the exception ended a thread or a task. */
+  /** The line by which Python says what the exception ended. */
   readonly #heading: string | undefined
+  #hasHandle = false
+  #isInCreationStack = false
   readonly #isQuote: boolean
   #current = new Traceback()
   /** The outermost exception that has been read in full, and its original cause. */
@@ -138,7 +160,7 @@ class TracebackReader implements ReportReader {
   #isInGroup = false
 
   constructor(line: string) {
-    this.#heading = ENDED.test(line) ? line : undefined
+    this.#heading = HEADING.test(line) ? line : undefined
     this.#isQuote = FRAME.test(line.trim())
     if (this.#isQuote) this.#current.take(line)
   }
@@ -156,13 +178,13 @@ class TracebackReader implements ReportReader {
       this.#follow(text === EXPLICIT_CHAIN ? 'explicit' : 'implicit')
       return true
     }
-    const { message, isFromTop } = this.#current
+    const { message, outermost } = this.#current
     if (message.length > 0) {
       if (message.length < MESSAGE_LINES_MAX && message.at(-1)?.endsWith(':')) message.push(text)
       return false
     }
-    if (TRACEBACK.test(text) || text.startsWith('future: <')) return isFromTop === undefined
-    if (isFromTop === undefined && UNRAISED_CAUSE.test(text)) return true
+    if (outermost === undefined && this.#takePreamble(line)) return true
+    if (TRACEBACK.test(text)) return false
     if (!this.#current.take(line)) return false
     if (this.#current.message.length > 0) this.#complete()
     return true
@@ -184,9 +206,31 @@ class TracebackReader implements ReportReader {
     }
   }
 
-  #severity({ isFromTop, isFromStart }: Traceback): Severity {
-    if (this.#heading !== undefined || isFromStart) return 'fatal'
+  /** Takes a line that comes before the first frame of a traceback. */
+  #takePreamble(line: string): boolean {
+    const text = line.trim()
+    if (TRACEBACK.test(text)) this.#isInCreationStack = false
+    else if (CREATION_STACK.test(text)) this.#isInCreationStack = true
+    else if (LOOP_CONTEXT.test(text)) this.#hasHandle ||= text.startsWith('handle')
+    else return UNRAISED_CAUSE.test(text) || (this.#isInCreationStack && line !== text)
+    return true
+  }
+
+  #severity(traceback: Traceback): Severity {
+    if (this.#isUncaught(traceback)) return 'fatal'
+    const isFromTop = /(?:line \d+|, in (?:<module>|_run_module_as_main))$/.test(
+      traceback.outermost ?? '',
+    )
     return isFromTop || this.#isQuote ? 'fatal-on-exit' : 'caught'
+  }
+
+  /** Whether the exception ended something other than the main thread. A hook may have replaced Python's heading. */
+  #isUncaught({ outermost = '', message: [exception = ''] }: Traceback): boolean {
+    const heading = this.#heading ?? ''
+    if (THREAD_ENDED.test(heading) || TASK_ENDED.test(heading)) return true
+    if (HANDLER_ENDED.test(heading)) return !CONNECTION_LOST.test(exception)
+    if (FUTURE_FAILED.test(heading)) return EXECUTOR.test(outermost)
+    return this.#hasHandle || LAST_RESORT.test(outermost)
   }
 
   #follow(link: 'explicit' | 'implicit' | 'member'): void {
@@ -207,7 +251,10 @@ class TracebackReader implements ReportReader {
   }
 }
 
-/** With `faulthandler`, the message is followed by the stack of each thread, innermost first. */
+/**
+ * With `faulthandler`, the message is followed by the stack of each thread, innermost first. Since Python 3.14, the C
+ * stack of the current thread comes last.
+ */
 class FatalErrorReader implements ReportReader {
   readonly #message: string
   readonly #frames: Frame[] = []
@@ -220,14 +267,14 @@ class FatalErrorReader implements ReportReader {
   take(line: string): boolean {
     const text = line.trim()
     if (
-      /^(?:Current thread 0x|Thread 0x|Stack \(|Extension modules: |Python runtime state: )/.test(
+      /^(?:Current thread(?: 0x|'s C stack)|Thread 0x|Stack \(|Extension modules: |Python runtime state: )/.test(
         text,
       )
     ) {
       this.#isInOtherThread = text.startsWith('Thread')
       return true
     }
-    if (!FRAME.test(text)) return false
+    if (!FRAME.test(text)) return /^(?:Binary file "|Garbage-collecting$|<.*>$)/.test(text)
     const frame = ownFrame(text)
     if (frame && !this.#isInOtherThread && this.#frames.length < FRAMES_MAX)
       this.#frames.push(frame)

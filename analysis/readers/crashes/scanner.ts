@@ -10,7 +10,7 @@ import { rust } from './rust.ts'
 const RUNTIMES: readonly Runtime[] = [go, rust, c, jvm, python, node]
 /** One of these is in the first line of every report. Most log lines have none, and cost only this test. */
 const HINT =
-  /panic|[Ff]atal|FATAL|SIG|RACE|overflowed|allocation|Sanitizer|leak of|runtime error|Assertion|terminat|\(\): |corrupt|detected|[Ee]xception|Error|Process |Traceback|File "|:\d+$/
+  /panic|[Ff]atal|FATAL|SIG|RACE|overflowed|allocation|insufficient|Sanitizer|leak of|runtime error|Assertion|terminat|\(\): |corrupt|detected|[Ee]xception|Error|Process |Traceback|File "|:\d+$/
 const LINE_CHARS_MAX = 2000
 const PREFIX_CHARS_MAX = 200
 /** This many lines of other output show that a report is over, and that its process kept running. */

@@ -36,6 +36,15 @@ export function counterPart({ counters, updates }: RunRecord): Part | undefined 
 
 const ERRORS_MAX = 5
 
+/** Names the crash reports that would have been failures without the adapter's pattern. */
+export function expectedCrashesText({ expectedCrashes = [] }: RunRecord): string | undefined {
+  const named = expectedCrashes.map(
+    ({ signature, count }) => `“${signature}” (${plural(count, 'time')})`,
+  )
+  if (named.length === 0) return undefined
+  return `Members survived crash reports that the adapter expects: ${named.join(', ')}`
+}
+
 /** The most frequent warnings and errors. */
 export function errorsPart({ errors = [], errorsCut }: RunRecord): Block | undefined {
   const logged = errors.filter(({ level }) => level !== 'unknown')

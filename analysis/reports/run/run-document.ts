@@ -27,7 +27,7 @@ import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
-import { counterPart, errorsPart } from './member-parts.ts'
+import { counterPart, errorsPart, expectedCrashesText } from './member-parts.ts'
 import { answerTimeText, disseminationPart, trafficTable } from './packet-statistics.ts'
 import { probeText, segmentBlocks } from './rtt-blocks.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
@@ -83,6 +83,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     { kind: 'numbers', numbers: headline },
     // After a crash the slowest probes are those to the dead member, which need no explanation.
     hasCrashes ? undefined : textOf(causeSummary(record.slowest)),
+    textOf(expectedCrashesText(record)),
     thresholdTable(record),
     warningsOf(record.warnings),
     errorsPart(record),

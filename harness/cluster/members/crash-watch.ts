@@ -1,5 +1,8 @@
 /** Follows one process's output for crash reports. It sees every line, also in a flood, and keeps a bounded number. */
-import { formerSignaturesAfter } from '../../../analysis/judgement/signatures/former-signatures.ts'
+import {
+  asReadBy07,
+  formerSignaturesAfter,
+} from '../../../analysis/judgement/signatures/former-signatures.ts'
 import { crashSignature, exitSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import {
@@ -42,19 +45,20 @@ export type LastWords = Pick<MemberExit, 'lastLines' | 'report' | 'formerSignatu
 
 export class CrashWatch {
   readonly #describing: Describing
-  readonly #streams = {
-    stdout: new ReportSequence((sighting) => this.#addSurvived(sighting)),
-    stderr: new ReportSequence((sighting) => this.#addSurvived(sighting)),
-  }
+  readonly #expectedPattern: RegExp | undefined
+  readonly #streams = { stdout: this.#newSequence(), stderr: this.#newSequence() }
+  /** By signature. Expected reports have their own table, so that they take no room from the others. */
   readonly #survived = new Map<string, SurvivedCrash>()
+  readonly #expected = new Map<string, SurvivedCrash>()
   #ending: Sighting | undefined
   #toldToStopAtNs: number | undefined
   readonly #recent: { readonly line: string; readonly atNs: number }[] = []
   /** The output after the last fatal report, if the process outlived that report and then failed. */
   #afterSurvival: string | undefined
 
-  /** `subject` is the name of the program or library under test. */
-  constructor(subject: string) {
+  /** `subject` is the name of the program or library under test, and `expectedCrashes` its adapter's pattern. */
+  constructor(subject: string, expectedCrashes?: RegExp) {
+    this.#expectedPattern = expectedCrashes
     this.#describing = { subject, mask: (text) => quotable(maskReport(text)) }
   }
 
@@ -86,8 +90,14 @@ export class CrashWatch {
     for (const sighting of fatal) this.#addSurvived(sighting)
   }
 
+  /** Without those that the adapter expects. */
   get survived(): SurvivedCrash[] {
     return [...this.#survived.values()]
+  }
+
+  /** The reports that the process survived and the adapter expects. They are no failures. */
+  get expected(): SurvivedCrash[] {
+    return [...this.#expected.values()]
   }
 
   get hasFatalEnding(): boolean {
@@ -110,20 +120,40 @@ export class CrashWatch {
         }
       : { lastLines: lastLinesIn(lastOutput, status) }
     const former = new Set(formerSignaturesAfter(tail, status))
+    // The tail may have lost the start of a long report, and the quote lacks its end.
+    for (const output of [tail, words.lastLines.join('\n')].flatMap((one) => asReadBy07(one) ?? []))
+      former.add(exitSignature({ ...status, lastLines: lastLinesIn(output, status) }))
     former.delete(exitSignature({ ...status, ...words }))
     return { ...words, ...(former.size > 0 && { formerSignatures: [...former] }) }
   }
 
-  #addSurvived(sighting: Sighting): void {
-    // Masking is slow, so it is done only for the first of a flood of reports.
-    const key = crashSignature(
-      reportFrom(sighting, { ...this.#describing, mask: (text) => text.slice(0, 400) }),
+  #newSequence(): ReportSequence {
+    return new ReportSequence(
+      (sighting) => this.#addSurvived(sighting),
+      (sighting) => this.#isExpected(sighting),
     )
-    if (!this.#survived.has(key) && this.#survived.size < SIGNATURES_MAX) {
+  }
+
+  /** Masking is slow, so it is done only for the first of a flood of reports. This signature must not be stored. */
+  #unmaskedSignatureOf(sighting: Sighting): string {
+    const mask = (text: string): string => text.slice(0, 400)
+    return crashSignature(reportFrom(sighting, { ...this.#describing, mask }))
+  }
+
+  /** No program survives a data race or the end of Python's main thread by design. */
+  #isExpected(sighting: Sighting): boolean {
+    if (sighting.severity !== 'fatal' || sighting.otherFrames !== undefined) return false
+    return this.#expectedPattern?.test(this.#unmaskedSignatureOf(sighting)) ?? false
+  }
+
+  #addSurvived(sighting: Sighting): void {
+    const key = this.#unmaskedSignatureOf(sighting)
+    const table = this.#isExpected(sighting) ? this.#expected : this.#survived
+    if (!table.has(key) && table.size < SIGNATURES_MAX) {
       const report = reportFrom(sighting, this.#describing)
       const lines = quoteFrom(sighting, this.#describing)
       const isOnStop = sighting.at >= (this.#toldToStopAtNs ?? Number.POSITIVE_INFINITY)
-      this.#survived.set(key, {
+      table.set(key, {
         report,
         lines,
         atNs: sighting.at,
@@ -132,7 +162,7 @@ export class CrashWatch {
         logLines: new Map(),
       })
     }
-    const crash = this.#survived.get(key)
+    const crash = table.get(key)
     if (crash === undefined) return
     crash.count += 1
     for (const line of sighting.lines) {

@@ -150,7 +150,7 @@ export class LaunchedProcess {
     this.addresses = options.addresses
     this.startedAtNs = startedAtNs
     this.program = options.program
-    this.crashes = new CrashWatch(options.program.name)
+    this.crashes = new CrashWatch(options.program.name, options.program.expectedCrashes)
     this.pid = command.pid
     this.exited = command.exited
     this.#command = command

@@ -3,6 +3,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
+import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { withCosts } from '../../../analysis/metrics/updates.ts'
@@ -56,6 +57,8 @@ export type RunFacts = {
   readonly rttWithheld?: string | undefined
   readonly updates?: RunRecord['updates'] | undefined
   readonly peers?: RunRecord['peers'] | undefined
+  /** Set for a recovered run, which an earlier release may have measured. */
+  readonly methodVersion?: number
   /** The facts were replayed from the journal of a killed run. */
   readonly isRecovered?: boolean
 }
@@ -115,6 +118,7 @@ export function buildRecord(
     // The journal of a killed run has only events.
     ...(!facts.isRecovered && measurement.loggedErrors()),
     ...measurement.conduct.recorded((atNs) => measurement.secondsAt(atNs)),
+    ...expectedCrashesOf(measurement),
     ...(facts.peers && {
       peers: { ...facts.peers, ...(options.updates && { load: options.updates }) },
     }),
@@ -135,6 +139,14 @@ export function buildRecord(
   const usages = measurement.processes.map((process) => facts.sampler.usageOf(process))
   const cpuS = usages.reduce((sum, usage) => sum + (usage?.cpuS ?? 0), 0)
   return { ...record, updates: withCosts(facts.updates, record, cpuS) }
+}
+
+function expectedCrashesOf({ processes }: Measurement): Pick<RunRecord, 'expectedCrashes'> {
+  const all = processes.flatMap(({ crashes }) => crashes?.expected ?? [])
+  const expectedCrashes = [...Map.groupBy(all, ({ report }) => crashSignature(report))].map(
+    ([signature, group]) => ({ signature, count: group.reduce((sum, one) => sum + one.count, 0) }),
+  )
+  return all.length === 0 ? {} : { expectedCrashes }
 }
 
 function resourcesOf({ measurement, sampler }: RunFacts): Pick<RunRecord, 'resources'> {
@@ -204,7 +216,7 @@ function suspectReportsOf(facts: RunFacts): RunRecord['implementation']['suspect
 }
 
 function measuredUnder(
-  { options, forwarding }: RunFacts,
+  { options, forwarding, methodVersion = METHOD_VERSION }: RunFacts,
   ready: AgentLife['ready'],
   rttSource: RttSource | undefined,
 ): RunRecord['measuredUnder'] {
@@ -214,7 +226,7 @@ function measuredUnder(
     realtime: options.realtime === true,
     tool: options.tool ?? 'none',
     ...(options.partner !== undefined && { duet: true }),
-    methodVersion: METHOD_VERSION,
+    methodVersion,
     ...(ready?.rttMethod !== undefined &&
       (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),
     ...(rttSource !== undefined && { rttSource }),

@@ -75,11 +75,12 @@ export class ErrorLog {
     if (error) add(error, 1, members)
   }
 
-  /** Removes the errors that the lines of a crash report were counted as. Returns what version 0.6.0 called them. */
+  /** Removes the errors that the lines of a crash report were counted as. Returns what earlier versions called them. */
   forget(lines: readonly string[]): string[] {
     const entries = lines.flatMap((line) => entryOf(line.slice(0, LINE_CHARS_MAX), 'stderr') ?? [])
     for (const { signature } of entries) this.#remove(signature)
-    return [...new Set(entries.flatMap(({ level, former }) => (level === 'unknown' ? [] : former)))]
+    const errors = entries.filter(({ level }) => level !== 'unknown')
+    return [...new Set(errors.flatMap(({ former, signature }) => [former, signature]))]
   }
 
   /** Most frequent first. */

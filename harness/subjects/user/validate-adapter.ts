@@ -82,6 +82,11 @@ const updatePattern = pattern.refine(
   'needs a named group for the payload, such as (?<payload>\\S+)',
 )
 
+const crashPattern = pattern.refine(
+  (value) => !value.test(''),
+  'would match every crash; use words of the expected signature, such as /bad settings in plugin/',
+)
+
 const featureValues = z
   .array(
     z.union([z.number(), z.boolean(), z.string(), z.null()], {
@@ -150,6 +155,7 @@ const adapter = fields({
   features: z.record(z.string(), featureValues).optional(),
   callNames: z.array(z.string()).min(1).max(256).optional(),
   stopsItself: pattern.optional(),
+  expectedCrashes: crashPattern.optional(),
 } satisfies Record<keyof Adapter, z.ZodType>)
   .refine(
     ({ patterns = {}, poll }) =>

@@ -38,3 +38,11 @@ test('updates need publish, and a pattern with a payload or a poll', () => {
   for (const part of [{ publish }, { patterns }, { updates: { delivery: 'each' } }])
     assert.throws(check(part), /need both/)
 })
+
+test('expectedCrashes is a pattern that does not match every crash', () => {
+  const check = (expectedCrashes) => () =>
+    validateAdapter({ name: 'mine', command: () => [], expectedCrashes }, 'mine.ts')
+  assert.doesNotThrow(check(/bad settings/))
+  for (const value of ['bad settings', /bad settings|/, /.*/, /bad/g])
+    assert.throws(check(value), /expectedCrashes: /)
+})

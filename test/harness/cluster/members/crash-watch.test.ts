@@ -15,8 +15,8 @@ import { crashCases, RUNTIMES } from '../../../support/crash-fixtures.ts'
 const CASES = RUNTIMES.flatMap(crashCases)
 const caseNamed = (name) => CASES.find((one) => one.name === name) ?? assert.fail(name)
 
-function watched({ output, status }, subject = 'member') {
-  const watch = new CrashWatch(subject)
+function watched({ output, status }, subject = 'member', expected = undefined) {
+  const watch = new CrashWatch(subject, expected)
   for (const line of output.split('\n')) watch.take(line, 'stderr', 0)
   watch.end(status)
   return { watch, exit: { ...status, ...watch.lastWords(status, output) } }
@@ -34,7 +34,12 @@ function crashesOf(one) {
   ]
 }
 const signaturesOf = (one) => crashesOf(one).map(({ signature }) => signature)
-const NOT_CRASHES = / (?:caught|caught-exit|logged|http|interrupt|ignored)$|^3\.13 callback$/
+const NOT_CRASHES = / (?:caught|caught-exit|logged|http|interrupt|ignored|hangup)$/
+
+const NIL = 'panic: runtime error: invalid memory address or nil pointer dereference'
+const NO_MEMORY =
+  'Exception: java.lang.OutOfMemoryError thrown from the UncaughtExceptionHandler in thread #'
+const RUNNING = { code: 0, signal: null }
 
 describe('a real report', () => {
   for (const [name, signature, place] of [
@@ -121,6 +126,15 @@ describe('a real report', () => {
     ],
     ['node string', 'short ping in x.cjs', 'x.cjs:10'],
     ['node memory', 'JavaScript heap out of memory', null],
+    ['1.27 labels a', `${NIL} in main.decodePing`, 'x.go:12'],
+    ['1.27 ancestors', `${NIL} in main.decodePing`, 'x.go:12'],
+    ['java memory-thread', NO_MEMORY, null],
+    ['java memory-main', NO_MEMORY, null],
+    ['java memory-exit', 'Terminating due to java.lang.OutOfMemoryError: Java heap space', null],
+    ...'timer-debug datagram stream protocol executor gather shutdown server'
+      .split(' ')
+      .map((name) => [`3.15 ${name}`, 'KeyError: # in aio.decode_ping', 'aio.py:2']),
+    ['3.15 native', 'Fatal Python error: Segmentation fault in aio.crash', 'aio.py:53'],
   ]) {
     test(`${name} gives its signature and place`, () => {
       const [crash] = crashesOf(caseNamed(name))
@@ -230,7 +244,7 @@ describe('a real report', () => {
       assert.ok(watched(caseNamed(name)).exit.lastLines.includes('and dead'), name)
   })
 
-  test('still has the signature that version 0.6.0 stored for it', () => {
+  test('still has the signature that version 0.6.0 or 0.7.0 stored for it', () => {
     for (const [name, stored] of [
       [
         'go generic',
@@ -256,6 +270,9 @@ describe('a real report', () => {
         'RangeError [ERR_BUFFER_OUT_OF_BOUNDS]: Attempt to access memory outside buffer bounds in boundsError',
       ],
       ['node equal', 'code 1'],
+      ['1.27 labels a', NIL],
+      ['3.15 native', 'SIGSEGV'],
+      ['java memory-main', NO_MEMORY],
     ]) {
       const { exit } = watched(caseNamed(name))
       assert.ok([exitSignature(exit), ...formerSignaturesOf(exit)].includes(stored), name)
@@ -399,4 +416,100 @@ test('the end of an asyncio task is the same crash in a JSON log, and a logged t
   )
   assert.deepEqual(inJson({ msg: plain.output }), signaturesOf(plain))
   assert.deepEqual(inJson({ message: 'cannot decode', exc_info: traceback }), [])
+})
+
+test('a crash that version 0.7.0 took for logged errors answers to their signatures', () => {
+  const { output } = caseNamed('3.15 stream')
+  const formerOf = (prefix) => {
+    const log = new CrashLog(new ErrorLog())
+    for (const crash of watched({ output: prefix + output, status: RUNNING }).watch.survived)
+      log.take(['m'], crash)
+    return log.recorded((atNs) => atNs).crashes[0].formerSignatures
+  }
+  for (const prefix of ['', 'ERROR:asyncio:', '2026-01-02 03:04:05,678 - asyncio - ERROR - ']) {
+    const errors = new ErrorLog()
+    for (const line of (prefix + output).split('\n')) errors.take(['m'], line, 'stderr')
+    const logged = errors.recorded().filter(({ level }) => level !== 'unknown')
+    assert.notEqual(logged.length, 0)
+    for (const { signature } of logged) assert.ok(formerOf(prefix).includes(signature), signature)
+  }
+})
+
+test("a Go panic keeps its function and its former signature, however long its goroutine's labels are", () => {
+  const one = caseNamed('1.27 labels a')
+  const output = one.output.replace('gossip', 'x'.repeat(5000))
+  const words = watched({ ...one, output }).watch.lastWords(one.status, output.slice(-1000))
+  assert.equal(crashSignature(words.report), `${NIL} in main.decodePing`)
+  assert.ok(words.formerSignatures.includes(NIL))
+})
+
+test('a segmentation fault with a C stack is one failure', () => {
+  assert.equal(signaturesOf(caseNamed('3.15 native')).length, 1)
+})
+
+test("asyncio's report is a crash under any handler, unless the program caught or cancelled it", () => {
+  const { output } = caseNamed('3.15 datagram')
+  const [heading, handle, ...rest] = output.split('\n')
+  const traceback = rest.join('\n')
+  const logged = traceback.replace(/ {2}File .*events\.py.*\n(?: {4}.*\n)+/, '')
+  const count = (text) => signaturesOf({ output: text, status: RUNNING }).length
+  assert.deepEqual(
+    [
+      `ERROR:member:the loop failed\n${traceback}`,
+      `${heading}\n${handle}\n${logged}`,
+      JSON.stringify({ message: `${heading}\n${handle}`, exc_info: traceback }),
+      `ERROR:member:Exception in callback on_join\n${logged}`,
+      `Future exception was never retrieved\nfuture: <Future finished>\nTimeoutError: no ack\nERROR:member:bad ping\n${logged}`,
+      output.replace("KeyError: 'seq'", 'asyncio.exceptions.CancelledError'),
+    ].map(count),
+    [1, 1, 1, 0, 0, 0],
+  )
+})
+
+test('a JVM thread that ends is one crash, whichever handler reports it', () => {
+  const exception = 'java.lang.IllegalStateException: short\n\tat a.B.decode(B.java:1)'
+  const signature = 'java.lang.IllegalStateException: short in a.B.decode'
+  const failed = caseNamed('java memory-thread').output
+  for (const [output, signatures] of [
+    [`Exception in thread "gossip" ${failed}`, [NO_MEMORY]],
+    [`Exception in thread "gossip" ${exception}${failed}`, [signature]],
+    [`Exception in thread "probe" ${exception}${failed}`, [signature, NO_MEMORY]],
+    [`12:00:01 ERROR a.Main - Uncaught exception in thread 'gossip':\n${exception}`, [signature]],
+    [`SEVERE: Uncaught exception in thread gossip: ${exception}`, [signature]],
+    ['INFO installed the handler for an uncaught exception in thread pools', []],
+  ])
+    assert.deepEqual(signaturesOf({ output, status: RUNNING }), signatures, output)
+})
+
+describe('a report that the adapter expects', () => {
+  const panic = (file, message) => `thread 'main' panicked at src/${file}:7:5:\n${message}\n`
+  const caught = panic('plugin.rs', 'bad settings')
+  const found = (output, status = RUNNING, pattern = /^bad settings in plugin\.rs$/) => {
+    const { watch, exit } = watched({ output, status }, 'member', pattern)
+    const named = (all) => all.map(({ report, count }) => `${count} ${crashSignature(report)}`)
+    return { expected: named(watch.expected), survived: named(watch.survived), exit: isCrash(exit) }
+  }
+
+  test('is counted, and hides no other crash', () => {
+    const poisoned = 'called `Result::unwrap()` on an `Err` value: PoisonError { .. }'
+    const others = panic('ping.rs', 'bad settings') + caught + panic('state.rs', poisoned)
+    assert.deepEqual(found(caught + others), {
+      expected: ['2 bad settings in plugin.rs'],
+      survived: ['1 bad settings in ping.rs', `1 ${poisoned} in state.rs`],
+      exit: false,
+    })
+  })
+
+  test('takes no room from other crashes', () => {
+    const many = Array.from({ length: 60 }, (_, at) => panic(`${'p'.repeat(at + 1)}.rs`, 'bad'))
+    const { survived } = found(many.join('') + panic('ping.rs', 'short'), RUNNING, /^bad /)
+    assert.deepEqual(survived, ['1 short in ping.rs'])
+  })
+
+  test('is still a crash if it ends the process, or is a data race', () => {
+    const ended = found(caught, { code: 101, signal: null })
+    assert.deepEqual(ended, { expected: [], survived: [], exit: true })
+    const race = found(caseNamed('tsan race a').output, RUNNING, /./)
+    assert.deepEqual([race.expected, race.survived.length], [[], 1])
+  })
 })

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
 import { type Fault, parseRunRecord } from '../../../../analysis/index.ts'
+import { expectedCrashesText } from '../../../../analysis/reports/run/member-parts.ts'
+import { CrashWatch } from '../../../../harness/cluster/members/crash-watch.ts'
 import { ProcessSampler } from '../../../../harness/machine/process-sampler.ts'
 import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
@@ -307,4 +309,18 @@ test('a record says what evidence there is that another implementation reports s
   // A death without a suspicion discredits the pattern, unless it was logged during the shutdown.
   assert.deepEqual(evidence(patterns, ['dead', 15]), ['expected', null])
   assert.deepEqual(evidence(patterns, ['dead', 21]), ['expected', 0])
+})
+
+test('expected crash reports are counted over all members, and named in the report', () => {
+  const taken = [A, B].map((agent): Taken => {
+    const crashes = new CrashWatch('member', /^bad settings/)
+    for (const line of ["thread 'main' panicked at src/plugin.rs:7:5:", 'bad settings'])
+      crashes.take(line, 'stderr', 0)
+    crashes.end({ code: 0, signal: null })
+    return [measuredProcess({ addresses: [agent], name: agent, crashes }), stats(agent, 9, {})]
+  })
+  const record = build(taken, [])
+  assert.deepEqual(record.expectedCrashes, [{ signature: 'bad settings in plugin.rs', count: 2 }])
+  assert.match(expectedCrashesText(record) ?? '', /bad settings in plugin\.rs/)
+  assert.equal(build([], []).expectedCrashes, undefined)
 })
