@@ -5,6 +5,7 @@
  */
 import { join } from 'node:path'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
+import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Updates } from '../../../analysis/records/updates.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
@@ -168,6 +169,7 @@ function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
   const harness = { pid: process.pid, startTicks: readProcess(process.pid)?.startTicks ?? 0 }
   return {
     schemaVersion: JOURNAL_VERSION,
+    methodVersion: METHOD_VERSION,
     harness,
     environment,
     commit,

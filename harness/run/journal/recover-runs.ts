@@ -78,6 +78,7 @@ async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> 
     ...replayed,
     outcome: 'interrupted',
     environment: header.environment,
+    methodVersion: methodVersionOf(header),
     commit: header.commit,
     startedAt: new Date(header.startedAt),
     scenario: scenario as MeasuredFacts['scenario'],
@@ -93,6 +94,11 @@ async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> 
     warnings: extentWarnings(extent),
     isRecovered: true,
   }
+}
+
+/** The version that the journal's own release gave to its records. Journals began with 0.4.0, and state it since 0.8.0. */
+function methodVersionOf({ methodVersion, environment }: Partial<JournalHeader>): number {
+  return methodVersion ?? (environment?.swimbench === '0.7.0' ? 4 : 3)
 }
 
 type JournalExtent = {

@@ -3,10 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
+import { METHOD_VERSION } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
 import { foldersOf } from '../../../../harness/records/store/out-folders.ts'
 import { Journal } from '../../../../harness/run/journal/journal.ts'
 import { recoverRuns } from '../../../../harness/run/journal/recover-runs.ts'
 import { soleAgent } from '../../../../harness/run/run-options.ts'
+import { unpackStored } from '../../../compatibility/releases.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import {
   A,
@@ -154,4 +156,18 @@ test('the results of updates are recovered, with their warnings', async (context
   const record = await recovered(context, 5, events, { workload: { result: () => updates } })
   assert.deepEqual(record.updates, updates)
   assert.ok(record.codes.includes('updates-missed'))
+})
+
+test('a killed run keeps the method version of the release that measured it', async (context) => {
+  const versions = []
+  for (const release of ['a3ca451', 'bbf65de', 'ad1203b', '9025641'] as const) {
+    await using folder = await temporaryFolder()
+    unpackStored(release, folder.path)
+    const out = foldersOf(folder.path)
+    assert.deepEqual(await recoverRuns(out), [])
+    const record = JSON.parse(readFileSync(join(out.resultsDir, 'killed/record.json'), 'utf8'))
+    versions.push(record.measuredUnder.methodVersion)
+  }
+  const { measuredUnder } = await recovered(context, 2, (second) => batch(A, second, 1))
+  assert.deepEqual([...versions, measuredUnder.methodVersion], [3, 3, 3, 4, METHOD_VERSION])
 })
