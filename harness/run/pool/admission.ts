@@ -30,11 +30,14 @@ export type Admitted = Candidate & {
   readonly isStarting: boolean
   /** The run was recently delayed by more than half of its delay limit. */
   readonly isStrained: boolean
+  readonly ageMs: number
 }
 
 export type Capacity = {
   readonly cores: number
   readonly harnessCores: number
+  /** The delays of the pool's runs as a share of their limits, from 0 to 1. */
+  readonly pressure: number
   /** Unused memory of the machine. */
   readonly availableBytes: number
   /** The memory for all clusters under the cgroup's limit. The cgroup's usage is ignored: it includes the page cache. */
@@ -66,6 +69,12 @@ const STARTUP_CPU_S_PER_CORE = 80
 const CHEAP_STARTUP_CPU_S = 1
 /** A cluster starts several members at a time. */
 const EXPENSIVE_STARTUP_CORES = 4
+/**
+ * A random run takes about `runS`, and its network and record cost `overheadCpuS`. With a factor of 1, the starts would
+ * use all cores. The factor is `calmFactor` without delays, and 1 more at this `pressure`. Runs begin to be short of CPU
+ * when the pool's mean pressure is about 0.4.
+ */
+const PACE = { runS: 12, overheadCpuS: 0.3, calmFactor: 0.5, pressure: 0.25 }
 
 export function mayStart(
   next: Candidate,
@@ -75,17 +84,32 @@ export function mayStart(
   if (running.length === 0) return true
   const all = [...running, next]
   if (all.some(({ clustersMax }) => all.length > clustersMax)) return false
-  if (running.some(({ cost, isStrained }) => cost === undefined || isStrained)) return false
+  if (running.some(({ cost }) => cost === undefined)) return false
+  const isExpendable = all.every((run) => run.isExpendable)
+  if (isExpendable ? !isDue(running, capacity) : running.some((run) => run.isStrained)) return false
   const starting = [...running.filter(({ isStarting }) => isStarting), next]
   if (starting.length > 1 && total(starting, startupCores) > capacity.cores) return false
   const cores = capacity.harnessCores + total(all, expectedCores)
-  const isExpendable = all.every((run) => run.isExpendable)
   return (
     capacity.harnessCores <= HARNESS_CORES_MAX &&
     cores <= capacity.cores * (isExpendable ? EXPENDABLE_CPU_SHARE_MAX : CPU_SHARE_MAX) &&
     total(all, expectedBytes) <= capacity.quotaBytes &&
     total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES
   )
+}
+
+/**
+ * Whether the latest starts are long enough ago. A random run is quiet until its faults and loads begin, so the pool's
+ * present CPU use says little, and runs that start together have their bursts together. Each start is therefore
+ * followed by a gap in proportion to the CPU time that the run will need. The gap widens with the delays of the pool,
+ * which also show the load of other programs.
+ */
+function isDue(running: readonly Admitted[], { cores, pressure }: Capacity): boolean {
+  const factor = PACE.calmFactor + (pressure / PACE.pressure) ** 2
+  return running.every((run) => {
+    const cpuS = PACE.overheadCpuS + PACE.runS * expectedCores(run)
+    return run.ageMs / 1000 >= (factor * cpuS) / cores
+  })
 }
 
 /** An estimate for a cluster of the same program with `ratio` times as many members. */

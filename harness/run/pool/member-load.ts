@@ -67,3 +67,21 @@ export class DelayLog {
     }))
   }
 }
+
+/** An exponential moving average of samples that arrive at any interval. Each is weighted by the time that it covers. */
+export class MovingAverage {
+  value: number
+  readonly #spanMs: number
+  #atMs: number
+
+  constructor(spanMs: number, value: number, atMs: number) {
+    this.#spanMs = spanMs
+    this.value = value
+    this.#atMs = atMs
+  }
+
+  add(sample: number, atMs: number): void {
+    this.value = sample + (this.value - sample) * Math.exp((this.#atMs - atMs) / this.#spanMs)
+    this.#atMs = atMs
+  }
+}

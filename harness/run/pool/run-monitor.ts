@@ -5,13 +5,14 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { delayLimits, judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { CpuDelay, Delay } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 import { readTreeSchedules } from '../../machine/thread-times.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { Cost } from './admission.ts'
-import { cpuUsedS, DelayLog, runQueueDelay, type Schedules } from './member-load.ts'
+import { cpuUsedS, DelayLog, MovingAverage, runQueueDelay, type Schedules } from './member-load.ts'
 
 const SAMPLE_MS = 1000
 /**
@@ -27,6 +28,8 @@ const TYPICAL_SAMPLES = 120
 const SETTLED_SAMPLES = 8
 /** How long a delay near its limit keeps further runs from starting. */
 const STRAIN_MS = 2000
+/** The time over which `pressure` is averaged. */
+const PRESSURE_MS = 1500
 /** The threads of a member that starts during the run compete with each other for about this long. */
 const STARTUP_MS = 5000
 /** Any machine with other work delays a thread by a few milliseconds. Interleaving spreads that over both sides. */
@@ -64,6 +67,7 @@ export class RunMonitor implements Disposable {
   #switchSchedules: Schedules = new Map()
   /** By pid: the time from which the process's delays count. */
   #settlesAtMs = new Map<number, number>()
+  readonly #pressures = new Map<Delay['source'], MovingAverage>()
   readonly #coreSamples: number[] = []
   #startupCpuS = 0
   #sampledAtMs = 0
@@ -93,6 +97,12 @@ export class RunMonitor implements Disposable {
     return performance.now() < this.#strainedUntilMs
   }
 
+  /** The recent delays as a share of their limits, from 0 to 1. Undefined until the members have been sampled. */
+  get pressure(): number | undefined {
+    if (!this.#pressures.has('members')) return undefined
+    return Math.max(...[...this.#pressures.values()].map(({ value }) => value))
+  }
+
   /** The members have started. `pids` is called for each sample, because processes come and go. */
   watch(pids: () => readonly number[], switchPids: readonly number[] = []): void {
     this.#pids = pids
@@ -105,6 +115,7 @@ export class RunMonitor implements Disposable {
 
   add(delay: Delay): void {
     this.#delayLog.add(delay)
+    this.#addPressure(delay)
     if (delay.peakS > this.#limits.peakS / 2) this.#strainedUntilMs = performance.now() + STRAIN_MS
     if (!judgeCpuDelay([{ ...delay, typicalS: null }], this.#limits).isShort) return
     const atNs = nowNs() - 1e9 * delay.peakS
@@ -146,6 +157,16 @@ export class RunMonitor implements Disposable {
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer)
+  }
+
+  #addPressure({ source, peakS, typicalS }: Delay): void {
+    const limits = this.#limits
+    const share = Math.min(1, Math.max(peakS / limits.peakS, (typicalS ?? 0) / limits.typicalS))
+    const nowMs = performance.now()
+    // A run counts from its members' first sample, and one late tick of the harness says little.
+    const create = (): MovingAverage =>
+      new MovingAverage(PRESSURE_MS, source === 'members' ? share : 0, nowMs)
+    getOrInsert(this.#pressures, source, create).add(share, nowMs)
   }
 
   #validPart(beganAtNs: number | undefined): Pick<CpuDelay, 'validUntilS'> {

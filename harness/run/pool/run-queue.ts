@@ -1,11 +1,13 @@
 /** Holds a pool's runs back until the machine has room for them, in order of arrival. */
 import { freemem, totalmem } from 'node:os'
+import { mean } from 'simple-statistics'
 import { interrupted } from '../../machine/errors.ts'
 import { membersBytesMax } from '../../machine/memory/guard-memory.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import type { RunOptions } from '../run-options.ts'
 import { type Candidate, type Cost, mayStart, scaleCost } from './admission.ts'
 import { MachineMonitor } from './machine-monitor.ts'
+import { MovingAverage } from './member-load.ts'
 import type { RunMonitor } from './run-monitor.ts'
 
 type QueuedRun = {
@@ -22,12 +24,17 @@ type WaitingRun = QueuedRun & {
 }
 
 const POLL_MS = 100
+/** About the length of a run. A pool of young runs is calm, and must remember what became of the earlier ones. */
+const USUAL_PRESSURE_MS = 10_000
 /** The load of one random schedule says little about the next, which must not wait for an empty pool. */
-const RANDOM_CORES_MAX = 0.2
+const RANDOM_CORES_MAX = 0.4
+/** In a random run every member also publishes updates or makes calls, so the cost grows faster than the cluster. */
+const RANDOM_SIZE_EXPONENT = 1.5
 
 export class RunQueue implements Disposable {
   #waiting: WaitingRun[] = []
-  readonly #running = new Set<QueuedRun>()
+  /** With the time of each start. */
+  readonly #running = new Map<QueuedRun, number>()
   /**
    * The typical cost of each kind of cluster. The latest sample is not used: it could come from a burst, and that kind
    * of cluster would then be admitted only to an empty pool.
@@ -37,10 +44,11 @@ export class RunQueue implements Disposable {
   readonly #settledKinds = new Set<string>()
   /** The cost per member, by program. It gives an estimate for the first cluster of another size. */
   readonly #memberCosts = new Map<string, Cost>()
+  readonly #usualPressure = new MovingAverage(USUAL_PRESSURE_MS, 0, performance.now())
   readonly #membersBytesMax = membersBytesMax() ?? Number.POSITIVE_INFINITY
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
   readonly #machine = new MachineMonitor((delay) => {
-    for (const { monitor } of this.#running) monitor.add(delay)
+    for (const { monitor } of this.#running.keys()) monitor.add(delay)
   })
 
   get running(): number {
@@ -68,7 +76,7 @@ export class RunQueue implements Disposable {
       if (options.signal.aborted) reject(interrupted('interrupted before the run started'))
     }
     this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
-    for (const { options, monitor } of this.#running) {
+    for (const { options, monitor } of this.#running.keys()) {
       const { cost } = monitor
       const kind = clusterKey(options)
       if (cost === undefined || (this.#settledKinds.has(kind) && !monitor.isSettled)) continue
@@ -76,24 +84,34 @@ export class RunQueue implements Disposable {
       const cores = Math.min(cost.typicalCores, options.features ? RANDOM_CORES_MAX : Infinity)
       const typical = { ...cost, cores, typicalCores: cores }
       this.#costs.set(kind, typical)
-      this.#memberCosts.set(programKey(options), scaleCost(typical, 1 / options.nodes))
+      this.#memberCosts.set(programKey(options), scaleCost(typical, 1 / sizeOf(options)))
     }
+    const pressure = this.#samplePressure()
     const [next] = this.#waiting
-    if (next === undefined || !this.#hasRoomFor(next)) return
+    if (next === undefined || !this.#hasRoomFor(next, pressure)) return
     this.#waiting.shift()
-    this.#running.add(next)
-    for (const { monitor } of this.#running) {
+    this.#running.set(next, performance.now())
+    for (const { monitor } of this.#running.keys()) {
       monitor.clusters = Math.max(monitor.clusters, this.#running.size)
     }
     next.resolve()
   }
 
-  #hasRoomFor(next: QueuedRun): boolean {
+  /** The mean over the running clusters, or its usual level if that is higher. */
+  #samplePressure(): number {
+    const shares = [...this.#running.keys()].flatMap(({ monitor }) => monitor.pressure ?? [])
+    const present = shares.length > 0 ? mean(shares) : this.#usualPressure.value
+    this.#usualPressure.add(present, performance.now())
+    return Math.max(present, this.#usualPressure.value)
+  }
+
+  #hasRoomFor(next: QueuedRun, pressure: number): boolean {
     // The other run of a simultaneous pair is waiting for this run, so it always starts.
     if (next.options.partner !== undefined) return true
-    const running = [...this.#running].map((entry) => {
+    const running = [...this.#running].map(([entry, startedMs]) => {
       const { isStarting, isStrained } = entry.monitor
-      return { ...this.#candidate(entry), isStarting, isStrained }
+      const ageMs = performance.now() - startedMs
+      return { ...this.#candidate(entry), isStarting, isStrained, ageMs }
     })
     const { cores, harnessCores } = this.#machine
     const quotaBytes = (process.constrainedMemory() || totalmem()) - process.memoryUsage.rss()
@@ -101,6 +119,7 @@ export class RunQueue implements Disposable {
     const capacity = {
       cores,
       harnessCores,
+      pressure,
       availableBytes,
       quotaBytes: Math.min(quotaBytes, this.#membersBytesMax),
     }
@@ -120,8 +139,12 @@ export class RunQueue implements Disposable {
 
   #estimate(options: RunOptions): Cost | undefined {
     const perMember = this.#memberCosts.get(programKey(options))
-    return perMember && scaleCost(perMember, options.nodes)
+    return perMember && scaleCost(perMember, sizeOf(options))
   }
+}
+
+function sizeOf({ nodes, features }: RunOptions): number {
+  return features ? nodes ** RANDOM_SIZE_EXPONENT : nodes
 }
 
 function programKey({ program, protocol }: RunOptions): string {

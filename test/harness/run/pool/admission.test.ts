@@ -3,9 +3,22 @@ import { describe, it } from 'node:test'
 import { type Admitted, mayStart, scaleCost } from '../../../../harness/run/pool/admission.ts'
 
 const GIB = 2 ** 30
-const machine = { cores: 2, harnessCores: 0.1, availableBytes: 8 * GIB, quotaBytes: 8 * GIB }
+const machine = {
+  cores: 2,
+  harnessCores: 0.1,
+  pressure: 0,
+  availableBytes: 8 * GIB,
+  quotaBytes: 8 * GIB,
+}
 const cost = { cores: 0.2, typicalCores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
-const light: Admitted = { nodes: 8, cost, clustersMax: 32, isStarting: false, isStrained: false }
+const light: Admitted = {
+  nodes: 8,
+  cost,
+  clustersMax: 32,
+  isStarting: false,
+  isStrained: false,
+  ageMs: 60_000,
+}
 const jvm = { ...light, cost: { ...cost, startupCpuS: 12 } }
 
 /** How many runs like this one are admitted to an empty pool. */
@@ -25,6 +38,24 @@ describe('admission to a pool', () => {
     const expendable = { ...light, isExpendable: true }
     assert.equal(admitted(expendable, { ...machine, harnessCores: 0.2 }), 6)
     assert.equal(mayStart(expendable, Array(5).fill(light), machine), false)
+  })
+
+  it('spaces random runs by their cost, the cores and the delays of the pool', () => {
+    const gapMs = (run, capacity) => {
+      const expendable = { ...light, isExpendable: true, isOurs: true, ...run }
+      let ageMs = 0
+      while (!mayStart(expendable, [{ ...expendable, ageMs }], { ...machine, ...capacity }))
+        ageMs += 100
+      return ageMs
+    }
+    const heavy = { cost: { ...cost, cores: 0.5 } }
+    assert.deepEqual([gapMs(), gapMs(heavy), gapMs({}, { cores: 8 })], [700, 1600, 200])
+    assert.deepEqual(
+      [0.25, 0.5].map((pressure) => gapMs({}, { pressure })),
+      [2100, 6100],
+    )
+    assert.equal(gapMs({ isStrained: true }), 700)
+    assert.equal(gapMs({ isExpendable: false }, { pressure: 1 }), 0)
   })
 
   it('keeps room for runs whose faults will raise their CPU use', () => {

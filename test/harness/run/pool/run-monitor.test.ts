@@ -35,3 +35,25 @@ test('a shortage is dated from before its first stall, unless a delay of unknown
   assert.equal(validUntilS([{ peakS: 3, typicalS: 0.3 }]), undefined)
   assert.equal(validUntilS([{ peakS: 3 }], { heldMs: { max: 900, p50: 0 } }), undefined)
 })
+
+test('the pressure of a run is the recent share of the limit that its worst delay has reached', (t) => {
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
+  using monitor = new RunMonitor({ protocol: configFrom('lan', {}), nodes: 1 }, true)
+  const pressureAfter = (ms, delay) => {
+    nowMs += ms
+    monitor.add({ peakS: 0, typicalS: 0, ...delay })
+    return monitor.pressure?.toFixed(2)
+  }
+  // The limits are 500 ms for a peak, and 250 ms for the typical delay.
+  assert.deepEqual(
+    [
+      pressureAfter(0, { source: 'harness' }),
+      pressureAfter(0, { source: 'members', peakS: 0.1 }),
+      pressureAfter(60_000, { source: 'harness', typicalS: 0.125 }),
+      pressureAfter(0, { source: 'members', peakS: 9 }),
+      pressureAfter(1000, { source: 'members' }),
+    ],
+    [undefined, '0.20', '0.50', '1.00', '0.51'],
+  )
+})
