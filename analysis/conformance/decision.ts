@@ -46,7 +46,7 @@ export function decideCheck(check: CheckResult): CheckDecision {
   const fixed = cases.filter(({ random }) => random === undefined)
   const counts = [
     ...(fixed.length > 0 ? [countsText(fixed)] : []),
-    ...cases.flatMap(({ random }) => (random ? plural(random.runs, 'random run') : [])),
+    ...cases.flatMap(({ random }) => (random ? randomRunsText(random) : [])),
   ]
   const sentence = (mark: Mark): string =>
     [
@@ -106,19 +106,29 @@ export function markOfCase(result: CaseResult['result']): Mark {
   }).headline.tone
 }
 
-/** A case that passed, and a usable run of each side. The base is run only where it is needed, but it must be able to. */
+export function isUsable({ reason }: Pick<CaseResult, 'reason'>): boolean {
+  return !VOID_REASONS.includes(reason)
+}
+
+/** A case that passed, and a usable run of each side. The fixed cases and the random case each need their own. */
 function evidenceOf({ cases, against }: CheckResult): Evidence[] {
-  const isUsable = ({ reason }: Pick<CaseResult, 'reason'>): boolean =>
-    !VOID_REASONS.includes(reason)
-  const hasUsableRun = cases.some(
-    (one) => [one, ...one.runs].some(isUsable) || !!one.random?.judged,
-  )
+  const fixed = cases.filter(({ random }) => random === undefined)
+  const random = cases.find((one) => one.random)?.random
+  const hasFixedRun = fixed.some((one) => [one, ...one.runs].some(isUsable))
+  // If the budget ended over a failure that may be new, that failure is the result, however few runs got further.
+  const isCutShort = random?.failures[0]?.against?.status === 'inconclusive'
   const canRunBase = against?.problem === undefined && against?.neverStarted === undefined
+  const hasBaseRun = against?.usableRuns !== 0 && (isCutShort || random?.base?.usable !== 0)
   return [
-    usableRun(hasUsableRun),
-    ...(against ? [usableRun(canRunBase, against.name)] : []),
+    usableRun((hasFixedRun || fixed.length === 0) && (isCutShort || random?.judged !== 0)),
+    ...(against ? [usableRun(canRunBase && hasBaseRun, against.name)] : []),
     { name: 'a case that passed', isPresent: cases.some(({ result }) => result === 'passed') },
   ]
+}
+
+/** `31 of 35 random runs judged` */
+function randomRunsText({ judged, schedules }: NonNullable<CaseResult['random']>): string {
+  return `${judged} of ${plural(schedules, 'random run')} judged`
 }
 
 /** `failed 6 of 6 runs, against 0 of 6 on main` */

@@ -105,11 +105,21 @@ const randomFailure = judgement.extend({
 })
 
 const runsByName = z.record(text, z.number())
+/** The schedules that a failure ended, that were short of CPU, that did not form or finish, and that `--budget` cut off. */
+const unjudgedRuns = z.record(
+  z.enum(['failed', 'cpuShortage', 'incomplete', 'outOfTime']),
+  z.number(),
+)
 const random = z.object({
+  /** The commit's finished runs, judged or not, apart from those that shrank a schedule. */
   runs: z.number(),
   /** The schedules that were drawn and started, and those of them that were judged in full. */
   schedules: z.number(),
   judged: z.number(),
+  /** This and `base` are absent in files of earlier releases. */
+  unjudged: unjudgedRuns.optional(),
+  /** Only with a base: its finished runs, and those that were judged in full or until a failure ended them. */
+  base: z.object({ runs: z.number(), usable: z.number() }).optional(),
   /** How many schedules had each kind of step, judged `views`, or set each feature. */
   exercised: runsByName,
   features: runsByName,
@@ -191,6 +201,8 @@ const checkResult = z.object({
       problem: text.optional(),
       /** What was observed, if the base was built but its cluster never formed. */
       neverStarted: text.optional(),
+      /** The base's usable runs of the fixed cases. Absent if none of those was run, and in files of earlier releases. */
+      usableRuns: z.number().optional(),
       /** Whether the commit declares other deadlines or exemptions than the base, whose own apply. */
       hasOtherGuarantees: z.boolean().optional(),
     })
@@ -208,6 +220,7 @@ export type Judgement = Readonly<z.infer<typeof judgement>>
 export type Reason = NonNullable<Judgement['reason']>
 export type CaseEvent = Judgement['events'][number]
 export type CaseResult = Readonly<z.infer<typeof caseResult>>
+export type UnjudgedRuns = Readonly<z.infer<typeof unjudgedRuns>>
 export type RandomFailure = Readonly<z.infer<typeof randomFailure>>
 export type CheckDecision = Readonly<z.infer<typeof decision>>
 export type CheckResult = Readonly<z.infer<typeof checkResult>>

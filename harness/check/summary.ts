@@ -1,6 +1,7 @@
 /** Turns the finished runs of a check into the value of `check.json`. */
 
 import { basename, join } from 'node:path'
+import { isUsable } from '../../analysis/conformance/decision.ts'
 import type { CaseName } from '../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED } from '../../analysis/conformance/judge.ts'
 import type { CaseResult, CheckResult, Judgement } from '../../analysis/conformance/result.ts'
@@ -56,6 +57,13 @@ export function summarize(
     ({ name, runs }) => (finished.base.get(name)?.length ?? 0) < Math.min(runs.length, plannedRuns),
   )
   const neverStarted = whyBaseNeverStarted(finished)
+  const usableRuns = [...finished.base.values()]
+    .flat()
+    .filter(({ judgement }) => isUsable(judgement) && judgement.reason !== 'not-formed')
+  const ofBase = {
+    ...(neverStarted && { neverStarted }),
+    ...(allRuns.length > 0 && { usableRuns: usableRuns.length }),
+  }
   const isUnsettled =
     against?.base !== undefined && (lacksBaseRuns || nextRepeats(plan, finished).length > 0)
   return {
@@ -83,7 +91,7 @@ export function summarize(
         notes: simulation.notes,
       },
     }),
-    ...(against && { against: { ...withoutPlan(against), ...(neverStarted && { neverStarted }) } }),
+    ...(against && { against: { ...withoutPlan(against), ...ofBase } }),
     invalidRuns: countInvalid(allRuns.flatMap(({ rejected }) => rejected)),
   }
 }

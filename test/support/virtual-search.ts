@@ -11,7 +11,8 @@ const KINDS = { exited: 'exit', thread: 'thread-crash', race: 'race', error: 'lo
 
 /**
  * A side is a list of `[signature, condition, rate]`. The signature's label gives its kind, and a crash has a stack if
- * it names a function. `no calls` ignores that load, and `unformed` forms no cluster. `width` runs are made at once.
+ * it names a function. `no calls` ignores that load, and `unformed` forms no cluster. `width` runs are made at once,
+ * and `runMs` has their mean length by side.
  */
 export function virtualSearch(commit, base, options = {}) {
   const { seed = 1, budgetMs = 180_000, width = 8, replay, callNames, lastDamage } = options
@@ -32,7 +33,10 @@ export function virtualSearch(commit, base, options = {}) {
   while (search.open.size > 0 && !isCancelled) {
     while (running.length < width && waiting.length > 0) {
       const order = waiting.shift()
-      running.push({ order, endsMs: nowMs + RUN_MS * (0.5 + random()) })
+      running.push({
+        order,
+        endsMs: nowMs + (options.runMs?.[order.side] ?? RUN_MS) * (0.5 + random()),
+      })
       feed({ kind: 'started', id: order.id })
     }
     const { order, endsMs } = running.sort((one, other) => one.endsMs - other.endsMs).shift()

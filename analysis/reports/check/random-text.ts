@@ -14,6 +14,12 @@ const NAMES: Readonly<Record<string, string>> = {
   checks: 'run-time checks',
 }
 
+const UNJUDGED = {
+  failed: 'ended by a failure',
+  cpuShortage: 'short of CPU',
+  incomplete: 'incomplete',
+  outOfTime: 'cut off by the --budget',
+} as const
 const PURPOSES = {
   schedules: 'on new schedules',
   failures: 'comparing with the base',
@@ -67,7 +73,7 @@ export function coverageFacts(random: RandomResult): Fact[] {
       .map((kind) => NAMES[kind] ?? kind),
     ...(checks === null ? ["the language's run-time checks"] : []),
   ]
-  const rest = judged < schedules ? '; the others crashed, were short of CPU or did not finish' : ''
+  const rest = judged < schedules ? `; ${unjudgedText(random)}` : ''
   return presentOf<Fact>([
     ['Judged', `${judged} of ${plural(schedules, 'schedule')} in full${rest}`],
     skippedSteps
@@ -90,6 +96,14 @@ export function coverageFacts(random: RandomResult): Fact[] {
       : undefined,
     spent && ['Runs spent', spendingText(spent)],
   ])
+}
+
+function unjudgedText({ unjudged }: RandomResult): string {
+  if (unjudged === undefined) return 'the others crashed, were short of CPU or did not finish'
+  return (Object.keys(UNJUDGED) as (keyof typeof UNJUDGED)[])
+    .filter((cause) => unjudged[cause] > 0)
+    .map((cause) => `${unjudged[cause]} ${UNJUDGED[cause]}`)
+    .join(', ')
 }
 
 function spendingText(spent: NonNullable<RandomResult['spent']>): string {

@@ -58,7 +58,10 @@ export async function findSchedule(
   else {
     const plan = { ...sides, seed: good.run.seed, budgetMs, commands: { check: '' } }
     const { random } = await performRandomCase(plan, good, context)
-    schedule = random?.failures.find(({ against }) => against?.status === 'new')?.schedule
+    // The bisection compares the ends itself, so it can also follow a failure that the search had no time to blame.
+    const [worst] = random?.failures ?? []
+    const status = worst?.against?.status
+    if (status === 'new' || status === 'inconclusive') schedule = worst?.schedule
   }
   if (schedule === undefined) return undefined
   context.observer.note(`Following this schedule: ${scheduleText(schedule)}.`)

@@ -3,7 +3,7 @@ import { sum } from 'simple-statistics'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
 import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
-import { reseeded } from '../../../analysis/conformance/random/schedule.ts'
+import { endMsOf, reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
 import { isCrashKind, severityOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 import {
@@ -43,6 +43,8 @@ const URGENT = {
   sightings: 3,
   pairsEach: 2,
 }
+/** The base gets at most `runs` controls, of which `unformed` may form no cluster. Each is the shortest of `choices` schedules. */
+const CONTROLS = { runs: 10, unformed: 3, choices: 8 }
 const SHRINKING_RUNS_PER_SCHEDULE = 2
 /** Each schedule has its own random sequence, so that neighbouring seeds share none. The search itself uses sequence 1. */
 const FIRST_DRAW_SEQUENCE = 2
@@ -55,6 +57,7 @@ export function chooseRuns(search: Search, clock: Clock): RunOrder[] {
   const reserveMs = Math.min(plan.budgetMs / 4, effort.reserveMs)
   const mayDraw =
     isOpen && (plan.replay ? spent.schedules < plan.replay.runs : clock.leftMs > reserveMs)
+  if (isOpen && needsControl(search)) return [control(search)]
   const failure = chooseFailure(search, suspects, mayDraw)
   const shrinking = suspects.find((one) => one.shrinking?.queue[0])
   // Once the commit is blamed, a short schedule is worth more than the next test of a rare race.
@@ -130,13 +133,31 @@ function worstFirst(one: Suspect, other: Suspect): number {
   )
 }
 
-function draw(search: Search): RunOrder {
-  const { replay, commit, seed } = search.plan
-  const index = search.spent.schedules
-  const schedule = replay
+function scheduleAt({ plan: { replay, commit, seed } }: Search, index: number): Schedule {
+  return replay
     ? reseeded(replay.schedule, index)
     : drawSchedule(commit.repertoire, seededRandom(seed, FIRST_DRAW_SEQUENCE + index))
+}
+
+function draw(search: Search): RunOrder {
+  const schedule = scheduleAt(search, search.spent.schedules)
   return order(search, { side: 'commit', schedule, isBrief: false }, { kind: 'draw' }, 'schedules')
+}
+
+/** Nothing is compared without a usable run of the base, so that run comes first, however short the budget is. */
+function needsControl({ plan, tallies, open }: Search): boolean {
+  const { runs, formed, usable } = tallies.base
+  const hasTries = runs < CONTROLS.runs && runs - formed < CONTROLS.unformed
+  const isBaseBusy = (): boolean => [...open.values()].some(({ order }) => order.side === 'base')
+  return plan.base !== undefined && usable === 0 && hasTries && !isBaseBusy()
+}
+
+function control(search: Search): RunOrder {
+  const first = CONTROLS.choices * search.tallies.base.runs
+  const schedule = Array.from({ length: CONTROLS.choices }, (_, index) =>
+    scheduleAt(search, first + index),
+  ).reduce((best, one) => (endMsOf(one) < endMsOf(best) ? one : best))
+  return order(search, { side: 'base', schedule, isBrief: true }, { kind: 'control' }, 'failures')
 }
 
 function continueTest(search: Search, suspect: Suspect): RunOrder[] {
@@ -175,7 +196,12 @@ function screen(search: Search, outcome: Outcome, account: keyof Spending): RunO
   })
   for (const { test } of suspects) (test as Test).screen = 'running'
   const isBrief = early?.includes(endingOf(outcome)?.signature ?? '') === true
-  return order(search, { side: 'base', schedule, isBrief }, { kind: 'screen', suspects }, account)
+  return order(
+    search,
+    { side: 'base', schedule, isBrief },
+    { kind: 'screen', suspects, seen: outcome },
+    account,
+  )
 }
 
 function continueShrinking(search: Search, suspect: Suspect): RunOrder {

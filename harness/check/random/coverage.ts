@@ -1,14 +1,16 @@
 /** What the drawn schedules have covered, and whether that is enough for a pass. */
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
-import type { Judgement } from '../../../analysis/conformance/result.ts'
+import type { Judgement, UnjudgedRuns } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { Outcome } from './runner.ts'
 
 export type Coverage = {
+  /** The runs that were judged in full. */
   judged: number
-  /** Those of the judged runs that a crash or a flood has ended early. */
+  /** The runs that a crash or a flood has ended early. */
   ended: number
+  /** Why each of the other finished runs was not judged. */
   readonly doubts: Judgement[]
   readonly exercised: Record<string, number>
   readonly features: Record<string, number>
@@ -18,7 +20,7 @@ export type Coverage = {
   readonly timesMs: Record<'finished' | 'cut', number[]>
 }
 
-/** A pass needs this share of the runs to be judged in full. */
+/** A pass needs this share of the runs to be judged, in full or until a failure ended them. */
 const JUDGED_SHARE_MIN = 0.25
 const BROKEN_SHARE_MAX = 0.1
 /** Fewer schedules are likely to miss a failure that one in ten of them shows. */
@@ -47,9 +49,8 @@ export function cover(
   if (tookMs !== undefined) coverage.timesMs[outcome ? 'finished' : 'cut'].push(tookMs)
   if (outcome === undefined) return
   const { doubt, exercised, schedule, skipped = [] } = outcome
-  if (doubt === undefined && endingOf(outcome)) coverage.ended++
-  if (doubt === undefined) coverage.judged++
-  else coverage.doubts.push(doubt)
+  if (doubt !== undefined) coverage.doubts.push(doubt)
+  else coverage[endingOf(outcome) ? 'ended' : 'judged']++
   for (const name of exercised) coverage.exercised[name] = (coverage.exercised[name] ?? 0) + 1
   if (doubt?.reason === 'not-formed') return
   for (const name of Object.keys(schedule.features))
@@ -59,15 +60,22 @@ export function cover(
 }
 
 /** The schedules that were drawn and started. */
-export function schedulesOf({ judged, doubts, timesMs }: Coverage): number {
-  return judged + doubts.length + timesMs.cut.length
+export function schedulesOf({ judged, ended, doubts, timesMs }: Coverage): number {
+  return judged + ended + doubts.length + timesMs.cut.length
+}
+
+/** The schedules that were not judged in full, by cause. */
+export function unjudgedOf({ ended, doubts, timesMs }: Coverage): UnjudgedRuns {
+  const cpuShortage = doubts.filter(({ reason }) => reason === 'cpu-shortage').length
+  const incomplete = doubts.length - cpuShortage
+  return { failed: ended, cpuShortage, incomplete, outOfTime: timesMs.cut.length }
 }
 
 /** Why the case is inconclusive. */
 export function doubtAbout(coverage: Coverage): Judgement | undefined {
-  const { judged, doubts, timesMs } = coverage
+  const { judged, ended, doubts, timesMs } = coverage
   const schedules = schedulesOf(coverage)
-  if (judged > 0 && judged >= JUDGED_SHARE_MIN * schedules) return undefined
+  if (judged + ended >= Math.max(1, JUDGED_SHARE_MIN * schedules)) return undefined
   const [commonest = []] = [...Map.groupBy(doubts, ({ reason }) => reason).values()].sort(
     (a, b) => b.length - a.length,
   )
@@ -93,11 +101,13 @@ export function caveatOf(coverage: Coverage, replays: number | undefined): strin
   if (stalled > 0)
     return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`
   const broken = doubts.filter(({ reason }) => reason !== 'cpu-shortage')
-  if (broken.length > BROKEN_SHARE_MAX * judged)
+  if (broken.length > BROKEN_SHARE_MAX * (judged + ended))
     return `${plural(broken.length, 'random run')} could not be judged: ${broken[0]?.observed}`
   if (replays !== undefined && skipped.first !== undefined)
     return `The schedule was not performed in full: ${skipped.first}`
-  if (replays === undefined ? judged - ended >= JUDGED_MIN : judged >= replays) return undefined
+  // A search needs complete runs. A replay has made its point also in a run that a failure has ended.
+  const hasEnoughRuns = replays === undefined ? judged >= JUDGED_MIN : judged + ended >= replays
+  if (hasEnoughRuns) return undefined
   const cause = ended > 0 ? `, because failures ended ${ended} early` : ' within the --budget'
-  return `Only ${plural(judged - ended, 'random run')} could be judged in full${cause}`
+  return `Only ${plural(judged, 'random run')} could be judged in full${cause}`
 }

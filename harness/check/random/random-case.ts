@@ -15,7 +15,7 @@ import { removeFolder } from '../../machine/files/write.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import { type CasePlan, executorFor } from '../plan.ts'
 import { withCallNames } from './calls.ts'
-import { caveatOf, doubtAbout, schedulesOf } from './coverage.ts'
+import { caveatOf, doubtAbout, schedulesOf, unjudgedOf } from './coverage.ts'
 import { openFinds } from './finds.ts'
 import { performSearch, type SearchEffects } from './perform-search.ts'
 import { discardRun, scheduleRunner } from './runner.ts'
@@ -85,8 +85,8 @@ export async function performRandomCase(
       const file = await storeFind(scheduleOf(suspect, plan))
       if (news !== 'shrunk') observer.note(`${text} (saved as ${shortPath(file)})`)
     },
-    progress: ({ tallies }) =>
-      observer.busy?.(`${plural(tallies.commit.runs, 'run')} after ${elapsed()}`),
+    progress: ({ coverage }) =>
+      observer.busy?.(`${plural(coverage.judged, 'run')} judged after ${elapsed()}`),
   }
   const what = plan.replay
     ? `Repeating the schedule ${plural(plan.replay.runs, 'time')}`
@@ -107,7 +107,7 @@ export async function performRandomCase(
   const { coverage, tallies } = search
   const status = worst && (statusOf(worst) ?? 'new')
   const doubt = signal.aborted ? INTERRUPTED : (doubtAbout(coverage) ?? untested(search))
-  const observed = `no ${plan.base ? 'new ' : ''}failure in ${plural(tallies.commit.runs, 'run')}`
+  const observed = `no ${plan.base ? 'new ' : ''}failure in ${plural(coverage.judged, 'judged run')}`
   const judgement: Judgement =
     worst !== undefined && status !== 'known'
       ? withoutQuote(failureIn(worst))
@@ -123,7 +123,9 @@ export async function performRandomCase(
     random: {
       runs: tallies.commit.runs,
       schedules: schedulesOf(coverage),
-      judged: coverage.judged - coverage.ended,
+      judged: coverage.judged,
+      unjudged: unjudgedOf(coverage),
+      ...(plan.base && { base: { runs: tallies.base.runs, usable: tallies.base.usable } }),
       exercised,
       features,
       checks: exercised['checks'] ? (plan.commit.run.program.checks ?? null) : null,

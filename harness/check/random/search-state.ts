@@ -7,6 +7,7 @@ import type { Outcome, RandomSide } from './runner.ts'
 import type { ShrinkEffort } from './shrinking.ts'
 import {
   isError,
+  type Match,
   pairsWanted,
   type SideName,
   type Suspect,
@@ -53,7 +54,10 @@ export type OpenPair = {
 
 export type Purpose =
   | { readonly kind: 'draw' }
-  | { readonly kind: 'screen'; readonly suspects: readonly Suspect[] }
+  /** Shows that the base can run at all. */
+  | { readonly kind: 'control' }
+  /** `seen` is the commit's run of the schedule. */
+  | { readonly kind: 'screen'; readonly suspects: readonly Suspect[]; readonly seen: Outcome }
   | { readonly kind: 'pair'; readonly pair: OpenPair }
   | { readonly kind: 'shrink'; readonly suspect: Suspect; readonly witness: Witness }
 
@@ -66,13 +70,15 @@ export type Search = {
   readonly random: () => number
   readonly suspects: Map<string, Suspect>
   readonly tallies: Tallies
+  /** All screens and pairs that have ended. */
+  readonly matches: Match[]
   readonly spent: Spending
   /** The runs of the tests of each kind of failure, without errors. A long run counts as several. */
   readonly spentOnKind: Map<FailureKind, number>
   /** The runs that were requested and have not ended. `startedMs` is undefined while one waits. */
   readonly open: Map<number, { order: RunOrder; purpose: Purpose; startedMs: number | undefined }>
   readonly coverage: Coverage
-  /** Schedules that the base must run although no suspect needs them. */
+  /** The commit's runs whose schedules the base must run too, apart from the first screen of each test. */
   readonly forBase: Outcome[]
   /** The loads that the commit has not accepted, and that the base was therefore given. */
   readonly offered: Set<string>
@@ -120,13 +126,20 @@ const EFFORT: Readonly<Record<'real' | 'simulated', Effort>> = {
 const PAIRS_AT_ONCE_MAX = 8
 
 export function newSearch(plan: SearchPlan, waitingMax: number): Search {
-  const tally = (): Tally => ({ runs: 0, formed: 0, shown: new Map(), exercised: new Set() })
+  const tally = (): Tally => ({
+    runs: 0,
+    formed: 0,
+    usable: 0,
+    shown: new Map(),
+    exercised: new Set(),
+  })
   return {
     plan,
     effort: EFFORT[plan.commit.run.isSimulated ? 'simulated' : 'real'],
     random: seededRandom(plan.seed, 1),
     suspects: new Map(),
     tallies: { commit: tally(), base: tally() },
+    matches: [],
     spent: { schedules: 0, failures: 0, errors: 0, shrinking: 0 },
     spentOnKind: new Map(),
     open: new Map(),

@@ -14,11 +14,12 @@
  *                  new --> shrinking (shrinking.ts)
  *
  * A *screen* is one run of the base on a schedule that has shown the failure. It clears most of what both sides have.
- * It cannot blame the commit, because the commit's own failure chose that schedule. Only *pairs* can: two fresh runs of
- * one schedule, one on each side. `attribute` decides from their counts. Without a base, every failure is shrunk at once.
+ * The commit's own failure chose that schedule, so the blame usually needs *pairs*: two fresh runs of one schedule, one
+ * on each side. `attribute` decides from their counts. A failure of many runs gets several screens at once, and is also
+ * weighed by all runs of the search (`isNewOverall`). Without a base, every failure is shrunk at once.
  *
  * Runs are scarce, so nothing is planned ahead. Only a few runs wait for the machine, and whenever one of them starts,
- * `chooseRuns` picks the most valuable next one:
+ * `chooseRuns` picks the most valuable next one. That is a *control* until the base has a usable run, and then:
  *
  * 1. The first tests of a crash, and those of whatever the commit shows far more often: crashes, and then the
  *    largest lead. The other tests take turns by kind, and together leave most runs to new schedules.

@@ -25,6 +25,8 @@ export type Tally = {
   runs: number
   /** The runs whose cluster formed. */
   formed: number
+  /** The runs that were judged in full, or until a failure ended them. */
+  usable: number
   readonly shown: Map<string, number>
   readonly exercised: Set<string>
 }
@@ -32,6 +34,9 @@ export type Tallies = Readonly<Record<SideName, Tally>>
 
 /** Two fresh runs of one schedule with one seed. */
 export type Pair = Readonly<Record<SideName, Outcome>>
+
+/** A run of the base, and the commit's run of the same schedule. In a screen that one came first, and is not fresh. */
+export type Match = Pair & { readonly isFresh: boolean }
 
 /** A comparison of the two sides. A known failure may get several, one after the other. */
 export type Test = {
@@ -57,7 +62,7 @@ export type Weight = FailureBlame & {
 export type Suspect = {
   /** As it was first seen. */
   readonly failure: CaseFailure
-  /** The drawn schedules that have shown it. They chose the witnesses, so they are no evidence. */
+  /** The drawn schedules that have shown it. They chose the witnesses, so they do not count among the pairs. */
   sightings: number
   readonly witnesses: Witness[]
   /** Undefined without a base, and for a failure that the base had shown before the commit did. */
@@ -76,6 +81,10 @@ const SUSPICIOUS_LEAD = 3
 /** An error stands out if the commit leads by this many pairs, or if the counts of all runs differ at this level. */
 const OF_NOTE = { lead: 2, p: 0.05 }
 const MORE_FREQUENT_P = 0.001
+/** A failure is frequent if it has hit this share of the commit's runs, and `beyond` more: 3 of 4, 7 of 20, 12 of 40. */
+const FREQUENT = { share: 0.25, beyond: 2 }
+/** The evidence from outside a suspect's own pairs is looked at too, so it gets a small share of the chance of a false alarm. */
+const OVERALL_RANK_FACTOR = 8
 /** Pairs to spend for each sighting, and for each pair that the commit leads by. Most rare errors never repeat. */
 const PATIENCE = {
   failure: { sighting: 8, lead: 8 },
@@ -115,10 +124,13 @@ export function isAmongSignatures(
 }
 
 /** Whether an error is more than one of the many rare ones, which the base's few runs have not met by chance. */
-export function standsOut(suspect: Suspect, { commit, base }: Tallies): boolean {
+export function standsOut(suspect: Suspect, tallies: Tallies): boolean {
+  return isAhead(suspect, tallies) || (suspect.weight?.lead ?? 0) >= OF_NOTE.lead
+}
+
+function isAhead(suspect: Suspect, { commit, base }: Tallies): boolean {
   const [onCommit, onBase] = [countOf(commit, suspect), countOf(base, suspect)]
-  const isFrequent = onCommit.failed > REPEATS_OF_NOTE && fisherP(onCommit, onBase) <= OF_NOTE.p
-  return isFrequent || (suspect.weight?.lead ?? 0) >= OF_NOTE.lead
+  return onCommit.failed > REPEATS_OF_NOTE && fisherP(onCommit, onBase) <= OF_NOTE.p
 }
 
 /**
@@ -145,7 +157,12 @@ export function statusOf({ weight }: Suspect): Attribution['status'] | undefined
 }
 
 /** Counts all pairs again, because later runs show which signatures only the base has. */
-export function weigh(suspect: Suspect, tallies: Tallies, effort: number): Weight {
+export function weigh(
+  suspect: Suspect,
+  tallies: Tallies,
+  effort: number,
+  matches: readonly Match[] = [],
+): Weight {
   const { failure, test } = suspect
   const { signature, kind } = failure
   const pairs = test?.pairs ?? []
@@ -169,13 +186,49 @@ export function weigh(suspect: Suspect, tallies: Tallies, effort: number): Weigh
   const isHidden = blame.status === 'undecided' && !isError(suspect) && repeats >= REPEATS_OF_NOTE
   const isGuess = !isOnBase || isAmbiguous(failure)
   const isKnownFailure = blame.status === 'known' && !isError(suspect)
+  const overall = countOf(tallies.commit, suspect)
+  const isOwn =
+    overall.failed > FREQUENT.beyond &&
+    !(isError(suspect) || isOnBase || matches.some((one) => isInBase(one.base)))
+  // The end of the budget must not excuse a failure of many runs, however few of its pairs have ended.
+  const isFrequent =
+    overall.failed >= FREQUENT.share * overall.runs + FREQUENT.beyond || isAhead(suspect, tallies)
   return {
     ...blame,
-    isSuspicious: (blame.isSuspicious && lead >= SUSPICIOUS_LEAD) || isHidden,
+    ...(isOwn && isNewOverall(suspect, tallies, matches) && { status: 'new' }),
+    isSuspicious:
+      (blame.isSuspicious && lead >= SUSPICIOUS_LEAD) || isHidden || (isOwn && isFrequent),
     isProbable: isKnownFailure && isGuess,
     isUnsettled: isKnownFailure && lead >= SUSPICIOUS_LEAD && blame.runsNeeded > 0,
     lead,
   }
+}
+
+/**
+ * Whether all runs of the search blame the commit for a failure that the base has never shown. The sides ran different
+ * schedules, so their totals cannot be compared, but these counts can:
+ *
+ * - The pairs of all tests, because a pair is fair whichever failure it was made for.
+ * - All runs of the commit, against the base's runs of schedules that failed on the commit. If the sides were alike,
+ *   those schedules would fail at least as often as the average one.
+ */
+function isNewOverall(suspect: Suspect, tallies: Tallies, matches: readonly Match[]): boolean {
+  const { failure, test } = suspect
+  const shownIn = (some: readonly Match[]): number =>
+    some.filter(({ commit }) => commit.findings.has(failure.signature)).length
+  const isBlamed = (candidate: Proportion, baseRuns: number): boolean => {
+    const rank = OVERALL_RANK_FACTOR * (test?.rank ?? 1)
+    return (
+      attribute({ candidate, base: { runs: baseRuns, failed: 0 }, rank, runsMax: 0 }).status ===
+      'new'
+    )
+  }
+  const fair = matches.filter(({ base }) => !hides(base, failure, tallies))
+  const pairs = fair.filter(({ isFresh }) => isFresh)
+  return (
+    isBlamed({ runs: pairs.length, failed: shownIn(pairs) }, pairs.length) ||
+    isBlamed(countOf(tallies.commit, suspect), shownIn(fair))
+  )
 }
 
 /**

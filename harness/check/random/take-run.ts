@@ -29,8 +29,8 @@ import {
 import { countRepeat, sightedWitness, witnessesOf } from './witness.ts'
 
 const WITNESSED_SIGHTINGS_MAX = 50
-/** The base gets this many runs to show that it can form a cluster. */
-const BASE_TRIES_MAX = 3
+/** The base runs the schedule of each sighting of a suspicious failure, up to this sighting. */
+const SCREENED_SIGHTINGS_MAX = 8
 
 /** Closes the run, and updates the tallies and every suspect. There is no outcome if the run was cancelled. */
 export function takeRun(
@@ -55,6 +55,7 @@ export function takeRun(
     case 'screen':
       for (const { test, failure } of purpose.suspects)
         (test as Test).screen = outcome?.findings.has(failure.signature) ? 'cleared' : 'passed'
+      if (outcome) search.matches.push({ commit: purpose.seen, base: outcome, isFresh: false })
       break
     case 'pair':
       takeHalfOfPair(search, purpose.pair, side, outcome)
@@ -80,9 +81,10 @@ export function takeRun(
   return requests
 }
 
-function count(tally: Tally, { findings, exercised, hasFormed }: Outcome): void {
+function count(tally: Tally, { findings, exercised, hasFormed, doubt }: Outcome): void {
   tally.runs++
   if (hasFormed) tally.formed++
+  if (hasFormed && doubt === undefined) tally.usable++
   for (const kind of exercised) tally.exercised.add(kind)
   for (const signature of findings.keys())
     tally.shown.set(signature, (tally.shown.get(signature) ?? 0) + 1)
@@ -91,8 +93,9 @@ function count(tally: Tally, { findings, exercised, hasFormed }: Outcome): void 
 function takeDrawn(search: Search, outcome: Outcome): Request[] {
   const { plan, tallies, offered, forBase } = search
   const requests = [...outcome.findings.values()].flatMap((one) => sight(search, one, outcome))
+  if (outcome.failures.some((one) => needsAnotherScreen(search, one))) forBase.push(outcome)
   if (plan.base === undefined || outcome.doubt || outcome.failures[0]) return requests
-  // A commit must not pass by ignoring a load, nor against a base that cannot run at all.
+  // A commit must not pass by ignoring a load.
   const ignored = LOADS.filter(
     (load) =>
       outcome.schedule.steps.some(({ kind }) => kind === load) &&
@@ -100,11 +103,16 @@ function takeDrawn(search: Search, outcome: Outcome): Request[] {
       !offered.has(load),
   )
   for (const load of ignored) offered.add(load)
-  const isBaseBusy =
-    forBase.length > 0 || [...search.open.values()].some((one) => one.order.side === 'base')
-  const isUnproven = tallies.base.formed === 0 && tallies.base.runs < BASE_TRIES_MAX && !isBaseBusy
-  if (ignored.length > 0 || isUnproven) forBase.push(outcome)
+  if (ignored.length > 0) forBase.push(outcome)
   return requests
+}
+
+/** A crashing commit ends many runs while the base makes one, so the base's runs must not wait for each other. */
+function needsAnotherScreen({ suspects }: Search, { signature }: CaseFailure): boolean {
+  const { sightings = 0, weight } = suspects.get(signature) ?? {}
+  return (
+    weight?.status === 'undecided' && weight.isSuspicious && sightings <= SCREENED_SIGHTINGS_MAX
+  )
 }
 
 function sight(search: Search, failure: CaseFailure, outcome: Outcome): Request[] {
@@ -174,7 +182,7 @@ function isDueForRetest(search: Search, suspect: Suspect): boolean {
 }
 
 function takeHalfOfPair(
-  { tallies }: Search,
+  { tallies, matches }: Search,
   { suspect, test, witness, ended }: OpenPair,
   side: SideName,
   outcome: Outcome | undefined,
@@ -186,6 +194,7 @@ function takeHalfOfPair(
   const { commit, base } = ended
   if (commit === undefined || base === undefined) return
   test.pairs.push({ commit, base })
+  matches.push({ commit, base, isFresh: true })
   const { failure } = suspect
   const isShown = commit.findings.has(failure.signature)
   countRepeat(witness, commit, isShown)
@@ -211,9 +220,9 @@ function takeShrinkRun(
 
 /** Any run can change a suspect's weight, because it may show that the base has the failure. */
 function review(search: Search, suspect: Suspect, clock: Clock): Request[] {
-  const { plan, tallies, effort, random } = search
+  const { plan, tallies, matches, effort, random } = search
   const wasNew = suspect.weight?.status === 'new'
-  if (plan.base && !wasNew) suspect.weight = weigh(suspect, tallies, effort.pairs)
+  if (plan.base && !wasNew) suspect.weight = weigh(suspect, tallies, effort.pairs, matches)
   const isNew = suspect.weight?.status === 'new'
   if ((isNew || !plan.base) && !plan.replay && !search.isOver)
     suspect.shrinking ??= startShrinking(witnessOf(suspect), plan.commit, random, effort, clock)

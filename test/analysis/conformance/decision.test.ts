@@ -162,6 +162,30 @@ test('a flaky failure of the random case denies the ✓ although another one is 
   assert.equal(decideCheck(check).outcome, 'unproven')
 })
 
+test('the random case needs a usable run of each side, unless time ran out over a failure', () => {
+  const decisionWith = (judged, usable, status) => {
+    const against = status && { status, signature: 'x', commit: counts(9, 9), base: counts(0, 0) }
+    const check = checkWith(against, [])
+    const failures = against ? [{ observed: 'x', quote: [], against }] : []
+    const random = { runs: 40, schedules: 30, judged, base: { usable }, caveat: null, failures }
+    Object.assign(check.cases[1], { result: against ? 'failed' : 'passed', random })
+    return decideCheck(check)
+  }
+  assert.deepEqual(
+    [
+      [25, 1],
+      [0, 1],
+      [25, 0],
+      [0, 1, 'known'],
+      [0, 0, 'flaky'],
+      [0, 0, 'inconclusive'],
+      [0, 2, 'new'],
+    ].map((one) => decisionWith(...one).exitCode),
+    [0, 1, 1, 1, 1, 3, 99],
+  )
+  assert.match(decisionWith(25, 1).text, /25 of 30 random runs judged/)
+})
+
 test('the headline locates and quotes the new failure, and not a worse one that is known', () => {
   const check = checkWith({
     status: 'new',

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { CaseScript } from '../../support/case-script.ts'
-import { mockContext } from '../../support/mock-executor.ts'
+import { mockContext, SHORT_OF_CPU } from '../../support/mock-executor.ts'
 
 const stable = (script) => script.affect(0, 'abc').expect(0, 10, 'stable').record()
 const PASSES = stable(new CaseScript())
@@ -48,8 +48,18 @@ test('a base whose cluster never forms is named, and the commit gets no ✓', as
   const silent = new CaseScript('').expect(0, 30, 'formed').record()
   const mock = mockContext(({ program }) => (builtBy(program).includes('silent') ? silent : PASSES))
   const { code, result } = await project.check(undefined, mock)
-  assert.deepEqual([code, result.decision.outcome], [0, 'unproven'])
+  assert.deepEqual([code, result.decision.outcome], [1, 'inconclusive'])
   assert.match(result.decision.text, /^HEAD~1 never started/)
+})
+
+test('a base without a usable run fails the check, although its cluster formed', async () => {
+  await using project = await projectOf('starved', 'fine')
+  const starved = { ...PASSES, ...SHORT_OF_CPU }
+  const mock = mockContext(({ program }) =>
+    builtBy(program).includes('starved') ? starved : PASSES,
+  )
+  const { code, result } = await project.check(undefined, mock)
+  assert.deepEqual([code, result.against.usableRuns], [1, 0])
 })
 
 test('a new failure fails the gate although the commit exempts itself, also after an interruption', async () => {
@@ -75,6 +85,6 @@ test('without a base that builds, every failure counts and nothing gets a tick',
   await using project = await projectOf('broken', 'cut-link')
   assert.equal((await project.check()).code, 99)
   const { code, result } = await project.check(['--case', 'restart', '--against', 'HEAD~1'])
-  assert.deepEqual([code, result.decision.outcome], [0, 'unproven'])
+  assert.deepEqual([code, result.decision.outcome], [1, 'inconclusive'])
   assert.equal((await project.cli(['check', '--against', 'nowhere'])).code, 2)
 })

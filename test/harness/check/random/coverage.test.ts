@@ -6,6 +6,7 @@ import {
   cover,
   doubtAbout,
   newCoverage,
+  unjudgedOf,
 } from '../../../../harness/check/random/coverage.ts'
 import { scheduleOf } from '../../../support/random-schedules.ts'
 
@@ -53,4 +54,18 @@ test('the case is inconclusive unless a quarter of its runs were judged', () => 
   const reasonWith = (short) =>
     doubtAbout(coverageOf([5, JUDGED], [short, doubted('cpu-shortage')]))?.reason
   assert.deepEqual([reasonWith(15), reasonWith(16)], [undefined, 'cpu-shortage'])
+})
+
+test('each schedule that was not judged in full is counted under one cause', () => {
+  const coverage = coverageOf(
+    [9, JUDGED],
+    [1, { ...JUDGED, failures: [{ kind: 'exit' }] }],
+    [2, doubted('cpu-shortage')],
+    [3, doubted('not-formed')],
+    [4, undefined],
+  )
+  assert.deepEqual(
+    [coverage.judged, unjudgedOf(coverage)],
+    [9, { failed: 1, cpuShortage: 2, incomplete: 3, outOfTime: 4 }],
+  )
 })

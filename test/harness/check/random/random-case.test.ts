@@ -124,7 +124,7 @@ test('a known failure passes, and runs that cannot be judged do not', async () =
     flags,
     endingAfter(10, () => ({ ...PASSES, ...SHORT_OF_CPU })),
   )
-  assert.deepEqual([starved.code, starved.result.cases[0].reason], [3, 'cpu-shortage'])
+  assert.deepEqual([starved.code, starved.result.cases[0].reason], [1, 'cpu-shortage'])
 })
 
 test('a pass has a caveat if the budget allowed only a few schedules', async () => {
@@ -208,20 +208,17 @@ test('runs that did not do their work give no tick', async () => {
     ['check', '.', '--case', 'random', '--against', 'HEAD~1', ...LONG_BUDGET],
     endingAfter(30, () => panic('nil')),
   )
-  assert.deepEqual(
-    [ignored.code, ended.result.decision.outcome, ended.result.cases[0].random.judged],
-    [3, 'unproven', 0],
-  )
+  assert.deepEqual([ignored.code, ended.code, ended.result.cases[0].random.judged], [3, 1, 0])
 })
 
-test('a pass has a caveat if the base formed no cluster, or if a step of the schedule was skipped', async () => {
+test('a base that forms no cluster fails the check, and a skipped step denies the tick', async () => {
   await using project = await history('broken', 'fine')
   const unformed = { ...PASSES, marks: [], convergenceS: null }
   const against = await project.run(
     ['check', '.', '--case', 'random', '--against', 'HEAD~1', ...LONG_BUDGET],
     endingAfter(30, ({ program }) => (builtBy(program).startsWith('broken') ? unformed : PASSES)),
   )
-  assert.equal(against.result.decision.outcome, 'unproven')
+  assert.deepEqual([against.code, against.result.cases[0].random.base.usable], [1, 0])
   assert.match(against.result.cases[0].random.caveat, /base formed no cluster/)
   project.write('pause.json', JSON.stringify(scheduleOf([stepOf('pause')])))
   const skipped = { name: skippedMark(0, 'member 2 is not running'), atS: 1, members: [] }

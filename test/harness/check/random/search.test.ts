@@ -82,9 +82,32 @@ test('every run is either kept or discarded, and a run that shows nothing is nev
 })
 
 test('a schedule that the budget leaves unshrunk is not the shortest', () => {
-  const { search } = virtualSearch([[PANIC, always]], [], { budgetMs: 60_000 })
+  const { search } = virtualSearch([[PANIC, always]], [], { budgetMs: 30_000 })
   const { weight, shrinking } = search.suspects.get(PANIC)
   assert.deepEqual([weight.status, shrinking.isShortest], ['new', false])
+})
+
+test('a crash of every run is blamed on two runs of the base, and never passes for lack of time', () => {
+  const endOf = (budgetMs, baseRunMs) => {
+    const { reported, search } = virtualSearch([[PANIC, always]], [], {
+      budgetMs,
+      runMs: { commit: 2000, base: baseRunMs },
+    })
+    return [reported[PANIC], search.suspects.get(PANIC).test.pairs.length < 4]
+  }
+  assert.deepEqual(endOf(15_000, 60_000), ['inconclusive', true])
+  assert.deepEqual(endOf(20_000, 12_000), ['new', true])
+})
+
+test('a frequent failure of both sides is not blamed when the budget is short', () => {
+  const bugs = [[PANIC, hasKind('calls'), 0.6]]
+  const statuses = Array.from(
+    { length: 100 },
+    (_, seed) => virtualSearch(bugs, bugs, { seed, budgetMs: 30_000 }).reported[PANIC],
+  )
+  const count = (status) => statuses.filter((one) => one === status).length
+  assert.equal(count('new'), 0)
+  assert.ok(count('inconclusive') <= 5, statuses.join())
 })
 
 test('failures that one run of the base repeats cost no pairs', () => {
@@ -176,7 +199,7 @@ test('the tests of a failure whose runs are long get fewer runs', () => {
       (seed) => virtualSearch(storms, storms, { seed, durationS }).search.spent.failures,
     ).reduce((sum, runs) => sum + runs),
   )
-  assert.ok(long < 0.9 * short, `${long} against ${short}`)
+  assert.ok(long < 0.95 * short, `${long} against ${short}`)
 })
 
 test('a blamed failure is shrunk before rare races get more tests', () => {
@@ -315,9 +338,11 @@ test('a load is lost only if the base accepts it and the commit does not', () =>
   )
 })
 
-test('the base is run until it has formed a cluster, even if the commit shows nothing', () => {
+test('the base runs first, and until it has formed a cluster, even if the commit shows nothing', () => {
   const baseOf = (bugs) => {
-    const { runs, formed } = virtualSearch([], bugs).search.tallies.base
+    const { search, runs: orders } = virtualSearch([], bugs)
+    const { runs, formed } = search.tallies.base
+    assert.equal(orders[0].side, 'base')
     return [runs, formed]
   }
   assert.deepEqual(

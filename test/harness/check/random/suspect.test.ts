@@ -13,8 +13,8 @@ const runWith = (...failures) => ({
 function statusAfter(count, rank = 1) {
   const pairs = Array(count).fill({ commit: runWith(failure), base: runWith() })
   const tallies = {
-    commit: { shown: new Map([[failure.signature, count + 1]]) },
-    base: { shown: new Map() },
+    commit: { runs: 60, shown: new Map([[failure.signature, count + 1]]) },
+    base: { runs: count, shown: new Map() },
   }
   return statusOf({ weight: weigh({ failure, test: { pairs, rank } }, tallies, 1) })
 }
@@ -48,4 +48,53 @@ test('a failure of both sides is not known while the commit leads clearly', () =
     return statusOf({ weight })
   }
   assert.deepEqual([2, 3].map(statusWith), ['known', 'flaky'])
+})
+
+/** The status without a pair of its own. The base has never shown the failure in its `baseRuns`. */
+function statusOfCounts([failed, runs], baseRuns, matches = []) {
+  const tallies = {
+    commit: { runs, shown: new Map([[failure.signature, failed]]) },
+    base: { runs: baseRuns, shown: new Map() },
+  }
+  return statusOf({ weight: weigh({ failure, test: { pairs: [] } }, tallies, 1, matches) })
+}
+const matchesOf = (count, commit, isFresh, base = runWith()) =>
+  Array(count).fill({ commit, base, isFresh })
+
+test('a failure of many runs is inconclusive without any pair, and a rare one is flaky', () => {
+  assert.deepEqual(
+    [
+      statusOfCounts([66, 66], 0),
+      statusOfCounts([3, 3], 0),
+      statusOfCounts([13, 35], 3),
+      statusOfCounts([9, 60], 33),
+      statusOfCounts([2, 2], 0),
+      statusOfCounts([3, 17], 7),
+      statusOfCounts([4, 60], 33),
+    ],
+    ['inconclusive', 'inconclusive', 'inconclusive', 'inconclusive', 'flaky', 'flaky', 'flaky'],
+  )
+})
+
+test('the base clears schedules that failed on the commit, and other schedules prove nothing', () => {
+  const after = (matches) => statusOfCounts([66, 70], 40, matches)
+  const otherCrash = runWith({ kind: 'exit', signature: 'exited: SIGABRT', hasStack: false })
+  assert.deepEqual(
+    [
+      after(matchesOf(3, runWith(failure), false)),
+      after(matchesOf(1, runWith(failure), false)),
+      after(matchesOf(40, runWith(), false)),
+      after(matchesOf(40, runWith(failure), false, otherCrash)),
+    ],
+    ['new', 'inconclusive', 'inconclusive', 'inconclusive'],
+  )
+})
+
+test('the pairs that were made for other failures count, unlike their screens', () => {
+  const after = (isFresh) =>
+    statusOfCounts([13, 35], 33, [
+      ...matchesOf(11, runWith(failure), isFresh),
+      ...matchesOf(18, runWith(), isFresh),
+    ])
+  assert.deepEqual([after(true), after(false)], ['new', 'inconclusive'])
 })
