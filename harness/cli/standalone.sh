@@ -31,7 +31,9 @@ cat >"$scratch/head" <<HEAD
 #!/bin/sh
 # swimbench, with its packages and its Node: unpacks itself, once, and starts.
 set -e
-cache=\${XDG_CACHE_HOME:-\${HOME:-/nowhere}/.cache}/swimbench
+cache=/nowhere/.cache/swimbench
+case \$HOME in /*) cache=\$HOME/.cache/swimbench ;; esac
+case \$XDG_CACHE_HOME in /*) cache=\$XDG_CACHE_HOME/swimbench ;; esac
 place=\$cache/standalone-$digest
 if [ ! -d "\$place" ]; then
   if ! mkdir -p "\$place.\$\$"; then

@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url'
 import type { Command } from '@oclif/core'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
 import { rememberSecrets } from '../../machine/credentials.ts'
+import { userHome } from '../../machine/files/user-cache.ts'
 import { copyToFormerFolder } from '../compat/former-folders.ts'
 import { ownWordsFor, readCall } from './read-call.ts'
 
@@ -55,8 +56,12 @@ export async function start(bundled?: Bundled): Promise<void> {
   }
 }
 
-/** In a container, the user may have no passwd entry. Some dependencies then need HOME and SHELL to be set. */
+/**
+ * In a container, the user may have no passwd entry. Some dependencies then need HOME and SHELL to be set. With a HOME
+ * that is empty or relative, they and the tools of a build would put their caches into the working directory.
+ */
 function ensureHomeAndShell(): void {
+  if (process.env['HOME'] !== undefined) process.env['HOME'] = userHome()
   try {
     userInfo()
   } catch {

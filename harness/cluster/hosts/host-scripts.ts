@@ -3,8 +3,12 @@
  * through the user's login shell, and csh and tcsh reject a line break inside quotes.
  */
 
-// biome-ignore lint/suspicious/noTemplateCurlyInString: the remote shell expands them.
-const CACHE = 'cache=${XDG_CACHE_HOME:-${HOME:-/nowhere}/.cache}/swimbench'
+/** A variable that is empty or relative is ignored, as in `userCache`. */
+const CACHE = [
+  'cache=/nowhere/.cache/swimbench',
+  'case $HOME in /*) cache=$HOME/.cache/swimbench;; esac',
+  'case $XDG_CACHE_HOME in /*) cache=$XDG_CACHE_HOME/swimbench;; esac',
+].join('; ')
 const PLACE = `${CACHE}; place=$cache/host-$1`
 const DIGEST_PATTERN = '[0-9a-f]'.repeat(16)
 

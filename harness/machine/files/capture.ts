@@ -4,11 +4,10 @@
  */
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { relative } from 'node:path'
 import { finished } from 'node:stream/promises'
 import { messageOf, systemCode, UserError } from '../errors.ts'
-import { userCache } from './user-cache.ts'
+import { temporaryDirectory, userCache } from './user-cache.ts'
 
 const WAITING_BYTES_MAX = 1024 * 1024
 const BATCH_MS = 20
@@ -89,6 +88,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
 function settingFor(path: string): string {
   if (path.startsWith(userCache())) return 'XDG_CACHE_HOME'
   // The name of a temporary folder ends in six random characters.
-  const isTemporary = /^(?:swimbench-\w{6}(?:[/\\]|$)|$)/.test(relative(tmpdir(), path))
+  const isTemporary = /^(?:swimbench-\w{6}(?:[/\\]|$)|$)/.test(relative(temporaryDirectory(), path))
   return isTemporary ? 'TMPDIR' : '--out'
 }

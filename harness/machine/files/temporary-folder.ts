@@ -1,10 +1,10 @@
 /** A folder for files that are needed only for a moment. */
 import { mkdtemp } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
 import { failedToWrite } from './capture.ts'
 import { noteCreated } from './ownership.ts'
+import { temporaryDirectory } from './user-cache.ts'
 import { removeFolder, removeFolderSync } from './write.ts'
 
 const liveFolders = new Set<string>()
@@ -15,7 +15,7 @@ function removeLiveFolders(): void {
 
 /** The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. */
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
-  const parent = tmpdir()
+  const parent = temporaryDirectory()
   const path = await mkdtemp(join(parent, 'swimbench-')).catch(failedToWrite(parent))
   noteCreated(path)
   if (liveFolders.size === 0) process.on('exit', removeLiveFolders)

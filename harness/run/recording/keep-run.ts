@@ -1,7 +1,6 @@
 /** Builds the record of a finished run, and saves it with its tables and report. */
 
 import { randomUUID } from 'node:crypto'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { histogramOf } from '../../../analysis/metrics/latency/rtt-histogram.ts'
@@ -14,6 +13,7 @@ import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { temporaryDirectory } from '../../machine/files/user-cache.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import type { ChartRenderers } from '../../records/chart-renderers.ts'
 import { writeReport } from '../../records/render-run.ts'
@@ -166,7 +166,7 @@ async function saveElsewhere(
   tables: RunTables,
   error: unknown,
 ): Promise<RunRecord> {
-  const folder = join(tmpdir(), `swimbench-${randomUUID()}`, id)
+  const folder = join(temporaryDirectory(), `swimbench-${randomUUID()}`, id)
   const copy = await writeRun(folder, record, tables).then(
     () => folder,
     () => undefined,

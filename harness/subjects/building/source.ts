@@ -1,9 +1,9 @@
 /** Resolves the text after `@` in `NAME@…` to a release or a checkout. */
 import { existsSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { UserError } from '../../machine/errors.ts'
+import { temporaryDirectory, userHome } from '../../machine/files/user-cache.ts'
 import { sourceAdvice, toolchainProblem } from './build-failure.ts'
 import { stepRunner } from './build-step.ts'
 import { checkoutVersion } from './checkout.ts'
@@ -31,7 +31,7 @@ export async function resolveSource(
   if (versionOrPath === undefined) return release(pinned)
 
   // Shells do not expand a tilde after `@`.
-  const folder = resolve(versionOrPath.replace(/^~(?=\/)/, homedir))
+  const folder = resolve(versionOrPath.replace(/^~(?=\/)/, userHome))
   if (library.isIn(folder)) {
     return { from: 'checkout', folder, version: await checkoutVersion(folder) }
   }
@@ -49,5 +49,5 @@ export async function resolveSource(
   const target = { library, version: versionOrPath }
   const problem = await toolchainProblem(target, machine)
   if (problem !== undefined) throw problem
-  return release(await library.resolve(versionOrPath, stepRunner(target, tmpdir())))
+  return release(await library.resolve(versionOrPath, stepRunner(target, temporaryDirectory())))
 }
