@@ -47,6 +47,7 @@ const MEMBER_FIELDS = ['address', 'host', 'port', 'name', 'advertise', 'dataDir'
 const KEY = "member.key ?? btoa('k'.repeat(32))"
 /** Tools that build the project in the working directory, and then start it. */
 export const BUILD_TOOL = /^(?:go|cargo|make|mvnw?|gradlew?|mix|npm|pnpm|yarn)$/
+const MASKS = /(?:\*{3}|\[redacted\])+/
 const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
 /**
@@ -212,7 +213,12 @@ function indexIn(line: string, addressOrHost: string): number {
   return line.search(new RegExp(`(?<![\\d.])${escaped(addressOrHost)}(?!\\d)`))
 }
 
+/** Examples are masked, but patterns are matched against the lines as they were printed. A mask can hide several words. */
 function generalized(text: string): string {
+  return text.split(MASKS).map(withWildcards).join('.*?')
+}
+
+function withWildcards(text: string): string {
   return text
     .split(/([\w.:-]*\d[\w.:µ-]*|\s+)/)
     .map((part) => (/\d/.test(part) ? '\\S+?' : /\s/.test(part) ? '\\s+' : escaped(part)))

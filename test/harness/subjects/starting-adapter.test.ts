@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { maskLog, rememberEnvironment } from '../../../harness/machine/credentials.ts'
 import { rttIn } from '../../../harness/subjects/log-patterns.ts'
 import { rttExampleIn, startingAdapter } from '../../../harness/subjects/starting-adapter.ts'
 import { openSubject } from '../../../harness/subjects/subject.ts'
@@ -162,4 +163,25 @@ test('the draft keeps the settings and the key of its command, and no path of th
   const { program } = await openSubject({ ...draft, build: undefined })
   const { file, args } = program.start(MEMBER)
   assert.deepEqual([file, Buffer.from(args[2], 'base64').length], ['./target/release/mine', 32])
+})
+
+test('patterns that are drafted from masked lines match the printed lines, and have no secret', async () => {
+  const address = '10.0.0.2:9000'
+  rememberEnvironment({ DRAFT_PASSWORD: 'zebra quilt mango' })
+  const printed = {
+    ready: `listening with zebra quilt mango on ${address}`,
+    alive: `joined with password=otter-velvet-plinth as zebra quilt mango peer ${address}`,
+    dead: `peer ${address} token="tok9Zq81made4up" is dead`,
+    rtt: `ack from ${address} (zebra quilt mango) in 0.25 ms`,
+  }
+  const examples = Object.entries(printed).map(([name, line]) => [
+    name,
+    { line: maskLog(line), address },
+  ])
+  const draft = startingAdapter('./mine {address}', Object.fromEntries(examples))
+  assert.doesNotMatch(draft, /zebra|otter|tok9|redacted/)
+  const { ready, patterns } = await load(draft)
+  for (const [name, pattern] of Object.entries({ ready, ...patterns }))
+    assert.equal(pattern.exec(printed[name])?.groups.address, address, name)
+  assert.equal(patterns.alive.test(printed.dead), false)
 })
