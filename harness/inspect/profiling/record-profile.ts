@@ -35,6 +35,7 @@ import { parseTargetAddress } from '../target/target-address.ts'
 import { refusePeersOutside, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import type { Backend, BackendName, Profiled } from './backend.ts'
 import { BACKENDS, chooseProfiler, FOR_ANY_PROFILER } from './backends.ts'
+import { NoInspectorError } from './inspector/inspector-port.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import {
   CpuMeter,
@@ -90,6 +91,27 @@ const PEERS_LOAD_ADVICE = 'Use more --peers, or --scenario churn with a shorter 
 const JVMS_MAX = 8
 
 export async function recordProfile(
+  options: ProfileOptions,
+  observer: CaptureObserver,
+): Promise<Captured<ProfileRecord>> {
+  try {
+    return await recordOnce(options, observer)
+  } catch (error) {
+    // If the signal ended the member, its exit is the error, and the missing inspector is the cause.
+    const causes = [error, error instanceof UserError && error.cause]
+    const lacksInspector = causes.some((one) => one instanceof NoInspectorError)
+    const mayRestart = choosesByRuntime(options) && options.request.subject !== undefined
+    if (!lacksInspector || !mayRestart) throw error
+    if (!(await BACKENDS.perf.availability(thisMachine())).ok) throw error
+    // perf names JavaScript functions only in a process that was started for it.
+    observer.note(
+      'The member handles SIGUSR1 itself, so its inspector stays closed. Starting again with perf; --backend perf saves the first attempt.',
+    )
+    return await recordOnce({ ...options, backend: 'perf' }, observer)
+  }
+}
+
+async function recordOnce(
   options: ProfileOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ProfileRecord>> {

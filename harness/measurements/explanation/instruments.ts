@@ -11,6 +11,7 @@ import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { attachPerfStat } from '../../inspect/perf-stat/count-events.ts'
 import type { Backend } from '../../inspect/profiling/backend.ts'
 import { chooseProfiler } from '../../inspect/profiling/backends.ts'
+import { NoInspectorError } from '../../inspect/profiling/inspector/inspector-port.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { chooseFrequency } from '../../inspect/profiling/sampling-plan.ts'
@@ -196,7 +197,13 @@ export async function profile(
   }
   await allEnded(
     [...profilers].map(([group, backend]) =>
-      watch(group, backend).catch(unlessExited(group, undefined)),
+      watch(group, backend)
+        .catch((error: unknown) => {
+          // The members were started for perf, which also suits one that handles SIGUSR1 itself.
+          if (!(error instanceof NoInspectorError)) throw error
+          return watch(group, perf)
+        })
+        .catch(unlessExited(group, undefined)),
     ),
   )
   return (member) => {

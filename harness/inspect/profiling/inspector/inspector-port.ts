@@ -18,6 +18,9 @@ export type InspectorPort = {
   closed(): Promise<boolean>
 }
 
+/** The signal opened no inspector. Nothing shows beforehand that a program handles SIGUSR1 itself. */
+export class NoInspectorError extends UserError {}
+
 const OPEN_MS_MAX = 5000
 const CLOSE_MS_MAX = 2000
 const POLL_MS = 10
@@ -92,7 +95,7 @@ async function connect(
 async function openFailure(pid: number, port: number): Promise<UserError> {
   const owner = isInOtherNetwork(pid) ? undefined : await portOwner(port)
   if (owner === undefined || owner.pid === pid)
-    return new UserError(`process ${pid} did not open its inspector`, {
+    return new NoInspectorError(`process ${pid} did not open its inspector`, {
       suggestion: `A program that handles SIGUSR1 itself never does. ${USE_PERF} For a member that swimbench starts, --backend 0x works too, and without root.`,
     })
   return new UserError(
