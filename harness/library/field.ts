@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Field } from '../../analysis/records/field.ts'
 import type { Document, Link } from '../../analysis/reports/document.ts'
+import { rememberName } from '../machine/credentials.ts'
 import { refuseUnwritable, requireWritableFolder } from '../machine/files/writable.ts'
 import {
   duration,
@@ -133,6 +134,7 @@ function fieldOptionsFrom(
 ): Omit<FieldOptions, 'signal' | 'observer'> {
   const { name, crashes, loss, target, rounds, jobs, timeLimit: timeLimitMs } = values
   const [nodes = DESIGN.nodes, ...moreSizes] = values.nodes
+  rememberName(name)
   if (!/^[a-z0-9][\w.-]*$/i.test(name))
     refuse('--name must start with a letter or digit, followed by letters, digits, ".", "_" or "-"')
   if (target < 1000 || target > 30_000) refuse('--target must be between 1s and 30s')

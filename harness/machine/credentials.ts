@@ -2,8 +2,15 @@
  * Remembers the secrets that this process was given, in commands, inherited variables and members' settings, and masks
  * each kind of text. What counts as a secret is decided in `analysis/readers/logs/secrets/` alone.
  */
+import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
 import { redact, redactAmidCode, secretsIn } from '../../analysis/readers/logs/redact.ts'
+import {
+  encodedKeys,
+  keysInCommand,
+  keysInSettings,
+  type MemberSettings,
+} from '../../analysis/readers/logs/secrets/given-keys.ts'
 import { KnownValues } from '../../analysis/readers/logs/secrets/known-values.ts'
 import { SecretLines } from '../../analysis/readers/logs/secrets/secret-lines.ts'
 import {
@@ -14,9 +21,10 @@ import {
   variableValues,
   withParts,
 } from '../../analysis/readers/logs/secrets/settings.ts'
-import { maskSpans } from '../../analysis/readers/logs/secrets/spans.ts'
+import { maskSpans, type Span } from '../../analysis/readers/logs/secrets/spans.ts'
 
 const MASK = '***'
+const PATH_CHARS_MAX = 1024
 const PLAIN_WORD = /^[a-z]{1,12}$/
 /** An inherited value such as `regression`, `node-1` or `short-pause` may also be a word of a result. */
 const RESULT_WORD = /^(?:[A-Za-z][a-z]{0,11}(?:[-_ ][a-z]{1,12})?-?\d{0,3}|\d{1,11})$/
@@ -30,13 +38,23 @@ const allSecrets = new KnownValues()
 /** These are also masked in swimbench's own text, because they cannot be a part of a result. */
 const distinctSecrets = new KnownValues()
 const seenVariables = new Map<string, string>()
+const publicNames = new Set<string>()
+
+/**
+ * Declares the name of a result or of a branch. Programs need it to find things, and it is no secret, so it stays in
+ * swimbench's own text even if a variable such as `BUILD_RESULT_KEY` has the same value.
+ */
+export function rememberName(name: string): void {
+  publicNames.add(name)
+}
 
 /** From now on, the credentials in `command` are masked wherever this process stores or prints them. */
 export function rememberSecrets(command: string): void {
   // Placeholders and shell variables are references to values, not secrets themselves.
   const literal = command.replaceAll(/\$?\{\w+\}|\$\w+/g, '-')
   const own = new KnownValues()
-  for (const secret of [...optionValues(command), ...secretsIn(literal)].flatMap(withParts)) {
+  const secrets = [...optionValues(command), ...secretsIn(literal), ...keysInCommand(literal)]
+  for (const secret of secrets.flatMap(withParts)) {
     own.add(secret)
     allSecrets.add(secret)
     if (!PLAIN_WORD.test(secret)) distinctSecrets.add(secret)
@@ -45,11 +63,21 @@ export function rememberSecrets(command: string): void {
   if (masked !== command) knownCommands.set(command, masked)
 }
 
-/** Learns what an adapter gives a member: command lines, single arguments, `NAME=value` pairs and the contents of files. */
-export function rememberSettings(settings: readonly string[]): void {
-  const text = settings.join('\n')
-  for (const secret of [...settingValues(text), ...secretsIn(text)].flatMap(withParts))
-    if (!isCommonValue(secret)) allSecrets.add(secret)
+/** Learns what an adapter gives a member. */
+export function rememberSettings(settings: MemberSettings): void {
+  const { args, environment, files } = settings
+  const variables = Object.entries(environment).map((pair) => pair.join('='))
+  const text = [args.join(' '), ...args, ...variables, ...files].join('\n')
+  const named = [...settingValues(text), ...secretsIn(text)].flatMap(withParts)
+  for (const secret of named) if (!isCommonValue(secret)) allSecrets.add(secret)
+  for (const key of keysInSettings(settings)) allSecrets.add(key)
+}
+
+/** Learns a key with which packets are decrypted. */
+export function rememberKey(key: Uint8Array): void {
+  const base64 = Buffer.from(key).toString('base64')
+  allSecrets.add(base64)
+  distinctSecrets.add(base64)
 }
 
 /** Learns the variables that members and builds inherit. An adapter or a calling program can change them at any time. */
@@ -58,6 +86,8 @@ export function rememberEnvironment(environment: NodeJS.ProcessEnv = process.env
   for (const [name, value = ''] of variables) {
     if (seenVariables.get(name) === value) continue
     seenVariables.set(name, value)
+    // A value with only the shape of a key may be a digest, which results need.
+    for (const key of encodedKeys(value)) if (key === value) allSecrets.add(key)
     for (const secret of variableValues(name, value).flatMap(withParts)) {
       if (isCommonValue(secret)) continue
       allSecrets.add(secret)
@@ -80,7 +110,7 @@ export function maskCommand(text: string): string {
  */
 export function maskSecrets(text: string): string {
   const masked = maskDistinct(maskKnownCommands(text))
-  const words = allSecrets.spansIn(masked)
+  const words = privateSpans(allSecrets, masked)
   if (words.length === 0) return masked
   const named = words.filter(([from, to]) => {
     const context = masked.slice(Math.max(0, from - 100), to + 2)
@@ -100,7 +130,30 @@ export function maskedJson(value: unknown, indent?: number): string {
 /** For text that is still to be parsed. It masks only the remembered secrets that nothing else can be taken for. */
 export function maskDistinct(text: string): string {
   if (seenVariables.size === 0) rememberEnvironment()
-  return maskSpans(text, distinctSecrets.spansIn(text), MASK)
+  return maskSpans(text, privateSpans(distinctSecrets, text), MASK)
+}
+
+/** The places of `secrets` in a text, except those within a public name or the path of an existing file. */
+function privateSpans(secrets: KnownValues, text: string): Span[] {
+  return secrets.spansIn(text).filter((span) => !isInName(text, span) && !isInPath(text, span))
+}
+
+function isInName(text: string, [from, to]: Span): boolean {
+  const value = text.slice(from, to)
+  for (const name of publicNames) {
+    for (let at = name.indexOf(value); at >= 0; at = name.indexOf(value, at + 1))
+      if (at <= from && text.startsWith(name, from - at)) return true
+  }
+  return false
+}
+
+/** The path is the word around the span or, because it may have spaces, the whole text. It ends with the span's segment. */
+function isInPath(text: string, [from, to]: Span): boolean {
+  const before = text.slice(Math.max(0, from - PATH_CHARS_MAX), from)
+  const word = before.slice(before.search(/(?<![^\s'"`(=])[^\s'"`(=]*$/))
+  const [after = ''] = /^[\w.@+-]*/.exec(text.slice(to, to + PATH_CHARS_MAX)) ?? []
+  const end = text.slice(from, to) + after
+  return [word, before].some((start) => existsSync(start + end))
 }
 
 /** Masks what a member printed: remembered secrets, and anything else that looks like one. */

@@ -36,8 +36,12 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   const environment = adapter.environment?.(member) ?? {}
   const start = (one: Program) => run(one, { ...launch.environment, ...environment })
   const command = program.start(options)
-  const variables = Object.entries(environment).map((pair) => pair.join('='))
-  rememberSettings([command.args.join(' '), ...command.args, ...variables, ...Object.values(files)])
+  rememberSettings({
+    args: command.args,
+    environment,
+    files: Object.values(files),
+    ownNames: [member.name, launch.clusterName ?? ''],
+  })
   const access = new MemberAccess(member, ([file = '', ...args]) =>
     start({ ...command, file, args }),
   )

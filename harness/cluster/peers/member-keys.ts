@@ -1,10 +1,9 @@
 /** Finds the gossip key that an adapter gives its members, which the peers need too. */
 
 import { readFile } from 'node:fs/promises'
+import { KEY_BYTES } from '../../../analysis/readers/logs/secrets/given-keys.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
-
-const KEY_BYTES = [16, 24, 32]
 
 /** Our agent's secret, or everything in a member's configuration that may be a key. The peers try each. */
 export async function candidateKeys(

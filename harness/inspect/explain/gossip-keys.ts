@@ -1,10 +1,11 @@
 /** Reads the gossip keys of encrypted Serf, Consul, Nomad and Docker Swarm clusters. */
 
+import { KEY_BYTES } from '../../../analysis/readers/logs/secrets/given-keys.ts'
+import { rememberKey } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readTextOrPipe } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
 
-const KEY_BYTES = [16, 24, 32]
 const DOCKERD_KEYS = /Keys:\[\[([\d \][]+)\]\]/g
 
 /** Accepts one base64 key per line, a keyring file, or a dockerd log. */
@@ -16,6 +17,7 @@ export async function readGossipKeys(path: string | undefined): Promise<Uint8Arr
   const loggedKeys = keysInDockerdLog(text)
   const candidates = loggedKeys.length > 0 ? loggedKeys : text.split(/[\s",[\]]+/).flatMap(keyFrom)
   const keys = candidates.filter(({ length }) => KEY_BYTES.includes(length))
+  keys.forEach(rememberKey)
   if (keys.length > 0) return keys
   refuse(`${path} holds no key of 16, 24 or 32 bytes in base64`)
 }

@@ -4,6 +4,7 @@
  */
 
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { rememberName } from '../../machine/credentials.ts'
 import { askGit, git, repositoryAt, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { takeSnapshot } from './snapshot.ts'
@@ -39,6 +40,7 @@ export async function resolveRevision(
   }
   const abbreviated = await askGit(repository, ['rev-parse', '--abbrev-ref', ref])
   const branch = abbreviated.ok && abbreviated.text !== 'HEAD' ? abbreviated.text : ''
+  for (const name of [ref, sha, branch]) rememberName(name)
   const commit = { sha, dirty: false, ref: branch === '' ? null : branch }
   const subject = await git(repository, ['log', '-1', '--format=%s', sha])
   return { name: ref, commit, checkout: sha, subject }

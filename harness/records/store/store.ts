@@ -9,6 +9,7 @@ import {
   parseCaptureRecord,
 } from '../../../analysis/records/capture-record.ts'
 import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
+import { rememberName } from '../../machine/credentials.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { readGzippedText, readText } from '../../machine/files/read.ts'
 import { makeFolder } from '../../machine/files/write.ts'
@@ -45,6 +46,7 @@ export async function createRun(
   resultsDir: string,
   tracesDir: string,
 ): Promise<RunFolders> {
+  rememberName(id)
   const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
   for (const folder of [folders.results, folders.traces]) await refuseTaken(id, folder)
   await makeFolder(folders.results)
@@ -150,7 +152,10 @@ function folderOf(kind: RecordKind<Dated>, argument: string, resultsDir: string)
 async function storedIn<T extends Dated>(kind: RecordKind<T>, folder: string): Promise<Stored<T>> {
   const { noun, file } = kind
   const read = await readRecord(kind, folder)
-  if (read.ok) return { id: read.record.id, folder, record: read.record }
+  if (read.ok) {
+    rememberName(read.record.id)
+    return { id: read.record.id, folder, record: read.record }
+  }
   throw new UserError(`${join(folder, file)} is not a ${noun} record: ${read.problem}`, {
     suggestion: `Run \`swimbench report\` to list valid ${noun}s.`,
   })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { createHash } from 'node:crypto'
+import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -11,7 +12,9 @@ import {
   maskSecrets,
   maskStraceLine,
   rememberEnvironment,
+  rememberName,
   rememberSecrets,
+  rememberSettings,
 } from '../../../harness/machine/credentials.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { rewriteLines } from '../../../harness/machine/files/rewrite-lines.ts'
@@ -156,4 +159,115 @@ test('an inherited secret is masked however a program escapes, encodes or shorte
     'first-spare-value',
   ])
     assert.equal(maskLog(`refused ${printed} by a peer`), 'refused *** by a peer')
+})
+
+const NO_SETTINGS = { args: [], environment: {}, files: [], ownNames: [] }
+const keyOf = (seed: string, size = 32) =>
+  createHash('sha256').update(seed).digest().subarray(0, size)
+
+function printedForms(key: Buffer): string[] {
+  const hex = key.toString('hex')
+  const pairs = hex.match(/../g) ?? []
+  const base64 = key.toString('base64').replaceAll('=', '')
+  return [
+    hex,
+    hex.toUpperCase(),
+    base64,
+    encodeURIComponent(base64),
+    key.toString('base64url'),
+    pairs.join(' '),
+    pairs.join('-').toUpperCase(),
+    [...key].map((byte) => byte.toString(16)).join(', '),
+    [...key].join(' '),
+    [...new Int8Array(key)].join(', '),
+  ]
+}
+
+test('a gossip key is masked in every form, however and under whatever name a member gets it', () => {
+  const places = {
+    variable: (text: string) => ({ environment: { RING: text } }),
+    option: (text: string) => ({ args: [`--ring=${text}`] }),
+    script: (text: string) => ({ args: ['-c', `exec ./member ${text} "$@"`] }),
+    file: (text: string) => ({ files: [`{"ring": ["${text}"]}`] }),
+  }
+  for (const [place, settingsWith] of Object.entries(places))
+    for (const size of [16, 24, 32])
+      for (const form of ['hex', 'base64', 'base64url'] as const) {
+        const key = keyOf(`${place} ${size} ${form}`, size)
+        rememberSettings({ ...NO_SETTINGS, ...settingsWith(key.toString(form)) })
+        for (const printed of printedForms(key))
+          assert.equal(
+            maskLog(`opened with ${printed} today`),
+            'opened with *** today',
+            `${place} ${form} ${printed}`,
+          )
+      }
+})
+
+test('a key that is text is masked as text and encoded, whichever of the two was given', () => {
+  const [plain, encoded] = ['sixteen byte key', 'made-up-gossip-key-of-32-bytes!!'].map((text) =>
+    Buffer.from(text),
+  )
+  rememberSettings({ ...NO_SETTINGS, environment: { A: `${plain}`, B: encoded.toString('hex') } })
+  for (const printed of [plain, encoded].flatMap((key) => [`${key}`, ...printedForms(key)]))
+    assert.equal(maskLog(`opened with ${printed} today`), 'opened with *** today')
+})
+
+test("a key is masked as Python's bytes", () => {
+  rememberSettings({ ...NO_SETTINGS, args: ['a54a89ad5c95460a63b2260490cfed15'] })
+  assert.equal(maskLog(String.raw`b'\xa5J\x89\xad\\\x95F\nc\xb2&\x04\x90\xcf\xed\x15'`), "b'***'")
+})
+
+test('settings that only have the length of a key stay in the logs', () => {
+  const args = [
+    'org.example.Main',
+    'my_gossip_server',
+    '-retry-join=mesh',
+    'target/release/my-member-program',
+    '192.168.10.1:900',
+    'ProbeTimeoutMultiplier',
+  ]
+  const environment = {
+    RUST_LOG: 'memberlist=debug',
+    NAME: 'swimbench-node-1',
+    DIR: '/var/lib/gossip1',
+  }
+  rememberSettings({
+    args,
+    environment,
+    files: ['leave_on_signals = true'],
+    ownNames: [environment.NAME],
+  })
+  for (const text of [...args, ...Object.values(environment), 'leave_on_signals'])
+    assert.equal(maskLog(text), text)
+})
+
+test('a hexadecimal key is left out of a stored command, and an id stays', () => {
+  const [key, id] = [keyOf('command'), keyOf('id', 16)].map((one) => one.toString('hex'))
+  const command = `./member --ring ${key} --cluster-id=${id} {address}`
+  rememberSecrets(command)
+  assert.equal(maskCommand(command), `./member --ring *** --cluster-id=${id} {address}`)
+})
+
+test('an inherited hexadecimal key is masked in logs, and a result keeps it as a digest', () => {
+  const hex = keyOf('inherited').toString('hex')
+  rememberEnvironment({ RING: hex })
+  assert.deepEqual([maskLog(`got ${hex}`), maskSecrets(`got ${hex}`)], ['got ***', `got ${hex}`])
+})
+
+test('names and paths survive a variable that calls them a key, and other secrets do not', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'names-'))
+  const out = join(folder.path, 'my builds', 'MESH-NIGHTLY')
+  await mkdir(out, { recursive: true })
+  rememberEnvironment({
+    bamboo_buildResultKey: 'MESH-MAIN-JOB1-42',
+    bamboo_planKey: 'MESH-NIGHTLY',
+    bamboo_token: 'Vq7madeUp2Lk9',
+  })
+  rememberName('ci-MESH-MAIN-JOB1-42')
+  const kept = { id: 'ci-MESH-MAIN-JOB1-42', page: join(out, 'results/a/report.html') }
+  assert.deepEqual(JSON.parse(maskedJson(kept)), kept)
+  const secrets = ['MESH-MAIN-JOB1-42', 'MESH-NIGHTLY', join(folder.path, 'Vq7madeUp2Lk9')]
+  assert.deepEqual(JSON.parse(maskedJson(secrets)), ['***', '***', join(folder.path, '***')])
+  assert.equal(maskLog(kept.id), 'ci-***')
 })

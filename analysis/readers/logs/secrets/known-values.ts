@@ -1,5 +1,6 @@
 /** Finds secrets whose values are known, also where nothing announces them. One pass over a text serves all values. */
 import { looksGenerated, looksRandom } from './appearance.ts'
+import { decodeKey } from './given-keys.ts'
 import type { Span } from './spans.ts'
 
 /** A shorter value is masked only beside its name, because elsewhere it could be ordinary text. */
@@ -69,11 +70,19 @@ function matchedLength(text: string, from: number, spelling: string): number {
   return /[a-z\d]|\{\}/i.test(neighbours) ? 0 : length
 }
 
-/** The value with each common kind of escaping, and as base64, hexadecimal and lists of bytes. */
+/** The value with each common kind of escaping, and as base64, hexadecimal and lists of bytes. So too the key that it encodes. */
 function spellingsOf(value: string): string[] {
-  const escaped = [value, ...inJson(value), ...inUrls(value), ...inQuotes(value), ...inHtml(value)]
-  if (value.length < DISTINCT_CHARS || /[^ -~]/.test(value)) return escaped
-  return [...escaped, ...[value, ...decodedKey(value)].flatMap(encodingsOf)]
+  if (value.length < DISTINCT_CHARS || /[^ -~]/.test(value)) return escapesOf(value)
+  const spellings = [...escapesOf(value), ...encodingsOf(value)]
+  const key = decodeKey(value)
+  // A test key of zeros would match every empty buffer.
+  if (key === undefined || new Set(key).size <= 4) return spellings
+  const text = new TextDecoder().decode(Uint8Array.from(key, (sign) => sign.charCodeAt(0)))
+  return [...spellings, ...encodingsOf(key), ...escapesOf(text)]
+}
+
+function escapesOf(value: string): string[] {
+  return [value, ...inJson(value), ...inUrls(value), ...inQuotes(value), ...inHtml(value)]
 }
 
 /** Go also escapes the signs of HTML, PHP slashes, and Python all but ASCII. A logger may wrap JSON in JSON. */
@@ -119,26 +128,38 @@ function inHtml(value: string): string[] {
 function encodingsOf(binary: string): string[] {
   const bytes = Array.from(binary, (character) => character.charCodeAt(0))
   const hex = bytes.map((byte) => hexOf(byte))
+  const shortHex = bytes.map((byte) => hexOf(byte, 1))
+  const signed = bytes.map((byte) => (byte << 24) >> 24)
   const base64 = btoa(binary).replaceAll('=', '')
-  const dumps = ['', ' ', ':'].map((separator) => hex.join(separator))
+  const dumps = [
+    ...['', ' ', ':', '-', ', '].map((separator) => hex.join(separator)),
+    ...['\\x', '%'].map((prefix) => prefix + hex.join(prefix)),
+    ...[' ', ', ', ','].map((separator) => `0x${hex.join(`${separator}0x`)}`),
+    shortHex.join(', '),
+    `0x${shortHex.join(', 0x')}`,
+  ]
   return [
     base64,
     base64.replaceAll('+', '-').replaceAll('/', '_'),
+    base64.replaceAll('/', '\\/'),
+    encodeURIComponent(base64),
     ...dumps,
-    ...dumps.map((dump) => dump.toUpperCase()),
-    hex.map((byte) => `\\x${byte}`).join(''),
-    hex.map((byte) => `0x${byte}`).join(', '),
-    bytes.map((byte) => `0x${hexOf(byte, 1)}`).join(', '),
-    ...[' ', ', ', ','].map((separator) => bytes.join(separator)),
+    ...dumps.map((dump) => dump.replace(/[a-f]/g, (digit) => digit.toUpperCase())),
+    ...[' ', ', ', ','].flatMap((separator) => [bytes.join(separator), signed.join(separator)]),
+    ...inByteLiterals(binary),
   ]
+}
+
+/** As Python's `repr` and Rust's `escape_ascii` print bytes: printable ones stay, except for the chosen quotes. */
+function inByteLiterals(binary: string): string[] {
+  const text = binary.replace(/[^ -[\]-~]/g, (sign) =>
+    '\t\n\r\\'.includes(sign)
+      ? JSON.stringify(sign).slice(1, -1)
+      : `\\x${hexOf(sign.charCodeAt(0))}`,
+  )
+  return [text, ...[/'/g, /"/g, /['"]/g].map((quotes) => text.replace(quotes, '\\$&'))]
 }
 
 function hexOf(code: number, digits = 2): string {
   return code.toString(16).padStart(digits, '0')
-}
-
-/** The bytes of a key in base64, one per character. A test key of zeros would match every empty buffer, and is left out. */
-function decodedKey(value: string): string[] {
-  if (value.length % 4 !== 0 || !/^[A-Za-z\d+/]{22,}={0,2}$/.test(value)) return []
-  return [atob(value)].filter((binary) => new Set(binary).size > 4)
 }

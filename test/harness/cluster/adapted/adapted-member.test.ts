@@ -144,8 +144,12 @@ test('exec returns stdout, rejects on failure, and ends with the member', async 
   await hanging
 })
 
+function rememberArguments(args: readonly string[]): void {
+  rememberSettings({ args, environment: {}, files: [], ownNames: [] })
+}
+
 test('secrets from arguments, variables and files are masked', () => {
-  rememberSettings([
+  rememberArguments([
     '-encrypt aaaaaz= --key-file /etc/keys --url=http://me:bbbbbz@host',
     'API_TOKEN=cccccz',
     '{"password": "dddddz", "node": "node-one"}',
@@ -157,7 +161,7 @@ test('secrets from arguments, variables and files are masked', () => {
 })
 
 test('passphrases with spaces and lists of keys are masked', () => {
-  rememberSettings([
+  rememberArguments([
     ...['--password', 'an old horse', '--auth', '--verbose'],
     'DB_PASSWORD=my red barn',
     'GOSSIP_KEYS=aaaaaz,bbbbbz',

@@ -1,0 +1,80 @@
+/**
+ * Finds the gossip keys that a member is given. A key may have any name, so only its length reveals it: 16, 24 or 32
+ * bytes, as hexadecimal digits, as base64 or as they stand.
+ */
+import { looksGenerated } from './appearance.ts'
+import { isCommonValue } from './settings.ts'
+
+export type MemberSettings = {
+  readonly args: readonly string[]
+  readonly environment: Readonly<Record<string, string>>
+  /** The contents of its files. */
+  readonly files: readonly string[]
+  /** The names that swimbench chose for the member and its cluster. */
+  readonly ownNames: readonly string[]
+}
+
+export const KEY_BYTES: readonly number[] = [16, 24, 32]
+
+const HEX_KEY = /^(?:0x)?((?:[\da-f]{16}){2,4})$/i
+const BASE64_KEY = /^([\w+/-]{22}|[\w+/-]{32}|[\w+/-]{43})={0,2}$/
+const WORD = /[\w+/-]{16,}(?:==?(?![\w+/-]))?/g
+/** Lower-case words and numbers with separators, as in the name of a program, an option or a relative path. */
+const IDENTIFIER = /^-*[a-z]+\d{0,3}(?:[-_/]+(?:[a-z]+\d{0,3}|\d{1,5}))+$/
+/** An option, a file, a class, a host, a URL or a list of settings. */
+const STRUCTURED = /^(?:-|[\w-]+(?:[.:/=,]+[\w-]+)+$)/
+const ID_OPTION = /(?:\b|_)(?:id|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i
+
+/** The bytes that a key in hexadecimal or base64 stands for, one per character. */
+export function decodeKey(value: string): string | undefined {
+  const [, hex] = HEX_KEY.exec(value) ?? []
+  if (hex !== undefined)
+    return hex.replace(/../g, (byte) => String.fromCharCode(Number.parseInt(byte, 16)))
+  const [, digits] = /^([\w+/-]{22,})={0,2}$/.exec(value) ?? []
+  if (digits === undefined || digits.length % 4 === 1) return undefined
+  return atob(digits.replaceAll('-', '+').replaceAll('_', '/'))
+}
+
+/** The words of a text that have the shape of a key in hexadecimal or base64. */
+export function encodedKeys(text: string): string[] {
+  return (text.match(WORD) ?? []).filter((word) => {
+    const isBase64 = BASE64_KEY.test(word) && (word.endsWith('=') || isMixed(word))
+    return (HEX_KEY.test(word) || isBase64) && !isCommonValue(word)
+  })
+}
+
+/** Random digits of base64 change their case far more often than `ProbeTimeoutMultiplier` does. */
+function isMixed(word: string): boolean {
+  const outsideWords = word.replace(/[A-Z]?[a-z]{3,}|[-_/]/g, '')
+  return /[a-z]/.test(word) && /[A-Z]/.test(word) && outsideWords.length >= 0.25 * word.length
+}
+
+/** A command is stored, and a mask in it prevents `--resume`, so ids and digests are left out. */
+export function keysInCommand(command: string): string[] {
+  return encodedKeys(command).filter(
+    (key) => !ID_OPTION.test(command.slice(0, command.indexOf(key))),
+  )
+}
+
+/**
+ * Ordinary text often has the length of a key, and masking it would spoil logs and stack traces. So a key that is not
+ * encoded must look generated, or be a whole value that is not evidently something else. Words with separators count
+ * only in the environment, because as an argument they are usually a program's name.
+ */
+export function keysInSettings({ args, environment, files, ownNames }: MemberSettings): string[] {
+  const variables = Object.values(environment)
+  const texts = [...args, ...variables, ...files]
+  const values = [...args.map((arg) => arg.replace(/^[\w.-]+=(?!=?$)/, '')), ...files]
+  const plain = [
+    ...variables,
+    ...values.map((value) => value.trim()).filter((value) => !IDENTIFIER.test(value)),
+    ...texts
+      .flatMap((text) => text.match(WORD) ?? [])
+      .filter((word) => looksGenerated(word) && !IDENTIFIER.test(word)),
+  ].filter((value) => hasKeyLength(value) && !STRUCTURED.test(value) && !isCommonValue(value))
+  return [...texts.flatMap(encodedKeys), ...plain].filter((key) => !ownNames.includes(key))
+}
+
+function hasKeyLength(value: string): boolean {
+  return KEY_BYTES.includes(new TextEncoder().encode(value).length)
+}
