@@ -17,6 +17,7 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
+import { lastStartedBy } from '../records/store/recorded-folders.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
 import { out, resume } from './options/common.ts'
 import { formerInvocation } from './options/recorded-command.ts'
@@ -63,9 +64,11 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
       { resume: input['resume'], out: input['out'] },
     )
     if (resumeOptions.resume === undefined) return handle
-    const { resultsDir } = foldersOf(withDefaults({ out }, resumeOptions).out)
+    const folders = foldersOf(withDefaults({ out }, resumeOptions).out)
+    const name = resumeOptions.resume
+    const latest = name === 'latest' ? await lastStartedBy(kind.command, folders) : undefined
     try {
-      await handle.#restore(kind, await kind.find(resumeOptions.resume, resultsDir))
+      await handle.#restore(kind, await kind.find(latest ?? name, folders.resultsDir))
       return handle
     } catch (error) {
       await handle[Symbol.asyncDispose]()

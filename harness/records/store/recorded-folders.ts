@@ -3,11 +3,13 @@
  */
 
 import { createHash } from 'node:crypto'
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { rememberName } from '../../machine/credentials.ts'
 import { systemCode, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
+import type { OutFolders } from './out-folders.ts'
 
 export const RUN_FILE = 'record.json'
 /** In `traces/<id>`, until the run's record is saved. */
@@ -18,13 +20,24 @@ export const BLOCKS_FILE = 'blocks.json'
 export const BISECTION_FILE = 'bisection.json'
 /** Marks a folder that holds the runs of a sweep. */
 export const SURVEY_FILE = 'survey.json'
-/** Marks a folder that holds the runs of a conformance check. */
 export const COST_FILE = 'cost.json'
+/** Marks a folder that holds the runs of a conformance check. */
 export const CHECK_FILE = 'check.json'
 /** Marks a folder that holds the runs of a field comparison. */
 export const FIELD_FILE = 'field.json'
 /** The folder for comparison reports. They are derived from runs, so it is not listed as a run. */
 export const COMPARISONS = 'comparisons'
+
+/** A generated id starts with its second, such as `20261122-193301`. The label and a random suffix follow. */
+const SECOND_CHARS = 15
+const DATED_FILES = [RUN_FILE, CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
+/** The labels in the ids of the measurements that each command resumes. */
+const ID_LABELS: Readonly<Record<string, readonly string[]>> = {
+  compare: ['compare', 'cost', 'survey'],
+  simulate: ['simulate'],
+  bisect: ['bisect'],
+  check: ['check'],
+}
 
 /** The kind of result that an argument must name. */
 type ResultKind = {
@@ -51,8 +64,8 @@ export function isRun(folder: string): boolean {
 }
 
 /**
- * The sorted names of the accepted folders in `resultsDir`. Generated names begin with a date and come last, after
- * samples and names that the user chose. A missing `resultsDir` gives an empty list.
+ * The sorted names of the accepted folders in `resultsDir`. Generated names come last, in the order of their start,
+ * after samples and names that the user chose. A missing `resultsDir` gives an empty list.
  */
 export async function recordedFolders(
   resultsDir: string,
@@ -60,13 +73,18 @@ export async function recordedFolders(
 ): Promise<string[]> {
   try {
     const entries = await readdir(resultsDir, { withFileTypes: true })
-    return entries
+    const names = entries
       .filter(
         (entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== COMPARISONS,
       )
       .map((entry) => entry.name)
       .filter((name) => accepts(join(resultsDir, name)))
-      .sort((one, other) => Number(isDated(one)) - Number(isDated(other)) || (one < other ? -1 : 1))
+    names.forEach(rememberName)
+    const dated = names.filter(isDated).map((name) => join(resultsDir, name))
+    return [
+      ...names.filter((name) => !isDated(name)).sort(),
+      ...oldestFirst(dated).map((folder) => basename(folder)),
+    ]
   } catch (error) {
     if (systemCode(error) === 'ENOENT') return []
     throw new UserError(`${resultsDir} cannot be read: ${error}`, { cause: error })
@@ -75,6 +93,64 @@ export async function recordedFolders(
 
 function isDated(name: string): boolean {
   return /^\d{8}-/.test(name)
+}
+
+/** Sorts folders with generated ids. Only those that started in the same second are read. */
+function oldestFirst(folders: readonly string[]): string[] {
+  const starts = new Map<string, number>()
+  const startOf = (folder: string): number => {
+    if (!starts.has(folder)) starts.set(folder, startedAtMs(folder))
+    return starts.get(folder) ?? 0
+  }
+  const secondOf = (folder: string): string => basename(folder).slice(0, SECOND_CHARS)
+  return folders.toSorted((one, other) => {
+    if (secondOf(one) !== secondOf(other)) return secondOf(one) < secondOf(other) ? -1 : 1
+    return startOf(one) - startOf(other) || (one < other ? -1 : 1)
+  })
+}
+
+/** The stored start survives a copy of the folder. Without one, the folder's own age has to do. */
+function startedAtMs(folder: string): number {
+  const path = DATED_FILES.map((file) => join(folder, file)).find(existsSync)
+  try {
+    const text = path === undefined ? '' : readFileSync(path, 'utf8')
+    const storedMs = Date.parse(/"startedAt":\s*"([^"]+)"/.exec(text)?.[1] ?? '')
+    if (!Number.isNaN(storedMs)) return storedMs
+    const { birthtimeMs, mtimeMs } = statSync(folder)
+    return birthtimeMs || mtimeMs
+  } catch {
+    // Whoever opens the result reports why it cannot be read.
+    return 0
+  }
+}
+
+/**
+ * The folder of the measurement that `command` started last, however little it has stored: passing over it would give
+ * the verdict of another question. Undefined if no generated id is the command's.
+ */
+export async function lastStartedBy(
+  command: string,
+  { resultsDir, tracesDir }: OutFolders,
+): Promise<string | undefined> {
+  const isOwn = (folder: string): boolean => {
+    const [, label = ''] = /^\d{8}-\d{6}-([a-z]+)-\w+$/.exec(basename(folder)) ?? []
+    return ID_LABELS[command]?.includes(label) === true && !holding(RUN_FILE)(folder)
+  }
+  const results = await recordedFolders(resultsDir, isOwn)
+  // A cost comparison of 0.7.0 wrote only raw data until it ended.
+  const traces = (await recordedFolders(tracesDir, isOwn)).filter((id) => !results.includes(id))
+  const last = oldestFirst([
+    ...results.map((id) => join(resultsDir, id)),
+    ...traces.map((id) => join(tracesDir, id)),
+  ]).at(-1)
+  if (last === undefined) return undefined
+  const id = basename(last)
+  if (results.includes(id) && (await readdir(last)).some((name) => name.endsWith('.json')))
+    return last
+  refuse(
+    `the latest measurement, ${id}, cannot be resumed: it has no stored plan in ${resultsDir}`,
+    'Repeat its command without --resume. To resume an earlier one, give its id: `swimbench report` lists them.',
+  )
 }
 
 const NAME_CHARS_MAX = 60
@@ -158,5 +234,8 @@ export async function findMeasurement(
   const kind = { noun: 'measurement', files: [file], among: accepts, latest }
   const folder = await resolveFolder(argument, resultsDir, kind)
   if (accepts(folder)) return folder
-  refuse(`${folder} cannot be resumed: it has no ${file}`, 'Start again without --resume.')
+  refuse(
+    `${folder} cannot be resumed: it has no ${file}`,
+    'Repeat its command without --resume, or give the id of another measurement.',
+  )
 }
