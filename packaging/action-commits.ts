@@ -1,8 +1,9 @@
 /** Finds the commit that a change is judged against, and fetches what a shallow clone lacks. Also a step of action.yml. */
 import { existsSync, readFileSync } from 'node:fs'
 import { commandWords } from '../harness/machine/command-words.ts'
-import { askGit, shaOf } from '../harness/machine/git.ts'
+import { askGit, fetchFrom, shaOf } from '../harness/machine/git.ts'
 import { onlyOnce } from '../harness/machine/wait.ts'
+import { fetchContents, withAccess } from './action-contents.ts'
 
 type Branch = { readonly sha?: string; readonly ref?: string }
 type PullRequest = { readonly base?: Branch; readonly head?: Branch; readonly merged?: boolean }
@@ -27,12 +28,7 @@ const PARENT = 'HEAD~1'
 const SUBJECTS = { check: ['.'], compare: [BASE, 'HEAD'] }
 const NAMES_CHECKOUT = /\{base\}|\bHEAD\b|^\.(?:\/|$)/
 const DEPTHS = [50, 500, 50_000] as const
-const {
-  GITHUB_EVENT_NAME,
-  GITHUB_EVENT_PATH = '',
-  GITHUB_SERVER_URL,
-  SWIMBENCH_TOKEN,
-} = process.env
+const { GITHUB_EVENT_NAME, GITHUB_EVENT_PATH = '' } = process.env
 const event: GitHubEvent = existsSync(GITHUB_EVENT_PATH)
   ? JSON.parse(readFileSync(GITHUB_EVENT_PATH, 'utf8'))
   : {}
@@ -147,32 +143,9 @@ async function fetchNamed(word: string): Promise<void> {
 
 const head = async (): Promise<string> => (await shaOf('.', 'HEAD')) ?? 'HEAD'
 
-/** A complete clone stays complete. The token is needed if the checkout did not keep its credentials. */
 async function fetch(depth: number, ...sources: string[]): Promise<boolean> {
-  const isShallow = (await askGit('.', ['rev-parse', '--is-shallow-repository'])).text === 'true'
   deepestFetch = Math.max(deepestFetch, depth)
-  const limit = isShallow ? [`--depth=${deepestFetch}`] : []
-  const args = [
-    'fetch',
-    '--quiet',
-    '--no-tags',
-    '--no-recurse-submodules',
-    ...limit,
-    '--',
-    'origin',
-    ...sources,
-  ]
-  const unattended = { GIT_TERMINAL_PROMPT: '0' }
-  let outcome = await askGit('.', args, unattended)
-  if (!outcome.ok && SWIMBENCH_TOKEN) {
-    outcome = await askGit('.', args, {
-      ...unattended,
-      GIT_CONFIG_COUNT: '1',
-      GIT_CONFIG_KEY_0: `http.${GITHUB_SERVER_URL}/.extraheader`,
-      GIT_CONFIG_VALUE_0: `Authorization: Basic ${btoa(`x-access-token:${SWIMBENCH_TOKEN}`)}`,
-    })
-  }
-  return outcome.ok
+  return await withAccess((variables) => fetchFrom('.', deepestFetch, sources, variables))
 }
 
 function warnOfMissingCommits(): void {
@@ -183,8 +156,7 @@ function warnOfMissingCommits(): void {
 
 if (import.meta.main) {
   try {
-    await inputOf('check')
-    await inputOf('compare')
+    await fetchContents([...(await inputOf('check')), ...(await inputOf('compare'))])
   } catch (error) {
     // The next step meets it too, and reports it in the comment.
     if (!(error instanceof WrongCheckoutError)) throw error

@@ -59,3 +59,17 @@ function accessSettings(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   if (keptQuoted.length > 0) kept['GIT_CONFIG_PARAMETERS'] = keptQuoted.join(' ')
   return kept
 }
+
+/** Passes settings to git in its environment, after the inherited ones. On a command line, other users could read them. */
+export function settingVariables(
+  settings: readonly (readonly [key: string, value: string])[],
+): Record<string, string> {
+  const inherited = Number(accessSettings(process.env)['GIT_CONFIG_COUNT'] ?? 0)
+  return Object.fromEntries([
+    ['GIT_CONFIG_COUNT', String(inherited + settings.length)],
+    ...settings.flatMap(([key, value], index) => [
+      [`GIT_CONFIG_KEY_${inherited + index}`, key],
+      [`GIT_CONFIG_VALUE_${inherited + index}`, value],
+    ]),
+  ])
+}

@@ -12,14 +12,22 @@ export type GitFolders = { readonly gitDir: string; readonly tree: string }
 /** A folder from which git finds the repository, or the repository's exact folders. Commands that write take the latter. */
 export type GitLocation = string | GitFolders
 
-type Variables = Readonly<Record<string, string>>
+export type Variables = Readonly<Record<string, string>>
 
 export type GitResult = { readonly ok: boolean; readonly text: string; readonly problem: string }
 
 const TIMEOUT_MS = 120_000
+/** A fetch or a checkout may have to download large files. */
+export const FETCH_TIMEOUT_MS: number = 20 * 60_000
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024
 const INSTALL = 'Install git: sudo apt-get install git'
-const WITHOUT_HOOKS = ['-c', 'core.hooksPath=/dev/null', '-c', 'core.fsmonitor=']
+/** The events that our commands cause. Recent versions of git also take hooks from the configuration, whatever `core.hooksPath` is. */
+const HOOK_EVENTS = ['post-index-change', 'reference-transaction', 'post-checkout', 'pre-auto-gc']
+const WITHOUT_HOOKS = [
+  'core.hooksPath=/dev/null',
+  'core.fsmonitor=',
+  ...HOOK_EVENTS.map((event) => `hook.${event}.enabled=false`),
+].flatMap((setting) => ['-c', setting])
 /** Without the first of these, `git status` rewrites the index. */
 const UNATTENDED = { GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' }
 
@@ -96,6 +104,27 @@ export async function repositoryAt(folder: string): Promise<string> {
 /** The path of a folder relative to the root of its working tree; empty for the root itself. */
 export function placeInTree(folder: string): Promise<string> {
   return git(folder, ['rev-parse', '--show-prefix'])
+}
+
+/** Whether the commit is there. Unlike `shaOf`, it does not make a partial clone download it. */
+export async function hasCommit(repository: GitLocation, commit: string): Promise<boolean> {
+  const query = ['rev-list', '--missing=allow-any', '--no-walk', '--end-of-options', commit, '--']
+  const { ok, text } = await askGit(repository, query)
+  return ok && text !== ''
+}
+
+/** Fetches from `origin`. A complete clone stays complete, and a shallow one gets `depth` commits. */
+export async function fetchFrom(
+  repository: GitLocation,
+  depth: number,
+  sources: readonly string[],
+  environment: Variables = {},
+): Promise<GitResult> {
+  const { text } = await askGit(repository, ['rev-parse', '--is-shallow-repository'])
+  const limit = text === 'true' ? [`--depth=${depth}`] : []
+  const flags = ['--quiet', '--no-tags', '--no-recurse-submodules', ...limit]
+  const args = ['fetch', ...flags, '--', 'origin', ...sources]
+  return await askGit(repository, args, environment, FETCH_TIMEOUT_MS)
 }
 
 export async function shaOf(repository: GitLocation, ref: string): Promise<string | undefined> {

@@ -41,6 +41,11 @@ export async function linkFolder(target: string, path: string): Promise<void> {
   await symlink(target, path, 'junction').catch(failedToWrite(path))
 }
 
+/** Makes `path` a symbolic link to a file. Whoever deletes it, or its folder, leaves the file alone. */
+export async function linkFile(target: string, path: string): Promise<void> {
+  await symlink(target, path).catch(failedToWrite(path))
+}
+
 async function create(path: string, fill: Fill): Promise<void> {
   const bytesMax = cacheBytesMax()
   const cache = dirname(path)

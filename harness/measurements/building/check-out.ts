@@ -2,7 +2,7 @@
  * Checks a commit out with its submodules. The checkout is a repository of its own, so git commands in a build work and
  * cannot change the user's repository, and deleting the checkout is all the cleanup that is needed.
  */
-import { existsSync, lstatSync, readFileSync } from 'node:fs'
+import { lstatSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { maskOutput } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -10,20 +10,23 @@ import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { makeFolder, writeNew } from '../../machine/files/write.ts'
 import {
   askGit,
+  FETCH_TIMEOUT_MS,
+  fetchFrom,
   type GitFolders,
   type GitLocation,
+  git,
+  hasCommit,
   listFiles,
-  shaOf,
-  treeEntries,
+  type Variables,
 } from '../../machine/git.ts'
+import { settingVariables } from '../../machine/git-variables.ts'
 import { borrowRepository } from './borrowed-repository.ts'
 import { snapshotRepository } from './snapshot.ts'
+import { submodulesOf, type UserRepository } from './submodules.ts'
 
 /** A submodule or Git LFS file that could not be fetched. The build may not need it. */
 export type MissingPart = { readonly path: string; readonly reason: string }
 
-/** A checkout may have to download large files. */
-const FETCH_TIMEOUT_MS = 20 * 60_000
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/'
 const LFS_POINTER_BYTES_MAX = 1024
 
@@ -49,15 +52,20 @@ async function fill(
   source: GitLocation,
   commit: string,
 ): Promise<MissingPart[]> {
-  const sourceDir = await borrowRepository(source, target.gitDir, commit)
+  const gitDir = await borrowRepository(source, target.gitDir, commit)
   await copySnapshot(commit, target.gitDir)
+  return await writeCommit(target, { location: source, gitDir }, commit)
+}
+
+async function writeCommit(
+  target: GitFolders,
+  source: UserRepository,
+  commit: string,
+): Promise<MissingPart[]> {
   await writeFiles(target, commit)
   const missing = await lfsPointers(target)
-  for (const { path, id, isSubmodule } of await treeEntries(target, commit)) {
-    if (!isSubmodule) continue
-    const copies = [...checkedOutCopy(source, path), ...(await storedCopy(target, sourceDir, path))]
+  for (const { path, id, copies } of await submodulesOf(target, commit, source))
     missing.push(...(await fillSubmodule(target, path, id, copies)))
-  }
   return missing
 }
 
@@ -95,40 +103,64 @@ function isLfsPointer(path: string): boolean {
   return readFileSync(path, 'utf8').startsWith(LFS_POINTER)
 }
 
-/** Takes the commit from one of the user's `copies` of the submodule, which also have unpushed work, or else from its URL. */
+/**
+ * Takes the commit from one of the user's `copies` of the submodule, which also have unpushed work. Otherwise it is
+ * fetched into a repository of ours: from the remote of a copy, whose credentials are known to work, or from its URL.
+ */
 async function fillSubmodule(
   parent: GitFolders,
   path: string,
   commit: string,
   copies: readonly GitLocation[],
 ): Promise<MissingPart[]> {
+  const tree = join(parent.tree, path)
+  const inParent = (missing: readonly MissingPart[]): MissingPart[] =>
+    missing.map((part) => ({ ...part, path: join(path, part.path) }))
   for (const copy of copies) {
-    if (!snapshotRepository(commit) && !(await shaOf(copy, commit))) continue
-    const tree = join(parent.tree, path)
-    const missing = await fill({ tree, gitDir: join(tree, '.git') }, copy, commit)
-    return missing.map((part) => ({ ...part, path: join(path, part.path) }))
+    if (snapshotRepository(commit) || (await hasCommit(copy, commit)))
+      return inParent(await fill({ tree, gitDir: join(tree, '.git') }, copy, commit))
   }
-  const update = ['submodule', '--quiet', 'update', '--init', '--checkout', '--recursive']
-  const { ok, problem } = await askGit(parent, [...update, '--', path], {}, FETCH_TIMEOUT_MS)
+  const [copy] = copies
+  if (copy !== undefined) {
+    // Git clones only into an empty folder, so this repository stays outside it.
+    const target = { tree, gitDir: join(parent.gitDir, 'fetched', path) }
+    const sourceDir = await borrowRepository(copy, target.gitDir, undefined)
+    if ((await fetchFrom(target, 1, [commit])).ok) {
+      await git(target, ['update-ref', '--no-deref', 'HEAD', commit])
+      await writeNew(join(tree, '.git'), `gitdir: ${target.gitDir}\n`)
+      return inParent(await writeCommit(target, { location: copy, gitDir: sourceDir }, commit))
+    }
+  }
+  const update = ['submodule', '--quiet', 'update', '--init', '--checkout', '--recursive', '--']
+  const access = await accessOf(parent)
+  const { ok, problem } = await askGit(parent, [...update, path], access, FETCH_TIMEOUT_MS)
   return ok ? [] : [{ path, reason: [...new Set(problem.split('\n'))].join('\n') }]
 }
 
-function checkedOutCopy(source: GitLocation, path: string): GitLocation[] {
-  if (typeof source !== 'string') return []
-  return existsSync(join(source, path, '.git')) ? [join(source, path)] : []
-}
-
-/** Git keeps a submodule's repository under its name, also after the submodule was moved, removed or deinitialized. */
-async function storedCopy(
-  target: GitFolders,
-  sourceDir: string,
-  path: string,
-): Promise<GitLocation[]> {
-  const { text } = await askGit(target, ['config', '-z', '--file', '.gitmodules', '--list'])
-  return text.split('\0').flatMap((setting) => {
-    const [, name, itsPath] = /^submodule\.(.+)\.path\n(.*)$/.exec(setting) ?? []
-    if (name === undefined || itsPath !== path) return []
-    const gitDir = join(sourceDir, 'modules', name)
-    return existsSync(gitDir) ? [{ gitDir, tree: gitDir }] : []
-  })
+/**
+ * A new clone does not read the settings of its parent, so it is given those that apply to one URL. Git would also store
+ * the credentials in the parent's URL as a part of the submodule's, so they become a rule that rewrites the URL.
+ */
+async function accessOf(parent: GitFolders): Promise<Variables> {
+  const wanted = '^((http|credential)\\..+\\..+|remote\\.origin\\.url)$'
+  const { text } = await askGit(parent, [
+    'config',
+    '-z',
+    '--local',
+    '--includes',
+    '--get-regexp',
+    wanted,
+  ])
+  const settings = [...text.matchAll(/([^\n\0]+)\n([^\0]*)\0/g)].flatMap(
+    ([, key = '', value = '']): [string, string][] => {
+      if (key !== 'remote.origin.url') return [[key, value]]
+      const [, scheme, user, host, rest] = /^(https?:\/\/)([^/]+@)([^/@]+\/)(.*)$/.exec(value) ?? []
+      if (user === undefined) return []
+      return [
+        [key, `${scheme}${host}${rest}`],
+        [`url.${scheme}${user}${host}.insteadOf`, `${scheme}${host}`],
+      ]
+    },
+  )
+  return settingVariables(settings)
 }
