@@ -18,7 +18,7 @@ inputs:
     description: Whether to comment on the pull request, `true` or `false`.
     default: 'true'
   token:
-    description: The token for the comment, and for fetching commits that a shallow clone lacks.
+    description: The token for the comment, and for fetching the commits, files and submodules that the checkout lacks.
     default: ${{ github.token }}
 outputs:
   results:

@@ -21,6 +21,7 @@ const canBeNobody =
     ...[process.execPath, '-e', 'fs.readFileSync(process.argv[1])', ENTRY],
   ]).status === 0
 
+const PERF_MISSING = await backendMissing(BACKENDS.perf)
 const ZERO_X_MISSING = await backendMissing(BACKENDS['0x'])
 
 /** The member finds `./settings` only in its own working directory. */
@@ -32,19 +33,19 @@ const PLAIN_ADAPTER = `export default {
   patterns: { alive: /^(?<address>\\S+) joined/, dead: /^(?<address>\\S+) died/ },
 }`
 
-async function inProject(args, check) {
+async function inProject(args, check, { settings = '', isNobody = canBeNobody } = {}) {
   await using folder = await temporaryFolder()
   const cwd = folder.path
   chmodSync(cwd, 0o777)
   copyFileSync(MEMBER, join(cwd, 'member.mjs'))
-  writeFileSync(join(cwd, 'settings.js'), '')
+  writeFileSync(join(cwd, 'settings.js'), settings)
   writeFileSync(join(cwd, 'swimbench.adapter.ts'), PLAIN_ADAPTER)
   writeFileSync(join(cwd, 'start'), `#!/bin/sh\n'${process.execPath}' member.mjs "$@"\n`, {
     mode: 0o755,
   })
   const { code, stdout, stderr } = await cli([...args, '--nodes', '2', '--duration', '3s'], {
     cwd,
-    under: canBeNobody ? ['setpriv', ...NOBODY] : [],
+    under: isNobody ? ['setpriv', ...NOBODY] : [],
     environment: { HOME: cwd, XDG_CACHE_HOME: cwd, TMPDIR: cwd, COLUMNS: '200' },
   })
   assert.equal(code, 0, stderr)
@@ -64,6 +65,16 @@ describe('a busy function in a Node.js member', { skip: await networkMissing() }
       })
     })
   }
+
+  test('is named by perf if the member handles SIGUSR1', { skip: PERF_MISSING }, async () => {
+    const check = (stdout) => {
+      const { tool, profile } = JSON.parse(stdout)
+      assert.equal(tool.name, 'perf')
+      assert.ok(profile.views[0].functions.some(({ name }) => name.includes('plantedChecksum')))
+    }
+    const project = { settings: "process.on('SIGUSR1', () => {})", isNobody: false }
+    await inProject(['flamegraph', '.', '--no-control', '--json'], check, project)
+  })
 
   test("is the top function of 0x, and the summary names 0x's page", {
     skip: ZERO_X_MISSING,
