@@ -1,6 +1,7 @@
 /**
  * Undoes what web pages, mail and chat do to a tool's output. The first lines decide what needs repair, and text that
- * shows no sign of it is passed on unchanged, so large captures cost nothing and their data is never rewritten.
+ * shows no sign of it is passed on unchanged, so large captures cost nothing and their data is never rewritten. A tool's
+ * own output can look pasted, as the ` > ` before each frame of `strace -k` does, so the reader has the last word.
  */
 
 const HEAD_SIZE = 16 * 1024
@@ -38,7 +39,7 @@ const MARKUP =
 const QUOTE_MARKS = /^(?: ?>){1,8} ?/
 
 /** Markdown's indent for code. Tracers indent only to align a short time, which has a fraction. */
-const INDENT = /^(?: {2}| {4}| {8})(?=\S)(?!\d{1,6}[.,])/
+const INDENT = /^(?: {2}| {4}| {8})(?=\S| > )(?!\d{1,6}[.,])/
 /** One of this many lines must have typography. Fewer are a program's own text. */
 const LINES_PER_MARK_MAX = 20
 
@@ -47,11 +48,13 @@ type Repair = (line: string) => string
 export type PasteOptions = {
   /** Leave empty lines and indents, for a reader that cites line numbers and does not mind either. */
   readonly keepsLayout?: boolean
+  /** How many lines of a text's beginning the reader cannot use. A repair that adds to them is not made. */
+  readonly countUnrecognized?: (head: string) => number
 }
 
 /** Repairs a whole text. */
-export function unpasted(text: string): string {
-  const repair = repairFor(text.slice(0, HEAD_SIZE), {})
+export function unpasted(text: string, options: PasteOptions = {}): string {
+  const repair = repairFor(text.slice(0, HEAD_SIZE), options)
   return repair === undefined ? text : repair(text.split('\n')).join('\n')
 }
 
@@ -111,15 +114,20 @@ function withPlainSpaces(text: string): string {
 /** Undefined if the text needs no repair. The function takes the lines in order, in any number of calls. */
 function repairFor(
   head: string,
-  { keepsLayout }: PasteOptions,
+  { keepsLayout, countUnrecognized = () => 0 }: PasteOptions,
 ): ((lines: readonly string[]) => string[]) | undefined {
+  if (isCleanJson(head)) return undefined
   const repairs: Repair[] = []
   let lines = head.split('\n')
+  const isHarmless = (repaired: readonly string[]) =>
+    countUnrecognized(repaired.join('\n')) <= countUnrecognized(lines.join('\n'))
   // Each test sees the result of the earlier repairs.
   const repairIf = (isNeeded: (text: string) => boolean, repair: Repair) => {
     if (!isNeeded(lines.join('\n'))) return
+    const repaired = lines.map(repair)
+    if (!isHarmless(repaired)) return
     repairs.push(repair)
-    lines = lines.map(repair)
+    lines = repaired
   }
   const withoutMarkup: Repair = (line) => line.replace(MARKUP, '')
   const hasMarkup = () => lines.some((line) => withoutMarkup(line) !== line)
@@ -139,7 +147,8 @@ function repairFor(
     () => !keepsLayout && isMost(lines, INDENT),
     (line) => line.replace(INDENT, ''),
   )
-  const dropsBlanks = !keepsLayout && isDoubleSpaced(lines)
+  const dropsBlanks =
+    !keepsLayout && isDoubleSpaced(lines) && isHarmless(lines.filter((line) => line.trim() !== ''))
   if (repairs.length === 0 && !dropsBlanks) return undefined
   let isAfterLine = false
   return (next) => {
@@ -150,6 +159,14 @@ function repairFor(
       return !isAdded
     })
   }
+}
+
+/** Whether the text starts JSON, or lines of JSON, with nothing foreign outside its strings. All inside them is data. */
+function isCleanJson(head: string): boolean {
+  if (!/^\s*[[{]/.test(head) || !head.includes('"')) return false
+  // The last string may be cut off.
+  const outside = head.replace(/"(?:[^"\\\n]|\\.)*(?:"|\\?$)/g, '')
+  return /^[\w \t\r\n[\]{}:,.+-]*$/.test(outside)
 }
 
 /** Escaped text has no angle brackets of its own, and escapes all its quotes or none. In any other, an entity is data. */

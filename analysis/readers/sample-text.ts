@@ -1,7 +1,8 @@
 /**
- * Parses samples from other tools, given as one number per line or as JSON. An invalid entry is reported with its
+ * Parses samples from other tools, given as one number per line or as JSON, including hyperfine's. An invalid entry is reported with its
  * position, and is never converted to a number.
  */
+import { z } from 'zod'
 import { unpasted } from './pasted-text.ts'
 
 export type ParsedSamples = {
@@ -13,6 +14,8 @@ export type ParsedSamples = {
   readonly bad: number
   /** The first few invalid entries and their positions, unescaped. */
   readonly problems: readonly string[]
+  /** Set if the format says that each number is the time of one run, in this unit. */
+  readonly unit?: 's'
 }
 
 const PROBLEMS_MAX = 5
@@ -21,9 +24,10 @@ const SHOWN_CHARS = 60
 /** A plain decimal number. Commas and units are rejected, because their meaning would have to be guessed. */
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
-export function parseSampleText(text: string): ParsedSamples {
+/** `command` selects one of several commands in hyperfine's JSON. */
+export function parseSampleText(text: string, command?: string): ParsedSamples {
   const plain = unpasted(text.replace(/^\ufeff/, ''))
-  return /^\s*[[{]/.test(plain) ? parseJson(plain) : parseLines(plain)
+  return /^\s*[[{]/.test(plain) ? parseJson(plain, command) : parseLines(plain)
 }
 
 /** Ignores blank lines and comments that start with `#`. */
@@ -41,9 +45,12 @@ function parseLines(text: string): ParsedSamples {
 }
 
 /** `[1, 2]`, or `[[1, 2], [3, 4]]` with a list per run, or either of them as `{"runs": …}`. */
-function parseJson(text: string): ParsedSamples {
+function parseJson(text: string, command: string | undefined): ParsedSamples {
   const problems: string[] = []
-  const entries = readEntries(text, problems)
+  const value = readJson(text, problems)
+  const results = hyperfineExport.safeParse(value).data?.results
+  if (results !== undefined) return hyperfineTimes(results, command)
+  const entries = value === undefined ? [] : entriesOf(value, problems)
   const numbersOf = (list: readonly unknown[], where: string) =>
     list.filter((entry, index): entry is number => {
       const isNumber = typeof entry === 'number' && Number.isFinite(entry)
@@ -65,16 +72,54 @@ function parseJson(text: string): ParsedSamples {
   return { shape: 'runs', lists, ...summaryOf(problems) }
 }
 
-function readEntries(text: string, problems: string[]): readonly unknown[] {
+function readJson(text: string, problems: string[]): unknown {
   try {
-    const value: unknown = JSON.parse(text)
-    const entries = (value as { readonly runs?: unknown }).runs ?? value
-    if (Array.isArray(entries)) return entries
-    problems.push('it is neither a list nor an object with a list called runs')
+    return JSON.parse(text)
   } catch (error) {
     problems.push(`it is not JSON: ${truncated(String(error))}`)
+    return undefined
   }
+}
+
+function entriesOf(value: unknown, problems: string[]): readonly unknown[] {
+  const entries = (value as { readonly runs?: unknown }).runs ?? value
+  if (Array.isArray(entries)) return entries
+  problems.push(
+    "it is not a list, an object with a list called runs, or hyperfine's export with times",
+  )
   return []
+}
+
+const hyperfineResult = z.object({
+  command: z.string().catch(''),
+  times: z.array(z.number()),
+  /** Null for a run that a signal ended. */
+  exit_codes: z.array(z.number().nullable()).optional(),
+})
+const hyperfineExport = z.object({ results: z.array(hyperfineResult).min(1) })
+
+/** A run that failed may have done none of its work, so its time is left out. */
+function hyperfineTimes(
+  results: readonly z.infer<typeof hyperfineResult>[],
+  command: string | undefined,
+): ParsedSamples {
+  const [result, ...others] =
+    results.length === 1 ? results : results.filter((one) => one.command === command)
+  if (result === undefined || others.length > 0) {
+    const commands = truncated(results.map((one) => one.command).join(', '))
+    const problem = `it has ${results.length} commands (${commands}): use one as the label, or name them with hyperfine -n`
+    return { shape: 'values', lists: [[]], ...summaryOf([problem]) }
+  }
+  const problems: string[] = []
+  const times = result.times.filter((_, index) => {
+    const code = result.exit_codes?.[index]
+    if (code === undefined || code === 0) return true
+    problems.push(
+      `run ${index + 1} ${code === null ? 'was killed' : `exited with ${code}`}, and was left out`,
+    )
+    return false
+  })
+  return { shape: 'values', lists: [times], unit: 's', ...summaryOf(problems) }
 }
 
 /** Counts all problems and keeps the first few. */

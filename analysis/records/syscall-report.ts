@@ -165,7 +165,7 @@ const inferred = z.object({
 })
 
 export const syscallReport = z.object({
-  /** Read from the table of `strace -c`, which has only the count, failures and total time of each call. */
+  /** Read from the table of `strace -c` or `perf trace -s`, which has only the count, failures and total time of each call. */
   isSummary: z.boolean().optional(),
   calls: count,
   errors: count,

@@ -2,7 +2,7 @@
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
 import { formatBytes } from '../../analysis/formatting/format.ts'
-import { PastedText } from '../../analysis/readers/pasted-text.ts'
+import { PastedText, type PasteOptions } from '../../analysis/readers/pasted-text.ts'
 import { TextNormalizer } from '../../analysis/records/text-decoding.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
@@ -12,14 +12,20 @@ export function inputName(path: string): string {
   return path === '-' ? 'standard input' : basename(path)
 }
 
-export async function* inputChunks(path: string): AsyncGenerator<string, void> {
-  yield* textChunks(inputBytes(path))
+export async function* inputChunks(
+  path: string,
+  options?: PasteOptions,
+): AsyncGenerator<string, void> {
+  yield* textChunks(inputBytes(path), options)
 }
 
 /** Decodes a tool's output, also as editors save it and as web pages show it. */
-export async function* textChunks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string, void> {
+export async function* textChunks(
+  chunks: AsyncIterable<Uint8Array>,
+  options?: PasteOptions,
+): AsyncGenerator<string, void> {
   const normalizer = new TextNormalizer()
-  const pasted = new PastedText()
+  const pasted = new PastedText(options)
   const decoder = new TextDecoder()
   const decode = (bytes: Uint8Array) => decoder.decode(bytes, { stream: true })
   for await (const chunk of chunks) yield decode(pasted.push(normalizer.push(chunk)))

@@ -1,4 +1,4 @@
-/** The report of an `strace -c` table, which has each call's count, failures and time, and no single call. */
+/** The report of a table of `strace -c` or `perf trace -s`, which has each call's count, failures and time, and no single call. */
 import type { CountedCall } from '../../readers/strace/count-table.ts'
 import { natureOf } from '../../records/call-kinds.ts'
 import { noCycles } from '../../records/probe-cycles.ts'

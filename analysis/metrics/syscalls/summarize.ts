@@ -95,6 +95,8 @@ export class SyscallSummary implements SyscallSink {
     const spanS = this.#lastNs > this.#firstNs ? (this.#lastNs - this.#firstNs) / 1e9 : null
     const receiving = threads.filter(({ datagramsReceived }) => datagramsReceived > 0)
     const datagrams = sum(receiving, (thread) => thread.datagramsReceived)
+    // Only its duration shows whether a call blocked.
+    const seesWakeUps = datagrams > 0 && receiving.every((one) => one.workNs + one.waitNs > 0)
     const { probeCycles, ...data } = this.#data.report(this.#lastNs)
     const nameOf = (tid: number) => threadNames?.get(tid) ?? null
     const everyThread = [...threads, this.#threads.rest]
@@ -117,8 +119,9 @@ export class SyscallSummary implements SyscallSink {
       threads: threads.slice(0, THREAD_ROWS_MAX).map((thread) => thread.row(nameOf(thread.tid))),
       waits: this.#waits.rows(),
       wakeUps: sum(everyThread, (thread) => thread.wakeUps),
-      wakeUpsPerDatagram:
-        datagrams === 0 ? null : sum(receiving, (thread) => thread.wakeUps) / datagrams,
+      wakeUpsPerDatagram: seesWakeUps
+        ? sum(receiving, (thread) => thread.wakeUps) / datagrams
+        : null,
       ...data,
       busiest: this.#busiest.moment(this.#firstNs, nameOf, firstTid),
       rest: {

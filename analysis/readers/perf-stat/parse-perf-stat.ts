@@ -40,8 +40,7 @@ export function parseSavedPerfStat(
   text: string,
 ): ParsedPerfStat & { readonly wallS: number | null; readonly runs: readonly PerfStatRun[] } {
   const { runs, skipped } = splitRuns(text)
-  const lines = runs.flatMap((run) => [...run.lines.values()])
-  const events = eventsOf(lines)
+  const events = eventsOf(runs)
   const eventIn = (line: CounterLine) => events.get(line.event) ?? eventOf(line.event)
   const rowsByRun = runs.map((run) =>
     withCoreShares(run, (line) => eventIn(line).event).map((line) => rowOf(line, eventIn(line))),
@@ -67,24 +66,38 @@ export function parseSavedPerfStat(
   }
 }
 
+/** If not, a ratio or rate of the sums would set one run's counter against another's. */
+export function haveSameEvents(runs: readonly PerfStatRun[]): boolean {
+  const eventsIn = ({ counters }: PerfStatRun) => `${counters.map(({ event }) => event).sort()}`
+  return new Set(runs.map(eventsIn)).size <= 1
+}
+
 type PerfEvent = {
   /** The name to report and sum by. */
   readonly event: string
   /** Without modifiers, and with aliases resolved. */
   readonly base: string
   readonly spelling: string
+  readonly modifiers: string
   readonly isUserOnly: boolean
 }
 
-/** An event that was counted in several ways (`cycles`, `cycles:u`) keeps each spelling, so they are not summed. */
-function eventsOf(lines: readonly CounterLine[]): Map<string, PerfEvent> {
+/** An event that was counted in several ways (`cycles`, `cycles:u`) keeps each spelling, so they are not summed. Different runs may use different aliases for one way. */
+function eventsOf(runs: readonly Run[]): Map<string, PerfEvent> {
   const events = new Map<string, PerfEvent>()
-  const texts = new Set(lines.map(({ event }) => event))
+  const textsByRun = runs.map((run) => new Set([...run.lines.values()].map(({ event }) => event)))
+  const texts = new Set(textsByRun.flatMap((ofRun) => [...ofRun]))
   const coreEvents = coreEventsOf(texts)
   const parse = (text: string) => eventOf(coreEvents.get(text)?.spelling ?? text)
   for (const group of Map.groupBy(texts, (text) => parse(text).base).values()) {
     const coreTypes = new Set(group.map((text) => coreEvents.get(text)?.coreType))
-    const isAmbiguous = group.length > coreTypes.size
+    const ways = new Set(
+      group.map((text) => `${coreEvents.get(text)?.coreType} ${parse(text).modifiers}`),
+    )
+    const isRepeatedIn = (ofRun: ReadonlySet<string>) =>
+      group.filter((text) => ofRun.has(text)).length > coreTypes.size
+    const isAmbiguous =
+      ways.size > coreTypes.size || (group.length > coreTypes.size && textsByRun.some(isRepeatedIn))
     for (const text of group) {
       const parsed = parse(text)
       events.set(text, isAmbiguous ? { ...parsed, event: parsed.spelling } : parsed)
@@ -102,6 +115,7 @@ function eventOf(text: string): PerfEvent {
     event: isKernelOnly ? spelling : base,
     base,
     spelling,
+    modifiers,
     isUserOnly: modifiers.includes('u') && !modifiers.includes('k') && !CLOCKS.has(base),
   }
 }

@@ -31,11 +31,11 @@ export class Run {
 
   /** False for a duplicate, such as an event that was counted in two groups. */
   add(line: CounterLine): boolean {
-    const { timeS, scope, event, value } = line
+    const { timeS, scope, cgroup, event, value } = line
     // The totals that --summary prints after the intervals.
     if (this.hasIntervals && timeS === undefined) return true
     this.#isHybrid ||= INTEL_CORE_TYPE.test(event)
-    let key = `${timeS} ${scope} ${event}`
+    let key = `${timeS} ${scope} ${cgroup} ${event}`
     if (this.#isHybrid && this.lines.has(key) && CACHE_EVENT.test(event)) key += ' on other cores'
     if (this.lines.has(key)) return false
     this.lines.set(key, line)
@@ -45,6 +45,18 @@ export class Run {
     } else if (event.startsWith('duration_time') && typeof value === 'number')
       this.wallS = value / 1e9
     return true
+  }
+
+  /** A cgroup's counts include those of the cgroups inside it, which must not be added to them. */
+  dropNestedCgroups(): void {
+    const counted = new Set(
+      [...this.lines.values()].map(({ event, cgroup }) => `${event} ${cgroup}`),
+    )
+    for (const [key, { event, cgroup }] of this.lines) {
+      const parts = cgroup === '' ? [] : cgroup.split('/')
+      if (parts.some((_, depth) => counted.has(`${event} ${parts.slice(0, depth).join('/')}`)))
+        this.lines.delete(key)
+    }
   }
 }
 
@@ -79,6 +91,7 @@ export function splitRuns(text: string): {
       if (counter === undefined || !run.add(counter)) skipped.push(line)
     }
   }
+  for (const one of runs) one.dropNestedCgroups()
   return { runs: runs.filter(({ lines }) => lines.size > 0), skipped }
 }
 
@@ -104,6 +117,8 @@ export type CounterLine = {
   readonly timeS: number | undefined
   /** `name-tid` with `--per-thread`, `CPU3` with `-A`, `S0` with `--per-socket`; otherwise empty. */
   readonly scope: string
+  /** With `-G`, its path without outer slashes. Empty for the root, and for none. */
+  readonly cgroup: string
   readonly value: number | 'not-counted' | 'not-supported'
   readonly unit: string
   /** Including modifiers: `cycles:u`. */
@@ -115,7 +130,10 @@ export type CounterLine = {
 }
 
 type Fields = Partial<
-  Record<'time' | 'scope' | 'value' | 'unit' | 'event' | 'percent' | 'running', string | undefined>
+  Record<
+    'time' | 'scope' | 'cgroup' | 'value' | 'unit' | 'event' | 'percent' | 'running',
+    string | undefined
+  >
 >
 
 const LINE_CHARS_MAX = 1024
@@ -134,8 +152,8 @@ const CSV_LINES = [',', ';', '\t', '\\|'].map((separator) => {
   const columns = [
     `(?<value>${DECIMAL}|${MISSING})`,
     '(?<unit>[A-Za-z]*)',
-    // With -r, the relative deviation follows the event.
-    String.raw`(?<event>\w+/[^/]*/:?\w*|[^${separator}]+)(?:${separator}${DECIMAL}%)?`,
+    // With -G the cgroup follows the event, and with -r the relative deviation.
+    String.raw`(?<event>\w+/[^/]*/:?\w*|[^${separator}]+)(?:${separator}(?<cgroup>(?:[^\d${separator}][^${separator}]*)?))?(?:${separator}${DECIMAL}%)?`,
     String.raw`(?<running>\d+)`,
     `(?<percent>${DECIMAL})(?:${separator}|$)`,
   ]
@@ -143,8 +161,9 @@ const CSV_LINES = [',', ';', '\t', '\\|'].map((separator) => {
 })
 
 const TABLE_LINE = new RegExp(
-  String.raw`${leadingColumns(' ')}(?<value>${GROUPED}|${MISSING}) (?:(?<unit>msec|ns|Joules|MiB) )?(?<event>[A-Za-z]\S*)(?: [#([]|$)`,
+  String.raw`${leadingColumns(' ')}(?<value>${GROUPED}|${MISSING}) (?:(?<unit>msec|ns|Joules|MiB) )?(?<event>[A-Za-z]\S*)(?: (?<cgroup>[^\s#([]\S*))?(?: [#([]|$)`,
 )
+const EVENT_NAME = /[-_:./]\w|^(?:cycles|instructions|branches|cs|faults|migrations|r[0-9a-f]+)$/
 const TABLE_PERCENT = new RegExp(String.raw`[([] ?(${DECIMAL})%[)\]]$`)
 
 /** Parses a counter line of CSV (`-x`) or JSON (`-j`) output. Like the default table, it may use any number locale. */
@@ -163,6 +182,8 @@ function parseTableLine(line: string): CounterLine | undefined {
   const text = line.trim().replace(/\s+/g, ' ').replace(CORE_TYPE_SUFFIX, ' $2/$1/')
   const fields: Fields | undefined = TABLE_LINE.exec(text)?.groups
   if (fields === undefined) return undefined
+  // A program's own line, such as `3 peers joined`, also has two words after a number.
+  if (fields.cgroup !== undefined && !EVENT_NAME.test(fields.event ?? '')) return undefined
   return counterLine({
     ...fields,
     // perf prints two or six decimals, so a final group of three digits is never a fraction.
@@ -176,10 +197,11 @@ function parseTableLine(line: string): CounterLine | undefined {
 function parseJsonLine(line: string): CounterLine | undefined {
   const pairs = line.matchAll(/"([\w-]+)" *: *(?:"([^"]*)"|(\d+(?:[.,]\d+)?))/g)
   const fields = new Map([...pairs].map(([, key, text, number]) => [key, text ?? number]))
-  const scopes = ['thread', 'cpu', 'core', 'cache', 'cluster', 'die', 'socket', 'node', 'cgroup']
+  const scopes = ['thread', 'cpu', 'core', 'cache', 'cluster', 'die', 'socket', 'node']
   return counterLine({
     time: fields.get('interval'),
     scope: scopes.flatMap((key) => fields.get(key) ?? []).join(' '),
+    cgroup: fields.get('cgroup'),
     value: fields.get('counter-value'),
     unit: fields.get('unit'),
     event: fields.get('event'),
@@ -195,6 +217,7 @@ function counterLine(fields: Fields): CounterLine | undefined {
   return {
     timeS: time === undefined ? undefined : parseDecimal(time) || 0,
     scope,
+    cgroup: (fields.cgroup ?? '').replace(/^\/|\/$/g, ''),
     value: value.startsWith('<') ? missing : parseDecimal(value),
     unit,
     event,

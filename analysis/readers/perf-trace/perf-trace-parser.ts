@@ -21,6 +21,7 @@ import type {
   SyscallMessage,
   SyscallSink,
 } from '../syscall.ts'
+import { SummaryTable } from './summary-table.ts'
 
 const LINE =
   /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<body>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
@@ -40,6 +41,7 @@ const NEVER_RETURNING: ReadonlySet<string> = new Set(['exit', 'exit_group'])
 type CallStart = { readonly name: string; readonly args: string }
 
 export class PerfTraceParser implements CaptureParser {
+  readonly summary = new SummaryTable()
   readonly #sink: SyscallSink
   readonly #lines = new PlainLines()
   readonly #counter = new LineCounter()
@@ -75,7 +77,7 @@ export class PerfTraceParser implements CaptureParser {
       return 'notices'
     }
     const groups = LINE.exec(text)?.groups
-    if (groups === undefined) return 'unrecognized'
+    if (groups === undefined) return this.summary.take(text) ? 'notices' : 'unrecognized'
     const { start = '?', duration, tid = '0', body = '' } = groups
     const times = {
       tid: Number(tid),

@@ -19,6 +19,9 @@ const RULE = /^\s*-[\s-]*$/
 const OMISSION = /^\s*[[(]?(?:\.{3,}|snip)[\])]?$/
 /** Old versions print a share of `nan` if no call took any time. */
 const NUMBER = /^(?:\d+(?:[.,]\d+)?|-?nan)$/
+/** A row with the default columns, whose six decimals identify it even without the heading. */
+const DEFAULT_ROW = /^\s*(?:\d{1,3}[.,]\d\d|-?nan)\s+\d+[.,]\d{6}(?:\s+\d+){2,3}\s+[a-z_]\w*$/
+const DEFAULT_HEADINGS = ['% time', 'seconds', 'usecs/call', 'calls', 'errors', 'syscall']
 /** The program's own output may come between the rows. After this many attempts without a row, the table has ended. */
 const STRAY_LINES_MAX = 8
 /** More than the number of system calls on all architectures together. */
@@ -40,6 +43,10 @@ export class CountTable {
       this.#headings = heading.match(WORDS) ?? []
       this.isOpen = this.#headings.includes('syscall')
       return this.isOpen
+    }
+    if (!this.isOpen && DEFAULT_ROW.test(line)) {
+      if (this.#headings.length === 0) this.#headings = DEFAULT_HEADINGS
+      this.isOpen = true
     }
     if (!this.isOpen) return false
     if (RULE.test(line) || OMISSION.test(line)) return true

@@ -10,9 +10,9 @@ export const SIGNAL = /^--- (?:SIG\w+(?: [{(].*[)}])?|stopped by SIG\w+) ---$/
 export const EXIT =
   /^\+\+\+ (?:exited with \d+|killed by \w+(?: \(core dumped\))?|superseded by execve in pid (?<thread>\d+)) \+\+\+$/
 
-/** Extra lines that belong to the previous call: hex dumps, stack traces and their headings. */
+/** Extra lines that belong to the previous call: hex dumps, stack traces and their headings. A paste may change a frame's indent. */
 export const ATTACHED =
-  /^ (?:\| [0-9a-f]{5,} {2}.* \||> .+|\* \d+ bytes in buffer \d+|= \d+ buffers in vector \d+)$/
+  /^ (?:\| [0-9a-f]{5,} {2}.* \||> .+|\* \d+ bytes in buffer \d+|= \d+ buffers in vector \d+)$|^ *> (?:\/|.* \[0x[0-9a-f]+\]$)/
 
 /** A line that was cut off at an arbitrary point. */
 export const CUT =

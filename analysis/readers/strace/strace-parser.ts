@@ -340,7 +340,7 @@ export class StraceParser implements CaptureParser {
       this.#counts.notices++
       this.#unprefixed.notice(message)
       this.#extendContinuationWindow()
-    } else if (from === body && ATTACHED.test(message)) this.#counts.continuations++
+    } else if (ATTACHED.test(messageAt(bytes, from, to))) this.#counts.continuations++
     else if (this.#parseContinuation(bytes, from, to)) return
     else if (isCut && (body === to || CUT.test(message))) this.#counts.continuations++
     else this.#countUnrecognized(bytes, from, to)

@@ -2,7 +2,7 @@
 
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
-import type { PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
+import { haveSameEvents, type PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
 import type { Warning } from '../../records/run-record.ts'
@@ -37,11 +37,14 @@ export function perfStatFileDocument(
 ): Document {
   const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`
   const source = runs.length > 1 ? `${name}, sum of ${runs.length} runs` : name
+  const totals = haveSameEvents(runs)
+    ? perfStatBlocks(report)
+    : [counterTable({ ...report, wallS: null }, undefined), textOf(...missingText(report))]
   return {
     command: 'perf-stat',
     title: `Counters in ${source}${elapsed}`,
     about: [],
-    blocks: presentOf([...perfStatBlocks(report), runTable(runs), warningsOf(warnings)]),
+    blocks: presentOf([...totals, runTable(runs), warningsOf(warnings)]),
   }
 }
 

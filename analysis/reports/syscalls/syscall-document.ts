@@ -100,8 +100,8 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   ])
 }
 
-/** The report of an `strace -c` table. */
-function summaryBlocks({ report, warnings }: SyscallFindings): Block[] {
+/** The report of an `strace -c` table, or of `perf trace -s`. */
+function summaryBlocks({ report, warnings, tool }: SyscallFindings): Block[] {
   const { calls, errors, workS } = report
   const numbers = presentOf([
     numberOf('System calls', formatCount(calls), ''),
@@ -114,7 +114,11 @@ function summaryBlocks({ report, warnings }: SyscallFindings): Block[] {
     { kind: 'numbers', numbers },
     part('answer', 'calls', 'System calls', [
       countedCallTable(report),
-      asideOf('Times are CPU time in the kernel. With strace -w, they include waiting.'),
+      asideOf(
+        tool === 'perf'
+          ? 'Times include waiting.'
+          : 'Times are CPU time in the kernel. With strace -w, they include waiting.',
+      ),
     ]),
     warningsOf(warnings),
     unrecognizedPart(report),

@@ -1,5 +1,6 @@
 /** `swimbench perf-stat FILE`: reports saved `perf stat` output. */
 import {
+  haveSameEvents,
   type PerfStatRun,
   parseSavedPerfStat,
 } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
@@ -26,8 +27,9 @@ const NO_DURATION: Warning = {
 
 export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
   const name = inputName(path)
+  const countUnrecognized = (head: string) => parseSavedPerfStat(head).unrecognized.count
   const { runs, ...parsed } = parseSavedPerfStat(
-    await collectText(path, inputChunks(path), SIZE_MAX),
+    await collectText(path, inputChunks(path, { countUnrecognized }), SIZE_MAX),
   )
   if (parsed.counters.length === 0) {
     refuse(
@@ -47,17 +49,14 @@ export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
 function mixedRunWarnings(runs: readonly PerfStatRun[]): Warning[] {
   if (runs.length < 2) return []
   const commands = new Set(runs.map(({ command }) => command))
-  const eventSets = new Set(
-    runs.map(({ counters }) => `${counters.map(({ event }) => event).sort()}`),
-  )
   const differences = [
     commands.has(null)
       ? 'may be of different commands, which this format does not name'
       : commands.size > 1 && `measured ${commands.size} different commands`,
-    eventSets.size > 1 && 'counted different events',
+    !haveSameEvents(runs) && 'counted different events',
   ].filter((text) => text !== false)
   if (differences.length === 0) return []
-  const message = `the totals and ratios add up ${runs.length} runs that ${differences.join(', and ')}`
+  const message = `the totals add up ${runs.length} runs that ${differences.join(', and ')}`
   const advice = 'Use the values of each run, or save each one to its own file, without --append.'
   return [{ code: 'mixed-runs', message, advice }]
 }

@@ -28,6 +28,8 @@ export type PlainSamples = {
   readonly problems: readonly string[]
   /** Describes which part of the input was treated as one run. */
   readonly about: string
+  /** Whether each number was taken for a run, although the file may hold the single latencies of one run. */
+  readonly areRunsAssumed: boolean
 }
 
 type SampleFile = ParsedSamples & { readonly path: string }
@@ -54,7 +56,13 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
       'To read several files, quote a glob pattern: "main=results/main-*.txt".',
     )
   }
-  const files = await Promise.all(paths.map(readSamples))
+  const files = await Promise.all(paths.map((path) => readSamples(path, label)))
+  const statedUnit = files.find((file) => file.unit !== undefined)?.unit
+  if (statedUnit !== undefined && unit !== undefined && unit !== statedUnit)
+    refuse(
+      `the times in ${pattern} are in seconds, not ${unit}`,
+      `Omit the unit: ${label}=${pattern}`,
+    )
   const problems = files.flatMap(problemLines)
   const isFlat = files.every(({ shape }) => shape === 'values')
   const shape = isFlat && !isPattern ? 'values' : 'runs'
@@ -64,7 +72,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
       samples,
     })),
   )
-  const { runs, quantities } = sampleRuns(shape, lists, unit)
+  const { runs, quantities } = sampleRuns(shape, lists, unit ?? statedUnit)
   const about =
     shape === 'values'
       ? `${plural(runs.length, 'number')}, each treated as the result of one run`
@@ -80,7 +88,13 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
         'Group the samples by run: use one file per run (label="run-*.txt"), or JSON lists.',
     })
   }
-  return { side: { label, runs }, quantities, problems, about }
+  return {
+    side: { label, runs },
+    quantities,
+    problems,
+    about,
+    areRunsAssumed: shape === 'values' && statedUnit === undefined,
+  }
 }
 
 /** Returns the paths that match a glob pattern, in numeric order: run-2 before run-10. */
@@ -90,11 +104,11 @@ export async function matching(pattern: string): Promise<string[]> {
   return paths.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
 
-async function readSamples(path: string): Promise<SampleFile> {
+async function readSamples(path: string, label: string): Promise<SampleFile> {
   try {
     if ((await stat(path)).isDirectory())
       throw new Error('it is a folder; name the files in it: folder/*')
-    return { path, ...parseSampleText(await readTextOrPipe(path)) }
+    return { path, ...parseSampleText(await readTextOrPipe(path), label) }
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${messageOf(error)}`, { cause: error })
   }

@@ -175,12 +175,27 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
     candidate: sideOf(candidate),
     design: 'recorded',
     facts: ['plain samples, not interleaved'],
-    warnings: [base, candidate].flatMap(({ samples }) =>
-      samples.problems.map((message) => ({ code: 'unreadable-sample', message, advice: null })),
-    ),
+    warnings: [
+      ...assumedRunWarnings([base, candidate]),
+      ...[base, candidate].flatMap(({ samples }) =>
+        samples.problems.map((message) => ({ code: 'unreadable-sample', message, advice: null })),
+      ),
+    ],
     metrics: [...metrics.values()],
     isSelf: false,
   }
+}
+
+function assumedRunWarnings(sides: readonly SampleSide[]): Warning[] {
+  const counts = sides
+    .filter(({ samples }) => samples.areRunsAssumed)
+    .map(({ label, samples }) => `${samples.side.runs.length} for ${label}`)
+  return when(
+    counts.length > 0,
+    'numbers-as-runs',
+    `each number was taken for the result of a separate run (${counts.join(', ')}), and the values are geometric means if all are positive`,
+    'If they are single latencies of one run, this verdict does not hold. Measure several runs, and pass one file for each: "old:ms=old-*.txt".',
+  )
 }
 
 function brokenWarnings({ label, broken }: RecordedSide): Warning[] {

@@ -10,6 +10,7 @@ import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { BpftraceParser } from '../../../analysis/readers/bpftrace/bpftrace-parser.ts'
 import { PastedText, unpasted } from '../../../analysis/readers/pasted-text.ts'
 import { PerfTraceParser } from '../../../analysis/readers/perf-trace/perf-trace-parser.ts'
+import { SUMMARY_ROW } from '../../../analysis/readers/perf-trace/summary-table.ts'
 import type { CountedCall } from '../../../analysis/readers/strace/count-table.ts'
 import { type StraceOptions, StraceParser } from '../../../analysis/readers/strace/strace-parser.ts'
 import type {
@@ -39,7 +40,7 @@ export type ReadCapture = {
   readonly outcome: ParseOutcome
   readonly tool: TracingTool
   readonly warnings: readonly Warning[]
-  /** The rows of `strace -c`, if the input has no individual calls. */
+  /** The rows of `strace -c` or `perf trace -s`, if the input has no individual calls. */
   readonly counted: readonly CountedCall[]
 }
 
@@ -86,7 +87,7 @@ type ParsedFile = {
   readonly path: string
   readonly tool: TracingTool
   readonly outcome: ParseOutcome
-  /** The rows of strace's own summary (-c or -C), and the total that it states. */
+  /** The rows of the tracer's own summary, and the total that it states. */
   readonly counted: readonly CountedCall[]
   readonly statedCalls: number
 }
@@ -108,7 +109,7 @@ async function parseFile(
   let parser: CaptureParser | undefined
   let isDamaged = false
   const normalizer = new TextNormalizer()
-  const pasted = new PastedText()
+  const pasted = new PastedText({ countUnrecognized })
   const parse = (bytes: Uint8Array) => {
     if (bytes.length === 0) return
     if (parser === undefined) {
@@ -144,14 +145,21 @@ async function parseFile(
   }
   const outcome = parser.end()
   const strace = parser instanceof StraceParser ? parser : undefined
-  const counted = strace?.countedByStrace ?? []
+  const counted =
+    parser instanceof PerfTraceParser ? parser.summary.counted : (strace?.countedByStrace ?? [])
   return { path, tool, outcome, counted, statedCalls: strace?.totalByStrace ?? 0 }
+}
+
+function countUnrecognized(head: string): number {
+  const parser = formatOf(head).parser({ call() {} }, {})
+  parser.push(Buffer.from(head))
+  return parser.end().counts.unrecognized
 }
 
 /** The earliest Unix time in the files, as a common origin. Undefined if they have no absolute timestamps. */
 function firstSecond(files: readonly CaptureFile[]): number | undefined {
   const seconds = files.map((file) => {
-    const head = unpasted(decodeText(firstBytes(file, HEAD_BYTES)))
+    const head = unpasted(decodeText(firstBytes(file, HEAD_BYTES)), { countUnrecognized })
     return Number(/^(?:\d{1,7} +)?(?<second>\d{9,12})(?:[.,]\d+)? /m.exec(head)?.groups?.['second'])
   })
   const validSeconds = seconds.filter((second) => !Number.isNaN(second))
@@ -199,8 +207,8 @@ function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]):
 function summaryWarnings(counted: readonly CountedCall[], parts: readonly ParsedFile[]): Warning[] {
   const summary = {
     code: 'summary-only',
-    message: 'an strace -c summary has no individual calls, so rates, peers and RTTs are unknown',
-    advice: `For those, record without -c: ${RECOMMENDED_STRACE}`,
+    message: 'a summary has no individual calls, so rates, peers and RTTs are unknown',
+    advice: `For those, record each call: ${RECOMMENDED_STRACE}`,
   }
   const found = counted.reduce((sum, { calls }) => sum + calls, 0)
   const stated = parts.reduce((sum, { statedCalls }) => sum + statedCalls, 0)
@@ -240,7 +248,7 @@ export function formatOf(head: string): {
 } {
   if (head.includes('# swimbench bpftrace'))
     return { tool: 'bpftrace', parser: (sink) => new BpftraceParser(sink) }
-  if (head.includes('# swimbench perf-trace') || PERF_LINE.test(head))
+  if (head.includes('# swimbench perf-trace') || PERF_LINE.test(head) || SUMMARY_ROW.test(head))
     return { tool: 'perf', parser: (sink) => new PerfTraceParser(sink) }
   return { tool: 'strace', parser: (sink, options) => new StraceParser(sink, options) }
 }

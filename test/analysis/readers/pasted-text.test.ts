@@ -58,3 +58,17 @@ describe('pasted text', () => {
       assert.deepEqual(parseSampleText(text).lists, [[1.5, -2]])
   })
 })
+
+describe('a clean file', () => {
+  test('keeps what its reader would no longer recognize', () => {
+    const text = 'call()\n > frame\n > frame\n'
+    const countUnrecognized = (head) => head.split('\n').filter((line) => line === 'frame').length
+    assert.notEqual(unpasted(text), text)
+    assert.equal(unpasted(text, { countUnrecognized }), text)
+  })
+
+  test('of JSON keeps all that is in its strings, even if its beginning ends in one', () => {
+    const line = '{"name":"a\u00a0– b… &#34;c&#34; \\"d\\""}\n'
+    for (const json of [line, line.repeat(2000)]) assert.ok(unpasted(json) === json)
+  })
+})

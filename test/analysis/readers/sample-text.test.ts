@@ -82,3 +82,12 @@ describe('plain samples', () => {
     )
   })
 })
+
+test("hyperfine's export has the times of the runs that succeeded, for the chosen command", () => {
+  const old = { command: 'old', times: [1, 0.1, 2], exit_codes: [0, 1, 0] }
+  const one = parseSampleText(JSON.stringify({ results: [old] }))
+  assert.deepEqual([one.lists, one.unit, one.bad], [[[1, 2]], 's', 1])
+  const both = JSON.stringify({ results: [old, { command: 'new', times: [3, 4] }] })
+  assert.deepEqual(parseSampleText(both, 'new').lists, [[3, 4]])
+  assert.deepEqual([parseSampleText(both, 'other').lists, parseSampleText(both).bad], [[[]], 1])
+})

@@ -112,3 +112,27 @@ describe('perf stat output', () => {
     )
   })
 })
+
+const totalsIn = (text) =>
+  Object.fromEntries(parsePerfStat(text).counters.map(({ event, value }) => [event, value]))
+
+test('runs that spell one event differently are added up, unless they count it differently', () => {
+  const run = (event) =>
+    ` Performance counter stats for 'x':\n\n 300 ${event}\n\n 1.0 seconds time elapsed\n`
+  assert.deepEqual(totalsIn(run('cpu-cycles') + run('cycles')), { cycles: 600 })
+  assert.deepEqual(totalsIn(run('cycles:u') + run('cycles')), { 'cycles:u': 300, cycles: 300 })
+})
+
+test('cgroups are added up, except those inside another', () => {
+  const rows = [
+    [1000, 'system.slice'],
+    [400, 'system.slice/serf.service'],
+    [200, 'docker-12'],
+  ]
+  const table = rows.map(
+    ([count, cgroup]) => `  ${count}  context-switches  ${cgroup}  #  4.8 K/sec\n`,
+  )
+  const csv = rows.map(([count, cgroup]) => `${count},,context-switches,${cgroup},2000,100.00,,\n`)
+  assert.deepEqual(totalsIn(`${table.join('')}3 peers joined\n`), { 'context-switches': 1200 })
+  assert.deepEqual(totalsIn(csv.join('')), { 'context-switches': 1200 })
+})

@@ -131,3 +131,16 @@ describe('plain samples', () => {
     await assert.rejects(readFrom({}, 'main:min=a.txt'), refusing(/no unit min/, /ns, us, µs, ms/))
   })
 })
+
+test("only a flat list leaves open whether its numbers are runs; hyperfine's are, in seconds", async () => {
+  const files = { 'a.txt': '1\n2\n', 'a.json': JSON.stringify({ results: [{ times: [1, 2] }] }) }
+  const read = await Promise.all(
+    ['a=a.txt', 'a=*.txt', 'a=a.json'].map((one) => readFrom(files, one)),
+  )
+  assert.deepEqual(
+    read.map(({ areRunsAssumed }) => areRunsAssumed),
+    [true, false, false],
+  )
+  assert.equal(read[2].quantities[0].unit, 'seconds')
+  await assert.rejects(readFrom(files, 'a:ms=a.json'), refusing(/in seconds, not ms/))
+})
