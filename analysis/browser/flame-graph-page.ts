@@ -80,6 +80,12 @@ function bindControls(): void {
     box.addEventListener('change', () => handler(box.checked))
   }
   onChange('waiting', (showsWaiting) => choose({ showsWaiting }))
+  if (!state.view.isDiff) {
+    onChange('inverted', (isInverted) => {
+      state.choice = { ...state.choice, isInverted }
+      chooseThread(state.choice.thread)
+    })
+  }
   onChange('upright', (isFlame) => {
     state.isFlame = isFlame
     render()

@@ -13,6 +13,7 @@ export const LAYER_NAMES = [
   'own',
   'library',
   'stdlib',
+  'python',
   'native',
 ] as const
 export type Layer = (typeof LAYER_NAMES)[number]

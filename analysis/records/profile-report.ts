@@ -3,6 +3,29 @@ import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
 import { count } from './schemas.ts'
 
+export const PROFILE_KINDS = [
+  'wall',
+  'on-cpu',
+  'off-cpu',
+  'heap',
+  'allocations',
+  'goroutines',
+] as const
+
+/** In order of precedence. */
+export const ACTIVITIES = [
+  'garbage collection',
+  'JIT compilation',
+  'memory allocation',
+  'logging',
+  'compression',
+  'cryptography',
+  'serialization',
+  'thread scheduling',
+  'system calls',
+] as const
+export type Activity = (typeof ACTIVITIES)[number]
+
 const weight = z.number().nonnegative()
 
 const amounts = {
@@ -16,10 +39,17 @@ const amounts = {
 
 const thread = z.object({ name: z.string(), tid: count.nullable(), ...amounts })
 
+const chargedFunctions = z.array(
+  z.object({ name: z.string(), file: z.string(), line: count, share: weight }),
+)
+
 const view = z.object({
   /** The kind of time or memory that samples measure. */
-  kind: z.enum(['wall', 'on-cpu', 'off-cpu', 'heap', 'allocations']),
-  unit: z.enum(['seconds', 'samples', 'bytes']),
+  kind: z.enum(PROFILE_KINDS),
+  /** The unit of `busy` and `waiting`. */
+  unit: z.enum(['seconds', 'samples', 'bytes', 'cycles', 'events', 'goroutines', 'unknown']),
+  /** With `records`, the number of samples is unknown, and every `samples` field counts the file's records instead. */
+  counts: z.enum(['samples', 'records']).optional(),
   durationS: weight.nullable(),
   ...amounts,
   /** The busiest first. */
@@ -41,9 +71,13 @@ const view = z.object({
     }),
   ),
   /** Own functions by share of busy time, including the library and kernel code that they call. */
-  ownFunctions: z
-    .array(z.object({ name: z.string(), file: z.string(), line: count, share: weight }))
+  ownFunctions: chargedFunctions.optional(),
+  /** The same for the functions of a known gossip library, with their share in all. */
+  gossipLibrary: z
+    .object({ name: z.string(), share: weight, functions: chargedFunctions })
     .optional(),
+  /** Shares of busy time that do not overlap, largest first. Only for CPU and wall-clock time. */
+  activities: z.array(z.object({ activity: z.enum(ACTIVITIES), share: weight })).optional(),
   /** The share of all threads' busy time that a JIT compiler took. Missing if none was sampled. */
   jitShare: weight.optional(),
   /** Parse errors, with counts. */

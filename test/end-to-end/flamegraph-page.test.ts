@@ -282,7 +282,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
       await graph(page).hover({ position: await at(page, 1, 0.3) })
       assert.equal(
         await page.locator('#tooltip').innerText(),
-        'grows\nOther native\nbefore 20.0 %, after 59.9 %\n+39.9 %, beyond sampling error',
+        'grows\nOther code\nbefore 20.0 %, after 59.9 %\n+39.9 %, beyond sampling error',
       )
       await page.getByLabel('before', { exact: true }).check()
       await graph(page).hover({ position: await at(page, 1, 0.3) })

@@ -11,18 +11,22 @@ import {
 } from '../../readers/profiles/profile.ts'
 import type { GraphSheet, SheetThread } from '../../reports/flamegraph/graph-sheet.ts'
 import { threadLabel } from '../../reports/flamegraph/wording.ts'
+import { invertedTree } from './inverted-tree.ts'
 import { type Layout, layoutTree, mergedThreadTree } from './layout.ts'
 
 export type Choice = {
   /** An index into the view's threads. The index after the last one means all threads. */
   readonly thread: number
   readonly showsWaiting: boolean
+  /** Callers are drawn below their callees. A diff is never inverted, because only its own nodes were tested. */
+  readonly isInverted: boolean
   /** The side of a diff that determines the box widths. */
   readonly widths: 'before' | 'after'
 }
 
 export type Arrangement = {
   readonly view: GraphSheet
+  readonly isInverted: boolean
   readonly threadLabel: string
   /** All threads are shown, each as a box in the first row. */
   readonly showsEveryThread: boolean
@@ -53,7 +57,14 @@ export type Difference = {
 type Weights = readonly number[]
 
 export function arrange(view: GraphSheet, choice: Choice): Arrangement {
-  const selectedTree = treeOf<StackTree | DiffTree>(view.threads, view.frames, choice.thread)
+  const isInverted = choice.isInverted && !view.isDiff
+  const isShown = (index: number) => index === choice.thread || choice.thread >= view.threads.length
+  const threads = isInverted
+    ? view.threads.map((thread, index) =>
+        isShown(index) ? { ...thread, tree: invertedTree(thread.tree, view.frames) } : thread,
+      )
+    : view.threads
+  const selectedTree = treeOf<StackTree | DiffTree>(threads, view.frames, choice.thread)
   const { tree, frames } = selectedTree
   const isWaiting = waitingNodes(tree, frames)
   const withoutWaiting = (weights: Weights) =>
@@ -66,6 +77,7 @@ export function arrange(view: GraphSheet, choice: Choice): Arrangement {
   const self = visibleWeights(widths)
   return {
     view,
+    isInverted,
     ...selectedTree,
     isWaiting,
     isAllWaiting,

@@ -6,9 +6,11 @@ import { labelFor, nameAt } from './node-text.ts'
 import { ROW_PX, shownBoxes, WIDTH_MIN_PX } from './shown-boxes.ts'
 import type { State } from './state.ts'
 
-const FONT = '12px ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace'
+/** Proportional, because more of a name fits than in a monospaced font. */
+const FONT = '12px Arial,"Liberation Sans",Helvetica,sans-serif'
 /** The total padding to the left and right of a label. */
-const MARGINS_PX = 7
+const MARGINS_PX = 5
+const LABELLED_MIN_PX = 20
 
 export type Picture = Pick<State, 'arrangement' | 'zoom' | 'selected' | 'hovered' | 'matches'> & {
   /** The y coordinate of a row on the canvas. */
@@ -23,7 +25,7 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
   const { clientWidth: width, clientHeight: height } = canvas
   const context = clearedContext(canvas)
   if (context === null) return
-  const characterPx = context.measureText('m').width
+  const widthOf = (text: string) => context.measureText(text).width
   const zoomedDepth = layout.depths[layout.boxes[zoom] ?? 0] ?? 0
   for (const { node, depth, leftPx, widthPx } of shownBoxes(layout, zoom, width)) {
     const top = topOf(depth)
@@ -40,12 +42,11 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
       Math.max(visiblePx > 2 ? visiblePx - 1 : visiblePx, WIDTH_MIN_PX),
       ROW_PX - 1,
     )
-    const maxChars = Math.floor((visiblePx - MARGINS_PX) / characterPx)
-    if (maxChars >= 2) {
+    if (visiblePx >= LABELLED_MIN_PX) {
       context.globalAlpha = isFaded ? 0.55 : 1
       context.fillStyle = isFaded ? ink : LABEL_INK
-      const text = labelFor(nameAt(arrangement, node), maxChars)
-      context.fillText(text, x + 3, top + ROW_PX / 2, visiblePx - 6)
+      const text = labelFor(nameAt(arrangement, node), visiblePx - MARGINS_PX, widthOf)
+      context.fillText(text, x + 2, top + ROW_PX / 2)
     }
     if (node === selected || node === hovered) {
       context.globalAlpha = 1

@@ -23,9 +23,8 @@ export function showFunctions(): void {
   const selectedThread = view.threads[choice.thread]
   const threads = selectedThread === undefined ? view.threads : [selectedThread]
   const { functions, busy, busySamples } = summarizeProfile(view, threads)
-  const isRanked = !isHandful(view.kind, busySamples)
-  const share = (weight: number) =>
-    isRanked ? sampledShare(weight / busy, view.kind, busySamples) : ''
+  const isRanked = !isHandful(view, busySamples)
+  const share = (weight: number) => (isRanked ? sampledShare(weight / busy, view, busySamples) : '')
   const rows = functions
     .toSorted((a, b) =>
       isRanked ? b[sortColumn] - a[sortColumn] : a.frame.name.localeCompare(b.frame.name),
@@ -45,7 +44,7 @@ export function showFunctions(): void {
       ])
     })
   elementOf('functions', HTMLTableElement).tBodies[0]?.replaceChildren(...rows)
-  const caption = functionsOf(arrangement.threadLabel, view.kind, busySamples)
+  const caption = functionsOf(arrangement.threadLabel, view, busySamples)
   elementOf('functions-of', HTMLElement).textContent = caption
 }
 

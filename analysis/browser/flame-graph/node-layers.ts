@@ -13,7 +13,7 @@ export function layerAt(arrangement: Arrangement, node: number): Layer | undefin
 /** The layers with non-zero time, and their shares. */
 export function layerShares(arrangement: Arrangement): { layer: Layer; share: number }[] {
   const weights = new Map<Layer, number>()
-  arrangement.self.forEach((weight, node) => {
+  selfWeights(arrangement).forEach((weight, node) => {
     const layer = layerAt(arrangement, node)
     if (layer !== undefined) weights.set(layer, (weights.get(layer) ?? 0) + weight)
   })
@@ -22,4 +22,18 @@ export function layerShares(arrangement: Arrangement): { layer: Layer; share: nu
     const weight = weights.get(layer) ?? 0
     return weight > 0 ? [{ layer, share: weight / whole }] : []
   })
+}
+
+/** In an inverted graph, self time is the whole width of each box in the first row of functions. */
+function selfWeights({
+  self,
+  isInverted,
+  tree,
+  layout,
+  showsEveryThread,
+}: Arrangement): readonly number[] {
+  if (!isInverted) return self
+  const { parents } = tree
+  const isFirst = (parent: number) => (showsEveryThread ? parents[parent] : parent) === 0
+  return layout.totals.map((total, node) => (isFirst(parents[node] ?? -1) ? total : 0))
 }

@@ -6,6 +6,7 @@ import {
   amount,
   certainty,
   changeText,
+  countNoun,
   measured,
   placeOf,
   roundedPercent,
@@ -23,9 +24,20 @@ export function nameAt({ tree, frames, threadLabel }: Arrangement, node: number)
   return `${name} ${placeOf(frame).slice(file.lastIndexOf('/') + 1)}`
 }
 
-/** Fits a name into a box. Qualifiers are dropped first, because neighbouring boxes tend to share them. */
-export function labelFor(name: string, maxChars: number): string {
-  if (name.length <= maxChars) return name
+/** Fewer letters of a name are only clutter. */
+const LABEL_CHARS_MIN = 4
+
+/**
+ * Fits a name into a box, or returns nothing. Qualifiers are dropped first, because neighbouring boxes tend to share them.
+ * `widthOf` measures a text in the unit of `width`.
+ */
+export function labelFor(
+  name: string,
+  width: number,
+  widthOf: (text: string) => number = (text) => text.length,
+): string {
+  const fits = (text: string) => widthOf(text) <= width
+  if (fits(name)) return name
   const masked = withoutBrackets(name)
   // A closure's name means nothing without the function around it.
   const separators = masked.matchAll(/(?:::|[./])(?![{<\d]|(?:func|gowrap|deferwrap)\d)/g)
@@ -33,8 +45,11 @@ export function labelFor(name: string, maxChars: number): string {
   const suffixes = name.startsWith('(')
     ? []
     : [...separators].map((one) => name.slice(one.index + one[0].length))
-  const label = suffixes.find((suffix) => suffix.length <= maxChars) ?? suffixes.at(-1) ?? name
-  return label.length <= maxChars ? label : `${label.slice(0, maxChars - 1)}…`
+  const label = suffixes.find(fits) ?? suffixes.at(-1) ?? name
+  if (fits(label)) return label
+  let chars = Math.ceil((label.length * width) / widthOf(label))
+  while (chars >= LABEL_CHARS_MIN && !fits(`${label.slice(0, chars)}…`)) chars -= 1
+  return chars < LABEL_CHARS_MIN ? '' : `${label.slice(0, chars)}…`
 }
 
 /** Blanks out what is inside brackets, and keeps the length. */
@@ -67,10 +82,13 @@ function weightFacts(arrangement: Arrangement, node: number): string[] {
   const { view, layout, self, samples } = arrangement
   const fact = (what: string, weight = 0) =>
     `${what} ${amount(view, weight)}, ${shareIn(arrangement, weight / (layout.totals[0] || 1))}`
+  const hasOwnCounts = !view.isDiff && view.unit !== 'samples' && view.unit !== 'goroutines'
   return [
-    fact('total', layout.totals[node]),
-    fact('self', self[node]),
-    ...(view.unit === 'seconds' ? [plural(samples?.[node] ?? 0, 'sample')] : []),
+    // An inverted box is as wide as the self time of the function in the first row, when called along this path.
+    ...(arrangement.isInverted
+      ? [fact(node === 0 ? 'total' : 'on this path', layout.totals[node])]
+      : [fact('total', layout.totals[node]), fact('self', self[node])]),
+    ...(hasOwnCounts ? [plural(samples?.[node] ?? 0, countNoun(view))] : []),
   ]
 }
 
@@ -90,7 +108,7 @@ function changeFacts({ view }: Arrangement, difference: Difference, node: number
 
 /** A share of everything that is shown, with no more digits than its samples support. */
 export function shareIn({ view, samples }: Arrangement, share: number): string {
-  return view.isDiff ? formatPercent(share) : sampledShare(share, view.kind, samples?.[0] ?? 0)
+  return view.isDiff ? formatPercent(share) : sampledShare(share, view, samples?.[0] ?? 0)
 }
 
 /** `; ran turbofan 80 %, interpreted 20 %`. */

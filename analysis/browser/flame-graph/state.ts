@@ -26,7 +26,12 @@ export const state = stateOf(views[0])
 
 function stateOf(view: GraphSheet | undefined): State {
   if (view === undefined) throw new Error('the page has no profile')
-  const choice: Choice = { thread: view.first, showsWaiting: false, widths: 'after' }
+  const choice: Choice = {
+    thread: view.first,
+    showsWaiting: false,
+    isInverted: false,
+    widths: 'after',
+  }
   return {
     view,
     choice,

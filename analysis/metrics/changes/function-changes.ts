@@ -132,7 +132,7 @@ export function profileDiffOf(explanation: Explanation): ProfileDiff | undefined
       thread.hit(node, timeS, count)
     }
     const durationS = sum(members.map((member) => member.durationS))
-    return builder.build({ title, unit: 'seconds', durationS })
+    return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
   }
   const options = { title: 'base → candidate', measure: 'second' } as const
   const result = diffProfiles(profileOf('base'), profileOf('candidate'), options)

@@ -4,12 +4,14 @@
  * change with every edit.
  */
 
-import { hasFractionalWeights } from '../../readers/profiles/folded.ts'
 import { SYSTEM_CALL_FILE } from '../../readers/profiles/layers.ts'
 import {
   busyPart,
+  type Counted,
   countSamples,
   type Frame,
+  isEvenlyWeighted,
+  isSampled,
   type Profile,
   type ProfileKind,
   totalsOf,
@@ -31,7 +33,7 @@ export type Change = {
   readonly before: number
   readonly after: number
   /**
-   * Whether the change exceeds sampling error. Undefined for off-CPU and memory profiles, whose samples vary in weight.
+   * Whether the change exceeds sampling error. Undefined unless both sides state how many samples of time they have.
    */
   readonly isBeyondChance: boolean | undefined
 }
@@ -40,6 +42,7 @@ export type DiffSide = {
   readonly title: string
   readonly durationS: number | undefined
   readonly unit: Profile['unit']
+  readonly counts?: Counted
   /** Excludes idle samples. */
   readonly samples: number
   readonly busy: number
@@ -68,6 +71,8 @@ export type ProfileDiff = {
   readonly measure: Exposure['per']
   readonly before: DiffSide
   readonly after: DiffSide
+  /** Set if a side has no samples of the kernel. */
+  readonly isUserOnly?: true
   readonly frames: readonly Frame[]
   /** Most relevant thread first. */
   readonly threads: readonly { readonly name: string; readonly tree: DiffTree }[]
@@ -88,15 +93,17 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   if (measure === 'second' && !(a.durationS && b.durationS)) {
     return { ok: false, problem: 'rates per second need the duration of both profiles' }
   }
-  const haveSameUnit = a.unit === b.unit
+  const mustCount = a.unit !== b.unit && [a, b].every(isEvenlyWeighted)
+  if (measure === 'second' && a.unit !== b.unit && !mustCount) {
+    return { ok: false, problem: `one capture is weighted in ${a.unit}, the other in ${b.unit}` }
+  }
   const files = commonFiles(a, b)
-  const before = sideOf(haveSameUnit ? a : countSamples(a), measure, files)
-  const after = sideOf(haveSameUnit ? b : countSamples(b), measure, files)
+  const before = sideOf(mustCount ? countSamples(a) : a, measure, files)
+  const after = sideOf(mustCount ? countSamples(b) : b, measure, files)
   const exposure = { per: measure, before: before.exposure, after: after.exposure }
   // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
-  const isSampled = (a.kind === 'on-cpu' || a.kind === 'wall') && ![a, b].some(hasFractionalWeights)
   const judge = (counts: readonly Counts[]) =>
-    isSampled ? beyondChance(counts, exposure) : counts.map(() => undefined)
+    [a, b].every(isSampled) ? beyondChance(counts, exposure) : counts.map(() => undefined)
   const { frames, threads } = mergeThreadTrees(before, after, judge)
   const withLine = lineRestorer([b, a])
   return {
@@ -107,6 +114,7 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
       measure,
       before: before.about,
       after: after.about,
+      ...((first.isUserOnly || second.isUserOnly) && { isUserOnly: true }),
       frames: frames.map(withLine),
       threads,
       functions: changedFunctions(before, after, judge, withLine),
@@ -171,24 +179,49 @@ function sideOf(
   measure: Exposure['per'],
   files: ReadonlyMap<string, string>,
 ): Side {
-  const { title, kind, durationS, unit } = original
+  const { title, kind, durationS, unit, counts = 'samples' } = original
   const frame = ({ name, file, layer }: Frame) => ({
     name,
     file: files.get(name) ?? sourceOf(file),
     line: 0,
     layer,
   })
-  const profile = regroup(title, kind, [original], { frame, hasTids: false })
+  const regrouped = regroup(title, kind, [original], { frame, hasTids: false })
+  const { busy, busySamples } = summarizeProfile(regrouped)
+  const isUneven = isSampled(original) && !isEvenlyWeighted(original)
+  const { profile, sampleWeight } = isUneven
+    ? withEffectiveSamples(regrouped)
+    : { profile: regrouped, sampleWeight: 1 }
   const summary = summarizeProfile(profile)
-  const { busy, busySamples } = summary
   const divisor = measure === 'share' ? busy : (durationS ?? 0)
   return {
-    about: { title, durationS, unit, samples: busySamples, busy },
+    about: { title, durationS, unit, counts, samples: busySamples, busy },
     profile,
     summary,
     scale: divisor > 0 ? 1 / divisor : 0,
-    exposure: measure === 'share' ? busySamples : divisor,
+    exposure: measure === 'share' ? summary.busySamples : divisor / sampleWeight,
   }
+}
+
+/**
+ * Samples of unequal weight tell less than their number suggests. This replaces them by as many equal samples as would be
+ * equally precise (Kish's effective sample size), so that the test is about the weights that the report shows.
+ */
+function withEffectiveSamples(profile: Profile): { profile: Profile; sampleWeight: number } {
+  let [sum, squares] = [0, 0]
+  for (const { tree } of profile.threads) {
+    const { self, samples } = busyPart(tree, profile.frames)
+    self.forEach((weight, node) => {
+      sum += weight
+      squares += weight ** 2 / (samples[node] || 1)
+    })
+  }
+  const sampleWeight = squares / sum || 1
+  const threads = profile.threads.map(({ tree, ...thread }) => ({
+    ...thread,
+    tree: { ...tree, samples: tree.self.map((weight) => weight / sampleWeight) },
+  }))
+  return { profile: { ...profile, threads }, sampleWeight }
 }
 
 /** Maps a built file of our agent to its source file, because one side may run from source and the other from a build. */

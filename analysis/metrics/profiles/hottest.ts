@@ -84,40 +84,8 @@ export function showsAllThreads({ frames, threads }: Profile): boolean {
   return threads.length > 1 && !frames.some(({ layer }) => isAgent(layer))
 }
 
-function isAgent(layer: Layer | undefined): boolean {
+export function isAgent(layer: Layer | undefined): boolean {
   return layer === 'protocol' || layer === 'wire' || layer === 'transport'
-}
-
-const NOT_OWN_SCRIPT = /^node_modules\/|^(?:wasm|evalmachine|data):/
-
-/**
- * The program's own functions, each charged with the library and kernel time that it caused: a sample counts
- * for the innermost own function in its stack. Largest first.
- */
-export function chargeOwnFunctions(
-  { frames }: Profile,
-  threads: readonly ThreadStacks[],
-): { readonly frame: Frame; readonly weight: number }[] {
-  const weights = new Map<Frame, number>()
-  // JavaScript has one layer for a program and its dependencies. The built-in agent has layers of its own instead.
-  const isOurAgent = frames.some(({ layer }) => isAgent(layer))
-  const isOwn = frames.map(
-    ({ layer, file }) =>
-      layer === 'own' || (layer === 'script' && !isOurAgent && !NOT_OWN_SCRIPT.test(file)),
-  )
-  for (const { tree } of threads) {
-    const { self } = busyPart(tree, frames)
-    const owners: (Frame | undefined)[] = []
-    tree.frames.forEach((id, node) => {
-      const owner = isOwn[id] ? frames[id] : owners[tree.parents[node] ?? -1]
-      owners.push(owner)
-      const weight = self[node] ?? 0
-      if (owner !== undefined && weight > 0) weights.set(owner, (weights.get(owner) ?? 0) + weight)
-    })
-  }
-  return [...weights]
-    .map(([frame, weight]) => ({ frame, weight }))
-    .sort((a, b) => b.weight - a.weight)
 }
 
 /** The most relevant single thread: the one with the most protocol time, otherwise the busiest. */

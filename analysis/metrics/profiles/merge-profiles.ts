@@ -2,20 +2,22 @@
 import {
   countSamples,
   type Frame,
+  isEvenlyWeighted,
   type Profile,
   type ProfileKind,
   type Tier,
+  type Weighting,
+  weightingOf,
 } from '../../readers/profiles/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
-
-const KINDS: readonly ProfileKind[] = ['wall', 'on-cpu', 'off-cpu', 'heap', 'allocations']
+import { PROFILE_KINDS } from '../../records/profile-report.ts'
 
 /**
  * Merges profiles of threads that were sampled at the same time, and returns one profile per kind. If any input is
  * weighted by sample counts only, so is the result.
  */
 export function mergeProfiles(title: string, profiles: readonly Profile[]): Profile[] {
-  return KINDS.flatMap((kind) => {
+  return PROFILE_KINDS.flatMap((kind) => {
     const profilesOfKind = profiles.filter((profile) => profile.kind === kind)
     return profilesOfKind.length === 0 ? [] : [regroup(title, kind, profilesOfKind)]
   })
@@ -60,9 +62,8 @@ export function regroup(
   { frame: renameFrame = (frame) => frame, hasTids = true }: Regrouping = {},
 ): Profile {
   const builder = new ProfileBuilder(kind)
-  const firstUnit = profiles[0]?.unit ?? 'seconds'
-  const unit = profiles.every((profile) => profile.unit === firstUnit) ? firstUnit : 'samples'
-  for (const profile of unit === 'samples' ? profiles.map(countSamples) : profiles) {
+  const weighting = commonWeighting(profiles)
+  for (const profile of weighting.unit === 'samples' ? profiles.map(countSamples) : profiles) {
     const frames = profile.frames.map((frame) => {
       const id = builder.frame(renameFrame(frame))
       for (const [tier, count] of Object.entries(frame.tiers)) builder.ran(id, tier as Tier, count)
@@ -76,5 +77,12 @@ export function regroup(
   }
   const durations = profiles.flatMap(({ durationS }) => durationS ?? [])
   const durationS = durations.length === 0 ? undefined : Math.max(...durations)
-  return builder.build({ title, unit, durationS })
+  return builder.build({ title, ...weighting, durationS })
+}
+
+function commonWeighting(profiles: readonly Profile[]): Weighting {
+  const [unit = 'seconds', ...others] = new Set(profiles.map((profile) => profile.unit))
+  const counts = profiles.some((profile) => profile.counts === 'records') ? 'records' : 'samples'
+  if (others.length === 0) return weightingOf({ unit, counts })
+  return profiles.every(isEvenlyWeighted) ? { unit: 'samples' } : { unit: 'unknown', counts }
 }

@@ -3,15 +3,15 @@
  * functions.
  */
 
-import { type Profile, waitingNodes } from '../../readers/profiles/profile.ts'
+import type { Profile } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import { weighActivities } from './activities.ts'
 import {
+  type ChargedFunction,
+  chargeGossipLibrary,
   chargeOwnFunctions,
-  mainThread,
-  type ProfileSummary,
-  showsAllThreads,
-  summarizeProfile,
-} from './hottest.ts'
+} from './charged-functions.ts'
+import { mainThread, type ProfileSummary, showsAllThreads, summarizeProfile } from './hottest.ts'
 
 const FUNCTIONS_MAX = 40
 /** The tolerance for floating-point error when the same weights are summed in a different order. */
@@ -19,17 +19,13 @@ const ROUNDING = 1e-12
 const OWN_FUNCTIONS_MAX = 20
 /** From this share on, compilation distorts a profile. */
 export const JIT_SHARE_MAX = 0.1
-/** The compiler threads of HotSpot and OpenJ9, whose names the kernel may have cut, and those of .NET. */
-const JIT_THREAD = /^(?:C[12] Compiler|JVMCI|JIT Compilation|\.NET Tiered)/
-const JIT_FUNCTION =
-  /^CompileBroker::compiler_thread_loop|^v8::internal::(?:compiler::|maglev::|OptimizingCompile)/
 
 export function reportProfiles(profiles: readonly Profile[], frequencyHz: number): ProfileReport {
   return { frequencyHz, views: profiles.map(viewOf) }
 }
 
 export function viewOf(profile: Profile): ProfileView {
-  const { kind, unit, durationS = null, problems } = profile
+  const { kind, unit, counts = 'samples', durationS = null, problems } = profile
   const overall = summarizeProfile(profile)
   const ranked = profile.threads
     .map((thread) => ({ thread, summary: summarizeProfile(profile, [thread]) }))
@@ -37,21 +33,27 @@ export function viewOf(profile: Profile): ProfileView {
   const focusThread = showsAllThreads(profile) ? undefined : mainThread(profile)
   const shown = ranked.findIndex(({ thread }) => thread === focusThread)
   const summary = ranked[shown]?.summary ?? overall
-  const ownFunctions = chargeOwnFunctions(
-    profile,
-    focusThread === undefined ? profile.threads : [focusThread],
-  )
-    .slice(0, OWN_FUNCTIONS_MAX)
-    .map(({ frame: { name, file, line }, weight }) => ({
+  const shownThreads = focusThread === undefined ? profile.threads : [focusThread]
+  const shares = (functions: readonly ChargedFunction[]) =>
+    functions.slice(0, OWN_FUNCTIONS_MAX).map(({ frame: { name, file, line }, weight }) => ({
       name,
       file,
       line,
       share: weight / summary.busy,
     }))
-  const jitShare = jitWeight(profile) / overall.busy
+  const ownFunctions = shares(chargeOwnFunctions(profile, shownThreads))
+  const library = chargeGossipLibrary(profile, shownThreads)
+  const activitiesOf = (threads: Profile['threads']) =>
+    kind === 'on-cpu' || kind === 'wall' ? weighActivities(profile, threads) : []
+  const activities = activitiesOf(shownThreads).map(({ activity, weight }) => ({
+    activity,
+    share: weight / summary.busy,
+  }))
+  const jit = activitiesOf(profile.threads).find(({ activity }) => activity === 'JIT compilation')
   return {
     kind,
     unit,
+    counts,
     durationS,
     ...amountsOf(overall),
     threads: ranked.map(({ thread: { name, tid = null }, summary }) => ({
@@ -62,24 +64,17 @@ export function viewOf(profile: Profile): ProfileView {
     shown: shown < 0 ? null : shown,
     ...hottest(summary),
     ...(ownFunctions.length > 0 && { ownFunctions }),
-    ...(jitShare > 0 && (kind === 'on-cpu' || kind === 'wall') && { jitShare }),
+    ...(library && {
+      gossipLibrary: {
+        name: library.name,
+        share: library.weight / summary.busy,
+        functions: shares(library.functions),
+      },
+    }),
+    ...(activities.length > 0 && { activities }),
+    ...(jit && { jitShare: jit.weight / overall.busy }),
     problems: problems.map((problem) => ({ ...problem })),
   }
-}
-
-function jitWeight({ frames, threads }: Profile): number {
-  const isCompiler = frames.map(({ name }) => JIT_FUNCTION.test(name))
-  let weight = 0
-  for (const { name, tree } of threads) {
-    const isWaiting = waitingNodes(tree, frames)
-    const isCompiling = [JIT_THREAD.test(name)]
-    tree.frames.forEach((frame, node) => {
-      isCompiling[node] ??=
-        isCompiling[tree.parents[node] ?? 0] === true || isCompiler[frame] === true
-      if (isCompiling[node] && !isWaiting[node]) weight += tree.self[node] ?? 0
-    })
-  }
-  return weight
 }
 
 function hottest(summary: ProfileSummary): Pick<ProfileView, 'layers' | 'functions'> {

@@ -1,11 +1,11 @@
 /**
- * Parses V8's `.cpuprofile`, which describes one thread. A sample lasts until the next one, as in Chromium's tools.
+ * Parses V8's `.cpuprofile` and `.heapprofile`, which describe one thread. A sample lasts until the next one, as in Chromium's tools.
  * Any input yields a profile, and the parts that could not be used are counted in its problems.
  */
 import { parseJson } from '../logs/fields.ts'
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import { finite, numbers, record } from './json-values.ts'
-import { currentCpuProfile, isOldCpuProfile, timesOf } from './old-cpu-profile.ts'
+import { currentCpuProfile, flatNodes, isOldCpuProfile, timesOf } from './old-cpu-profile.ts'
 import type { Profile } from './profile.ts'
 import { type FrameInput, ProfileBuilder, type ThreadBuilder } from './profile-builder.ts'
 import { type SourceLocator, withClass } from './source-position.ts'
@@ -23,10 +23,14 @@ type Nodes = Map<number, Node>
 type Hit = (id: number, weight: number, samples: number) => void
 
 export function parseCpuProfile(text: string, options: CpuProfileOptions): Profile {
+  return cpuProfileOf(parseJson(text), options)
+}
+
+export function cpuProfileOf(json: unknown, options: CpuProfileOptions): Profile {
   const builder = new ProfileBuilder('wall')
   const { title = options.thread } = options
   const thread = builder.thread(options.thread, options.tid)
-  const input = parseProfileJson(text)
+  const input = currentForm(json)
   if (!Array.isArray(input['nodes'])) {
     builder.problem('not a V8 CPU profile')
     return builder.build({ title, unit: 'samples', durationS: undefined })
@@ -40,7 +44,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   const deltas = numbers(input['timeDeltas'])
   if (samples.length === 0 || samples.length !== deltas.length) {
     const unit = addHits(hitCounts(nodes, samples), hit, durationS)
-    return builder.build({ title, unit, durationS: durationS || undefined })
+    return builder.build({ title, unit, counts: 'samples', durationS: durationS || undefined })
   }
   let timeUs = startUs
   let outOfOrderCount = 0
@@ -52,7 +56,28 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
     hit(id, Math.max(0, nextUs) / 1e6, 1)
   })
   builder.problem('samples out of time order', outOfOrderCount)
-  return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
+  return builder.build({
+    title,
+    unit: 'seconds',
+    counts: 'samples',
+    durationS: durationS || undefined,
+  })
+}
+
+/** Undefined unless `json` is a sampling heap profile. It estimates the bytes in use, and does not count objects. */
+export function heapProfileOf(json: unknown, options: CpuProfileOptions): Profile | undefined {
+  const head = record(unwrapped(json)['head'])
+  if (typeof head['selfSize'] !== 'number') return undefined
+  const builder = new ProfileBuilder('heap')
+  const flat = flatNodes(head)
+  const hit = hitRecorder(
+    readNodes(flat, builder, options.locate),
+    builder.thread(options.thread, options.tid),
+    builder,
+  )
+  for (const { id, selfSize } of flat) if (selfSize > 0) hit(id, selfSize, 1)
+  const { title = options.thread } = options
+  return builder.build({ title, unit: 'bytes', counts: 'records', durationS: undefined })
 }
 
 /** The hits by node, as the nodes state them or else as the samples do. */
@@ -64,7 +89,7 @@ function hitCounts(nodes: Nodes, samples: readonly number[]): Map<number, number
 }
 
 /** For a profile without the times of its samples. Every hit gets the same duration. */
-function addHits(counts: Map<number, number>, hit: Hit, durationS: number): Profile['unit'] {
+function addHits(counts: Map<number, number>, hit: Hit, durationS: number): 'samples' | 'seconds' {
   let hits = 0
   for (const count of counts.values()) hits += count
   const seconds = durationS > 0 && hits > 0 ? durationS / hits : undefined
@@ -149,11 +174,15 @@ function readNodes(
   return nodes
 }
 
-function parseProfileJson(text: string): Record<string, unknown> {
-  const value = record(parseJson(text))
-  // The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`.
+/** The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`. */
+function unwrapped(json: unknown): Record<string, unknown> {
+  const value = record(json)
   const inner = record(record(value['result'])['profile'] ?? value['profile'])
-  const profile = Array.isArray(inner['nodes']) || isOldCpuProfile(inner) ? inner : value
+  return Array.isArray(inner['nodes']) || 'head' in inner ? inner : value
+}
+
+function currentForm(json: unknown): Record<string, unknown> {
+  const profile = unwrapped(json)
   if (isOldCpuProfile(profile)) return currentCpuProfile(profile)
   // A few versions already had the list of nodes, and still had timestamps.
   const stamps = profile['timeDeltas'] === undefined ? numbers(profile['timestamps']) : []

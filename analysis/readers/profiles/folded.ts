@@ -5,17 +5,18 @@
  */
 import { linesOf } from '../../records/text-lines.ts'
 import { differentialLine, type FoldedLine, foldedLine, isDifferential } from './folded-lines.ts'
-import { located, nativeName, scriptSymbol } from './frame-name.ts'
+import { colonSeparated, located, nativeName, scriptSymbol } from './frame-name.ts'
 import { IDLE_FRAME, isIdleStack } from './idle-task.ts'
 import { KERNEL_FILE } from './layers.ts'
-import type { Frame, Profile, ProfileKind } from './profile.ts'
+import { type Frame, isEvenlyWeighted, type Profile, type ProfileKind } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
+import { divisorProblem, type InferredWeighting, inferWeighting } from './unstated-weights.ts'
 
 export type FoldedOptions = {
   readonly title: string
   readonly kind: ProfileKind
-  /** The unit of the count at the end of each line. */
-  readonly counts: 'samples' | 'microseconds' | 'bytes'
+  /** The unit of the number at the end of each line. If it is `unstated`, the numbers decide whether they are samples. */
+  readonly counts: 'samples' | 'microseconds' | 'bytes' | 'goroutines' | 'unstated'
   /** Sampling frequency. If given, weights are converted to seconds. */
   readonly frequencyHz?: number
   /** Whether each stack starts with a thread name. If not, all belong to one unnamed thread. */
@@ -25,22 +26,20 @@ export type FoldedOptions = {
 type Split = (line: string) => FoldedLine | undefined
 type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
 
-const FRACTIONAL = 'weights with a fraction, in an unknown unit'
-/** From this total on, reports rank functions without a warning about sampling error. */
-const RANKED_WEIGHT_MIN = 1000
-
-/** Formats folded stacks, one per line. Counts are samples, microseconds off the CPU, or bytes. */
+/** Formats folded stacks, one per line. The number is a count of samples if all weigh the same, and otherwise the weight, with time in microseconds. */
 export function foldedStacks(profile: Profile): string {
   const names = profile.frames.map(frameText)
   const lines: string[] = []
+  const isCounted =
+    profile.unit === 'seconds' && profile.kind !== 'off-cpu' && isEvenlyWeighted(profile)
   for (const { name, tid, tree } of profile.threads) {
     const texts: string[] = []
     tree.frames.forEach((frame, node) => {
       const parent = texts[tree.parents[node] ?? -1]
       texts.push(parent === undefined ? threadText(name, tid) : `${parent};${names[frame]}`)
       const self = tree.self[node] ?? 0
-      const samples = profile.unit === 'seconds' ? (tree.samples[node] ?? 0) : self
-      const count = profile.kind === 'off-cpu' ? Math.round(self * 1e6) : samples
+      const weight = profile.unit === 'seconds' ? Math.round(self * 1e6) : self
+      const count = isCounted ? (tree.samples[node] ?? 0) : weight
       if (count > 0) lines.push(`${texts[node]} ${count}`)
     })
   }
@@ -87,11 +86,6 @@ export function parseFoldedSides(
   }
 }
 
-/** Whether the profile was read from weights, so that the number of samples behind it is unknown. */
-export function hasFractionalWeights({ problems }: Profile): boolean {
-  return problems.some(({ what }) => what.startsWith(FRACTIONAL))
-}
-
 function stackLines(text: string, { hasThreads }: FoldedOptions): string[] {
   return linesOf(text).filter(
     (line) => line.trim() !== '' && (hasThreads || !line.startsWith('# ')),
@@ -102,26 +96,23 @@ function stackLines(text: string, { hasThreads }: FoldedOptions): string[] {
 function profileOf(
   lines: readonly string[],
   split: Split,
-  { title, kind, counts, frequencyHz, hasThreads }: FoldedOptions,
+  options: FoldedOptions,
   sides: readonly Split[] = [split],
 ): Profile {
+  const { title, kind, hasThreads } = options
   const builder = new ProfileBuilder(kind)
-  const isTime = counts === 'microseconds'
-  const secondsEach = isTime ? 1e-6 : frequencyHz === undefined ? undefined : 1 / frequencyHz
-  const unit = counts === 'bytes' ? counts : secondsEach === undefined ? 'samples' : 'seconds'
-  const scale = unit === 'samples' ? scaleOf(lines, sides, builder) : 1
+  const numbers = sides.flatMap((side) => lines.map((line) => side(line)?.weight ?? 0))
+  const { weighting, divisor, scale = 1 } = weightingFor(numbers, options)
   const ids = new Map<string, number>()
-  // Rounding each weight together with the remainder of the previous ones keeps the total.
-  let remainder = 0
   for (const line of lines) {
-    const { stack, weight = 0 } = split(line) ?? {}
+    const { stack, weight: number = 0 } = split(line) ?? {}
     if (stack === undefined) {
       builder.problem('lines skipped: not a stack followed by a number')
       continue
     }
-    const count = weight * scale
-    const samples = count === 0 ? 0 : Math.max(1, Math.round(count + remainder))
-    remainder += count - samples
+    const weight = number / divisor
+    const samples = weighting.counts === 'records' ? Math.sign(weight) : weight
+    if (divisor > 1) builder.problem(divisorProblem(divisor))
     const texts = (hasThreads ? stack : stack.trim()).split(';')
     if (!builder.admits(texts.length + 1)) break
     const isIdle = kind === 'on-cpu' && isIdleStack(texts) && !texts.includes(IDLE_FRAME.name)
@@ -131,40 +122,26 @@ function profileOf(
       const id = ids.get(frameText) ?? builder.frame(parseFrame(frameText))
       ids.set(frameText, id)
       const tier = scriptSymbol(withJsPrefix(frameText))?.tier
-      if (tier !== undefined) builder.ran(id, tier, isTime ? 1 : samples)
+      if (tier !== undefined) builder.ran(id, tier, samples)
       node = thread.child(node, id)
     }
-    thread.hit(node, count * (secondsEach ?? 1), counts === 'samples' ? samples : 1)
+    thread.hit(node, weight * scale, samples)
   }
-  return builder.build({ title, unit, durationS: undefined })
+  return builder.build({ title, ...weighting, durationS: undefined })
 }
 
-/**
- * Fractional weights are in a unit that the file does not state, such as seconds. Only their shares have a meaning, so
- * small ones are multiplied by a power of ten, or they would be taken for too few samples to rank. Notes this as a problem.
- */
-function scaleOf(
-  lines: readonly string[],
-  sides: readonly Split[],
-  builder: ProfileBuilder,
-): number {
-  const totals = sides.map(() => 0)
-  let fractions = 0
-  for (const line of lines) {
-    let hasFraction = false
-    for (const [side, split] of sides.entries()) {
-      const weight = split(line)?.weight ?? 0
-      totals[side] = (totals[side] ?? 0) + weight
-      hasFraction ||= !Number.isInteger(weight)
-    }
-    if (hasFraction) fractions += 1
-  }
-  if (fractions === 0) return 1
-  const total = Math.min(...totals.filter((one) => one > 0))
-  const scale = 10 ** Math.max(0, Math.ceil(Math.log10(RANKED_WEIGHT_MIN / total) - 1e-9))
-  const scaled = scale === 1 ? '' : `multiplied by ${scale} and `
-  builder.problem(`${FRACTIONAL}: all are ${scaled}shown as samples`, fractions)
-  return scale
+/** `scale` converts a line's number to the unit. */
+function weightingFor(
+  numbers: readonly number[],
+  { counts, frequencyHz }: FoldedOptions,
+): InferredWeighting & { readonly scale?: number } {
+  if (counts === 'microseconds')
+    return { weighting: { unit: 'seconds', counts: 'records' }, divisor: 1, scale: 1e-6 }
+  if (counts === 'bytes') return { weighting: { unit: counts, counts: 'records' }, divisor: 1 }
+  if (counts === 'goroutines') return { weighting: { unit: counts, counts: 'samples' }, divisor: 1 }
+  if (counts === 'unstated' || !numbers.every(Number.isInteger)) return inferWeighting(numbers)
+  if (frequencyHz === undefined) return { weighting: { unit: 'samples' }, divisor: 1 }
+  return { weighting: { unit: 'seconds', counts }, divisor: 1, scale: 1 / frequencyHz }
 }
 
 /** Formats a thread as `protocol-27770`, like `stackcollapse-perf.pl --tid`. */
@@ -200,7 +177,8 @@ function parseFrame(text: string): PlainFrame {
   // Brendan Gregg's marks: kernel, JIT, inlined, waker.
   const [, bare = text, mark] = /^(.*)_\[([kjiw])\]$/s.exec(text) ?? []
   if (mark === 'k') return { name: nativeName(bare), file: KERNEL_FILE, line: 0 }
-  const at = located(bare)
+  const at = colonSeparated(bare) ?? located(bare)
+  if (at.name === IDLE_FRAME.name) return at
   if (at.file !== '') return at
   return { name: unescaped(bare === text ? text : nativeName(bare)), file: '', line: 0 }
 }

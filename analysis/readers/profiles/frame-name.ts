@@ -69,6 +69,14 @@ export function located(text: string): { name: string; file: string; line: numbe
   return { name, file: shortFile(nameAndFile.slice(start.index).trim()), line: Number(line) }
 }
 
+/** Parses `file:name:line`, as Pyroscope's Node.js profiler names a function. V8's own entries have no file. */
+export function colonSeparated(text: string): ReturnType<typeof located> | undefined {
+  const [, file, name, line] =
+    /^(|node:[\w/]+|[^:]*\.[cm]?[jt]sx?|file:[^:]*):(.*):(\d{1,9})$/s.exec(text) ?? []
+  if (file === undefined || name === undefined || /^\d+$/.test(name)) return undefined
+  return { name: name || ANONYMOUS, file: shortFile(file), line: file === '' ? 0 : Number(line) }
+}
+
 /**
  * A C, C++, Rust or Go function's whole name, with its type arguments, but without parameters, hashes,
  * versions and the compiler's clone suffixes.

@@ -39,7 +39,7 @@ export function parseJvmStacks(text: string, frequencyHz: number, durationS: num
     const thread = builder.thread(name, Number(tid))
     thread.hit(thread.stack(ids), count / frequencyHz, count)
   }
-  return builder.build({ title: '', unit: 'seconds', durationS })
+  return builder.build({ title: '', unit: 'seconds', counts: 'samples', durationS })
 }
 
 function frameOf(text: string): NamedFrame | undefined {

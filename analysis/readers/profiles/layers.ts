@@ -115,7 +115,14 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     dark: '#7ba1c9',
     holds: origin('stdlib'),
   },
-  native: { label: 'Other native', light: '#c3b7a6', dark: '#958a7b', holds: () => true },
+  // Profilers for Python shorten paths, which hides whose code a file is.
+  python: {
+    label: 'Python',
+    light: '#ffd966',
+    dark: '#d4b04a',
+    holds: file(/\.py[cx]?$|^<(?:string|stdin)>$/),
+  },
+  native: { label: 'Other code', light: '#c3b7a6', dark: '#958a7b', holds: () => true },
 }
 
 export function layerOf(frame: FrameIdentity): Layer {

@@ -5,7 +5,7 @@
 import { finite, numbers, record } from './json-values.ts'
 
 type Json = Record<string, unknown>
-type FlatNode = Json & { readonly hitCount: number }
+type FlatNode = Json & { readonly id: number; readonly hitCount: number; readonly selfSize: number }
 
 /** No profiler samples this rarely, so a longer interval means that the times are in a smaller unit. */
 const INTERVAL_US_MAX = 500_000
@@ -43,7 +43,8 @@ export function timesOf(stamps: readonly number[]): Json {
   }
 }
 
-function flatNodes(head: Json): FlatNode[] {
+/** Lists the nodes of a tree. Heap profiles still have this form. */
+export function flatNodes(head: Json): FlatNode[] {
   const nodes: FlatNode[] = []
   // A loop, because a tree can be deeper than the call stack.
   const pending: { readonly node: Json; readonly parent?: number }[] = [{ node: head }]
@@ -51,7 +52,13 @@ function flatNodes(head: Json): FlatNode[] {
     const { node, parent } = next
     // The oldest files have neither ids nor samples that would refer to them.
     const id = typeof node['id'] === 'number' ? node['id'] : -1 - nodes.length
-    nodes.push({ id, parent, hitCount: hitsOf(node), callFrame: callFrameOf(node) })
+    nodes.push({
+      id,
+      parent,
+      hitCount: hitsOf(node),
+      selfSize: finite(node['selfSize']),
+      callFrame: callFrameOf(node),
+    })
     const children = Array.isArray(node['children']) ? node['children'] : []
     for (const child of children.toReversed()) pending.push({ node: record(child), parent: id })
   }

@@ -33,6 +33,47 @@ export function perfHead(line: string): PerfHead | undefined {
   }
 }
 
+/** `perf script -F` leaves out any field that it is not given. perf pads a period to ten places. */
+const PARTIAL_HEAD =
+  /^(?<comm>.{0,40}?)(?: {1,7}(?<first>\d{1,7})(?:\/(?<second>-?\d{1,10}))?(?<![ \d]{11}))?(?: +\[\d+\])?(?: +(?<time>\d{1,10}\.\d{1,9}):)?(?: +(?<period>\d{1,18}))?(?: +(?<event>[a-z][\w./,=:-]*):)?(?: +(?<detail>[0-9a-f]{4,16} .*))?$/
+
+/**
+ * Parses a header that lacks some of the default fields. A missing time or thread is 0 or −1, and a missing event is
+ * empty. Almost any short line fits, so it is a header only if a frame follows.
+ */
+export function partialPerfHead(line: string): PerfHead | undefined {
+  const text = line
+    .slice(0, HEAD_CHARACTERS_MAX)
+    .trim()
+    .replace(/ {12,}/g, ' '.repeat(11))
+  const fields = PARTIAL_HEAD.exec(` ${text}`)?.groups
+  if (fields === undefined) return undefined
+  const {
+    comm = '',
+    first = -1,
+    second = first,
+    time = 0,
+    period,
+    event = '',
+    detail = '',
+  } = fields
+  return {
+    comm: comm.trim(),
+    tid: Number(second),
+    timeS: Number(time),
+    period: period === undefined ? undefined : Number(period),
+    event,
+    detail,
+  }
+}
+
+/** Whether a line can only be a frame of perf: it has an address and an object, or is indented as perf does it. */
+export function hasPerfFrame(line: string): boolean {
+  return /(?:^|\s)[0-9a-f]{1,16} \S.{0,2000} \([/[].*\)\s*$|^\t[ 0-9a-f]{15}[0-9a-f] \S/.test(
+    line.slice(0, HEAD_CHARACTERS_MAX),
+  )
+}
+
 export type PerfFrame = {
   readonly symbol: string
   readonly object: string

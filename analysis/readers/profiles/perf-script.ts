@@ -1,13 +1,20 @@
 /**
- * A streaming parser for `perf script` output. Clock samples become on-CPU time. Context switches (`sched:sched_switch`
+ * A streaming parser for `perf script` output. Samples are weighted by their period, as in `perf report`. Context switches (`sched:sched_switch`
  * with stacks, and `--switch-events` if recorded) become off-CPU time. It never throws, and counts unrecognized lines.
  */
 import { TextLines } from '../../records/text-lines.ts'
 import { IDLE_FRAME, isInInterrupt } from './idle-task.ts'
 import { KERNEL_FILE } from './layers.ts'
 import { isKernel, nameStack } from './perf-frames.ts'
-import { type PerfFrame, type PerfHead, perfFrame, perfHead } from './perf-line.ts'
-import { countSamples, type Profile } from './profile.ts'
+import {
+  hasPerfFrame,
+  type PerfFrame,
+  type PerfHead,
+  partialPerfHead,
+  perfFrame,
+  perfHead,
+} from './perf-line.ts'
+import { countSamples, type Profile, type WeightUnit } from './profile.ts'
 import { ProfileBuilder, TOO_LARGE } from './profile-builder.ts'
 import { locateSymbol, type SourceLocator } from './source-position.ts'
 
@@ -21,6 +28,7 @@ export type PerfScriptOptions = {
 /** Samples of these events state their period in nanoseconds. */
 const CLOCK = /^(?:cpu|task)-clock\b/
 const CYCLES = /^(?:\w+\/)?(?:cpu-)?cycles\b/
+export const UNRECOGNIZED = 'unrecognized lines'
 const SWITCH = 'sched:sched_switch'
 const PREEMPTED = { name: '(preempted)', file: KERNEL_FILE, line: 0 }
 
@@ -35,7 +43,8 @@ type EventSamples = {
   readonly builder: ProfileBuilder
   readonly tallies: Map<string, Tally>
   count: number
-  isTimed: boolean
+  /** The units of its samples' weights. If they differ, the samples are only counted. */
+  readonly units: Set<WeightUnit>
 }
 
 /** perf records 127 frames by default. */
@@ -52,6 +61,8 @@ export class PerfScriptParser {
   readonly #openWaits = new Map<number, { readonly stack: Stack; readonly sinceS: number }>()
   readonly #comms = new Map<number, string>()
   #head: PerfHead | undefined
+  /** Whether a header had all of the default fields. Until then, headers may lack some. */
+  #hasFullHeads = false
   #frames: PerfFrame[] = []
   #frameIds: number[] = []
   #firstS = Number.POSITIVE_INFINITY
@@ -84,7 +95,7 @@ export class PerfScriptParser {
    */
   end(complete: (frames: Frames) => Frames = (frames) => frames): Profile[] {
     this.stacks()
-    const { builder, tallies, isTimed } = this.#mainEvent()
+    const { builder, tallies, units } = this.#mainEvent()
     for (const tally of tallies.values()) this.#add(builder, tally, complete)
     for (const tally of this.#waits.values()) this.#add(this.#offCpu, tally, complete)
     tallies.clear()
@@ -92,12 +103,16 @@ export class PerfScriptParser {
     const { title } = this.#options
     const durationS = this.#lastS > this.#firstS ? this.#lastS - this.#firstS : undefined
     builder.problem('gaps where perf lost samples', this.#gaps)
-    builder.problem('unrecognized lines', this.#unrecognized)
+    builder.problem(UNRECOGNIZED, this.#unrecognized)
     if (this.#isTooDeep) for (const one of [builder, this.#offCpu]) one.problem(TOO_LARGE)
-    const off = this.#offCpu.build({ title, unit: 'seconds', durationS })
-    const on = builder.build({ title, unit: 'seconds', durationS })
+    const off = this.#offCpu.build({ title, unit: 'seconds', counts: 'samples', durationS })
+    const [unit = 'seconds'] = units
+    const on = builder.build({ title, unit, counts: 'samples', durationS })
     const hasOff = off.threads.length > 0
-    const onCpu = on.threads.length === 0 && hasOff ? [] : [isTimed ? on : countSamples(on)]
+    const onCpu =
+      on.threads.length === 0 && hasOff
+        ? []
+        : [units.size > 1 ? countSamples({ ...on, unit: 'unknown' }) : on]
     return [...onCpu, ...(hasOff ? [off] : [])]
   }
 
@@ -108,7 +123,7 @@ export class PerfScriptParser {
     for (const [event, samples] of this.#events) {
       if (samples !== main)
         main.builder.problem(`samples of another event (${event}) omitted`, samples.count)
-      else if (cpu === undefined)
+      else if (cpu === undefined && event !== '')
         main.builder.problem(`samples measure ${event}, not CPU time`, samples.count)
     }
     return main
@@ -120,7 +135,7 @@ export class PerfScriptParser {
       builder: new ProfileBuilder('on-cpu'),
       tallies: new Map(),
       count: 0,
-      isTimed: true,
+      units: new Set(),
     }
     this.#events.set(name, samples)
     return samples
@@ -155,18 +170,47 @@ export class PerfScriptParser {
     // Tried first, because a command name such as `dd` or `cc1` also reads as a frame's address.
     const head = line.includes(': ') ? perfHead(line) : undefined
     if (head === undefined) {
-      const isFrame = this.#head !== undefined && this.#addFrame(line)
       // With --header, perf starts with comment lines about the machine.
-      if (!isFrame && !line.startsWith('#')) this.#unrecognized += 1
+      if (!line.startsWith('#')) this.#otherLine(line)
       return
     }
     this.#finishSample()
-    this.#firstS = Math.min(this.#firstS, head.timeS || this.#firstS)
-    this.#lastS = Math.max(this.#lastS, head.timeS)
-    if (head.comm !== '') this.#comms.set(head.tid, head.comm)
+    if (!this.#hasFullHeads) this.#requireFullHeads()
+    this.#note(head)
     if (!head.event.startsWith('PERF_RECORD_')) this.#head = head
     else if (head.event.endsWith(' IN')) this.#onRunning(head.tid, head.timeS)
     else if (head.event === 'PERF_RECORD_LOST') this.#gaps += 1
+  }
+
+  #otherLine(line: string): void {
+    if (!this.#hasFullHeads) this.#partialLine(line)
+    else if (this.#head === undefined || !this.#addFrame(line)) this.#unrecognized += 1
+  }
+
+  /** A line of output with chosen fields. Without any header field, a sample starts with its first frame. */
+  #partialLine(line: string): void {
+    const { event, detail } = this.#head ?? {}
+    const isFrame = !detail && /^\s+[0-9a-f]+ /.test(line) && (!!event || hasPerfFrame(line))
+    if (isFrame && line.startsWith('\t')) this.#head ??= partialPerfHead('')
+    if (isFrame && this.#head !== undefined && this.#addFrame(line)) return
+    this.#finishSample()
+    this.#head = partialPerfHead(line)
+    if (this.#head === undefined) this.#unrecognized += 1
+  }
+
+  /** What came before the first full header was the rest of a sample whose start was cut off. */
+  #requireFullHeads(): void {
+    this.#hasFullHeads = true
+    for (const { tallies } of this.#events.values())
+      for (const { stack, count } of tallies.values())
+        this.#unrecognized += count * stack.frames.length
+    this.#events.clear()
+  }
+
+  #note({ timeS, tid, comm }: PerfHead): void {
+    this.#firstS = Math.min(this.#firstS, timeS || this.#firstS)
+    this.#lastS = Math.max(this.#lastS, timeS)
+    if (comm !== '') this.#comms.set(tid, comm)
   }
 
   #finishSample(): void {
@@ -178,19 +222,23 @@ export class PerfScriptParser {
     this.#head = undefined
     this.#frames = []
     this.#frameIds = []
-    if (head.event === SWITCH) this.#onSwitch(head, stack)
-    else this.#onSample(head, stack)
+    if (this.#hasFullHeads) {
+      if (head.event === SWITCH) this.#onSwitch(head, stack)
+      else this.#onSample(head, stack)
+    } else if (stack.frames.length === 0) this.#unrecognized += 1
+    else {
+      this.#note(head)
+      this.#onSample(head, stack)
+    }
   }
 
   #onSample(head: PerfHead, stack: Stack): void {
     this.#onRunning(head.tid, head.timeS)
-    const { frequencyHz } = this.#options
-    const isClock = CLOCK.test(head.event) && head.period !== undefined
     const samples = this.#samplesOf(head.event)
     samples.count += 1
-    if (!isClock && frequencyHz === undefined) samples.isTimed = false
-    const weightS = isClock ? (head.period ?? 0) / 1e9 : 1 / (frequencyHz ?? 1)
-    count(samples.tallies, head.tid, stack, weightS)
+    const [weight, unit] = weightOf(head, this.#options.frequencyHz)
+    samples.units.add(unit)
+    count(samples.tallies, head.tid, stack, weight)
   }
 
   /** The event is recorded for the thread that leaves the CPU, and names the thread that runs next. */
@@ -216,7 +264,7 @@ export class PerfScriptParser {
 
   #add(builder: ProfileBuilder, tally: Tally, complete: (frames: Frames) => Frames): void {
     const { tid, stack, weight, count } = tally
-    const thread = builder.thread(this.#comms.get(tid) ?? '', tid)
+    const thread = builder.thread(this.#comms.get(tid) ?? '', tid < 0 ? undefined : tid)
     const frames = nameStack(complete(stack.frames))
     const ids = frames.map((frame) => builder.sampledFrame(frame, count))
     let node = thread.stack(isIdle(tally) ? [builder.frame(IDLE_FRAME), ...ids] : ids)
@@ -224,6 +272,17 @@ export class PerfScriptParser {
     if (node === 0) node = thread.child(0, builder.frame({ name: '[unknown]', file: '', line: 0 }))
     thread.hit(node, weight, count)
   }
+}
+
+/** perf varies the period of a counter to keep its frequency, so one sample can stand for a million times another. */
+function weightOf(
+  { event, period }: PerfHead,
+  frequencyHz: number | undefined,
+): [number, WeightUnit] {
+  if (CLOCK.test(event) && period !== undefined) return [period / 1e9, 'seconds']
+  if (frequencyHz !== undefined) return [1 / frequencyHz, 'seconds']
+  if (!period) return [1, 'samples']
+  return [period, CYCLES.test(event) ? 'cycles' : 'events']
 }
 
 /** The idle task is thread 0. In a container, so is every process outside it, which has frames in user space. */

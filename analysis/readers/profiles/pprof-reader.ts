@@ -1,12 +1,14 @@
 /**
- * Reads pprof, as Go's runtime/pprof and /debug/pprof write it: CPU, wall-clock, block, mutex and heap
- * profiles. Other sample types are refused, so that their counts are not mistaken for time.
+ * Reads pprof, as Go's runtime/pprof and /debug/pprof write it: CPU, wall-clock, block, mutex, heap and
+ * goroutine profiles. Other sample types are refused, so that their counts are not mistaken for time.
  */
 import { Profile as PprofProfile } from 'pprof-format'
 import { goPackage, type Origin, originOf } from './code-origin.ts'
-import { nativeName, objectName, shortFile } from './frame-name.ts'
-import type { Profile, ProfileKind } from './profile.ts'
+import { colonSeparated, nativeName, objectName, shortFile } from './frame-name.ts'
+import type { Profile, ProfileKind, Weighting, WeightUnit } from './profile.ts'
 import { type FrameInput, ProfileBuilder, TOO_LARGE } from './profile-builder.ts'
+import { inferWeighting } from './unstated-weights.ts'
+import { IDLE } from './waiting.ts'
 
 export type ParsedPprof =
   | { readonly ok: true; readonly profiles: readonly Profile[] }
@@ -17,13 +19,12 @@ type Text = (index: number | bigint) => string
 /** How to read one profile from a sample's values. */
 type Measure = {
   readonly kind: ProfileKind
-  readonly unit: Profile['unit']
+  readonly weighting: Weighting
   readonly weightAt: number
   /** Converts the value at `weightAt` to the unit. */
   readonly scale: number
-  /** −1 if the file has no sample counts; they then follow from `period`. */
-  readonly countAt: number
-  readonly period: number
+  /** The count of a record with these values. */
+  readonly countOf: (values: readonly (number | bigint)[]) => number
 }
 
 const SECONDS: ReadonlyMap<string, number> = new Map([
@@ -32,16 +33,26 @@ const SECONDS: ReadonlyMap<string, number> = new Map([
   ['milliseconds', 1e-3],
   ['seconds', 1],
 ])
-/** By sample type: the kind of profile, and the type that counts its samples. */
-const SAMPLE_TYPES: ReadonlyMap<string, readonly [ProfileKind, string]> = new Map([
-  ['cpu', ['on-cpu', 'samples']],
-  ['wall', ['wall', 'samples']],
-  ['time', ['wall', 'samples']],
-  ['off_cpu', ['off-cpu', 'samples']],
-  ['delay', ['off-cpu', 'contentions']],
-  ['inuse_space', ['heap', 'inuse_objects']],
-  ['alloc_space', ['allocations', 'alloc_objects']],
+/** By sample type: the kind of profile, the unit, and the type that counts its samples. */
+const SAMPLE_TYPES: ReadonlyMap<
+  string,
+  readonly [ProfileKind, Exclude<WeightUnit, 'samples'>, string]
+> = new Map([
+  ['cpu', ['on-cpu', 'seconds', 'samples']],
+  ['wall', ['wall', 'seconds', 'samples']],
+  ['time', ['wall', 'seconds', 'samples']],
+  ['off_cpu', ['off-cpu', 'seconds', 'samples']],
+  ['delay', ['off-cpu', 'seconds', 'contentions']],
+  ['inuse_space', ['heap', 'bytes', 'inuse_objects']],
+  ['space', ['heap', 'bytes', 'objects']],
+  ['alloc_space', ['allocations', 'bytes', 'alloc_objects']],
+  ['goroutine', ['goroutines', 'goroutines', 'goroutine']],
+  ['cycles', ['on-cpu', 'cycles', 'samples']],
+  ['events', ['on-cpu', 'events', 'samples']],
+  ['weight', ['on-cpu', 'unknown', 'samples']],
 ])
+/** No profiler samples faster. A shorter period, usually 1, only stands in for one that was not recorded. */
+const PERIOD_S_MIN = 1e-5
 const DAMAGED = { ok: false, problem: 'is a damaged or truncated pprof file' } as const
 /** Samples refer to locations, and those to functions and strings, so a small file can expand without bound. */
 const FRAMES_MAX = 20_000_000
@@ -76,7 +87,10 @@ export function parsePprof(bytes: Uint8Array, title: string): ParsedPprof {
   if (profiles.some(({ problems }) => problems.some(({ what }) => what === TOO_LARGE)))
     return OVERSIZED
   if (profiles.length === 0)
-    return { ok: false, problem: `measures ${types.join(', ')}, which is neither time nor memory` }
+    return {
+      ok: false,
+      problem: `measures ${types.join(', ')}, which is not time, memory or goroutines`,
+    }
   const sampled = profiles.filter(({ threads }) => threads.length > 0)
   return { ok: true, profiles: sampled }
 }
@@ -129,23 +143,52 @@ function decode(bytes: Uint8Array): PprofProfile | undefined {
 }
 
 function measuresOf({ sampleType, periodType, ...pprof }: PprofProfile, text: Text): Measure[] {
-  const types = sampleType.map(({ type }) => text(type).replace(/^sample$/, 'samples'))
-  const periodS = Number(pprof.period) * (SECONDS.get(text(periodType?.unit ?? 0)) ?? 0)
-  const measures = [...SAMPLE_TYPES].flatMap(([type, [kind, counter]]): Measure[] => {
-    const weightAt = types.indexOf(type)
-    const isMemory = kind === 'heap' || kind === 'allocations'
-    const unitName = text(sampleType[weightAt]?.unit ?? 0)
-    const scale = isMemory ? (unitName === 'bytes' ? 1 : undefined) : SECONDS.get(unitName)
-    if (scale === undefined) return []
-    const unit = isMemory ? 'bytes' : 'seconds'
-    return [{ kind, unit, weightAt, scale, countAt: types.indexOf(counter), period: periodS }]
+  const types = sampleType.map(({ type }) =>
+    text(type)
+      .replace(/^sample$/, 'samples')
+      .replace(/^goroutine(?:s|leak)$/, 'goroutine'),
+  )
+  const statedS = Number(pprof.period) * (SECONDS.get(text(periodType?.unit ?? 0)) ?? 0)
+  const periodS = statedS >= PERIOD_S_MIN ? statedS : undefined
+  const column = (at: number) => pprof.sample.map(({ value }) => Number(value[at] ?? 0))
+  const measures = [...SAMPLE_TYPES].flatMap(([type, [kind, unit, counter]]): Measure[] => {
+    const [weightAt, countAt] = [types.indexOf(type), types.indexOf(counter)]
+    const scale = scaleOf(unit, text(sampleType[weightAt]?.unit ?? 0))
+    if (weightAt < 0 || scale === undefined) return []
+    const measure = { kind, weightAt, scale, weighting: { unit, counts: 'samples' } } as const
+    if (countAt >= 0) return [{ ...measure, countOf: (values) => Number(values[countAt]) }]
+    // Without a column of counts, they are known only if every weight is a whole number of periods.
+    const period = unit === 'seconds' && periodS !== undefined ? periodS / scale : Number.NaN
+    if (
+      column(weightAt).every(
+        (weight) => Math.abs(weight / period - Math.round(weight / period)) < 0.01,
+      )
+    )
+      return [{ ...measure, countOf: (values) => Number(values[weightAt]) / period }]
+    return [{ ...measure, weighting: { unit, counts: 'records' }, countOf: () => 1 }]
   })
   // /debug/pprof/allocs and /debug/pprof/heap differ only in their default sample type.
   if (text(pprof.defaultSampleType) === 'alloc_space') measures.reverse()
   if (measures.length > 0 || types.join() !== 'samples') return measures
+  // Converters also put times and other weights into a lone column of samples.
   const kind = /^wall/.test(text(periodType?.type ?? 0)) ? 'wall' : 'on-cpu'
-  const unit = periodS > 0 ? 'seconds' : 'samples'
-  return [{ kind, unit, weightAt: 0, scale: periodS || 1, countAt: 0, period: periodS }]
+  const { weighting, divisor } = inferWeighting(column(0))
+  if (weighting.counts === 'records')
+    return [{ kind, weighting, weightAt: 0, scale: 1, countOf: () => 1 }]
+  const counted = {
+    kind,
+    weightAt: 0,
+    countOf: (values) => Number(values[0]) / divisor,
+  } satisfies Partial<Measure>
+  return periodS === undefined || divisor > 1
+    ? [{ ...counted, weighting, scale: 1 / divisor }]
+    : [{ ...counted, weighting: { unit: 'seconds', counts: 'samples' }, scale: periodS }]
+}
+
+/** Converts a value in the file's unit to ours. Undefined if they measure different things. */
+function scaleOf(unit: WeightUnit, fileUnit: string): number | undefined {
+  if (unit === 'seconds') return SECONDS.get(fileUnit)
+  return unit !== 'bytes' || fileUnit === 'bytes' ? 1 : undefined
 }
 
 type Locations = ReadonlyMap<number | bigint, readonly FrameInput[]>
@@ -173,7 +216,7 @@ function locationsOf(pprof: PprofProfile, text: Text): Locations {
   const functions = new Map(
     pprof.function.map(({ id, name, systemName, filename, startLine }) => {
       const line = Number(startLine) < 2 ** 31 ? Number(startLine) : 0
-      return [id, frameOf(text(name) || text(systemName), text(filename), line, executable)]
+      return [id, namedFrame(text(name) || text(systemName), text(filename), line, executable)]
     }),
   )
   return new Map(
@@ -187,7 +230,16 @@ function locationsOf(pprof: PprofProfile, text: Text): Locations {
 const UNKNOWN = '[unknown]'
 
 /** Go files are named by package, so that profiles from other machines and module versions match. */
-function frameOf(name: string, path: string, line: number, executable: string): FrameInput {
+export function namedFrame(
+  name: string,
+  path: string,
+  line: number,
+  executable: string,
+): FrameInput {
+  // Some profilers for Node.js rename V8's frames.
+  const script = colonSeparated(name)
+  if (script !== undefined) return script
+  if (name === 'Idle' && path === '') return { name: IDLE, file: '', line: 0 }
   const inPackage = /\.(?:go|s)$|^<autogenerated>$/.test(path) ? goPackage(name) : undefined
   if (inPackage === undefined) {
     const isCxx = /::.*\)(?: const)?$/s.test(name)
@@ -201,7 +253,7 @@ function frameOf(name: string, path: string, line: number, executable: string): 
 
 function profileOf(
   pprof: PprofProfile,
-  { kind, unit, weightAt, scale, countAt, period }: Measure,
+  { kind, weighting, weightAt, scale, countOf }: Measure,
   { title, text, locations }: { title: string; text: Text; locations: Locations },
 ): Profile {
   const builder = new ProfileBuilder(kind)
@@ -215,7 +267,6 @@ function profileOf(
     }
     const weight = Number(value[weightAt] ?? 0) * scale
     if (weight === 0) continue
-    const count = countAt >= 0 ? Number(value[countAt]) : period > 0 ? weight / period : 1
     const findLabel = (labelName: string) => label.find(({ key }) => text(key) === labelName)
     const tid = findLabel('tid')?.num
     const thread = builder.thread(
@@ -232,8 +283,8 @@ function profileOf(
     if (locations.get(locationId[0] ?? 0)?.[0]?.name === UNKNOWN)
       builder.problem('stacks end in a function without a name')
     if (stack.length === 0) stack.push(builder.frame({ name: UNKNOWN, file: '', line: 0 }))
-    thread.hit(thread.stack(stack), weight, Math.max(1, Math.round(count)))
+    thread.hit(thread.stack(stack), weight, Math.max(1, Math.round(countOf(value))))
   }
   const durationS = Number(pprof.durationNanos) / 1e9
-  return builder.build({ title, unit, durationS: durationS > 0 ? durationS : undefined })
+  return builder.build({ title, ...weighting, durationS: durationS > 0 ? durationS : undefined })
 }

@@ -1,6 +1,6 @@
 /** Encodes a profile in Google's pprof format, without compression. Grafana, Parca and speedscope can read it. */
 import { Function as PprofFunction, Profile as PprofProfile, StringTable } from 'pprof-format'
-import { type Profile, type ProfileKind, stackOf } from './profile.ts'
+import { type Profile, type ProfileKind, stackOf, type WeightUnit } from './profile.ts'
 
 /** pprof's names for the count and the weight of a sample. */
 const SAMPLE_TYPES: Readonly<Record<ProfileKind, readonly [string, string]>> = {
@@ -9,6 +9,13 @@ const SAMPLE_TYPES: Readonly<Record<ProfileKind, readonly [string, string]>> = {
   'off-cpu': ['samples', 'off_cpu'],
   heap: ['inuse_objects', 'inuse_space'],
   allocations: ['alloc_objects', 'alloc_space'],
+  goroutines: ['goroutine', 'goroutine'],
+}
+/** The type of the weight, for the units that a kind does not imply. */
+const WEIGHT_TYPES: Partial<Record<WeightUnit, string>> = {
+  cycles: 'cycles',
+  events: 'events',
+  unknown: 'weight',
 }
 
 /** Bytes of the protocol buffer; files are expected to be gzipped. */
@@ -16,20 +23,26 @@ export function encodePprof(profile: Profile): Uint8Array {
   const strings = new StringTable()
   const text = (value: string) => strings.dedup(value)
   const [countType, weightType] = SAMPLE_TYPES[profile.kind]
-  const isTimed = profile.unit === 'seconds'
-  const hasWeights = profile.unit !== 'samples'
-  const sampleType = [{ type: text(countType), unit: text('count') }]
-  if (hasWeights)
-    sampleType.push({ type: text(weightType), unit: text(isTimed ? 'nanoseconds' : 'bytes') })
+  const { unit } = profile
+  const hasCounts = profile.counts !== 'records'
+  const hasWeights = unit !== 'samples' && unit !== 'goroutines'
+  // pprof has only whole numbers.
+  const hasFractions = profile.threads.some(({ tree }) => !tree.self.every(Number.isInteger))
+  const scale = unit === 'seconds' ? 1e9 : unit === 'unknown' && hasFractions ? 1e6 : 1
+  const sampleType = hasCounts ? [{ type: text(countType), unit: text('count') }] : []
+  if (hasWeights) {
+    const unitName = unit === 'seconds' ? 'nanoseconds' : unit === 'bytes' ? unit : 'count'
+    sampleType.push({ type: text(WEIGHT_TYPES[unit] ?? weightType), unit: text(unitName) })
+  }
   const sample = profile.threads.flatMap(({ name, tid, tree }) => {
     const label = [{ key: text('thread'), str: text(name) }]
     const ids = tid === undefined ? label : [...label, { key: text('tid'), num: tid }]
     return tree.samples.flatMap((count, node) => {
       if (count === 0) return []
-      const weight = Math.round((tree.self[node] ?? 0) * (isTimed ? 1e9 : 1))
+      const weight = Math.round((tree.self[node] ?? 0) * scale)
       return {
         locationId: stackOf(tree, node).map((frame) => frame + 1),
-        value: hasWeights ? [count, weight] : [count],
+        value: [...(hasCounts ? [count] : []), ...(hasWeights ? [weight] : [])],
         label: ids,
       }
     })

@@ -83,7 +83,12 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     thread.hit(node, isWaiting ? sinceLastS : SAMPLING_S, 1)
   })
   const durationS = (timed.at(-1)?.atS ?? 0) - (timed[0]?.atS ?? 0)
-  return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
+  return builder.build({
+    title,
+    unit: 'seconds',
+    counts: 'samples',
+    durationS: durationS || undefined,
+  })
 }
 
 /** The time of the last complete tick in a raw `--prof` log, which V8 may still be writing. */

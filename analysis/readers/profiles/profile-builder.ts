@@ -3,7 +3,15 @@
  * of distinct stacks and not with the length of the capture.
  */
 import { layerOf } from './layers.ts'
-import type { Frame, Profile, ProfileKind, ProfileThread, StackTree, Tier } from './profile.ts'
+import type {
+  Frame,
+  Profile,
+  ProfileKind,
+  ProfileThread,
+  StackTree,
+  Tier,
+  Weighting,
+} from './profile.ts'
 import { isWaitingIn } from './waiting.ts'
 
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] }
@@ -81,7 +89,7 @@ export class ProfileBuilder {
     if (count > 0) this.#problems.set(what, (this.#problems.get(what) ?? 0) + count)
   }
 
-  build(metadata: Pick<Profile, 'title' | 'unit' | 'durationS'>): Profile {
+  build(metadata: Pick<Profile, 'title' | 'durationS'> & Weighting): Profile {
     const problems = [...this.#problems].map(([what, count]) => ({ what, count }))
     return {
       ...metadata,
@@ -130,6 +138,7 @@ export class ThreadBuilder {
     return frames.reduce((node, frame) => this.child(node, frame), 0)
   }
 
+  /** `weight` is in the profile's unit. `samples` is 1 for a record whose number of samples is unknown. */
   hit(node: number, weight: number, samples: number): void {
     this.#tree.self[node] = (this.#tree.self[node] ?? 0) + weight
     this.#tree.samples[node] = (this.#tree.samples[node] ?? 0) + samples

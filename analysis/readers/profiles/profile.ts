@@ -4,12 +4,32 @@
  * Always create one with ProfileBuilder, which maintains the invariants described here.
  */
 import type { Layer } from '../../records/layer-names.ts'
+import type { ProfileView } from '../../records/profile-report.ts'
 
 /**
  * `wall`: sampled by wall-clock time, running or not (V8 inspector). `on-cpu`: sampled while running (perf).
  * `off-cpu`: weighted by the time spent not running. `heap`, `allocations`: memory in use, and ever allocated.
+ * `goroutines`: where a Go program's goroutines were at one moment.
  */
-export type ProfileKind = 'wall' | 'on-cpu' | 'off-cpu' | 'heap' | 'allocations'
+export type ProfileKind = ProfileView['kind']
+
+/**
+ * The unit of a profile's weights. `samples`: all samples weigh the same. `cycles`, `events`: each sample weighs as much
+ * as its period. `unknown`: the file does not say, so only shares have a meaning.
+ */
+export type WeightUnit = ProfileView['unit']
+
+/**
+ * What a profile's counts are. `samples`: observations of its kind, which are samples, waits, objects or goroutines.
+ * `records`: entries of the file, each of which sums up an unknown number of observations. They say nothing about
+ * sampling error.
+ */
+export type Counted = NonNullable<ProfileView['counts']>
+
+/** A weight is a count only in the unit `samples`. With any other, a reader must say what it counted. */
+export type Weighting =
+  | { readonly unit: 'samples'; readonly counts?: 'samples' }
+  | { readonly unit: Exclude<WeightUnit, 'samples'>; readonly counts: Counted }
 
 /** The JIT tier in which V8 or a JVM ran a function. V8's inspector does not report it. */
 export type Tier = 'interpreted' | 'baseline' | 'maglev' | 'turbofan' | 'compiled' | 'inlined'
@@ -17,10 +37,14 @@ export type Tier = 'interpreted' | 'baseline' | 'maglev' | 'turbofan' | 'compile
 export type Profile = {
   readonly title: string
   readonly kind: ProfileKind
-  /** The unit of the weights; seconds if the sampling rate is known. */
-  readonly unit: 'seconds' | 'samples' | 'bytes'
+  /** The unit of each tree's `self`; seconds if the sampling rate is known. */
+  readonly unit: WeightUnit
+  /** The meaning of each tree's `samples`. The default is `samples`. */
+  readonly counts?: Counted
   /** From the first sample to the last; undefined when the capture has no times. */
   readonly durationS: number | undefined
+  /** Set if the profiler had no permission to sample the kernel, and no warning is shown with the profile. */
+  readonly isUserOnly?: boolean
   readonly frames: readonly Frame[]
   readonly threads: readonly ProfileThread[]
   /** Parse errors, with counts. */
@@ -56,7 +80,7 @@ export type StackTree = {
   readonly parents: readonly number[]
   /** Weight of the samples that end exactly here, in the profile's unit. */
   readonly self: readonly number[]
-  /** The number of samples that end exactly here. */
+  /** The number of samples or records that end exactly here; see the profile's `counts`. */
   readonly samples: readonly number[]
 }
 
@@ -97,6 +121,23 @@ export function waitingNodes(
     waiting.push(waiting[parent] === true || frames[frame]?.isWaiting === true)
   })
   return waiting
+}
+
+export function weightingOf({
+  unit,
+  counts = 'samples',
+}: Pick<Profile, 'unit' | 'counts'>): Weighting {
+  return unit === 'samples' ? { unit } : { unit, counts }
+}
+
+/** Whether the counts are those of a random sample of time, so that they determine the sampling error. */
+export function isSampled({ kind, counts }: Pick<ProfileView, 'kind' | 'counts'>): boolean {
+  return (kind === 'on-cpu' || kind === 'wall') && counts !== 'records'
+}
+
+/** Whether all samples stand for about the same time, so that their counts can replace their weights. */
+export function isEvenlyWeighted({ unit, counts }: Pick<ProfileView, 'unit' | 'counts'>): boolean {
+  return (unit === 'seconds' || unit === 'samples') && counts !== 'records'
 }
 
 /** Returns the profile weighted by sample counts, for when the duration of some samples is unknown. */

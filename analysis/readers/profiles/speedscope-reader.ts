@@ -5,10 +5,11 @@ import { parseJson } from '../logs/fields.ts'
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import type { Profile, ProfileKind } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
+import { type InferredWeighting, inferWeighting } from './unstated-weights.ts'
 
 const SECONDS = { nanoseconds: 1e-9, microseconds: 1e-6, milliseconds: 1e-3, seconds: 1 } as const
 /** The name that swimbench gives to a thread's profile. */
-const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocations)$/s
+const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocations|goroutines)$/s
 
 const index = z.number().int().nonnegative()
 const weight = z.number().nonnegative()
@@ -61,21 +62,38 @@ export function parseSpeedscope(text: string, title: string): Profile[] {
       return builder.admits(1) ? tree.child(parent, ids[at]) : parent
     }
     const hits = hitsOf(one, child, builder).filter((hit) => hit.weight > 0)
-    // The format has weights and no sample counts. The lightest stacks were probably sampled once.
-    const weights = hits.map((hit) => hit.weight).sort((a, b) => a - b)
-    const each = one.unit === 'none' ? 1 : (weights[Math.floor(weights.length / 10)] ?? 1)
-    const scale = one.unit === 'none' || one.unit === 'bytes' ? 1 : SECONDS[one.unit]
-    for (const { node, weight, samples = Math.max(1, Math.round(weight / each)) } of hits)
-      tree.hit(node, weight * scale, samples)
-    if (
-      one.unit !== 'none' &&
-      hits.some(({ samples }) => samples === undefined) &&
-      weights.at(-1) !== weights[0]
-    )
-      builder.problem('threads without sample counts, which were estimated from the weights')
-    const unit = one.unit === 'none' ? 'samples' : one.unit === 'bytes' ? 'bytes' : 'seconds'
-    return builder.build({ title, unit, durationS: undefined })
+    const { weighting, divisor } = weightingFor(one, kind, hits, own !== null)
+    const scale = one.unit === 'none' || one.unit === 'bytes' ? 1 / divisor : SECONDS[one.unit]
+    for (const { node, weight, samples = 1 } of hits)
+      tree.hit(node, weight * scale, weighting.unit === 'samples' ? weight / divisor : samples)
+    return builder.build({ title, ...weighting, durationS: undefined })
   })
+}
+
+/** The format has weights and no counts, except in our own files. */
+function weightingFor(
+  { type, unit }: Thread,
+  kind: string,
+  hits: readonly Hit[],
+  isOwn: boolean,
+): InferredWeighting {
+  const hasCounts = hits.every(({ samples }) => samples !== undefined)
+  if (unit !== 'none') {
+    // A sampler such as py-spy writes one entry per sample, and they all have its period as their weight.
+    const isOnePerSample =
+      !isOwn &&
+      type === 'sampled' &&
+      unit !== 'bytes' &&
+      hits.every(({ weight }) => weight === hits[0]?.weight)
+    const counts = hasCounts || isOnePerSample ? 'samples' : 'records'
+    return { weighting: { unit: unit === 'bytes' ? unit : 'seconds', counts }, divisor: 1 }
+  }
+  if (kind === 'goroutines') return { weighting: { unit: kind, counts: 'samples' }, divisor: 1 }
+  if (type === 'evented' || (isOwn && !hasCounts))
+    return { weighting: { unit: 'unknown', counts: 'records' }, divisor: 1 }
+  if (!hasCounts) return inferWeighting(hits.map(({ weight }) => weight))
+  const isCounted = hits.every(({ weight, samples }) => weight === samples)
+  return { weighting: { unit: isCounted ? 'samples' : 'unknown', counts: 'samples' }, divisor: 1 }
 }
 
 function kindOf({ type, unit }: Thread): ProfileKind {

@@ -17,13 +17,15 @@ export function speedscopeJson(title: string, profiles: readonly Profile[]): str
       return {
         type: 'sampled',
         name: [name, tid === undefined ? '' : `(${tid})`, profile.kind].filter(Boolean).join(' '),
-        unit: profile.unit === 'samples' ? 'none' : profile.unit,
+        unit: profile.unit === 'seconds' || profile.unit === 'bytes' ? profile.unit : 'none',
         startValue: 0,
         endValue: weights.reduce((all, weight) => all + weight, 0),
         samples: stacks.map((stack) => stack.map((frame) => frame + offset)),
         weights,
         // Not part of the format. With it, swimbench can read its own files back without loss.
-        sampleCounts: nodes.map((node) => tree.samples[node] ?? 0),
+        ...(profile.counts !== 'records' && {
+          sampleCounts: nodes.map((node) => tree.samples[node] ?? 0),
+        }),
       }
     })
   })

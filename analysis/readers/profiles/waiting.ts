@@ -19,7 +19,7 @@ const NATIVE_WAIT =
   /^uv_cond_(?:timed)?wait$|^__futex_abstimed_wait_common$|^pthread_cond_\w*wait$|^sem_\w*wait$|^uv__io_poll$|BlockingPop$|SamplingEventsProcessor::Run$|WorkerThreadsTaskRunner::GetNext$/
 
 export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): boolean {
-  if (kind === 'heap' || kind === 'allocations') return false
+  if (kind === 'heap' || kind === 'allocations' || kind === 'goroutines') return false
   if (kind === 'off-cpu')
     return file === KERNEL_FILE ? KERNEL_WAIT.test(name) : name === IDLE || NATIVE_WAIT.test(name)
   if (name === IDLE) return true

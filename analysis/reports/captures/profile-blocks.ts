@@ -21,6 +21,7 @@ import {
 } from '../document.ts'
 import { sheetOf } from '../flamegraph/graph-sheet.ts'
 import {
+  countNoun,
   distinctName,
   isHandful,
   NAME_COLUMN,
@@ -84,34 +85,49 @@ function summary(view: ProfileView, updates: number): string {
   const samples = view.busySamples ?? view.samples
   const perUpdate =
     updates > 0 ? `, ${sampledAmount(view, view.busy / updates, samples)} per update` : ''
-  return `${time}: ${plural(view.samples, sample)}, ${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
+  const weight = `${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
+  if (view.kind === 'goroutines') return weight
+  if (view.counts !== 'records') return `${time}: ${plural(view.samples, sample)}, ${weight}`
+  const unstated = `${view.unit === 'unknown' ? 'the unit or ' : ''}the number of ${sample}s`
+  return `${time}: ${weight} in ${plural(samples, 'record')}; the file does not state ${unstated}`
 }
 
 function viewPart(view: ProfileView, updates: number): Part | undefined {
   const { kind, threads, shown: shownThreadIndex } = view
   const thread = threads[shownThreadIndex ?? -1]
   const isRanked =
-    !isHandful(kind, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
+    !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
   const threadsTable = threads.length > 1 ? threadTable(view) : undefined
   if (!isRanked) return part('answer', `time-${kind}`, WORDS[kind].time, [threadsTable])
-  const precisionNote = samplingErrorText(kind, shownSamples(view))
+  const precisionNote = samplingErrorText(view, shownSamples(view))
   const isNamed = thread !== undefined && (threads.length > 1 || thread.tid !== null)
   return part('answer', `time-${kind}`, WORDS[kind].time, [
     threadsTable,
     part('answer', `functions-${kind}`, isNamed ? `Thread ${threadLabel(thread)}` : 'All threads', [
       asideOf(layersText(view)),
+      asideOf(activitiesText(view)),
       functionTable(view, updates),
       asideOf(precisionNote === '' ? '' : `${asSentence(precisionNote)}.`),
     ]),
-    part('answer', `own-${kind}`, 'Own code, with its library and kernel calls', [
-      ownCodeTable(view),
-    ]),
+    part(
+      'answer',
+      `library-${kind}`,
+      `${view.gossipLibrary?.name}, with its runtime and kernel calls`,
+      [chargedTable('Library functions', view.gossipLibrary?.functions, view)],
+    ),
+    part(
+      'answer',
+      `own-${kind}`,
+      kind === 'goroutines'
+        ? 'Innermost function outside the runtime'
+        : 'Own code, with its library and kernel calls',
+      [chargedTable('Own functions', view.ownFunctions, view)],
+    ),
   ])
 }
 
 function threadTable(view: ProfileView): Block | undefined {
-  const { sample, busy } = WORDS[view.kind]
-  const columns = ['thread', `${sample}s`, busy, 'waiting']
+  const columns = ['thread', `${countNoun(view)}s`, WORDS[view.kind].busy, 'waiting']
   const rows = view.threads.map((thread) => [
     threadLabel(thread),
     formatCount(thread.samples),
@@ -127,7 +143,7 @@ function functionColumn<Entry extends Parameters<typeof distinctName>[0]>(all: r
 }
 
 function functionTable(view: ProfileView, updates: number): Block {
-  const { functions, kind, threads, shown } = view
+  const { functions, threads, shown } = view
   const { busy } = threads[shown ?? -1] ?? view
   const samples = shownSamples(view)
   // A few samples may be long by chance, so such functions rank below those that were sampled often.
@@ -139,37 +155,45 @@ function functionTable(view: ProfileView, updates: number): Block {
   const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
   const table = tableOfItems('Hottest functions', sampled, [
     functionColumn(sampled),
-    numberColumn('self', 0, ({ self }) => sampledShare(self, kind, samples)),
+    numberColumn('self', 0, ({ self }) => sampledShare(self, view, samples)),
     ...(updates > 0 ? [numberColumn('per update', 0, perUpdate)] : []),
-    numberColumn('total', 2, ({ total }) => sampledShare(total, kind, samples)),
+    numberColumn('total', 2, ({ total }) => sampledShare(total, view, samples)),
     textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
     {
       ...textColumn('source', 1, (one) => ({ text: placeOf(one), look: 'code' })),
       ...sourceFitting,
     },
-    numberColumn(`${WORDS[kind].sample}s`, 4, (entry) => formatCount(entry.samples)),
+    numberColumn(`${countNoun(view)}s`, 4, (entry) => formatCount(entry.samples)),
   ])
   const significant = sampled.findLastIndex((one) => !isChance(view, one)) + 1
   const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
   return { ...table, rowsShort }
 }
 
-function ownCodeTable(view: ProfileView): Block | undefined {
-  const { ownFunctions, kind } = view
-  if (ownFunctions === undefined) return undefined
-  const table = tableOfItems('Own functions', ownFunctions, [
-    functionColumn(ownFunctions),
-    numberColumn('share', 0, ({ share }) => sampledShare(share, kind, shownSamples(view))),
+function chargedTable(
+  title: string,
+  functions: ProfileView['ownFunctions'],
+  view: ProfileView,
+): Block | undefined {
+  if (functions === undefined) return undefined
+  const table = tableOfItems(title, functions, [
+    functionColumn(functions),
+    numberColumn('share', 0, ({ share }) => sampledShare(share, view, shownSamples(view))),
   ])
   return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }
+}
+
+function activitiesText(view: ProfileView): string {
+  return (view.activities ?? [])
+    .map(({ activity, share }) => `${activity} ${sampledShare(share, view, shownSamples(view))}`)
+    .join(' · ')
 }
 
 function layersText(view: ProfileView): string {
   return view.layers
     .filter(({ self }) => self > 0)
     .map(
-      ({ layer, self }) =>
-        `${LAYERS[layer].label} ${sampledShare(self, view.kind, shownSamples(view))}`,
+      ({ layer, self }) => `${LAYERS[layer].label} ${sampledShare(self, view, shownSamples(view))}`,
     )
     .join(' · ')
 }

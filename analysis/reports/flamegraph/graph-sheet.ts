@@ -31,11 +31,13 @@ export type GraphSheet = {
   | {
       readonly isDiff: false
       readonly kind: Profile['kind']
+      readonly counts?: Profile['counts']
       readonly threads: readonly SheetThread<StackTree>[]
     }
   | {
       readonly isDiff: true
       readonly measure: ProfileDiff['measure']
+      readonly isUserOnly?: ProfileDiff['isUserOnly']
       readonly threads: readonly SheetThread<DiffTree>[]
     }
 )
@@ -61,6 +63,7 @@ export function sheetOf(profile: Profile): GraphSheet {
     hasMerged,
     isDiff: false,
     kind: profile.kind,
+    counts: profile.counts,
     threads,
   }
 }
@@ -71,6 +74,7 @@ export function diffSheetOf(diff: ProfileDiff): GraphSheet {
     label: 'changes',
     unit: before.unit,
     measure,
+    isUserOnly: diff.isUserOnly,
     frames,
     first: 0,
     isDiff: true,

@@ -19,7 +19,16 @@ import {
   warningsOf,
 } from '../document.ts'
 import { diffSheetOf } from './graph-sheet.ts'
-import { amount, certainty, changeText, measured, NAME_COLUMN, placeOf, WORDS } from './wording.ts'
+import {
+  amount,
+  certainty,
+  changeText,
+  countNoun,
+  measured,
+  NAME_COLUMN,
+  placeOf,
+  WORDS,
+} from './wording.ts'
 
 const FUNCTIONS_SHORT = 5
 
@@ -94,13 +103,15 @@ function changeTable(
 }
 
 /** `1.21 s busy in 10.0 s, 1,207 samples`. */
-function sideText(kind: ProfileKind, { samples, busy, durationS, unit }: DiffSide): string {
+function sideText(kind: ProfileKind, { samples, busy, durationS, unit, counts }: DiffSide): string {
   const durationNote = durationS === undefined ? '' : ` in ${formatDuration(durationS)}`
-  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}, ${plural(samples, WORDS[kind].sample)}`
+  if (kind === 'goroutines') return amount({ unit }, busy)
+  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}, ${plural(samples, countNoun({ kind, counts }))}`
 }
 
 function measureText({ measure, before }: ProfileDiff): string {
-  const totalName = before.unit === 'bytes' ? 'all bytes' : 'busy time'
+  const totalName =
+    before.unit === 'bytes' || before.unit === 'goroutines' ? `all ${before.unit}` : 'busy time'
   return measure === 'share'
     ? `as a share of ${totalName}, so when one function shrinks, the shares of the others grow`
     : 'per second of capture'
@@ -110,10 +121,11 @@ function measureText({ measure, before }: ProfileDiff): string {
 function significanceNote({ kind, functions }: ProfileDiff): string {
   if (kind === 'heap' || kind === 'allocations')
     return 'Significance cannot be estimated for memory. Compare several profiles.'
+  if (kind === 'goroutines') return 'Each profile shows one moment. Compare several.'
   if (kind === 'off-cpu') {
     return 'Significance cannot be estimated for off-CPU time, because waits differ in length. Compare several captures.'
   }
   if (functions.some(({ self }) => self.isBeyondChance === undefined))
-    return 'Significance cannot be estimated, because fractional weights do not state the number of samples.'
+    return 'Significance cannot be estimated, because the number of samples behind these weights is unknown. Any change may be chance.'
   return 'Changes are tested against sampling error (5 % level, Holm-corrected across functions). Run-to-run variation is larger, so confirm a change with several captures or swimbench compare.'
 }

@@ -1,6 +1,7 @@
 /** The labels and number formats shared by flame graph pages and profile tables. */
 import {
   formatBytes,
+  formatCount,
   formatDuration,
   formatDurationShort,
   formatNumber,
@@ -9,9 +10,18 @@ import {
 } from '../../formatting/format.ts'
 import type { Change, DiffSide, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import { ANONYMOUS } from '../../readers/profiles/frame-name.ts'
-import type { Frame, Profile, ProfileKind } from '../../readers/profiles/profile.ts'
+import {
+  type Frame,
+  isSampled,
+  type Profile,
+  type ProfileKind,
+} from '../../readers/profiles/profile.ts'
+import type { ProfileView } from '../../records/profile-report.ts'
 
 type Place = Pick<Frame, 'name' | 'file' | 'line'>
+
+/** What a profile's counts mean. */
+type Counting = Pick<ProfileView, 'kind' | 'counts'>
 
 type Words = {
   /** The heading for this kind of time. */
@@ -27,6 +37,12 @@ export const WORDS: Readonly<Record<ProfileKind, Words>> = {
   'off-cpu': { time: 'Off-CPU time', sample: 'wait', busy: 'blocked' },
   heap: { time: 'Memory in use', sample: 'object', busy: 'in use' },
   allocations: { time: 'Memory allocated', sample: 'object', busy: 'allocated' },
+  goroutines: { time: 'Goroutines', sample: 'goroutine', busy: 'alive' },
+}
+
+/** The singular noun for a profile's counts. */
+export function countNoun({ kind, counts }: Counting): string {
+  return counts === 'records' ? 'record' : WORDS[kind].sample
 }
 
 /** The function name column. The end of a name matters most, so other columns are dropped first, and then its beginning. */
@@ -69,13 +85,13 @@ const RANKED_SAMPLES_MIN = 25
 const FINE_SAMPLES = 10_000
 
 /** Whether there are too few samples to rank functions. Waits and objects are not a random sample. */
-export function isHandful(kind: ProfileKind, samples: number): boolean {
-  return WORDS[kind].sample === 'sample' && samples < RANKED_SAMPLES_MIN
+export function isHandful(view: Counting, samples: number): boolean {
+  return isSampled(view) && samples < RANKED_SAMPLES_MIN
 }
 
 /** A share of `samples`, with no more digits than they support: `54 %`, `< 1 %`, and `53.8 %` of many. */
-export function sampledShare(share: number, kind: ProfileKind, samples: number): string {
-  if (WORDS[kind].sample !== 'sample') return formatPercent(share)
+export function sampledShare(share: number, view: Counting, samples: number): string {
+  if (!isSampled(view)) return formatPercent(share)
   return roundedPercent(share, samples < FINE_SAMPLES ? 0 : 1)
 }
 
@@ -89,40 +105,58 @@ export function roundedPercent(share: number, decimals = 0): string {
 
 /** A time that was estimated from `samples`, with no more digits than they support. */
 export function sampledAmount(
-  view: Pick<Profile, 'unit' | 'kind'>,
+  view: Counting & Pick<Profile, 'unit'>,
   weight: number,
   samples: number,
 ): string {
-  if (view.unit !== 'seconds' || WORDS[view.kind].sample !== 'sample' || samples >= FINE_SAMPLES)
+  if (view.unit !== 'seconds' || !isSampled(view) || samples >= FINE_SAMPLES)
     return amount(view, weight)
   return formatDurationShort(Number(weight.toPrecision(samples < RANKED_SAMPLES_MIN ? 1 : 2)))
 }
 
 /**
  * Warns about the sampling error for a small number of busy samples. The error shown is the half-width of the 95 %
- * interval at a share of 50 %, where it is widest. Returns an empty string if there are enough samples, and for off-CPU
- * and memory profiles, whose samples (waits and objects) differ in weight.
+ * interval at a share of 50 %, where it is widest. Returns an empty string if there are enough samples, and for a
+ * profile that is not a random sample of time or does not state its size.
  */
-export function samplingErrorText(kind: ProfileKind, samples: number): string {
-  if (WORDS[kind].sample !== 'sample' || samples === 0 || samples >= ROUGH_SAMPLES) return ''
-  if (isHandful(kind, samples))
+export function samplingErrorText(view: Counting, samples: number): string {
+  if (!isSampled(view) || samples === 0 || samples >= ROUGH_SAMPLES) return ''
+  if (isHandful(view, samples))
     return `only ${plural(samples, 'busy sample')}, too few to rank functions`
   const points = Math.round(100 * 1.96 * Math.sqrt(0.25 / samples))
   return `only ${plural(samples, 'busy sample')}: a share may be off by up to ${plural(points, 'percentage point')}`
 }
 
 /** The caption of a function table, which says what its shares are relative to. */
-export function functionsOf(thread: string, kind: ProfileKind, samples: number): string {
-  if (WORDS[kind].sample === 'object') return WORDS[kind].time
-  return [`${thread}, excluding idle time`, samplingErrorText(kind, samples)]
+export function functionsOf(thread: string, view: Counting, samples: number): string {
+  if (!isTime(view.kind)) return WORDS[view.kind].time
+  return [`${thread}, excluding idle time`, samplingErrorText(view, samples)]
     .filter((text) => text !== '')
     .join('; ')
 }
 
+export function isTime(kind: ProfileKind): boolean {
+  return kind === 'wall' || kind === 'on-cpu' || kind === 'off-cpu'
+}
+
+/** The heading of a column of self weights. */
+export function selfHeading({ unit }: Pick<Profile, 'unit'>): string {
+  return unit === 'bytes' ? 'self size' : unit === 'seconds' ? 'self time' : 'self weight'
+}
+
+const UNIT_NOUNS = {
+  samples: 'sample',
+  cycles: 'CPU cycle',
+  events: 'event',
+  goroutines: 'goroutine',
+} as const
+
 /** A weight in its unit: `1.53 ms`, `42 samples`. */
 export function amount({ unit }: Pick<Profile, 'unit'>, weight: number): string {
   if (unit === 'bytes') return formatBytes(weight)
-  return unit === 'seconds' ? formatDuration(weight) : plural(weight, 'sample')
+  if (unit === 'seconds') return formatDuration(weight)
+  if (unit !== 'unknown') return plural(weight, UNIT_NOUNS[unit])
+  return `${Number.isInteger(weight) ? formatCount(weight) : formatNumber(weight)} units`
 }
 
 /** The unit in which a profile diff is expressed. */

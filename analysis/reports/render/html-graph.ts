@@ -8,7 +8,14 @@ import type { Graph } from '../document.ts'
 import { type Html, html, scriptJson } from '../escape.ts'
 import { GREW, SHRANK } from '../flamegraph/graph-colors.ts'
 import type { GraphSheet } from '../flamegraph/graph-sheet.ts'
-import { amount, functionsOf, placeOf, threadLabel, WORDS } from '../flamegraph/wording.ts'
+import {
+  amount,
+  countNoun,
+  functionsOf,
+  placeOf,
+  selfHeading,
+  threadLabel,
+} from '../flamegraph/wording.ts'
 
 const FUNCTIONS_MAX = 40
 
@@ -16,16 +23,20 @@ export function graphHtml({ sheets }: Graph): Html {
   const [first] = sheets
   if (first === undefined) return html``
   return first.isDiff
-    ? graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })
-    : html`${graphSection({})}${functionSection(first)}`
+    ? html`${first.isUserOnly ? USER_ONLY : html``}${graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })}`
+    : html`${graphSection({ switches: INVERT_SWITCH })}${functionSection(first)}`
 }
+
+const USER_ONLY = html`<p class="muted">The graph covers user space only. Time in the kernel is left out, because perf had no permission to sample it.</p>`
+
+const INVERT_SWITCH = html`<label title="Start with the functions that use the time, and show their callers below them"><input id="inverted" type="checkbox"> Inverted</label>`
 
 const WIDTH_SWITCH = html`<fieldset><legend>Widths </legend><label><input type="radio" name="widths" value="after" checked> after</label><label><input type="radio" name="widths" value="before"> before</label></fieldset>`
 
 const DIFF_LEGEND = html`<li class="key"><i style="background:${GREW}"></i>grew</li><li class="key"><i style="background:${SHRANK}"></i>shrank</li><li class="key"><i style="background:linear-gradient(90deg,#e6d3d1 50%,#cbdae4 50%)"></i>within sampling error</li>`
 
 /** The controls and canvas. `switches` adds controls, and `legend` replaces the layer legend. */
-function graphSection(parts: { readonly switches?: Html; readonly legend?: Html }): Html {
+function graphSection(parts: { readonly switches: Html; readonly legend?: Html }): Html {
   return html`<section aria-label="Flame graph">
 <div id="views" role="tablist" aria-label="Kind of time" hidden></div>
 <div id="threads" role="tablist" aria-label="Thread" hidden></div>
@@ -60,9 +71,9 @@ function functionSection(profile: ProfileSheet): Html {
   const sortableHeading = (by: string, label: string, order: string) =>
     html`<th scope="col" aria-sort="${order}"><button type="button" data-by="${by}">${label}</button></th>`
   return html`<section aria-labelledby="hottest"><h2 id="hottest">Hottest functions</h2>
-<p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile.kind, busySamples)}</p>
+<p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile, busySamples)}</p>
 <div class="scroll" role="region" aria-labelledby="hottest" tabindex="0"><table id="functions">
-<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sortableHeading('self', 'self', 'descending')}${sortableHeading('total', 'total', 'none')}<th scope="col">${profile.unit === 'bytes' ? 'self size' : 'self time'}</th><th scope="col">${WORDS[profile.kind].sample}s</th></tr></thead>
+<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sortableHeading('self', 'self', 'descending')}${sortableHeading('total', 'total', 'none')}<th scope="col">${selfHeading(profile)}</th><th scope="col">${countNoun(profile)}s</th></tr></thead>
 <tbody>${rows}</tbody></table></div></section>`
 }
 

@@ -80,6 +80,6 @@ function withMatchingThreads(before: Profile, after: Profile): [Profile, Profile
 
 function kindsOf({ profiles }: StoredProfiles): string {
   return profiles
-    .map(({ kind }) => (kind === 'heap' || kind === 'allocations' ? kind : `${kind} time`))
+    .map(({ kind }) => (kind === 'wall' || kind.endsWith('cpu') ? `${kind} time` : kind))
     .join(' and ')
 }

@@ -5,17 +5,16 @@ import { gunzipSync, inflateRawSync, type Zlib } from 'node:zlib'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { mergeProfiles } from '../../../analysis/metrics/profiles/merge-profiles.ts'
-import { parseJson } from '../../../analysis/readers/logs/fields.ts'
-import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
 import { foldedLength, parseFoldedSides } from '../../../analysis/readers/profiles/folded.ts'
+import { parseGoroutineText } from '../../../analysis/readers/profiles/goroutine-text.ts'
+import { parseJsonProfile } from '../../../analysis/readers/profiles/json-profile.ts'
 import { isPprof, parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
 import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { TOO_LARGE } from '../../../analysis/readers/profiles/profile-builder.ts'
-import { detectProfileFormat } from '../../../analysis/readers/profiles/profile-format.ts'
 import {
-  isSpeedscope,
-  parseSpeedscope,
-} from '../../../analysis/readers/profiles/speedscope-reader.ts'
+  countUnrecognized,
+  detectProfileFormat,
+} from '../../../analysis/readers/profiles/profile-format.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { DamagedArchive, isGzip, readUpTo } from '../../records/syscalls/capture-bytes.ts'
@@ -34,7 +33,8 @@ const SIZE_MAX = 256 * 1024 ** 2
 const JSON_LIMITS = { '{': 4_000_000, '[': 4_000_000, ',': 30_000_000 }
 const FOLDED_LIMITS = { '\n': 8_000_000 }
 
-const PPROF_AS_TEXT = /^(?:heap profile: \d|\w+ profile: total \d|--- (?:contention|mutex):)/
+const PPROF_AS_TEXT =
+  /^(?:heap profile: \d|(?!goroutine )\w+ profile: total \d|--- (?:contention|mutex):)/
 
 export type ProfileFile = {
   readonly profiles: Profile[]
@@ -76,7 +76,7 @@ export async function readProfileOrDiff(path: string): Promise<ProfileFile> {
   }
   throw new UserError(`${inputName(path)} contains no readable stack samples`, {
     suggestion:
-      'Pass pprof, a complete perf.data, perf script output with its default fields, folded stacks, speedscope JSON or a .cpuprofile.',
+      'Pass pprof, a complete perf.data, perf script output with stacks, folded stacks, speedscope JSON, a .cpuprofile, a .heapprofile or a DevTools trace with samples.',
   })
 }
 
@@ -102,13 +102,17 @@ async function parseFile(
     const bytes = Buffer.concat([headBytes, await readUpTo(remainingChunks, PPROF_BYTES_MAX)])
     return { profiles: readPprof(title, isGzip(bytes) ? gunzipped(title, bytes) : bytes) }
   }
-  const head = await collectText(path, textChunks(prepend(headBytes, [])), SIZE_MAX)
+  const head = await collectText(
+    path,
+    textChunks(prepend(headBytes, []), { countUnrecognized }),
+    SIZE_MAX,
+  )
   if (PPROF_AS_TEXT.test(head)) {
     throw new UserError(`${title} is the text form of a Go profile, which is not supported`, {
       suggestion: 'Fetch it again without ?debug=1, or convert it with go tool pprof -proto.',
     })
   }
-  const chunks = textChunks(prepend(headBytes, remainingChunks))
+  const chunks = textChunks(prepend(headBytes, remainingChunks), { countUnrecognized })
   const file = path === '-' ? undefined : statSync(path)
   const locate = sourceLocator(file?.mtimeMs)
   switch (detectProfileFormat(head, title)) {
@@ -125,18 +129,18 @@ async function parseFile(
       )
     case 'perf-script':
       return { profiles: (await parsePerfChunks(chunks, { title, locate })).end() }
-    case 'cpuprofile': {
-      const thread = title.replace(/\.cpuprofile(?:\.gz)?$/, '')
+    case 'json': {
+      const thread = title.replace(/\.(?:cpu|heap)profile(?:\.gz)?$/, '')
       const json = await wholeText(path, chunks, JSON_LIMITS)
-      const profiles = isSpeedscope(json)
-        ? mergeProfiles(title, parseSpeedscope(json, title))
-        : [parseCpuProfile(json, { thread, title, locate })]
-      if (hasSamples(profiles) || parseJson(json) !== undefined) return { profiles }
+      const threads = parseJsonProfile(json, { thread, title, locate })
+      if (threads !== undefined) return { profiles: mergeProfiles(title, threads) }
       return refuse(
         `${title} is not valid JSON`,
         'It may be truncated or edited. Copy the whole file again.',
       )
     }
+    case 'goroutines':
+      return { profiles: [parseGoroutineText(await wholeText(path, chunks, FOLDED_LIMITS), title)] }
     case 'folded':
       return foldedFile(await wholeText(path, chunks, FOLDED_LIMITS), title)
     case undefined:
@@ -161,6 +165,15 @@ async function wholeText(
 /** A thread with V8's idle frame, which only a wall-clock profile has. */
 const IDLE_THREAD = /^[^;\r\n]+-\d+;\(idle\) \d+\s*$/m
 
+const FOLDED_UNITS = {
+  wall: 'unstated',
+  'on-cpu': 'unstated',
+  'off-cpu': 'microseconds',
+  heap: 'bytes',
+  allocations: 'bytes',
+  goroutines: 'goroutines',
+} as const
+
 /**
  * Reads folded stacks. swimbench names its own folded files after the profile kind, and starts each stack with the
  * thread. A renamed wall-clock file is recognized by its content; otherwise its idle time would count as CPU time.
@@ -170,12 +183,11 @@ function foldedFile(text: string, title: string): ProfileFile {
     (['wall', 'off-cpu', 'on-cpu'] as const).find((one) =>
       new RegExp(`^${one}(?![a-z])`).test(title),
     ) ??
-    (['heap', 'allocations'] as const).find(
+    (['heap', 'allocations', 'goroutines'] as const).find(
       (one) => title === `${one}.folded` && text.startsWith(';'),
     ) ??
     (IDLE_THREAD.test(text) ? 'wall' : undefined)
-  const isMemory = kind === 'heap' || kind === 'allocations'
-  const counts = kind === 'off-cpu' ? 'microseconds' : isMemory ? 'bytes' : 'samples'
+  const counts = FOLDED_UNITS[kind ?? 'on-cpu']
   const hasThreads = kind !== undefined
   const options = { title, kind: kind ?? 'on-cpu', counts, hasThreads } as const
   const { before, after } = parseFoldedSides(text, options)
@@ -246,7 +258,7 @@ function readPprof(title: string, bytes: Buffer): Profile[] {
     `${title} ${parsed.ok ? 'is a pprof file without samples' : parsed.problem}`,
     {
       suggestion:
-        "Pass a CPU, heap, block or mutex profile. An idle Go member needs minutes for a CPU profile: curl -o cpu.pprof 'http://HOST/debug/pprof/profile?seconds=300'",
+        "Pass a CPU, heap, goroutine, block or mutex profile. An idle Go member needs minutes for a CPU profile: curl -o cpu.pprof 'http://HOST/debug/pprof/profile?seconds=300'",
     },
   )
 }

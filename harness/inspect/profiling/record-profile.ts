@@ -304,7 +304,7 @@ function samplingWarnings(
   const view = views.find(({ kind }) => kind === 'on-cpu' || kind === 'wall')
   if (view === undefined) return []
   const samples = shownSamples(view)
-  const isTooFew = isHandful(view.kind, samples)
+  const isTooFew = isHandful(view, samples)
   const mayLackSamples = outcome === 'complete' && (view.kind === 'on-cpu' || isTooFew)
   return presentOf([
     mayLackSamples

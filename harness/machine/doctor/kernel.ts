@@ -1,7 +1,9 @@
 /** Checks of what the kernel permits: tracing processes, opening many files, and creating network namespaces. */
+
 import { namespaceAdvice, withOwnNetworks } from '../namespaces.ts'
 import { isConfined, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
+import { isPerfRefused } from './perf-access.ts'
 import { installCommand, perfPermissionAdvice } from './tools.ts'
 
 const OPEN_FILES_MIN = 4096
@@ -45,7 +47,7 @@ async function perfParanoia(machine: Machine) {
   const text = machine.read('/proc/sys/kernel/perf_event_paranoid')
   if (text === undefined) return finding(name, 'ok', 'not restricted')
   const level = Number(text)
-  if (await isPerfRefused(machine, level)) {
+  if (await isPerfRefused(machine)) {
     const detail = `${text}: perf is refused altogether, also for your own processes. Node.js can still be profiled, with the inspector or 0x`
     return finding(name, 'warn', detail, perfPermissionAdvice(machine))
   }
@@ -54,14 +56,6 @@ async function perfParanoia(machine: Machine) {
     return finding(name, 'ok', `${text}, which does not restrict root`)
   const detail = `${text}: perf cannot profile the kernel`
   return finding(name, 'warn', detail, perfPermissionAdvice(machine))
-}
-
-/** Above level 2, Debian and Ubuntu refuse perf to ordinary users. A sandbox may refuse it at any level. */
-async function isPerfRefused(machine: Machine, level: number): Promise<boolean> {
-  if (level > 2 && !machine.isRoot) return true
-  const trial = await machine.run('perf', ['stat', '-e', 'task-clock:u', '--', 'true'])
-  if (trial === undefined) return level > 2 && isConfined(machine.read)
-  return trial.code !== 0 && /permi(?:ssion|tted)|access to performance/i.test(trial.text)
 }
 
 function ptraceScope(machine: Machine) {

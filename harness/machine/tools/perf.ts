@@ -9,6 +9,7 @@ import { type RunningCommand, startCommand } from '../command.ts'
 import { isConfined } from '../doctor/container.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import type { Machine } from '../doctor/finding.ts'
+import { isPerfRefused, paranoidLevel } from '../doctor/perf-access.ts'
 import { installCommand, perfPermissionAdvice } from '../doctor/tools.ts'
 import { readText, unlessGone } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
@@ -22,11 +23,6 @@ import {
 } from './tool.ts'
 
 export const INSTALL_PERF = 'sudo apt-get install linux-perf'
-/**
- * At this perf_event_paranoid level, users may sample only their own processes, and not the kernel. At higher levels,
- * Debian's kernels let them sample nothing.
- */
-const USER_SPACE_ONLY = 2
 /** Prevents perf from downloading debug information. */
 const OFFLINE = { DEBUGINFOD_URLS: '' }
 
@@ -36,9 +32,8 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
     const advice = installCommand(machine, 'linux-perf')
     return unavailable('perf is not installed, or does not match this kernel', advice)
   }
-  const level = paranoidLevel(machine)
-  if (!machine.isRoot && level > USER_SPACE_ONLY) {
-    const reason = `no permission to use perf: kernel.perf_event_paranoid is ${level}`
+  if (await isPerfRefused(machine)) {
+    const reason = `no permission to use perf (kernel.perf_event_paranoid is ${paranoidLevel(machine)})`
     return unavailable(reason, permissionAdvice(machine))
   }
   return { ok: true, version: versionIn(output.text, 'unknown') }
@@ -52,15 +47,12 @@ export async function perfTracingMissing(machine: Machine): Promise<Unavailable 
   return unavailable('this perf was built without tracepoints (libtraceevent)', advice)
 }
 
-/** Whether samples may include kernel stacks. */
-export function perfSeesKernel(machine: Machine): boolean {
-  return machine.isRoot || paranoidLevel(machine) < USER_SPACE_ONLY
-}
-
 export type PerfRecordOptions = AttachOptions & {
   readonly frequencyHz: number
   /** Whether to also record context switches, each with its stack. */
   readonly isOffCpu: boolean
+  /** Without permission for the kernel, perf must be told to leave it out of both the samples and their stacks. */
+  readonly seesKernel: boolean
   /** Set for code without frame pointers. If undefined, stacks are unwound by frame pointers. */
   readonly stackCopies?: StackCopies | undefined
 }
@@ -123,6 +115,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
         'record',
         // perf would otherwise look for build ids, and fill a cache in the home folder.
         ...['--no-buildid', '--no-buildid-cache'],
+        ...(options.seesKernel ? [] : ['--all-user', '--user-callchains']),
         ...unwindingArguments(options.stackCopies),
         // cpu-clock instead of cycles: many virtual machines have no cycle counter (see `perf stat -e cycles true`),
         // and every cpu-clock sample represents the same duration.
@@ -160,10 +153,6 @@ export function startPerfScript(
 export function permissionAdvice(machine: Machine): string {
   const mayBecomeRoot = !machine.isRoot && !isConfined(machine.read)
   return `${mayBecomeRoot ? 'Run as root, or: ' : ''}${perfPermissionAdvice(machine)}`
-}
-
-function paranoidLevel(machine: Machine): number {
-  return Number(machine.read('/proc/sys/kernel/perf_event_paranoid') ?? 0)
 }
 
 /**

@@ -37,8 +37,12 @@ export async function profilerFor(slot: Slot, signal: AbortSignal): Promise<Phas
   const owned = resources.move()
   return {
     async stop() {
-      const [profile] = (await attached.detach()).seen.profiles
-      return profile && withSubjectAsOwn(profile, slot.process.program.name)
+      const {
+        profiles: [profile],
+        warnings,
+      } = (await attached.detach()).seen
+      const isUserOnly = warnings.some(({ code }) => code === 'kernel-unseen')
+      return profile && { ...withSubjectAsOwn(profile, slot.process.program.name), isUserOnly }
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   }

@@ -42,8 +42,8 @@ const MEMORY_EVERY_MS = 250
 /** Each cluster of a trial gets about as many samples as one capture of `flamegraph`. */
 const CAPTURES = 4
 const HZ_MAX = 19_997
-/** These warnings of perf say that functions cannot be named. */
-const UNNAMED_FUNCTION_CODES = /stripped|-unnamed$/
+/** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
+const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
 
 export async function countSyscalls(watching: Watching): Promise<Reading> {
   requireAvailable(await strace.availability(thisMachine()))
@@ -188,7 +188,7 @@ export async function profile(
     const { seen, window } = await attached.detach()
     const [sampled] = seen.profiles
     if (!sampled?.threads.length) throw new UserError(`${backend.name} collected no samples`)
-    seen.warnings.filter(({ code }) => UNNAMED_FUNCTION_CODES.test(code)).forEach(warn)
+    seen.warnings.filter(({ code }) => MISSING_FUNCTION_CODES.test(code)).forEach(warn)
     const samplesOf = table.add(sampled)
     group.forEach((member, index) => {
       const samples = (tids[index] ?? []).flatMap(({ tid }) => samplesOf.get(tid) ?? [])

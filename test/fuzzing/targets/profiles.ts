@@ -7,7 +7,6 @@ import {
   encodePprof,
   foldedStacks,
   type Profile,
-  parseCpuProfile,
   parseFolded,
   parsePerfScript,
   parsePerfStat,
@@ -15,7 +14,8 @@ import {
   speedscopeJson,
 } from '../../../analysis/index.ts'
 import { parseCallgrind } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
-import { hasFractionalWeights } from '../../../analysis/readers/profiles/folded.ts'
+import { parseGoroutineText } from '../../../analysis/readers/profiles/goroutine-text.ts'
+import { parseJsonProfile } from '../../../analysis/readers/profiles/json-profile.ts'
 import { parseJvmStacks } from '../../../analysis/readers/profiles/jvm-stacks.ts'
 import { parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
 import { perfStatReport } from '../../../analysis/records/perf-stat-report.ts'
@@ -31,10 +31,13 @@ export const folded = stacks(withLines(sample('stacks.folded')), (text) => [
   parseFolded(text, FOLDED),
 ])
 export const cpuProfile = stacks(
-  [sample('main.cpuprofile')],
-  (text) => [parseCpuProfile(text, { thread: 'main' })],
+  ['main.cpuprofile', 'member.heapprofile', 'devtools-trace.json'].map(sample),
+  (text) => parseJsonProfile(text, { title: '', thread: 'main' }) ?? [],
   true,
 )
+export const goroutines = stacks(withLines(sample('goroutines.txt')), (text) => [
+  parseGoroutineText(text, ''),
+])
 export const profLog = stacks(
   [sample('prof-log.json')],
   (text) => [parseProfLog(text, { title: '', thread: 'main' })],
@@ -95,9 +98,7 @@ function canBeWritten(profiles: readonly Profile[]): void {
     const counts =
       kind === 'off-cpu' ? 'microseconds' : profile.unit === 'bytes' ? 'bytes' : 'samples'
     const back = parseFolded(text, { ...FOLDED, kind, counts })
-    // Fractional weights are written as they are, so the note about them returns.
-    const notes = hasFractionalWeights(profile) && hasFractionalWeights(back) ? 1 : 0
-    assert.equal(back.problems.length, notes, JSON.stringify(back.problems))
+    assert.deepEqual(back.problems, [])
     assert.equal(foldedStacks(back), text)
   }
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { presentOf } from '../../../../analysis/reports/document.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
+import { perfSeesKernel } from '../../../machine/doctor/perf-access.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
@@ -16,9 +17,9 @@ import {
   attachPerfRecord,
   perfAvailability,
   perfFrequencyHzMax,
-  perfSeesKernel,
   perfStackCopies,
   perfTracingMissing,
+  permissionAdvice,
   STACK_BYTES_MAX,
 } from '../../../machine/tools/perf.ts'
 import { hasTracepoint } from '../../../machine/tools/requirements.ts'
@@ -63,7 +64,8 @@ export const perf: Backend = {
     const { frequencyHz, isOffCpu, signal, folder } = options
     const tracingProblem = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
     if (tracingProblem !== undefined) requireAvailable(tracingProblem)
-    if (isOffCpu && !hasTracepoint(thisMachine(), 'sched/sched_switch')) {
+    const seesKernel = await perfSeesKernel(thisMachine())
+    if (isOffCpu && !(seesKernel && hasTracepoint(thisMachine(), 'sched/sched_switch'))) {
       throw new UserError('perf cannot access the context switch tracepoint', {
         suggestion:
           'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
@@ -83,6 +85,7 @@ export const perf: Backend = {
     const parts = partsOf(membersOf(target), recorders, recordingFolder)
     const recording = {
       runtime,
+      seesKernel,
       frequencyHz,
       files: parts.map(({ capturePath }) => capturePath),
       pids: membersOf(target).flat(),
@@ -93,7 +96,14 @@ export const perf: Backend = {
     const share = stackCopies && { ...stackCopies, bufferKiB: stackCopies.bufferKiB / recorders }
     const attaching = parts.map(async (part) =>
       resources.use(
-        await attachPerfRecord({ ...part, frequencyHz, isOffCpu, stackCopies: share, signal }),
+        await attachPerfRecord({
+          ...part,
+          frequencyHz,
+          isOffCpu,
+          seesKernel,
+          stackCopies: share,
+          signal,
+        }),
       ),
     )
     // If one fails, the others must be in `resources` before those are released.
@@ -117,6 +127,7 @@ type Recording = {
   readonly files: readonly string[]
   readonly frequencyHz: number
   readonly hasUnwinder: boolean
+  readonly seesKernel: boolean
 }
 
 /** With the built-in agent, only the inspected member is profiled, because its peers write no perf map. */
@@ -174,16 +185,19 @@ async function stop(
       ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
-    perfSeesKernel(thisMachine()) ? undefined : NO_KERNEL_SAMPLES,
+    recording.seesKernel ? undefined : noKernelWarning(),
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
   ])
   return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
 }
 
-const NO_KERNEL_SAMPLES: Warning = {
-  code: 'kernel-unseen',
-  message: 'the profile excludes kernel code',
-  advice: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
+function noKernelWarning(): Warning {
+  return {
+    code: 'kernel-unseen',
+    message:
+      'the profile covers user space only: time in the kernel, such as sending and receiving packets, is left out',
+    advice: permissionAdvice(thisMachine()),
+  }
 }
 
 const NO_UNWINDER: Warning = {

@@ -28,7 +28,7 @@ export function memberProfile({ cpuProfile, passS }: Sampled, title: string): Pr
     thread.hit(thread.stack(own.map((frame) => builder.frame(frame))), samples * sampleS, samples)
     durationS += samples * sampleS
   }
-  return builder.build({ title, unit: 'seconds', durationS })
+  return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
 }
 
 /** The sampled stacks from `PROFILED_FUNCTION` inwards. */

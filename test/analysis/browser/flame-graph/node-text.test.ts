@@ -39,8 +39,8 @@ describe('a node is described', () => {
     const view = diffView({ 'main;f': 500, 'main;g': 500 }, { 'main;f': 900, 'main;g': 100 })
     assert.deepEqual(textsOf(view), [
       'main | before 100 %, after 100 % | unchanged',
-      'f | Other native | before 50.0 %, after 90.0 % | +40.0 %, beyond sampling error',
-      'g | Other native | before 50.0 %, after 10.0 % | −40.0 %, beyond sampling error',
+      'f | Other code | before 50.0 %, after 90.0 % | +40.0 %, beyond sampling error',
+      'g | Other code | before 50.0 %, after 10.0 % | −40.0 %, beyond sampling error',
     ])
   })
 })

@@ -37,11 +37,11 @@ describe('folded stacks', () => {
     )
   })
 
-  test('with two fractional weights have one scale for both', () => {
+  test('with two fractional weights keep both as they are', () => {
     const sides = parseFoldedSides('main;f 0.5 2\n', { ...OPTIONS, hasThreads: false })
     assert.deepEqual(
       [sides.before, sides.after].map((side) => side?.threads[0]?.tree.self.at(-1)),
-      [5000, 20_000],
+      [0.5, 2],
     )
   })
 

@@ -92,9 +92,9 @@ describe('perf samples', () => {
     assert.deepEqual(tiers['start_thread'], {})
   })
 
-  test('of events other than clocks are counted, or weighted by the frequency', () => {
+  test('of events other than clocks are weighted by their period, or by the frequency', () => {
     const text = ON_CPU.replaceAll('cpu-clock:ppp', 'cycles:P')
-    assert.equal(only(text).unit, 'samples')
+    assert.equal(only(text).unit, 'cycles')
     const [profile] = parsePerfScript(text, { title: '', frequencyHz: 100 })
     assert.equal(profile?.unit, 'seconds')
     assert.equal(profile?.threads[1]?.tree.self.at(-1), 0.01)

@@ -65,8 +65,8 @@ test('block and mutex profiles are time off the CPU', () => {
 })
 
 test('other sample types are refused by name', () => {
-  const parsed = parsePprof(pprofOf(['goroutine/count'], [3]), '')
-  assert.match(parsed.ok ? '' : parsed.problem, /goroutine\/count/)
+  const parsed = parsePprof(pprofOf(['threadcreate/count'], [3]), '')
+  assert.match(parsed.ok ? '' : parsed.problem, /threadcreate\/count/)
 })
 
 test('negative values are counted and left out', () => {

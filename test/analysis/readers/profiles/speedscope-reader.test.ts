@@ -46,8 +46,8 @@ test('in an evented profile, the time between two events belongs to the innermos
   ].map(([type, frame, at]) => ({ type, frame, at }))
   const [profile] = read({ type: 'evented', unit: 'seconds', events })
   assert.deepEqual(
-    [profile?.kind, profile?.threads[0]?.tree.self, profile?.problems.length],
-    ['wall', [0, 4, 6], 1],
+    [profile?.kind, profile?.threads[0]?.tree.self, profile?.counts],
+    ['wall', [0, 4, 6], 'records'],
   )
 })
 

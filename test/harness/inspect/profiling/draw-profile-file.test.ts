@@ -118,11 +118,11 @@ describe('folded stacks', () => {
   })
 
   test('may have fractional weights of any size', async () => {
-    const { shares, samples } = await read(saved('fractions.folded'))
+    const { shares, counts } = await read(saved('fractions.folded'))
     assert.deepEqual(shares, { merge_state: 75.05, send_ping: 14.95, log_event: 10 })
-    assert.equal(samples, 1000)
+    assert.equal(counts, 'records')
     const small = await read('main;a 7.5e-04\nmain;b .00025\n')
-    assert.deepEqual([small.shares, small.samples], [{ a: 75, b: 25 }, 1000])
+    assert.deepEqual([small.shares, small.unit], [{ a: 75, b: 25 }, 'unknown'])
   })
 })
 

@@ -50,7 +50,9 @@ describe('the kernel checks', () => {
     }
     const refusal = { code: 255, text: 'No permission to enable task-clock:u event.' }
     assert.match(await detail('2'), /cannot profile the kernel/)
-    assert.match(await detail('3'), /refused altogether/)
+    assert.match(await detail('3', refusal), /refused altogether/)
+    // Only some distributions give the levels above 2 a meaning.
+    assert.match(await detail('3'), /cannot profile the kernel/)
     assert.match(await detail('1', refusal), /refused altogether/)
     assert.match(await detail('4', {}, true), /does not restrict root/)
   })

@@ -1,11 +1,8 @@
 /** Tests the detection of perf's availability on various machines. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import {
-  perfAvailability,
-  perfSeesKernel,
-  perfTracingMissing,
-} from '../../../../harness/machine/tools/perf.ts'
+import { perfSeesKernel } from '../../../../harness/machine/doctor/perf-access.ts'
+import { perfAvailability, perfTracingMissing } from '../../../../harness/machine/tools/perf.ts'
 import { hasTracepoint } from '../../../../harness/machine/tools/requirements.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 
@@ -61,11 +58,33 @@ describe('perf', () => {
     assert.equal(hasTracepoint(fakeMachine(), 'sched/sched_switch'), false)
   })
 
-  test('can profile the kernel for root, and for other users if permitted', () => {
-    assert.deepEqual([machine('2', true), machine('1'), machine('2')].map(perfSeesKernel), [
-      true,
-      true,
-      false,
-    ])
+  test('can profile the kernel for root, and for other users if permitted', async () => {
+    const machines = [machine('2', true), machine('1'), machine('2')]
+    assert.deepEqual(await Promise.all(machines.map(perfSeesKernel)), [true, true, false])
+  })
+
+  test('is asked what it may do, whoever the user is', async () => {
+    const refusal = {
+      code: 255,
+      text: 'Error:\nAccess to performance monitoring and observability operations is limited.',
+    }
+    const answering = (isRoot, user, kernel) =>
+      fakeMachine({
+        isRoot,
+        files: { '/proc/sys/kernel/perf_event_paranoid': '2' },
+        programs: {
+          ...INSTALLED,
+          'perf stat -e task-clock:u -- true': user,
+          'perf stat -e task-clock:k -- true': kernel,
+        },
+      })
+    const counted = (space) => ({ text: `0.40 msec task-clock:${space}` })
+    assert.equal(await perfSeesKernel(answering(true, counted('u'), refusal)), false)
+    assert.equal(await perfSeesKernel(answering(false, counted('u'), counted('ku'))), false)
+    assert.equal(await perfSeesKernel(answering(false, counted('u'), counted('k'))), true)
+    assert.ok((await perfAvailability(answering(false, counted('u'), refusal))).ok)
+    const refused = await perfAvailability(answering(false, refusal, refusal))
+    assert.ok(!refused.ok)
+    assert.match(refused.advice, /sudo sysctl kernel\.perf_event_paranoid=1$/)
   })
 })

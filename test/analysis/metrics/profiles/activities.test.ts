@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts'
+import { parseFolded } from '../../../../analysis/readers/profiles/folded.ts'
+import { headlineOf } from '../../../../analysis/reports/captures/profile-headline.ts'
+
+const LIST = 'github.com/hashicorp/memberlist'
+const DELEGATE = 'github.com/hashicorp/serf/serf.(*delegate).NotifyMsg'
+
+function view(stacks, file = 'serf') {
+  const lines = Object.entries(stacks).map(([stack, count]) => {
+    const frames = stack.split(';').map((name) => (name.endsWith(')') ? name : `${name} (${file})`))
+    return `t-1;${frames.join(';')} ${count}`
+  })
+  return viewOf(
+    parseFolded(lines.join('\n'), {
+      title: '',
+      kind: 'on-cpu',
+      counts: 'samples',
+      hasThreads: true,
+    }),
+  )
+}
+
+const SERF = view({
+  'runtime.gcBgMarkWorker;runtime.scanobject': 200,
+  [`${LIST}.decode;runtime.mallocgc;runtime.gcAssistAlloc;runtime.scanobject`]: 70,
+  [`${LIST}.decode;runtime.mallocgc`]: 130,
+  [`${LIST}.(*Memberlist).gossip;syscall.Syscall6;do_syscall_64 ([kernel]);kmalloc ([kernel])`]: 500,
+  [`${LIST}.(*Memberlist).handleUser;${DELEGATE}`]: 100,
+})
+
+test('each sample counts for one activity, and a collection within an allocation is a collection', () => {
+  assert.deepEqual(SERF.activities, [
+    { activity: 'system calls', share: 0.5 },
+    { activity: 'garbage collection', share: 0.27 },
+    { activity: 'memory allocation', share: 0.13 },
+  ])
+})
+
+test("the gossip library is charged with what it calls, except the program's callbacks", () => {
+  const { name, share, functions } = SERF.gossipLibrary
+  assert.deepEqual([name, share], ['memberlist', 0.7])
+  assert.deepEqual(
+    functions.map((one) => [one.name, one.share]),
+    [
+      [`${LIST}.(*Memberlist).gossip`, 0.5],
+      [`${LIST}.decode`, 0.2],
+    ],
+  )
+})
+
+test("the summary names activities and the library's functions instead of the runtime's", () => {
+  const text = headlineOf(SERF, false).join('. ')
+  assert.match(
+    text,
+    /garbage collection 27 %.*memberlist takes 70 %, led by \(\*Memberlist\)\.gossip \(50 %\), decode/,
+  )
+  assert.doesNotMatch(text, /scanobject|mallocgc/)
+})
+
+test("a script's function is not mistaken for libc's", () => {
+  assert.equal(view({ 'poll;free': 100 }, 'member.js').activities, undefined)
+  assert.equal(view({ 'main;free': 100 }, 'libc.so.6').activities[0].activity, 'memory allocation')
+})
