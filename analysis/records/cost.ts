@@ -23,19 +23,26 @@ const phaseName = z.enum(COST_PHASES)
 const measure = z.enum(COST_MEASURES)
 const verdict = z.enum(['regression', 'improvement', 'equivalent', 'inconclusive'])
 
-/** One member of one side, through all phases. */
+/** One attempt to take a member of one side through all phases. */
 const costRun = readonlyObject({
   side: z.enum(['base', 'candidate']),
   /** Its folder under `traces/`. */
   name: z.string(),
   /** Whether it ran under Valgrind. */
   isCounted: z.boolean(),
+  /** What it set out to take once its cluster had formed: its measures, and `updates` if the member can publish. */
+  offers: z
+    .array(z.enum([...COST_MEASURES, 'updates']))
+    .readonly()
+    .optional(),
   /** Each value is per unit of work. A measure that the run could not take is absent. */
   phases: z.partialRecord(phaseName, z.partialRecord(measure, z.number())),
   /** Where a member may rightly do less than was planned: the share of the updates or probe cycles that it did. */
   done: z.partialRecord(phaseName, z.number()).optional(),
-  /** The member exited or did not do its work. A member under Valgrind is never the cause. */
+  /** What counts against the subject. */
   failure: runFailure.optional(),
+  /** A failure that Valgrind may have caused. Only runs without it can tell. */
+  undecided: runFailure.optional(),
   /** Why the run has no values, if that does not count against the subject. */
   spoiledBy: z.string().optional(),
 })
@@ -96,6 +103,15 @@ const side = readonlyObject({
   /** The name of the subject. */
   subject: z.string(),
   commit: readonlyObject({ sha: z.string(), dirty: z.boolean() }).nullable(),
+  /** What --resume builds, although its branch may have moved. Absent in files of 0.7.0. */
+  revision: readonlyObject({
+    name: z.string(),
+    commit: z
+      .object({ sha: z.string(), dirty: z.boolean(), ref: z.string().nullable() })
+      .nullable(),
+    checkout: z.string(),
+    subject: z.string(),
+  }).optional(),
 })
 
 const costMeasurement = readonlyObject({
@@ -107,7 +123,13 @@ const costMeasurement = readonlyObject({
   base: side,
   candidate: side,
   ...findings,
+  /** The metrics that a ✓ needs, such as `cost.join.instructions`. Absent in files of 0.7.0. */
+  required: z.array(z.string()).readonly().optional(),
+  /** Set until the last round has ended. */
+  isUnfinished: z.literal(true).optional(),
   runs: z.array(costRun).readonly(),
+  /** The runs in a smaller cluster or under a profiler. Their failures count, and their values do not. */
+  explainingRuns: z.array(costRun).readonly().optional(),
   warnings: z.array(warning).readonly(),
 })
 
@@ -120,6 +142,7 @@ export type CostMeasurement = z.infer<typeof costMeasurement>
 export type CostPhaseName = z.infer<typeof phaseName>
 export type CostMeasure = z.infer<typeof measure>
 export type CostRun = z.infer<typeof costRun>
+export type CostOffer = NonNullable<CostRun['offers']>[number]
 export type CostValues = Partial<Record<CostMeasure, number>>
 export type CostChange = z.infer<typeof costChange>
 export type CostFunction = z.infer<typeof costFunction>

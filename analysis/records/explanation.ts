@@ -3,6 +3,7 @@
  * absent if the tool that takes it was not available.
  */
 import { z } from 'zod'
+import { runFailure } from './failures.ts'
 import { LAYER_NAMES } from './layer-names.ts'
 import { memberExit } from './member-exit.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
@@ -31,13 +32,15 @@ const memberTrial = z.object({
 /** Clusters, each with its members in the order of their start. */
 const clusters = z.array(z.array(memberTrial))
 
-/** A cluster that was started for a trial. Those with `exits` have no readings. */
+/** A cluster that was started for a trial. One that lost a member has no readings. */
 const trial = z.object({
   side: z.enum(['base', 'candidate']),
   /** The folder under `traces/` that has its members' output. */
   name: z.string(),
   nodes: index,
-  exits: z.array(memberExit),
+  exits: z.array(memberExit).readonly(),
+  /** What counts against its side. Files of 0.7.0 and earlier have only `exits`. */
+  failure: runFailure.optional(),
 })
 
 const explanation = z.object({

@@ -20,6 +20,7 @@ export const FAILURE_KINDS = [
   'probes-unanswered',
   'wrong-member-list',
   'fell-apart',
+  'work-undone',
   'missed-expectation',
   'crashes-missed',
   'saturated',

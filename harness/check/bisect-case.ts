@@ -25,9 +25,9 @@ import type { Context } from '../experiment/engine.ts'
 import { pinConditions } from '../experiment/storage.ts'
 import { seedOf } from '../experiment/trial.ts'
 import { UserError } from '../machine/errors.ts'
-import { readBisection } from '../measurements/bisect/bisect.ts'
 import {
   openRange,
+  readBisection,
   reopened,
   revisionOf,
   type StepResult,

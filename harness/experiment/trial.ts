@@ -9,23 +9,26 @@ import type { RunOptions } from '../run/run-options.ts'
 
 export type TrialOptions = Omit<RunOptions, 'name' | 'resultsDir' | 'tracesDir' | 'signal'>
 
-export type Trial = {
+/** What the engine knows about a trial of any kind. */
+export type PlannedTrial = {
   /** The folder name of the first attempt. Later attempts add `-2`, `-3` and so on. */
   readonly name: string
   readonly label: string
   /** Trials of the same program and settings. An arm that keeps failing is given up. */
   readonly arm?: string
-  readonly options: TrialOptions
 }
 
+/** A trial that leaves a run record. */
+export type Trial = PlannedTrial & { readonly options: TrialOptions }
+
 /** A cluster that broke while forming leaves both a record and an error. */
-export type Attempt = {
-  readonly record?: RunRecord | undefined
+export type Attempt<R = RunRecord> = {
+  readonly record?: R | undefined
   readonly error?: UserError | undefined
 }
 
 /** The last attempt at a trial. It is usable unless it has a `problem`. */
-export type TrialResult<T extends Trial = Trial> = Attempt & {
+export type TrialResult<T extends PlannedTrial = Trial, R = RunRecord> = Attempt<R> & {
   readonly trial: T
   readonly problem?: RunProblem | undefined
   /** The problems of all attempts at the trial, including the last. */

@@ -1,4 +1,5 @@
 /** `bisect --case`: its options, and how each commit is opened for the case. */
+
 import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
@@ -13,6 +14,7 @@ import {
   toggle,
   withDefaults,
 } from '../machine/option.ts'
+import { requireNetwork } from '../measurements/building/network-needs.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import type { MeasurementHandle } from './measurement.ts'
@@ -95,6 +97,7 @@ export async function performCaseBisect(
   owner.pin({ seed })
   const { bisectCase } = await import('../check/bisect-case.ts')
   const context = await session.experimentContext()
+  if (!given.simulate && context.executor === undefined) await requireNetwork()
   return await bisectCase({
     ...range,
     ...context,

@@ -97,7 +97,8 @@ export async function performBisect(
   session: Session,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
   await using owner = await MeasurementHandle.open(BISECT, ends, callerInput)
-  const { bisect, readBisection } = await import('../measurements/bisect/bisect.ts')
+  const { bisect } = await import('../measurements/bisect/bisect.ts')
+  const { readBisection } = await import('../measurements/bisect/search-commits.ts')
   const resumeFrom = owner.resumed?.folder
   const stored = resumeFrom && ends.length === 0 ? await readBisection(resumeFrom) : undefined
   const [good, bad] = stored ? [stored.good.sha, stored.bad.sha] : ends
@@ -136,7 +137,7 @@ async function performCostBisect(
   session: Session,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
   const given = readOptions(await withScenario(bisectOptions, owner.input['scenario']), owner.input)
-  const subjects = costSubjectsFrom(given, ['metric', 'blocks', 'explain', 'resume'])
+  const subjects = costSubjectsFrom(given, ['metric', 'blocks', 'explain'])
   const followed = costMetricNamed(given.metric)
   if (given.metric !== undefined && followed === undefined) {
     refuse(
@@ -194,6 +195,7 @@ export async function bisectRequestFrom(
     margin,
     blocks,
     seed: given.seed,
+    isSerial: given.serial,
     // The untimed trials have no peers.
     explains: explains && !hasPeers,
   }

@@ -10,6 +10,7 @@ import type { Context } from '../experiment/engine.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { type Input, readOptions, refuse, withDefaults } from '../machine/option.ts'
+import { requireNetwork } from '../measurements/building/network-needs.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { CHECK_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
@@ -60,6 +61,7 @@ export async function performCheck(
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
   const context = { ...(await session.experimentContext()), owner }
+  if (!given.simulate && context.executor === undefined) await requireNetwork()
   const named = given.case ?? (given.schedule === undefined ? [ALL] : [])
   const cases = CASE_NAMES.filter((name) => named.includes(name) || named.includes(ALL))
   const hasRandom = named.includes(RANDOM) || given.schedule !== undefined

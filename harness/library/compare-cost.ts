@@ -28,6 +28,7 @@ const REPEATED_OPTIONS = [
   'nodes',
   'build',
   'start',
+  'serial',
   ...Object.keys(protocolOptions),
 ]
 
@@ -41,8 +42,8 @@ export function bisectFlagsFrom(table: OptionTable, input: Input): string[] {
 export function costSubjectsFrom(
   given: Given<typeof interleavedOptions>,
   own: readonly string[],
-): Pick<CostSubjects, 'size' | 'project' | 'settings'> {
-  const allowed = ['cost', 'seed', 'out', ...REPEATED_OPTIONS, ...own]
+): Pick<CostSubjects, 'size' | 'project' | 'settings' | 'isSerial'> {
+  const allowed = ['cost', 'seed', 'out', 'resume', ...REPEATED_OPTIONS, ...own]
   const conflict = Object.keys(given).find((name) => !allowed.includes(name))
   if (conflict !== undefined) {
     refuse(
@@ -54,5 +55,6 @@ export function costSubjectsFrom(
     size: { peers: given.peers, nodes: given.nodes },
     project: projectFrom(given),
     settings: settingsRequest(given),
+    isSerial: given.serial,
   }
 }

@@ -1,5 +1,6 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 
+import { randomInt } from 'node:crypto'
 import { currentName } from '../../analysis/records/former-names.ts'
 import { refuseScriptedMetrics } from '../cluster/peers/peer-options.ts'
 import { UserError } from '../machine/errors.ts'
@@ -25,6 +26,7 @@ import type { SweepPoint } from '../measurements/sweep/sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import {
   BLOCKS_FILE,
+  COST_FILE,
   findMeasurement,
   holding,
   SURVEY_FILE,
@@ -100,7 +102,7 @@ const COMPARE: MeasurementKind = {
   async find(name, resultsDir) {
     const { holdsSurvey, findSurvey } = await import('../records/store/survey-store.ts')
     if (!(await holdsSurvey(name, resultsDir)))
-      return findMeasurement(name, resultsDir, BLOCKS_FILE)
+      return findMeasurement(name, resultsDir, BLOCKS_FILE, COST_FILE)
     return (await findSurvey(name, resultsDir, 'compare')).folder
   },
 }
@@ -133,9 +135,16 @@ export async function performCompare(
       refuse('a comparison of two sides cannot be resumed as a sweep', 'Leave out --resume.')
     return await performSweep(owner, table, given, session)
   }
+  const isStoredCost = resumed !== undefined && holding(COST_FILE)(resumed.folder)
+  if (isStoredCost && resumed.input['cost'] !== true)
+    refuse(
+      'an earlier release made this --cost comparison, and it cannot be resumed',
+      'Repeat its command without --resume.',
+    )
   if (given.cost && !given.all) {
-    if (resumed !== undefined) refuse('--cost cannot be resumed', 'Leave out --resume.')
-    return await performCost(sides, given, bisectFlagsFrom(table, input), session)
+    if (resumed !== undefined && !isStoredCost)
+      refuse('a comparison of runs cannot be resumed with --cost', 'Leave out --resume.')
+    return await performCost(sides, owner, given, bisectFlagsFrom(table, input), session)
   }
   const { margin, seed, html, markdown, csv, junit, normalize: normalizeBy } = given
   const values = valuesFor(given)
@@ -157,6 +166,7 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
     stages,
+    isSerial: given.serial,
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
     blocks: await plannedBlocks(owner, callerInput, values.blocks),
     seed,
@@ -180,6 +190,7 @@ const COST_OPTIONS = ['measure', 'blocks', 'budget', 'explain', 'html', 'markdow
 
 async function performCost(
   sides: readonly string[],
+  owner: MeasurementHandle,
   given: GivenOptions,
   bisectFlags: readonly string[],
   session: Session,
@@ -189,7 +200,9 @@ async function performCost(
   if (given.blocks === 1) refuse('--cost needs at least 2 --blocks', 'Leave out --blocks.')
   if (given.budget !== undefined && given.blocks !== undefined)
     refuse('--budget cannot be used with --blocks', 'Remove one of the two flags.')
-  const { base = '', candidate } = questionFrom(sides, given)
+  const { base, candidate } = questionFrom(sides, given)
+  const seed = given.seed ?? randomInt(2 ** 32)
+  owner.pin({ seed })
   const { margin, explain, out, html, markdown, csv, junit } = valuesFor(given)
   const { compareCost } = await import('../measurements/cost/compare-cost.ts')
   const request = {
@@ -200,7 +213,9 @@ async function performCost(
     margin,
     runs: given.blocks,
     budgetMs: given.budget,
-    seed: given.seed,
+    seed,
+    resumed: owner.resumed?.folder,
+    owner,
     explains: explain,
     bisectFlags,
     ...(await session.experimentContext()),
@@ -233,7 +248,7 @@ async function laterStages(given: GivenOptions): Promise<StageRequests> {
       ...withoutUpdates(given),
       scenario: 'crash',
       duration: CRASH_RUN_MS,
-      jobs: 'auto',
+      jobs: given.serial ? 1 : 'auto',
     }),
     updates: await stageOf({
       ...UPDATE_RUNS,

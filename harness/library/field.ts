@@ -1,4 +1,5 @@
 /** `field`: its options, and the function behind the command. */
+
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join, resolve } from 'node:path'
@@ -20,6 +21,7 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { requireLinux } from '../machine/platform.ts'
+import { requireNetwork } from '../measurements/building/network-needs.ts'
 import type { FieldOptions } from '../measurements/field/measure-field.ts'
 import { DESIGN, SIZES, USUAL_KINDS } from '../measurements/field/scenarios.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
@@ -120,10 +122,12 @@ export async function performField(
   // The stored runs are read before the builds start, so they must not change from here on.
   if (values.from === undefined && existsSync(options.resultsDir))
     await owner.lock(options.resultsDir)
-  const result =
-    values.from === undefined
-      ? await measureField({ ...options, owner, ...(await session.experimentContext()) })
-      : await readField(values.from)
+  const measure = async () => {
+    const context = await session.experimentContext()
+    if (context.executor === undefined) await requireNetwork()
+    return await measureField({ ...options, owner, ...context })
+  }
+  const result = values.from === undefined ? await measure() : await readField(values.from)
   const written = await writeField(result, options.resultsDir, values.publish)
   return { ...written, result, isInterrupted: session.signal.aborted }
 }

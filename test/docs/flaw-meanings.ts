@@ -11,6 +11,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'logged-error': 'A member logged an error',
   incomplete: 'A case did not form its cluster or did not finish',
   'missed-expectation': 'An expectation of a case was not met',
+  'work-undone': 'The member of a cost run did not do the work of a phase',
   'thread-crash-on-stop': 'A thread crashed while its member left or stopped',
   race: 'A race detector reported a data race',
   'many-errors': 'Members logged 1,000 error lines or more',

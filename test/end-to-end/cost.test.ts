@@ -4,13 +4,14 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { judgeEnding } from '../../analysis/judgement/cost/cost-failures.ts'
 import { COST_PHASES } from '../../analysis/records/cost.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { Callgrind, callgrindAvailability } from '../../harness/machine/tools/callgrind.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
+import { attemptCostRun } from '../../harness/measurements/cost/attempt.ts'
 import { NO_OWN_SYNCS } from '../../harness/measurements/cost/cost-cluster.ts'
 import { peerWork } from '../../harness/measurements/cost/peer-work.ts'
-import { runCost } from '../../harness/measurements/cost/run-cost.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
@@ -85,7 +86,7 @@ test('memberlist does the work of every phase under Valgrind', {
 }, async () => {
   await using folder = await temporaryFolder()
   const { program, protocol } = await openSubject('memberlist', { preferred: NO_OWN_SYNCS })
-  const measured = await runCost({
+  const attempt = await attemptCostRun({
     program,
     protocol,
     members: 100,
@@ -96,6 +97,17 @@ test('memberlist does the work of every phase under Valgrind', {
     tracesDir: folder.path,
     signal: NEVER,
   })
+  assert.deepEqual(judgeEnding({ name: 'run', isCounted: true }, attempt), {})
+  assert.deepEqual(attempt.offers.toSorted(), [
+    'allocatedBytes',
+    'allocations',
+    'instructions',
+    'liveBytes',
+    'sentBytes',
+    'syscalls',
+    'updates',
+  ])
+  const measured = attempt.phases
   assert.deepEqual(
     measured.map(({ name, work }) => [name, work]),
     [

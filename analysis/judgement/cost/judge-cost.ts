@@ -20,13 +20,25 @@ import {
   type CostPhaseName,
   type CostRun,
 } from '../../records/cost.ts'
+import type { Evidence } from '../../records/evidence.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
-import { countFailures } from '../failures/run-failures.ts'
+import { describeFailure } from '../failures/run-failures.ts'
 import type { ComparisonEvidence } from '../verdicts/comparison.ts'
+import { usableRun } from '../verdicts/decide.ts'
+import { failureCountsOf, undecidedRuns } from './cost-failures.ts'
+import { judgedRuns, requiredOf } from './required-evidence.ts'
 
 export type Measured = Pick<
   CostMeasurement,
-  'members' | 'among' | 'uncountedBecause' | 'functions' | 'growth' | 'runs'
+  | 'members'
+  | 'among'
+  | 'uncountedBecause'
+  | 'functions'
+  | 'growth'
+  | 'required'
+  | 'isUnfinished'
+  | 'runs'
+  | 'explainingRuns'
 >
 
 /** `isGate` raises each margin to that of `compare --all`. */
@@ -52,6 +64,7 @@ export type CostJudgement = {
 export const LISTED_CHANGE = 0.02
 const CONFIDENCE = { change: 0.999, suspicion: 0.99, anotherLook: 0.95, equivalence: 0.9 }
 const RUNS_MIN = 2
+const INTERRUPTED = 'the measurement was interrupted'
 /** With this many degrees of freedom, Student's t is the normal distribution. */
 const KNOWN_DEVIATION_DEGREES = 1000
 /** Real copies start and leave at times that the machine decides. */
@@ -65,18 +78,16 @@ const WORK_SHARE_MIN = 0.9
 /** A smaller loss counts too, if the gap between the sides' runs exceeds this part and the range within each side. */
 const WORK_GAP_MIN = 0.01
 
-/** Whether a run has the other measures can depend on chance. Missing instructions are a shortfall. */
-const EXACT_MEASURES: readonly CostMeasure[] = ['allocations', 'allocatedBytes', 'sentBytes']
-
 type Cell = CostCell & {
   /** The verdict is `equivalent` only if this cell is. */
-  readonly isRequired: boolean
+  readonly mustBePrecise: boolean
   readonly deviation: number
   /** The interval of the logarithm of candidate ÷ base. */
   boundsAt(confidence: number): readonly [number, number]
 }
 
-export function judgeCost(measured: Measured, criteria: CostCriteria): CostJudgement {
+export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgement {
+  const measured = { ...stored, runs: judgedRuns(stored) }
   const { runs, members, among, uncountedBecause, functions, growth } = measured
   const cells = COST_PHASES.flatMap((phase) =>
     COST_MEASURES.flatMap((measure) => cellOf(measured, phase, measure, criteria) ?? []),
@@ -87,17 +98,21 @@ export function judgeCost(measured: Measured, criteria: CostCriteria): CostJudge
   const isBetter = (cell: Cell, confidence: number): boolean =>
     1 / (1 + cell.change) >= 1 + cell.margin && cell.boundsAt(confidence)[1] < 0
   const mayBeWorse = undecided.filter((cell) =>
-    cell.isRequired
+    cell.mustBePrecise
       ? cell.boundsAt(CONFIDENCE.equivalence)[1] >= Math.log1p(cell.margin)
       : isWorse(cell, CONFIDENCE.suspicion),
   )
   const hidden = hiddenByRestOfBase(measured, cells)
-  const shortfall = shortfallOf(measured, cells, hidden)
+  const excused = hidden.flatMap(({ phase }) =>
+    COST_MEASURES.map((measure) => ({ phase, measure })),
+  )
+  const values = valueEvidence(measured, [...cells, ...excused])
+  const shortfall = shortfallOf(runs, values)
   const lessWork = lessWorkFlaws(runs)
   const has = (verdict: Verdict): boolean => cells.some((cell) => cell.verdict === verdict)
   const isUndecided =
     mayBeWorse.length > 0 ||
-    undecided.some((cell) => cell.isRequired || isBetter(cell, CONFIDENCE.suspicion))
+    undecided.some((cell) => cell.mustBePrecise || isBetter(cell, CONFIDENCE.suspicion))
   const verdict = has('regression')
     ? 'regression'
     : shortfall !== undefined || lessWork.length > 0
@@ -112,13 +127,14 @@ export function judgeCost(measured: Measured, criteria: CostCriteria): CostJudge
       isWorse(cell, CONFIDENCE.anotherLook) ||
       (verdict !== 'improvement' && isBetter(cell, CONFIDENCE.anotherLook)),
   )
-  const doubted = [
-    ...(verdict === 'improvement' ? mayBeWorse : []),
-    ...newlyAboveRest(runs, cells),
-    ...hidden,
-  ]
+  const doubted = [...(verdict === 'improvement' ? mayBeWorse : []), ...hidden]
   const doubts = verdict === 'regression' ? [] : doubted.slice(0, 1).map(doubtAbout)
-  const deviations = cells.filter(({ isRequired }) => isRequired).map((cell) => cell.deviation)
+  const undecidedExplainingRun = [undecidedText(stored.explainingRuns ?? []) ?? []]
+    .flat()
+    .map((message) => ({ kind: 'cost-undecided', message, advice: null }))
+  const deviations = cells
+    .filter(({ mustBePrecise }) => mustBePrecise)
+    .map((cell) => cell.deviation)
   return {
     cost: {
       members,
@@ -129,7 +145,12 @@ export function judgeCost(measured: Measured, criteria: CostCriteria): CostJudge
       ...(growth && { growth }),
     },
     verdict,
-    evidence: { failures: failuresOf(measured), flaws: [...lessWork, ...doubts], shortfall },
+    evidence: {
+      required: [...values, ...runEvidence(stored)],
+      failures: failureCountsOf(stored),
+      flaws: [...lessWork, ...doubts, ...undecidedExplainingRun],
+      shortfall: shortfall ?? undecidedText(stored.runs) ?? (stored.isUnfinished && INTERRUPTED),
+    },
     isOpen:
       verdict !== 'regression' && (verdict === 'inconclusive' || doubts.length > 0 || isPromising),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
@@ -214,7 +235,7 @@ function cellOf(
     return [estimate - reach, estimate + reach]
   }
   const [low, high] = boundsAt(CONFIDENCE.change)
-  const verdict = verdictOf(estimate, boundsAt, margin)
+  const verdict = cellVerdict(estimate, boundsAt, margin)
   const isTooEarly =
     isRough && measure === 'cpuS' && among === 'copies' && count < COPY_CPU_RUNS_MIN
   return {
@@ -227,13 +248,13 @@ function cellOf(
     margin,
     verdict: isTooEarly && verdict !== 'equivalent' ? 'inconclusive' : verdict,
     runs: count,
-    isRequired: isMain && (among === 'peers' || phase === 'idle'),
+    mustBePrecise: isMain && (among === 'peers' || phase === 'idle'),
     deviation,
     boundsAt,
   }
 }
 
-function verdictOf(estimate: number, boundsAt: Cell['boundsAt'], margin: number): Verdict {
+function cellVerdict(estimate: number, boundsAt: Cell['boundsAt'], margin: number): Verdict {
   const limit = Math.log1p(margin)
   const least = Math.log1p(Math.min(LISTED_CHANGE, margin / 2))
   const [low, high] = boundsAt(CONFIDENCE.change)
@@ -255,23 +276,44 @@ function phasesOf(cells: readonly Cell[]): Cost['phases'] {
   })
 }
 
-/** A phase whose main measure some run has must have it in enough runs of both sides. So must `idle`. */
-function shortfallOf(
-  measured: Measured,
-  cells: readonly Cell[],
-  excused: readonly CostTarget[],
-): string | undefined {
-  const { runs } = measured
-  const main = mainMeasure(measured)
-  const lacking = COST_PHASES.filter(
-    (phase) =>
-      (phase === 'idle' || runs.some((run) => run.phases[phase]?.[main] !== undefined)) &&
-      ![...cells, ...excused].some((one) => one.phase === phase && one.measure === main),
+/** A usable run of each side, and each required measure in enough runs of both. */
+function valueEvidence(measured: Measured, present: readonly CostTarget[]): Evidence[] {
+  const usable = (['base', 'candidate'] as const).map((side) =>
+    usableRun(
+      measured.runs.some((run) => run.side === side && Object.keys(run.phases).length > 0),
+      `the ${side}`,
+    ),
   )
-  if (lacking.length === 0) return undefined
+  const byMeasure = Map.groupBy(requiredOf(measured), ({ measure }) => measure)
+  const values = [...byMeasure].map(([measure, required]) => {
+    const missing = required.filter(
+      ({ phase }) => !present.some((one) => one.phase === phase && one.measure === measure),
+    )
+    const phases = (missing.length > 0 ? missing : required).map(({ phase }) => phase)
+    const name = `${MEASURES[measure].heading} (${phases.join(', ')})`
+    return { name, isPresent: missing.length === 0 }
+  })
+  return [...usable, ...values]
+}
+
+function shortfallOf(runs: readonly CostRun[], values: readonly Evidence[]): string | undefined {
+  if (values.every(({ isPresent }) => isPresent)) return undefined
   const cause = runs.findLast(({ spoiledBy }) => spoiledBy !== undefined)?.spoiledBy
-  const phases = cells.length === 0 ? 'the phases' : new Intl.ListFormat('en').format(lacking)
-  return `${phases} could not be measured on both sides${cause === undefined ? '' : ` (${cause})`}`
+  return `too few runs have the values that a verdict needs${cause === undefined ? '' : ` (${cause})`}`
+}
+
+/** What the runs must show besides their values. */
+function runEvidence({ runs, isUnfinished }: Measured): Evidence[] {
+  return [
+    { name: 'the last round of runs', isPresent: !isUnfinished },
+    { name: 'the cause of every failure', isPresent: undecidedRuns(runs).length === 0 },
+  ]
+}
+
+function undecidedText(runs: readonly CostRun[]): string | undefined {
+  const [{ side, undecided } = {}] = undecidedRuns(runs)
+  if (undecided === undefined) return undefined
+  return `under Valgrind, ${describeFailure(undecided, `the ${side}`)}. That has not happened without Valgrind, but nothing shows that Valgrind is the cause`
 }
 
 function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
@@ -297,27 +339,8 @@ function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
 }
 
 /**
- * A phase has no value for a measure that is mostly the cost of resting. If every run of the candidate has one and no run of
- * the base, although resting costs both the same, then the phase may have become dearer by any amount.
- */
-function newlyAboveRest(runs: readonly CostRun[], cells: readonly Cell[]): CostTarget[] {
-  const steadyAtRest = cells.filter(
-    ({ phase, measure, verdict }) =>
-      phase === 'idle' && verdict === 'equivalent' && EXACT_MEASURES.includes(measure),
-  )
-  return COST_PHASES.flatMap((phase) =>
-    steadyAtRest.flatMap(({ measure, runs: count }) => {
-      const isNew =
-        valuesOf(runs, 'base', phase, measure).length === 0 &&
-        valuesOf(runs, 'candidate', phase, measure).length >= count
-      return isNew ? [{ phase, measure }] : []
-    }),
-  )
-}
-
-/**
- * The phases that the base performed without a value, because it spends so much more at rest than the candidate. A commit
- * that removes a busy loop has them. That is an improvement, although such a phase may also have become dearer.
+ * The phases that the base performed without a value, because version 0.7.0 dropped one that was mostly the cost of resting.
+ * A commit that removes a busy loop has them. That is an improvement, although such a phase may also have become dearer.
  */
 function hiddenByRestOfBase(measured: Measured, cells: readonly Cell[]): CostTarget[] {
   const { runs } = measured
@@ -337,16 +360,4 @@ function hiddenByRestOfBase(measured: Measured, cells: readonly Cell[]): CostTar
 function doubtAbout({ phase, measure }: CostTarget): ComparisonFlaw {
   const message = `a regression of ${MEASURES[measure].noun} in the ${phase} phase is not ruled out`
   return { kind: 'cost-undecided', message, advice: null }
-}
-
-/** A member under Valgrind is no evidence either way: Valgrind may be why it failed. Its copies are evidence. */
-function failuresOf({ runs, among }: Measured): ComparisonEvidence['failures'] {
-  const countOf = (side: CostRun['side']) =>
-    countFailures(
-      runs
-        .filter((run) => run.side === side && run.spoiledBy === undefined)
-        .filter((run) => among === 'copies' || !run.isCounted)
-        .map(({ failure }) => failure),
-    )
-  return { base: countOf('base'), candidate: countOf('candidate') }
 }

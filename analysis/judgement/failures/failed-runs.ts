@@ -1,11 +1,11 @@
 /** What the failed runs of a comparison's two sides mean. `failures/attribute.ts` decides whose fault they are. */
 
 import type { UntimedTrial } from '../../records/explanation.ts'
-import type { FailureCount, Failures, ShownFailure } from '../../records/failures.ts'
-import { causeOf, shownOf } from './failure.ts'
+import type { FailureCount, Failures, RunFailure, ShownFailure } from '../../records/failures.ts'
+import { runFailureOf } from './conduct.ts'
+import { causeOf } from './failure.ts'
 import { type AttributedFailure, attributeTallies, countShown } from './failure-tally.ts'
-import { exitFailure } from './reported-failures.ts'
-import { describeFailures, preventsProfiling, quoteOf } from './run-failures.ts'
+import { countFailures, describeFailures, preventsProfiling, quoteOf } from './run-failures.ts'
 
 export type FailureCounts = Pick<Failures, 'base' | 'candidate' | 'errorShare'>
 
@@ -36,42 +36,32 @@ export function isCandidateBroken(failures: FailureCounts): boolean {
   return blamedSide(failures) === 'candidate' && preventsProfiling(failures.candidate)
 }
 
-/**
- * If a member exited in any untimed trial, adds all trials to their side's counts as runs. A trial with an exit counts
- * as a failed run.
- */
-export function withTrialExits(
+/** If any untimed trial failed, adds all trials to their side's counts as runs. */
+export function withTrialFailures(
   counts: FailureCounts | undefined,
   trials: readonly UntimedTrial[] = [],
 ): FailureCounts | undefined {
-  if (trials.every(({ exits }) => exits.length === 0)) return counts
+  const failureOf = ({ name, nodes, exits, failure }: UntimedTrial): RunFailure | undefined =>
+    failure ?? runFailureOf(name, { config: { nodes }, exits: [...exits], warnings: [] })
+  if (!trials.some(failureOf)) return counts
   const countOf = (side: UntimedTrial['side']): FailureCount => {
-    const { runs = 0, failed = 0, exited = 0, example } = counts?.[side] ?? {}
-    const sideTrials = trials.filter((trial) => trial.side === side)
-    const failures = sideTrials
-      .filter(({ exits }) => exits.length > 0)
-      .map(({ name: run, nodes, exits }) => ({
-        name: 'exit' as const,
-        run,
-        nodes,
-        exits,
-        isAtStart: false,
-        advice: null,
-      }))
-    const shown = countShown([
-      ...(counts?.[side].shown ?? []).flatMap(({ runs: count, ...one }) =>
-        Array.from({ length: count }, () => [one]),
+    const ofTrials = countFailures(trials.filter((trial) => trial.side === side).map(failureOf))
+    const ofRuns = counts?.[side]
+    if (ofRuns === undefined) return ofTrials
+    const shown = countShown(
+      [...(ofRuns.shown ?? []), ...(ofTrials.shown ?? [])].flatMap(({ runs, ...one }) =>
+        Array.from({ length: runs }, () => [one]),
       ),
-      ...failures.map(({ exits }) => exits.slice(0, 1).map((exit) => shownOf(exitFailure(exit)))),
-    ])
-    const firstFailure = exited > 0 ? example : (failures[0] ?? example)
+    )
+    const hasFirstExit = ofRuns.exited === 0 && ofTrials.exited > 0
+    const example = hasFirstExit ? ofTrials.example : (ofRuns.example ?? ofTrials.example)
     return {
-      ...counts?.[side],
-      runs: runs + sideTrials.length,
-      failed: failed + failures.length,
-      exited: exited + failures.length,
+      ...ofRuns,
+      runs: ofRuns.runs + ofTrials.runs,
+      failed: ofRuns.failed + ofTrials.failed,
+      exited: ofRuns.exited + ofTrials.exited,
       ...(shown.length > 0 && { shown }),
-      ...(firstFailure && { example: firstFailure }),
+      ...(example && { example }),
     }
   }
   return { ...counts, base: countOf('base'), candidate: countOf('candidate') }

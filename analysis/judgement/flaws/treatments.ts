@@ -59,6 +59,7 @@ const TABLE = {
   'probes-unanswered':      ['subject',   'fail',  'fail',    'fail',    'fail',    'fail',    'fail'],
   'wrong-member-list':      ['subject',   'fail',  'fail',    'fail',    'fail',    'fail',    'fail'],
   'fell-apart':             ['subject',   'keep',  'count',   'count',   'keep',    'keep',    'keep'],
+  'work-undone':            ['subject',   'keep',  'fail',    'fail',    'keep',    'keep',    'keep'],
   'exit-on-stop':           ['subject',   'fail',  'count',   'count',   'fail',    'count',   'keep'],
   'thread-crash-on-stop':   ['subject',   'fail',  'count',   'count',   'fail',    'count',   'keep'],
   'race':                   ['subject',   'fail',  'count',   'count',   'fail',    'count',   'count'],
@@ -101,13 +102,14 @@ const TABLE = {
   'pattern-unmatched':      ['swimbench', 'keep',  'keep',    'keep',    'keep',    'keep',    'keep'],
 } as const satisfies Record<string, Row>
 
-/** These failures need a case's deadlines or another side to mean anything, so no run has them as flaws of its own. */
+/** These failures need a case's deadlines, a cost run's work or another side to mean anything, so no run has them as flaws of its own. */
 const ONLY_FAILURES = [
   'flood',
   'growth',
   'logged-error',
   'incomplete',
   'missed-expectation',
+  'work-undone',
 ] as const satisfies readonly FailureKind[]
 
 export type FlawKind = Exclude<keyof typeof TABLE, (typeof ONLY_FAILURES)[number]>

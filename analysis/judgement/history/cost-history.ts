@@ -1,6 +1,7 @@
 /** Cost measurements as the runs and metrics of a history. */
 import { COST_METRICS, type CostMetric } from '../../metrics/cost/cost-metrics.ts'
 import type { CostMeasurement } from '../../records/cost.ts'
+import { judgedRuns } from '../cost/required-evidence.ts'
 import type { HistoryRun } from './history.ts'
 
 /**
@@ -8,7 +9,8 @@ import type { HistoryRun } from './history.ts'
  * as in the comparison itself.
  */
 export function costHistoryRuns(measurement: CostMeasurement, id: string): HistoryRun[] {
-  const { runs, startedAt, members, among, conditions, uncountedBecause } = measurement
+  const { startedAt, members, among, conditions, uncountedBecause } = measurement
+  const runs = judgedRuns(measurement)
   const counted = runs.filter(({ isCounted }) => isCounted)
   return runs
     .filter(({ phases }) => Object.keys(phases).length > 0)

@@ -4,6 +4,7 @@ import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
 import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
+import type { Evidence } from '../../records/evidence.ts'
 import { costClause, culpritOf } from '../cost/describe-change.ts'
 import { cellsOf, isListed, judgeCost, leadingCell, type Measured } from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
@@ -13,7 +14,28 @@ import { worstOf } from './judge-sections.ts'
 /** A text says why the cost has no runs. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Measured & { readonly flags: readonly string[] }) | string
 
-/** Appends the section. If it is not measured, the verdict of the other five stands. */
+export const OTHER_EXECUTOR = 'not tried, because the runs are made by another executor'
+
+/** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
+export function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
+  if (stage === undefined) return []
+  const name = 'the cost section'
+  if (typeof stage === 'string') {
+    const applies = stage !== OTHER_EXECUTOR && !stage.startsWith('--cost needs Linux')
+    return applies ? [{ name, isPresent: false, reason: stage }] : []
+  }
+  const { required = [] } = judgeCost(stage, { margin, isGate: true }).evidence
+  const missing = required.filter(({ isPresent }) => !isPresent)
+  const named = missing.some((one) => one.isEssential)
+    ? missing.filter((one) => one.isEssential)
+    : missing
+  const reason = named.map((one) => one.name).join(', ')
+  return [
+    { name, isPresent: missing.length === 0, ...(reason && { reason: `it lacks ${reason}` }) },
+  ]
+}
+
+/** Appends the section. Its failures, flaws and gaps make it inconclusive, and with it the whole. */
 export function withCostSection(
   comparison: Comparison,
   stage: CostStage,
@@ -51,16 +73,15 @@ function judgeStage(
     const where = culprit === undefined ? '' : `, mostly in ${culprit}`
     return resultOf(`${costClause(leading)} ${size}${where}`, verdict, costMetricId(leading))
   }
-  const isOnlyCandidates = failures !== undefined && failures.base.failed === 0
-  if (reason !== undefined)
-    return resultOf(reason, isOnlyCandidates ? 'inconclusive' : 'unmeasured')
-  if (flaws[0] !== undefined) return resultOf(flaws[0].message, 'inconclusive')
+  const objection = reason ?? (failures ? failuresText(failures) : flaws[0]?.message)
+  if (objection !== undefined) return resultOf(objection, 'inconclusive')
   if (leading && verdict === 'improvement') return resultOf(`${costClause(leading)} ${size}`)
   if (verdict === 'equivalent') return resultOf(equivalenceText(cost, size))
-  // CPU time seldom decides, and must not take the verdict of the other sections away.
-  return cost.uncountedBecause === undefined
-    ? resultOf(`the runs differ too much ${size}`)
-    : resultOf(`CPU time varies too much, and ${cost.uncountedBecause}`, 'unmeasured')
+  if (cost.uncountedBecause === undefined) return resultOf(`the runs differ too much ${size}`)
+  // CPU time seldom decides. If it was known beforehand that nothing can be counted, the other sections' verdict stands.
+  const wasCountable = stage.runs.some(({ isCounted }) => isCounted)
+  const summary = `CPU time varies too much, and ${cost.uncountedBecause}`
+  return resultOf(summary, wasCountable ? 'inconclusive' : 'unmeasured')
 }
 
 /** The gate's margins are wide, so a change within them can still be certain. */

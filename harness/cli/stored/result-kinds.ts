@@ -15,9 +15,12 @@ import { readCheck } from '../../check/check.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
-import { bisectionReport, readBisection } from '../../measurements/bisect/bisect.ts'
+import { bisectionReport } from '../../measurements/bisect/bisect.ts'
+import { readBisection } from '../../measurements/bisect/search-commits.ts'
 import { readBlocks, storedPlan } from '../../measurements/blocks/block-set.ts'
 import { judgeBlocks, reportBlocks } from '../../measurements/comparison/compare.ts'
+import { readCost } from '../../measurements/cost/cost-store.ts'
+import { ROUND_RUNS } from '../../measurements/cost/measure-cost.ts'
 import { readField } from '../../measurements/field/measure-field.ts'
 import { writeSurvey } from '../../measurements/sweep/sweep.ts'
 import { renderCapture } from '../../records/render-capture.ts'
@@ -30,6 +33,7 @@ import {
   CAPTURE_FILE,
   CHECK_FILE,
   COMPARISONS,
+  COST_FILE,
   FIELD_FILE,
   RUN_FILE,
   recordedFolders,
@@ -192,6 +196,23 @@ const RESULT_KINDS: readonly ResultKind[] = [
       return { id, startedAt, command, finished: blocks.length, planned }
     },
     report: (_, request) => reportBlocks(request.folder, request, request.html),
+  }),
+  // A cost comparison without its result.
+  kind({
+    file: COST_FILE,
+    parse: readCost,
+    section: 'unfinished',
+    async row({ startedAt, runs }, { folder }) {
+      const id = basename(folder)
+      const finished = runs.filter(({ side }) => side === 'candidate').length
+      const planned = Math.max(ROUND_RUNS, finished + 1)
+      return { id, startedAt, command: `compare --resume ${id}`, finished, planned }
+    },
+    report: async (_, { folder }) =>
+      refuse(
+        `${basename(folder)} has no verdict yet`,
+        `Continue it: swimbench compare --resume ${basename(folder)}`,
+      ),
   }),
   CAPTURE,
   RUN,

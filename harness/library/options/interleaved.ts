@@ -76,7 +76,7 @@ export const interleavedOptions = {
   ...methodOptions,
   serial: toggle('Run the two sides one after the other, not at the same time.', {
     description:
-      'Only two sides in the steady scenario run at the same time, and not with --hosts, --ui or a baseline RTT.',
+      'Only two sides in the steady scenario run at the same time, and not with --hosts, --ui or a baseline RTT. So do the runs of --cost and the untimed trials.',
   }),
   jobs: {
     ...jobs,

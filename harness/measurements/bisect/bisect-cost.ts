@@ -2,7 +2,7 @@
  * `bisect --cost`: finds the commit that changed one measure of one phase. Unless the user names them, a whole cost
  * comparison of GOOD and BAD chooses them. Every other commit runs only as far as that phase.
  */
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { judgeCost, leadingCell } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
@@ -12,36 +12,28 @@ import {
   costMetricId,
   costMetricNamed,
 } from '../../../analysis/metrics/cost/cost-metrics.ts'
-import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
+import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { CostRun } from '../../../analysis/records/cost.ts'
 import { judgeCostStep } from '../../../analysis/searches/bisection/cost-step.ts'
-import { lookSchedule, planLooks } from '../../../analysis/searches/bisection/decide.ts'
+import { type Look, lookSchedule } from '../../../analysis/searches/bisection/decide.ts'
 import type { Context } from '../../experiment/engine.ts'
-import { pinConditions, storable } from '../../experiment/storage.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
-import { requireWritableFolder } from '../../machine/files/writable.ts'
-import { requireLinux } from '../../machine/platform.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
-import { writeStored } from '../../records/store/json-files.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
-import { BISECTION_FILE, COST_FILE } from '../../records/store/recorded-folders.ts'
+import { SIDES } from '../blocks/block-set.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
-import type { Build } from '../building/side.ts'
-import { refuseCostSize } from '../cost/cost-cluster.ts'
-import { performPairs } from '../cost/cost-runs.ts'
-import { type CostSubjects, describeSetup, type OpenedCost, openCost } from '../cost/cost-setup.ts'
-import { measureAndExplain } from '../cost/cost-with-cause.ts'
+import { type CostSubjects, type OpenedCost, openCost, refuseCost } from '../cost/cost-setup.ts'
+import { CostFile } from '../cost/cost-store.ts'
+import { type CostSetup, numbersAfter, performRuns } from '../cost/cost-trials.ts'
 import { phasesUpTo } from '../cost/explain-cost.ts'
-import { COST_BUDGET_MS, ROUND_RUNS, whyUncountable } from '../cost/measure-cost.ts'
-import { readBisection } from './bisect.ts'
+import { COST_BUDGET_MS, measureCost, ROUND_RUNS, whyUncountable } from '../cost/measure-cost.ts'
 import {
-  openRange,
-  reopened,
+  driveBisection,
+  type Measurer,
+  type OpenedRange,
   revisionOf,
   type StepResult,
-  searchCommits,
 } from './search-commits.ts'
 
 export type CostBisectRequest = Context &
@@ -60,86 +52,89 @@ export type CostBisectRequest = Context &
     readonly resumed: string | undefined
   }
 
-type Search = {
-  readonly request: CostBisectRequest
-  readonly bisection: Bisection
-  readonly folder: string
-}
-
 /** The `metric` of a bisection that has not chosen one yet. */
 const UNCHOSEN = 'cost'
+const OWNERS = { base: 'GOOD', candidate: 'the commit' } as const
 /** These are the same without Valgrind, and a run then takes a fraction of the CPU time. */
 const PLAIN_MEASURES = ['cpuS', 'liveBytes', 'residentBytes', 'sentBytes']
 
 export async function bisectCost(
   request: CostBisectRequest,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
-  const { metric, margin, runs, seed, resumed, size } = request
-  requireLinux('--cost')
-  refuseCostSize(size)
-  await requireWritableFolder(request.resultsDir)
-  await requireWritableFolder(request.tracesDir)
-  if (metric?.measure === 'instructions' || metric?.measure === 'syscalls')
+  const { measure } = request.metric ?? {}
+  await refuseCost(request)
+  if (measure === 'instructions' || measure === 'syscalls')
     requireAvailable(await callgrindAvailability(thisMachine()))
-  const { good, range, trees } = await openRange(request.repositoryFolder, request)
+  const { bisection, folder } = await driveBisection(request, request, (range) =>
+    openSearch(request, range),
+  )
+  return { result: bisection, folder }
+}
+
+async function openSearch(
+  request: CostBisectRequest,
+  { good, range, stored }: OpenedRange,
+): Promise<Measurer> {
+  const { metric, margin, runs, seed } = request
   const looks = lookSchedule(Math.min(ROUND_RUNS, runs), runs)
-  const bisection: Bisection = resumed
-    ? reopened(await readBisection(resumed), range)
-    : { ...range, metric: metric?.id ?? UNCHOSEN, margin, looks, seed, options: {} }
-  const folder = resumed ?? join(request.resultsDir, bisection.id)
+  const fields = { metric: metric?.id ?? UNCHOSEN, margin, looks, seed, options: {} }
+  const bisection: Bisection = stored ?? { ...range, ...fields }
   const ends = { base: good, candidate: revisionOf(range.bad) }
   const opened = await openCost(ends, request, join(request.tracesDir, bisection.id))
   const { members, builds, conditions } = opened
   bisection.options = { ...bisection.options, members }
   const shas = { good: range.good.sha, bad: range.bad.sha }
   const settings = { ...shas, ...conditions, members, margin, runs, seed, metric: metric?.id }
-  await pinConditions(folder, { programs: { GOOD: builds.base.fingerprint }, settings }, request)
-  await writeStored(folder, BISECTION_FILE, bisection)
-  const search = { request, bisection, folder }
-  const measure = async (candidate: Build): Promise<StepResult> => {
-    const name = candidate.revision.checkout.slice(0, 12)
-    const setup = {
-      ...opened,
-      builds: { base: builds.base, candidate },
-      tracesDir: join(opened.tracesDir, name),
-    }
-    const followed = costMetricNamed(bisection.metric)
-    return followed
-      ? await followMetric(search, setup, followed, join(folder, name))
-      : await chooseMetric(search, setup, join(folder, name))
+  return {
+    bisection,
+    pinned: { programs: { GOOD: builds.base.fingerprint }, settings },
+    good: builds.base,
+    build: opened.build,
+    async prepare(candidate, folder) {
+      const followed = costMetricNamed(bisection.metric)
+      const setup = {
+        ...opened,
+        builds: { base: builds.base, candidate },
+        tracesDir: join(opened.tracesDir, basename(folder)),
+        ...(followed && { phases: phasesUpTo(followed.phase) }),
+      }
+      const file = await CostFile.open(folder, setup)
+      return followed
+        ? (look) => followMetric(bisection, setup, file, followed, look)
+        : () => chooseMetric(bisection, setup, file)
+    },
   }
-  const judge = { good: builds.base, trees, build: opened.build, measure }
-  await searchCommits(bisection, folder, judge, request)
-  return { result: bisection, folder }
 }
 
-/** Compares BAD with GOOD in all phases. The search then follows the change that the comparison's headline would name. */
+/**
+ * Compares BAD with GOOD in all phases. The search then follows the change that the comparison's headline would name. The
+ * comparison has its own rounds, so a further look adds nothing.
+ */
 async function chooseMetric(
-  { request, bisection }: Search,
+  bisection: Bisection,
   setup: OpenedCost,
-  folder: string,
+  file: CostFile,
 ): Promise<StepResult> {
-  const { margin, observer, signal } = request
-  const plan = { criteria: { margin }, budgetMs: COST_BUDGET_MS, observer }
-  const { measurement } = await measureAndExplain(setup, plan, folder, false)
-  if (signal.aborted) return undefined
-  const { cost, verdict: ofValues, evidence } = judgeCost(measurement, { margin })
+  const { margin } = bisection
+  await measureCost(setup, { criteria: { margin }, budgetMs: COST_BUDGET_MS }, file)
+  if (setup.signal.aborted) return undefined
+  const { cost, verdict: ofValues, evidence } = judgeCost(file.measurement, { margin })
   const { verdict, failures, reason } = settle({ verdict: ofValues }, evidence)
   const { checkout: sha } = setup.builds.candidate.revision
-  const obstacle = failures?.blamed
-    ? failuresText(failures)
-    : (reason ?? evidence.flaws?.find(({ kind }) => kind === 'less-work')?.message)
-  if (obstacle !== undefined)
-    return { outcome: 'undecided', reason: `${sha.slice(0, 8)}: ${obstacle}` }
   const hasChanged = verdict === 'regression' || verdict === 'improvement'
+  // Without a change the search ends here, and must not clear a commit whose members failed.
+  const obstacle =
+    failures && (failures.blamed || !hasChanged)
+      ? failuresText(failures)
+      : (reason ?? evidence.flaws?.find(({ kind }) => kind === 'less-work')?.message)
+  if (obstacle !== undefined) return stoppedAt(sha, obstacle)
   // Without a change, the step shows the largest difference that is within the margin, or undecided.
   const cell = leadingCell(cost, verdict)
-  if (cell === undefined)
-    return { outcome: 'undecided', reason: `${sha.slice(0, 8)}: nothing was measured` }
+  if (cell === undefined) return stoppedAt(sha, 'nothing was measured')
   if (hasChanged) bisection.metric = costMetricId(cell)
   bisection.options = { ...bisection.options, isUncounted: cost.uncountedBecause !== undefined }
-  bisection.warnings = measurement.warnings
-  const step: BisectionStep = {
+  bisection.warnings = file.measurement.warnings
+  return {
     sha,
     verdict: hasChanged ? 'bad' : verdict === 'equivalent' ? 'good' : 'undecided',
     blocks: cell.runs,
@@ -148,50 +143,47 @@ async function chooseMetric(
     confidence: hasChanged ? 0.999 : null,
     reason: null,
   }
-  return step
 }
 
 async function followMetric(
-  { request, bisection }: Search,
-  opened: OpenedCost,
+  bisection: Bisection,
+  setup: OpenedCost,
+  file: CostFile,
   metric: CostMetric,
-  folder: string,
+  look: Look,
 ): Promise<StepResult> {
-  const { commits, looks, options } = bisection
-  const startedAt = new Date()
-  const setup = { ...opened, phases: phasesUpTo(metric.phase) }
-  const isCounted = !options['isUncounted'] && (await usesValgrind(metric, setup, thisMachine()))
+  const isCounted = !bisection.options['isUncounted'] && (await usesValgrind(metric, setup))
   const kind = { isCounted, label: isCounted ? 'counted' : 'plain' }
   const { checkout: sha } = setup.builds.candidate.revision
-  const runs: CostRun[] = []
-  for (const look of planLooks(commits.length, looks)) {
-    request.observer.note(`Running ${sha.slice(0, 8)} and GOOD ${look.blocks} times each.`)
-    while (runs.length < 2 * look.blocks) {
-      const done = runs.length / 2
-      const count = Math.min(ROUND_RUNS, look.blocks - done)
-      runs.push(...(await performPairs(setup, kind, done + 1, count)).map(({ run }) => run))
-    }
-    const among = setup.format === undefined ? 'copies' : 'peers'
-    const found = { members: setup.members, among, functions: [], runs, warnings: [] }
-    await writeStored(folder, COST_FILE, storable({ ...describeSetup(setup, startedAt), ...found }))
-    const [ofGood, ofCommit] = (['base', 'candidate'] as const).map((side) =>
-      whyUnmeasured(runs, side, metric),
-    )
-    if (ofGood !== undefined)
-      return { outcome: 'undecided', reason: `${sha.slice(0, 8)}: ${ofGood}` }
-    if (ofCommit !== undefined) throw new UnmeasurableError(ofCommit)
-    const step = judgeCostStep(runs, metric, look, bisection)
-    if (step.verdict !== 'undecided' || look.blocks === looks.at(-1)) return { sha, ...step }
+  setup.observer.note(`Running ${sha.slice(0, 8)} and GOOD ${look.blocks} times each.`)
+  for (let done = 0; done < look.blocks; done += ROUND_RUNS) {
+    const numbers = numbersAfter(done, Math.min(ROUND_RUNS, look.blocks - done))
+    await performRuns(setup, [{ ...kind, numbers }], file.runs)
   }
-  return undefined
+  if (setup.signal.aborted) return undefined
+  await file.save({ isUnfinished: undefined })
+  const { runs } = file.measurement
+  const [ofGood, ofCommit] = SIDES.map((side) => whyUnmeasured(runs, side, metric))
+  if (ofGood !== undefined) return stoppedAt(sha, ofGood)
+  if (ofCommit !== undefined) throw new UnmeasurableError(ofCommit)
+  const step = judgeCostStep(runs, metric, look, bisection)
+  const [failure] = runs.flatMap((run) => failureTextOf(run) ?? [])
+  // If BAD is like GOOD the search ends here, and must not clear a commit whose members failed.
+  const isCleared = step.verdict === 'good' && bisection.steps.length === 0
+  return isCleared && failure ? stoppedAt(sha, failure) : { sha, ...step }
 }
 
-export async function usesValgrind(
-  { measure }: CostMetric,
-  setup: OpenedCost,
-  machine: Machine,
-): Promise<boolean> {
-  return !PLAIN_MEASURES.includes(measure) && (await whyUncountable(setup, machine)) === undefined
+function stoppedAt(sha: string, reason: string): StepResult {
+  return { outcome: 'undecided', reason: `${sha.slice(0, 8)}: ${reason}` }
+}
+
+function failureTextOf({ side, failure, undecided }: CostRun): string | undefined {
+  if (failure) return describeFailure(failure, OWNERS[side])
+  return undecided && `under Valgrind, ${describeFailure(undecided, OWNERS[side])}`
+}
+
+export async function usesValgrind({ measure }: CostMetric, setup: CostSetup): Promise<boolean> {
+  return !PLAIN_MEASURES.includes(measure) && (await whyUncountable(setup)) === undefined
 }
 
 /** Undefined if at least half of the side's runs have the metric. */
@@ -204,7 +196,6 @@ function whyUnmeasured(
   const lacking = ofSide.filter((run) => run.phases[phase]?.[measure] === undefined)
   const [first] = lacking
   if (first === undefined || 2 * lacking.length <= ofSide.length) return undefined
-  const owner = side === 'base' ? 'GOOD' : 'the commit'
-  if (first.failure) return describeFailure(first.failure, owner)
-  return `${id} was not measured for ${owner}${first.spoiledBy ? ` (${first.spoiledBy})` : ''}`
+  const cause = first.spoiledBy ? ` (${first.spoiledBy})` : ''
+  return failureTextOf(first) ?? `${id} was not measured for ${OWNERS[side]}${cause}`
 }

@@ -4,24 +4,24 @@
  */
 
 import { randomInt } from 'node:crypto'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { blamedSide, failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../../analysis/judgement/failures/run-failures.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
-import { type Bisection, parseBisection } from '../../../analysis/records/bisection.ts'
+import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { bisectionDocument } from '../../../analysis/reports/bisection-document.ts'
 import type { Document } from '../../../analysis/reports/document.ts'
-import { lookSchedule, planLooks } from '../../../analysis/searches/bisection/decide.ts'
+import { lookSchedule } from '../../../analysis/searches/bisection/decide.ts'
 import { soughtFailure } from '../../../analysis/searches/bisection/failure-search.ts'
 import { CommitGraph, GOOD } from '../../../analysis/searches/bisection/graph.ts'
-import { differences, pinConditions, refuseChanges } from '../../experiment/storage.ts'
+import { differences, refuseChanges } from '../../experiment/storage.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { requireWritableFolder } from '../../machine/files/writable.ts'
-import { readJson, writeStored } from '../../records/store/json-files.ts'
+import { writeStored } from '../../records/store/json-files.ts'
 import {
   BISECTION_FILE,
   findMeasurement,
@@ -29,18 +29,14 @@ import {
 } from '../../records/store/recorded-folders.ts'
 import { writeResultPage } from '../../records/write-report.ts'
 import { refuseSetup } from '../../run/scenarios/planned-scenario.ts'
-import {
-  decisiveOptions,
-  storedOptions,
-  upgradedOptions,
-  withWarmup,
-} from '../blocks/block-run-options.ts'
+import { decisiveOptions, storedOptions, withWarmup } from '../blocks/block-run-options.ts'
 import { type BlockSet, holdsBlocks, readBlocks, storedPlan } from '../blocks/block-set.ts'
 import { type MeasureRequest, withStoredWarmup } from '../blocks/measure-blocks.ts'
 import { type Pairing, runBlocks } from '../blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
+import { hadConflict } from '../blocks/warm-up.ts'
 import { checkContract } from '../building/check-contract.ts'
-import type { CommitRange } from '../building/commits.ts'
+import { requireNetworkOfRuns } from '../building/network-needs.ts'
 import type { Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten } from '../building/side.ts'
 import { idleMark, shortageWarnings } from '../comparison/sides.ts'
@@ -48,11 +44,10 @@ import { explainSides, storedExplanation } from '../explanation/explain-sides.ts
 import { isGoodBroken, isSettled, judgeBlocks } from './judge-blocks.ts'
 import {
   commitOf,
-  openRange,
-  reopened,
+  driveBisection,
+  type Measurer,
+  type OpenedRange,
   revisionOf,
-  type StepResult,
-  searchCommits,
 } from './search-commits.ts'
 
 export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
@@ -72,29 +67,24 @@ export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed
   readonly explains?: boolean
 }
 
-type Search = Pick<CommitRange, 'trees'> & {
-  readonly request: BisectRequest
-  readonly folder: string
-  readonly base: Build
-  readonly bisection: Bisection
-}
+type Search = Measurer & { readonly request: BisectRequest }
 
 /** An interruption keeps what was measured, and makes the outcome `interrupted`. */
 export async function bisect(request: BisectRequest): Promise<Bisection> {
   await refuseSetup(request.runOptions)
   await requireWritableFolder(request.runOptions.tracesDir)
-  const search = await openSearch(request)
-  const { bisection, folder, base: good, trees } = search
-  const judge = {
-    good,
-    trees,
-    build: (revision: Revision) => buildCommit(search.request, revision),
-    measure: (build: Build) => measureCommit(search, build),
-    conditions: () => conditionsIn(folder),
-  }
-  await searchCommits(bisection, folder, judge, request)
-  if (request.explains) await explainCulprit(search)
-  return bisection
+  const {
+    resumeFrom,
+    runOptions: { resultsDir },
+  } = request
+  const resumed = resumeFrom
+    ? await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE)
+    : undefined
+  const search = await driveBisection(request, { resultsDir, resumed }, (range) =>
+    openSearch(request, range),
+  )
+  if (request.explains) await explainCulprit(search, search.folder)
+  return search.bisection
 }
 
 function buildCommit(request: BisectRequest, revision: Revision): Promise<Build> {
@@ -104,7 +94,10 @@ function buildCommit(request: BisectRequest, revision: Revision): Promise<Build>
 }
 
 /** Compares the culprit with its first parent, because the commits since GOOD may have changed other things. */
-async function explainCulprit({ request, folder, base, bisection }: Search): Promise<void> {
+async function explainCulprit(
+  { request, good: base, bisection }: Search,
+  folder: string,
+): Promise<void> {
   const { runOptions, signal } = request
   const { culprit } = bisection
   if (culprit === null || signal.aborted || preventsProfiling(soughtFailure(bisection.steps)))
@@ -154,20 +147,13 @@ async function conditionsIn(
   }
 }
 
-export async function readBisection(folder: string): Promise<Bisection> {
-  const { bisection } = await readJson(join(folder, BISECTION_FILE), parseBisection, 'bisection')
-  return { ...bisection, options: upgradedOptions(bisection.options) }
-}
-
-/** Checks the plan against the stored one, if any, then builds GOOD and saves the plan. */
-async function openSearch(request: BisectRequest): Promise<Search> {
-  const { repositoryFolder = process.cwd(), resumeFrom, signal, observer } = request
-  const { resultsDir, project } = request.runOptions
+/** Checks the plan against the stored one, if any, then builds GOOD and sizes the runs. */
+async function openSearch(
+  request: BisectRequest,
+  { good, range, stored }: OpenedRange,
+): Promise<Search> {
+  const { signal, observer } = request
   const note = (text: string): void => observer.note(text)
-  const { good, range, trees } = await openRange(repositoryFolder, request)
-  const resumedFolder =
-    resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
-  const stored = resumedFolder ? await readBisection(resumedFolder) : undefined
   const sizing = stored && !stored.options['isSized'] ? undefined : request.sizing
   const settings = sizing ? withFastProbes(request.runOptions, request.settings) : request.settings
   const unsizedOptions = sizing
@@ -185,35 +171,35 @@ async function openSearch(request: BisectRequest): Promise<Search> {
     seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
     options: storedOptions(options),
   }
-  const bisection = stored ? reopened(stored, range) : newBisection
+  const bisection = stored ?? newBisection
   refuseChanges(
     bisection.id,
     differences(resumeConditions(bisection), resumeConditions(newBisection)),
   )
+  await requireNetworkOfRuns([good], options, request)
   const base = await buildCommit({ ...request, settings }, good)
   let runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
+  let { isSerial } = request
   if (sizing && !stored) {
     const sides = { builds: { base, candidate: base }, runOptions }
-    runOptions = (await sizeRuns(sides, sizing, [request.metric.id], request)).runOptions
+    const sized = await sizeRuns(sides, sizing, [request.metric.id], request)
+    runOptions = sized.runOptions
+    isSerial ||= hadConflict(sized.warmUps)
   }
   bisection.options = storedOptions(runOptions)
-  const folder = resumedFolder || join(resultsDir, bisection.id)
-  const programs = { [project?.start ?? 'GOOD']: base.fingerprint }
-  await pinConditions(
-    folder,
-    { programs, settings: { ...base.settings }, scenarios: [runOptions.scenario] },
-    request,
-  )
-  await writeStored(folder, BISECTION_FILE, bisection)
+  const programs = { [runOptions.project?.start ?? 'GOOD']: base.fingerprint }
   const { isDefaultWarmup } = request.runOptions
-  return {
-    request: { ...request, settings, runOptions: { ...runOptions, isDefaultWarmup } },
-    folder,
-    base,
+  const search: Search = {
+    request: { ...request, settings, isSerial, runOptions: { ...runOptions, isDefaultWarmup } },
     bisection,
-    trees,
+    pinned: { programs, settings: { ...base.settings }, scenarios: [runOptions.scenario] },
+    good: base,
+    build: (revision) => buildCommit(search.request, revision),
+    prepare: (build, folder) => prepareCommit(search, build, folder),
+    conditions: conditionsIn,
   }
+  return search
 }
 
 function metricsOf({ metric, fallbackMetric }: BisectRequest): Metric[] {
@@ -235,17 +221,15 @@ function resumeConditions(bisection: Bisection) {
   }
 }
 
-/** Measures a commit against GOOD. Returns undefined if interrupted. */
-async function measureCommit(
-  { request, base, bisection, folder: parent }: Search,
+async function prepareCommit(
+  { request, good: base, bisection }: Search,
   candidate: Build,
-): Promise<StepResult> {
+  folder: string,
+): ReturnType<Measurer['prepare']> {
   const { signal, observer } = request
   const { revision } = candidate
-  const { commits, looks } = bisection
-  const id = revision.checkout.slice(0, 12)
-  const folder = join(parent, id)
-  const stored = holdsBlocks(folder) ? (await storedPlan(folder, parent)).set : undefined
+  const id = basename(folder)
+  const stored = holdsBlocks(folder) ? (await storedPlan(folder, dirname(folder))).set : undefined
   // A commit may need a longer warm-up than GOOD. Both sides of its blocks then get that.
   const runOptions = stored
     ? withStoredWarmup(request.runOptions, stored.options)
@@ -257,7 +241,7 @@ async function measureCommit(
     startedAt: new Date().toISOString(),
     // Gives the blocks of each commit their own order.
     seed: seedOf(bisection.seed, Number.parseInt(id.slice(0, 6), 16)),
-    planned: looks.at(-1) ?? 0,
+    planned: bisection.looks.at(-1) ?? 0,
     base: base.revision,
     candidate: revision,
     options: storedOptions(runOptions),
@@ -275,7 +259,7 @@ async function measureCommit(
     runOptions,
     isSettled: (measured) => isSettled(measured, bisection),
   }
-  for (const look of planLooks(commits.length, looks)) {
+  return async (look, isLast) => {
     await runBlocks(pairing, look.blocks, request)
     if (signal.aborted) return undefined
     const measured = await readBlocks(pairing)
@@ -287,9 +271,7 @@ async function measureCommit(
       return { outcome: 'undecided', reason: `${id.slice(0, 8)}: ${reason}` }
     }
     const { step, ...choices } = judgeBlocks(measured, look, bisection, metricsOf(request))
-    if (step.verdict === 'undecided' && look.blocks !== looks.at(-1)) continue
-    Object.assign(bisection, choices)
+    if (step.verdict !== 'undecided' || isLast) Object.assign(bisection, choices)
     return step
   }
-  return undefined
 }

@@ -1,5 +1,6 @@
 /** The binary search that all bisections share. Every verdict is saved before the next commit is built. */
 
+import { join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { describeRelation, relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import type {
@@ -7,15 +8,19 @@ import type {
   BisectionCommit,
   BisectionStep,
 } from '../../../analysis/records/bisection.ts'
+import { parseBisection } from '../../../analysis/records/bisection.ts'
 import { stepTextIn } from '../../../analysis/reports/bisection-document.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import { conclude, locationOf } from '../../../analysis/searches/bisection/conclude.ts'
+import { type Look, planLooks } from '../../../analysis/searches/bisection/decide.ts'
 import { soughtFailure } from '../../../analysis/searches/bisection/failure-search.ts'
 import type { Context } from '../../experiment/engine.ts'
+import { type Conditions, pinConditions } from '../../experiment/storage.ts'
 import { repositoryAt } from '../../machine/git.ts'
-import { writeStored } from '../../records/store/json-files.ts'
+import { readJson, writeStored } from '../../records/store/json-files.ts'
 import { BISECTION_FILE } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
+import { upgradedOptions } from '../blocks/block-run-options.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
 import { type CommitRange, commitsBetween } from '../building/commits.ts'
 import { type Revision, resolveRevision } from '../building/revision.ts'
@@ -30,10 +35,65 @@ type Judge = Pick<CommitRange, 'trees'> & {
   build(revision: Revision): Promise<Build>
   measure(build: Build): Promise<StepResult>
   /** Further fields to save after each commit. */
-  conditions?(): Promise<Partial<Bisection>>
+  conditions?(folder: string): Promise<Partial<Bisection>>
 }
 
 const UNMEASURED = { blocks: 0, change: null, interval: null, confidence: null, reason: null }
+
+/** How one kind of bisection measures a commit against GOOD. */
+export type Measurer = Omit<Judge, 'trees' | 'measure'> & {
+  readonly bisection: Bisection
+  /** What a resumed bisection must share with its start. */
+  readonly pinned: Conditions
+  /** Returns a function that brings the commit's runs in `folder` up to the size of a look, and judges them. */
+  prepare(
+    build: Build,
+    folder: string,
+  ): Promise<(look: Look, isLast: boolean) => Promise<StepResult>>
+}
+
+export type OpenedRange = Awaited<ReturnType<typeof openRange>> & {
+  /** Set if the bisection is resumed. */
+  readonly stored: Bisection | undefined
+}
+
+/**
+ * Starts or resumes the bisection of a metric or a cost. Each commit gets the runs of the first look, and those of further
+ * looks while it is undecided.
+ */
+export async function driveBisection<M extends Measurer>(
+  request: Context & {
+    readonly good: string
+    readonly bad: string
+    readonly repositoryFolder?: string | undefined
+  },
+  { resultsDir, resumed }: { readonly resultsDir: string; readonly resumed: string | undefined },
+  open: (range: OpenedRange) => Promise<M>,
+): Promise<M & { readonly folder: string }> {
+  const opened = await openRange(request.repositoryFolder ?? process.cwd(), request)
+  const stored = resumed ? reopened(await readBisection(resumed), opened.range) : undefined
+  const measurer = await open({ ...opened, stored })
+  const { bisection, pinned } = measurer
+  const folder = resumed ?? join(resultsDir, bisection.id)
+  await pinConditions(folder, pinned, request)
+  await writeStored(folder, BISECTION_FILE, bisection)
+  const measure = async (build: Build): Promise<StepResult> => {
+    const lookAt = await measurer.prepare(build, join(folder, build.revision.checkout.slice(0, 12)))
+    for (const look of planLooks(bisection.commits.length, bisection.looks)) {
+      const isLast = look.blocks === bisection.looks.at(-1)
+      const step = await lookAt(look, isLast)
+      if (isLast || !(step && 'verdict' in step && step.verdict === 'undecided')) return step
+    }
+    return undefined
+  }
+  await searchCommits(bisection, folder, { ...measurer, trees: opened.trees, measure }, request)
+  return { ...measurer, folder }
+}
+
+export async function readBisection(folder: string): Promise<Bisection> {
+  const { bisection } = await readJson(join(folder, BISECTION_FILE), parseBisection, 'bisection')
+  return { ...bisection, options: upgradedOptions(bisection.options) }
+}
 
 /** Resolves GOOD and BAD, and returns the fields that every new bisection starts with. */
 export async function openRange(
@@ -98,7 +158,7 @@ export async function searchCommits(
     Object.assign(
       bisection,
       'verdict' in step ? conclude(bisection) : step,
-      await judge.conditions?.(),
+      await judge.conditions?.(folder),
     )
     await writeStored(folder, BISECTION_FILE, bisection)
     if (!('verdict' in step)) break

@@ -14,6 +14,7 @@ import { refuse } from '../../machine/option.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { checkContract } from '../building/check-contract.ts'
+import { requireNetworkOfRuns } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 import {
@@ -48,6 +49,8 @@ export type MeasureRequest = Context & {
   readonly budget?: { readonly ms: number | undefined } | undefined
   /** Set for the steady scenario, whose runs are fitted to the subjects. */
   readonly sizing?: Sizing | undefined
+  /** `--serial`. Cost runs and untimed trials then take turns too. */
+  readonly isSerial?: boolean | undefined
   /** Default: the stored seed, or a random one. */
   readonly seed?: number | undefined
   readonly runOptions: BlockRunOptions
@@ -190,8 +193,13 @@ async function buildSides(
   const settings = prefersFastProbes
     ? withFastProbes(runOptions, request.settings)
     : request.settings
-  const build = async (side: SideName): Promise<Build> =>
-    buildSide(repositoryFolder, await revisionOf(side, request), building, settings)
+  const revisions = {
+    base: await revisionOf('base', request),
+    candidate: await revisionOf('candidate', request),
+  }
+  await requireNetworkOfRuns(Object.values(revisions), runOptions, request)
+  const build = (side: SideName): Promise<Build> =>
+    buildSide(repositoryFolder, revisions[side], building, settings)
   const builds = { base: await build('base'), candidate: await build('candidate') }
   await refuseOverwritten([builds.base, builds.candidate])
   const commonOptions = beforeSizing(runOptions, [], settings)

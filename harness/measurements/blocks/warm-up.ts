@@ -77,3 +77,8 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
   const setupMs = Math.max(0, performance.now() - startedAtMs - measuredMs)
   return { records, setupMs, warmUps: hasFailed() ? runs : [] }
 }
+
+/** Whether two clusters failed beside each other, and not in turns. */
+export function hadConflict(warmUps: readonly WarmUpRun[] = []): boolean {
+  return warmUps.some(({ isConflict }) => isConflict)
+}

@@ -38,6 +38,7 @@ import {
   measureBlocks,
   withStoredPlan,
 } from '../blocks/measure-blocks.ts'
+import { hadConflict } from '../blocks/warm-up.ts'
 import { resolveSide } from '../building/side.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { measureCostStage, readCostStage } from './cost-stage.ts'
@@ -261,7 +262,8 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
     blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
   const later =
     stages && (await measureLaterStages(blocks, request, stages, budgetMs - blocks.spentMs))
-  if (stages) await measureCostStage(blocks, request)
+  const untimed = { ...request, isSerial: request.isSerial || hadConflict(blocks.warmUps) }
+  if (stages) await measureCostStage(blocks, untimed)
   const sides = await sidesOf(blocks)
   const pairing = sides.all
     ? toExplain(sides.all.stages, { ...later, steady: blocks.pairing })
@@ -269,7 +271,7 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
   const explains = request.explains && isMeasured && !isCandidateBroken(blocks.failures)
   const explanation =
     explains && pairing
-      ? await explainSides({ ...pairing, folder: blocks.folder }, request)
+      ? await explainSides({ ...pairing, folder: blocks.folder }, untimed)
       : undefined
   return { sides, folder: blocks.folder, blocks, explanation }
 }

@@ -1,19 +1,22 @@
 /** The last stage of `compare --all`: the runs of `--cost`, in a subfolder of the comparison. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
+import {
+  type CostStage,
+  OTHER_EXECUTOR,
+} from '../../../analysis/judgement/sections/cost-section.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
 import { requireLinux } from '../../machine/platform.ts'
-import { COST_FILE, holding } from '../../records/store/recorded-folders.ts'
 import type { BlockRunOptions } from '../blocks/block-run-options.ts'
 import type { MeasuredBlocks } from '../blocks/block-set.ts'
 import type { MeasureRequest } from '../blocks/measure-blocks.ts'
 import { openCost } from '../cost/cost-setup.ts'
-import { readCost } from '../cost/cost-store.ts'
-import { measureAndExplain } from '../cost/cost-with-cause.ts'
+import { CostFile, storedCost } from '../cost/cost-store.ts'
+import { explainCost } from '../cost/explain-cost.ts'
+import { measureCost } from '../cost/measure-cost.ts'
 import { FAILURE_FILE, projectFlags, whySkipped } from './stages.ts'
 
 const FOLDER = 'cost'
@@ -26,7 +29,8 @@ export async function measureCostStage(
 ): Promise<void> {
   const { signal, observer, runOptions, criteria } = request
   const folder = join(steady.folder, FOLDER)
-  if (holding(COST_FILE)(folder)) return
+  const stored = await storedCost(folder)
+  if (stored !== undefined && !stored.isUnfinished) return
   const obstacle = signal.aborted ? 'the comparison was interrupted' : whyNoCost(steady, request)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
   await removeLeftovers([join(folder, FAILURE_FILE)])
@@ -40,11 +44,19 @@ export async function measureCostStage(
       settings: request.settings,
       seed: steady.seed,
     }
-    const setup = await openCost(steady, subjects, join(runOptions.tracesDir, steady.id, FOLDER))
+    const setup = await openCost(
+      steady,
+      subjects,
+      join(runOptions.tracesDir, steady.id, FOLDER),
+      stored,
+    )
     const margin = criteria?.margin ?? DEFAULT_MARGIN
-    const plan = { criteria: { margin, isGate: true }, budgetMs: BUDGET_MS, observer }
+    const plan = { criteria: { margin, isGate: true }, budgetMs: BUDGET_MS }
+    const file = await CostFile.open(folder, setup)
+    await measureCost(setup, plan, file)
     // Only a profile can name the functions of our agent.
-    await measureAndExplain(setup, plan, folder, setup.builds.base.program.isOurs)
+    if (setup.builds.base.program.isOurs) await explainCost(setup, plan.criteria, file)
+    if (file.failure !== undefined) throw file.failure
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error
     const reason = signal.aborted ? 'the comparison was interrupted' : (error as UserError).message
@@ -53,7 +65,7 @@ export async function measureCostStage(
 }
 
 function whyNoCost(steady: MeasuredBlocks, { executor }: MeasureRequest): string | undefined {
-  if (executor !== undefined) return 'not tried, because the runs are made by another executor'
+  if (executor !== undefined) return OTHER_EXECUTOR
   return whySkipped('cost', steady)
 }
 
@@ -61,7 +73,7 @@ function whyNoCost(steady: MeasuredBlocks, { executor }: MeasureRequest): string
 export async function readCostStage(steady: MeasuredBlocks): Promise<CostStage | undefined> {
   const folder = join(steady.folder, FOLDER)
   if (existsSync(join(folder, FAILURE_FILE))) return await readText(join(folder, FAILURE_FILE))
-  if (!holding(COST_FILE)(folder)) return undefined
+  const stored = await storedCost(folder)
   const { project } = (steady.options ?? {}) as BlockRunOptions
-  return { ...(await readCost(folder)), flags: projectFlags(project) }
+  return stored && { ...stored, flags: projectFlags(project) }
 }

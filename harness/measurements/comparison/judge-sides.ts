@@ -2,14 +2,17 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { withTrialExits } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
   defaultPrimary,
   flawsOfSides,
   flawWarnings,
 } from '../../../analysis/judgement/flaws/assess-sides.ts'
 import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
-import { withCostSection } from '../../../analysis/judgement/sections/cost-section.ts'
+import {
+  costSectionEvidence,
+  withCostSection,
+} from '../../../analysis/judgement/sections/cost-section.ts'
 import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../../analysis/judgement/sections/judge-sections.ts'
 import { evidenceOfRuns, settle } from '../../../analysis/judgement/verdicts/comparison.ts'
@@ -98,8 +101,11 @@ export async function judgeSides(
     ? evidenceOf(all.stages)
     : { failures: sides.failures, flaws: flawsOfSides(records, question) }
   const flaws = [...(sides.flaws ?? []), ...(evidence.flaws ?? []), ...noiseFlaws(timingComparison)]
-  const failures = withTrialExits(evidence.failures, explanation?.trials)
-  const required = evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison)
+  const failures = withTrialFailures(evidence.failures, explanation?.trials)
+  const required = [
+    ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
+    ...costSectionEvidence(all?.cost, options.margin),
+  ]
   const judged = settle(timingComparison, { required, failures, flaws, shortfall })
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||

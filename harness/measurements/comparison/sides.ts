@@ -33,6 +33,7 @@ import type { CompareOptions, ComparisonFlaw, Side } from '../../../analysis/rec
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
@@ -260,7 +261,7 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warnin
       conflicts.length > 0,
       'duet-failed',
       `in a warm-up with both clusters at once, ${conflicts.join(', and ')}`,
-      'They then took turns. If they share a file or a port, pass --serial.',
+      `They then took turns. ${SERIAL_ADVICE}`,
     ),
   ]
 }

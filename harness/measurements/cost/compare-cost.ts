@@ -1,37 +1,47 @@
 /** `swimbench compare --cost`: builds both sides, counts what a member of each spends, and writes the report. */
-import { randomInt } from 'node:crypto'
-import { join } from 'node:path'
+import { randomUUID } from 'node:crypto'
+import { tmpdir } from 'node:os'
+import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { inapplicableOf } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { flawsOfPrograms, flawWarnings } from '../../../analysis/judgement/flaws/assess-sides.ts'
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
+import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
+import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
-import { requireWritableFolder } from '../../machine/files/writable.ts'
-import { requireLinux } from '../../machine/platform.ts'
+import type { Context } from '../../experiment/engine.ts'
+import { pinConditions } from '../../experiment/storage.ts'
+import { interrupted, UserError } from '../../machine/errors.ts'
+import { writeStored } from '../../records/store/json-files.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
+import { COST_FILE } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
-import type { Destinations } from '../../records/write-report.ts'
-import { describeRevision } from '../building/revision.ts'
+import type { Destinations, WrittenReport } from '../../records/write-report.ts'
+import type { SideName } from '../blocks/block-set.ts'
+import { describeRevision, type Revision } from '../building/revision.ts'
 import { resolveSide } from '../building/side.ts'
 import { type ComparisonResult, refuseUnstartable, writeComparison } from '../comparison/compare.ts'
 import { refuseSameCommit } from '../comparison/named-side.ts'
-import { refuseCostSize } from './cost-cluster.ts'
-import type { CostSetup, CostSide } from './cost-runs.ts'
-import { type CostSubjects, describeCluster, openCost } from './cost-setup.ts'
-import { type MeasuredCost, measureAndExplain } from './cost-with-cause.ts'
-import { COST_BUDGET_MS, type CostPlan } from './measure-cost.ts'
+import { type CostSubjects, describeCluster, openCost, refuseCost } from './cost-setup.ts'
+import { CostFile, readCost } from './cost-store.ts'
+import type { CostSetup } from './cost-trials.ts'
+import { explainCost } from './explain-cost.ts'
+import { COST_BUDGET_MS, type CostPlan, measureCost } from './measure-cost.ts'
 
-export type CostRequest = Omit<CostSubjects, 'seed'> &
+export type CostRequest = CostSubjects &
+  Pick<Context, 'owner'> &
   OutFolders &
   Pick<CostPlan, 'runs'> & {
-    /** A git ref or a subject. An undefined candidate is the working tree. */
-    readonly base: string
+    /** A git ref or a subject. An undefined base is the stored one, and an undefined candidate the working tree. */
+    readonly base: string | undefined
     readonly candidate: string | undefined
     readonly margin: number
     readonly budgetMs: number | undefined
-    readonly seed: number | undefined
+    /** The folder of the measurement to continue. */
+    readonly resumed: string | undefined
     readonly explains: boolean
     readonly bisectFlags: readonly string[]
   }
@@ -42,33 +52,87 @@ export async function compareCost(
   request: CostRequest,
   destinations: Destinations,
 ): Promise<ComparisonResult> {
-  const { repositoryFolder = process.cwd(), margin, signal, observer } = request
-  requireLinux('--cost')
-  refuseCostSize(request.size)
-  await requireWritableFolder(request.resultsDir)
-  await requireWritableFolder(request.tracesDir)
-  const revisions = {
-    base: await resolveSide(repositoryFolder, request.base),
-    candidate: await resolveSide(repositoryFolder, request.candidate),
-  }
-  // The same name twice asks for an A/A test. Two names for one commit are a mistake.
-  if (request.base !== request.candidate) refuseSameCommit(revisions.base, revisions.candidate)
-  const id = newId('cost')
-  const folder = join(request.resultsDir, id)
-  const seed = request.seed ?? randomInt(2 ** 32)
-  const setup = await openCost(revisions, { ...request, seed }, join(request.tracesDir, id))
+  const { margin, runs, seed, resumed, signal, observer } = request
+  await refuseCost(request)
+  const stored = resumed === undefined ? undefined : await readCost(resumed)
+  const revisions = await revisionsOf(request, stored)
+  const id = resumed === undefined ? newId('cost') : basename(resolve(resumed))
+  const folder = resumed ?? join(request.resultsDir, id)
+  const setup = await openCost(revisions, request, join(request.tracesDir, id), stored)
+  const { builds, members, conditions } = setup
+  const plan = { criteria: { margin }, runs, budgetMs: request.budgetMs ?? COST_BUDGET_MS }
+  const programs = { base: builds.base.fingerprint, candidate: builds.candidate.fingerprint }
+  const sides = { base: revisions.base.checkout, candidate: revisions.candidate.checkout }
+  const settings = { ...sides, ...conditions, ...plan, members, seed }
+  await pinConditions(folder, { programs, settings }, request)
   const labels = [revisions.base, revisions.candidate].map(describeRevision)
   observer.note(`${labels.join(' against ')}: ${describeCluster(setup)}; seed ${seed}; ${id}`)
-  const plan = { ...request, criteria: { margin }, budgetMs: request.budgetMs ?? COST_BUDGET_MS }
-  const measured = await measureAndExplain(setup, plan, folder, request.explains)
-  const findings = findingsOf(measured, setup, request, id)
-  const written = await writeComparison(findings, undefined, folder, destinations)
+  const file = await CostFile.open(folder, setup)
+  await measureCost(setup, plan, file)
+  const profiles = request.explains ? await explainCost(setup, plan.criteria, file) : undefined
+  if (signal.aborted) observer.note(`Interrupted; to continue: swimbench compare --resume ${id}`)
+  if (signal.aborted && file.measurement.runs.length === 0)
+    throw interrupted('interrupted before a run was finished: there is nothing to compare yet')
+  const findings = findingsOf(file.measurement, profiles, setup, request, id)
+  const kept = await keepResult(file, findings, folder, destinations)
   if (!signal.aborted) refuseUnstartable(findings.comparison, folder)
-  return { ...written, findings, isInterrupted: signal.aborted }
+  return { ...kept, isInterrupted: signal.aborted }
+}
+
+/** Without sides, a resumed measurement keeps its commits. Installed subjects are looked up again. */
+async function revisionsOf(
+  { base, candidate, repositoryFolder = process.cwd() }: CostRequest,
+  stored: CostMeasurement | undefined,
+): Promise<Record<SideName, Revision>> {
+  const resolved = async (side: SideName, name: string | undefined): Promise<Revision> => {
+    const earlier = base === undefined ? stored?.[side].revision : undefined
+    return earlier?.commit ? earlier : await resolveSide(repositoryFolder, earlier?.name ?? name)
+  }
+  const revisions = {
+    base: await resolved('base', base),
+    candidate: await resolved('candidate', candidate),
+  }
+  // The same name twice asks for an A/A test. Two names for one commit are a mistake.
+  if (base !== candidate) refuseSameCommit(revisions.base, revisions.candidate)
+  return revisions
+}
+
+/** Writes the report. If its folder cannot be written, the runs and the report go to the temporary directory. */
+async function keepResult(
+  file: CostFile,
+  findings: ComparisonFindings,
+  folder: string,
+  destinations: Destinations,
+): Promise<WrittenReport & Pick<ComparisonResult, 'findings'>> {
+  try {
+    if (file.failure !== undefined) throw file.failure
+    return { ...(await writeComparison(findings, undefined, folder, destinations)), findings }
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error
+    const spare = join(tmpdir(), `swimbench-${randomUUID()}`, basename(folder))
+    const message = `${error.message}; the results were saved in ${spare} instead`
+    const { comparison } = findings
+    const warning = { code: 'not-saved', message, advice: error.suggestion ?? null }
+    const warnings = [warning, ...comparison.warnings]
+    const warned = { ...findings, comparison: { ...comparison, warnings } }
+    try {
+      await writeStored(spare, COST_FILE, file.measurement)
+      return {
+        ...(await writeComparison(warned, undefined, spare, destinations)),
+        findings: warned,
+      }
+    } catch {
+      const resume = `Then continue with swimbench compare --resume ${basename(folder)}`
+      throw new UserError(`${error.message}. The verdict was: ${comparison.decision?.sentence}`, {
+        suggestion: [error.suggestion ?? [], resume].flat().join(' '),
+      })
+    }
+  }
 }
 
 function findingsOf(
-  { measurement, profiles }: MeasuredCost,
+  measurement: CostMeasurement,
+  profiles: ProfileDiff | undefined,
   setup: CostSetup,
   { margin, bisectFlags }: CostRequest,
   id: string,
@@ -95,10 +159,11 @@ function findingsOf(
     warnings: [...flawWarnings(flaws), ...warnings],
   }
   const settled = settle(values, { ...evidence, flaws })
-  const aboutOf = (side: CostSide) => ({
+  const aboutOf = (side: SideName) => ({
     label: measurement[side].label,
     about: builds[side].revision.subject,
   })
+  const inapplicable = cost.phases.length > 0 ? inapplicableOf(measurement) : []
   const runsPerSide = runs.filter((run) => run.side === 'base').length
   return {
     comparison: { ...settled, decision: decisionOf(settled) },
@@ -110,6 +175,7 @@ function findingsOf(
     facts: [
       describeCluster(setup),
       `${plural(runsPerSide, 'run')} of each side`,
+      ...(inapplicable.length > 0 ? [`not applicable: ${inapplicable.join(', ')}`] : []),
       `margin ±${Number((margin * 100).toPrecision(3))} %`,
       `seed ${seed}`,
       id,

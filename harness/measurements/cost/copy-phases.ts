@@ -10,9 +10,9 @@ import {
 } from '../../../analysis/records/cost.ts'
 import { UserError } from '../../machine/errors.ts'
 import { waitFor } from '../../machine/wait.ts'
-import type { CostStage } from './cost-stage.ts'
 import { aboveRest, type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter, Reading } from './meter.ts'
+import type { MeteredCluster } from './metered-cluster.ts'
 
 /** The seed, and the measured member. */
 export const INITIAL_COPIES = 2
@@ -32,10 +32,10 @@ type Window = Pick<MeasuredPhase, 'profile'> & {
 }
 
 export class CopyPhases {
-  readonly #stage: CostStage
+  readonly #metered: MeteredCluster
 
-  constructor(stage: CostStage) {
-    this.#stage = stage
+  constructor(metered: MeteredCluster) {
+    this.#metered = metered
   }
 
   /** Undefined if the phase does not apply. The copies decide when to sync their state, so that is part of `idle`. */
@@ -56,7 +56,7 @@ export class CopyPhases {
   }
 
   async #join(): Promise<MeasuredPhase> {
-    const { cluster, members } = this.#stage
+    const { cluster, members } = this.#metered
     const seeds = cluster.addresses.slice(0, 1)
     const joins = Array.from({ length: members - INITIAL_COPIES }, () => async () => {
       await cluster.join({ seeds })
@@ -69,7 +69,7 @@ export class CopyPhases {
    * therefore scaled to the packets of an average copy. The copies are the same build, so more gossip still counts.
    */
   async #idle(): Promise<MeasuredPhase> {
-    const { protocol, members, probeGapMs, signal } = this.#stage
+    const { protocol, members, probeGapMs, signal } = this.#metered
     // In a whole round, members that probe in turn have each probed every other once.
     const roundMs = (members - 1) * protocol.probeIntervalMs
     const windowMs = Math.min(IDLE.msMax, roundMs * Math.max(1, Math.round(IDLE.ms / roundMs)))
@@ -87,7 +87,7 @@ export class CopyPhases {
 
   /** The members publish in turn. */
   async #updates(): Promise<MeasuredPhase | undefined> {
-    const { cluster, canPublish, publish, receipts, signal } = this.#stage
+    const { cluster, canPublish, publish, receipts, signal } = this.#metered
     if (!canPublish) return undefined
     const members = cluster.running
     const publications = Array.from({ length: UPDATES.count }, (_, index) => async () => {
@@ -103,19 +103,18 @@ export class CopyPhases {
 
   /** Detecting a crash would take longer than all other phases, so the members leave. */
   async #turnover(): Promise<MeasuredPhase> {
-    const { cluster, members } = this.#stage
+    const { cluster, members } = this.#metered
     const seeds = cluster.addresses.slice(0, 1)
     const gone = cluster.running.slice(-Math.floor(members / 2))
     const replacements = gone.map((member) => async () => {
       await Promise.all([cluster.leave(member), cluster.join({ seeds })])
     })
-    const phase = await this.#changing('turnover', replacements, gone)
-    return { ...phase, crashes: cluster.processes.flatMap(({ crashOnStop }) => crashOnStop ?? []) }
+    return await this.#changing('turnover', replacements, gone)
   }
 
   /** Of the members that have seen the turnover. */
   async #retained(): Promise<MeasuredPhase> {
-    const { cluster, members, meterOf } = this.#stage
+    const { cluster, members, meterOf } = this.#metered
     const oldest = this.#copies(cluster.addresses.slice(members))
     const levels = await Promise.all(oldest.map((member) => meterOf(member).levels()))
     return { name: 'retained', work: 1, totals: meanOf(levels) }
@@ -127,7 +126,7 @@ export class CopyPhases {
     changes: readonly (() => Promise<void>)[],
     gone: readonly string[],
   ): Promise<MeasuredPhase> {
-    const { cluster, signal } = this.#stage
+    const { cluster, signal } = this.#metered
     const window = await this.#measure(name, gone, async () => {
       await Promise.all([this.#spread(changes, CHANGES.spreadMs), waitFor(CHANGES.ms, signal)])
       const hasAgreed = (): boolean => cluster.views.agreedSinceNs !== undefined
@@ -145,9 +144,9 @@ export class CopyPhases {
     leaving: readonly string[],
     perform: () => Promise<void>,
   ): Promise<Window> {
-    const { measured, meterOf, signal } = this.#stage
+    const { measured, meterOf, signal } = this.#metered
     const meters = [measured, ...this.#copies(leaving)].map(meterOf)
-    const stopProfiler = await this.#stage.profile(name)
+    const stopProfiler = await this.#metered.profile(name)
     await Promise.all(meters.map((meter) => meter.begin()))
     await perform()
     signal.throwIfAborted()
@@ -163,7 +162,7 @@ export class CopyPhases {
 
   /** Starts the actions at even distances, and waits for all of them. */
   async #spread(actions: readonly (() => Promise<void>)[], durationMs: number): Promise<void> {
-    const { signal } = this.#stage
+    const { signal } = this.#metered
     const outcomes = await Promise.allSettled(
       actions.map(async (action, index) => {
         await waitFor((index * durationMs) / actions.length, signal)
@@ -176,7 +175,7 @@ export class CopyPhases {
   }
 
   #copies(excluded: readonly string[]): string[] {
-    const { cluster, measured } = this.#stage
+    const { cluster, measured } = this.#metered
     return cluster.running.filter((member) => member !== measured && !excluded.includes(member))
   }
 }

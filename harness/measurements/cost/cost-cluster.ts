@@ -1,5 +1,6 @@
 /** Chooses the cluster in which two builds are counted, and the settings that they run with. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { Cost } from '../../../analysis/records/cost.ts'
 import type { FormatName } from '../../cluster/peers/formats/registry.ts'
 import { peerFormatOf } from '../../cluster/peers/peer-options.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -54,6 +55,10 @@ export function costCluster(
   // Two different libraries get the same work, which is the smaller one's.
   const heaviest = formats.find((one) => one === 'dskit') ?? format
   return { format: heaviest, members: peers ?? usualPeers(heaviest) }
+}
+
+export function amongOf({ format }: CostCluster): Cost['among'] {
+  return format === undefined ? 'copies' : 'peers'
 }
 
 function formatOf(program: MemberProgram): FormatName | undefined {

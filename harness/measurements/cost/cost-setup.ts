@@ -2,18 +2,32 @@
 import { join } from 'node:path'
 import { formatCount } from '../../../analysis/formatting/format.ts'
 import { COST_PHASES, type CostMeasurement } from '../../../analysis/records/cost.ts'
-import type { Context } from '../../experiment/engine.ts'
+import { thisMachine } from '../../machine/doctor/examine.ts'
 import { readMachine } from '../../machine/environment.ts'
+import { interrupted } from '../../machine/errors.ts'
+import { requireWritableFolder } from '../../machine/files/writable.ts'
+import { requireLinux } from '../../machine/platform.ts'
+import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
+import type { OutFolders } from '../../records/store/out-folders.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
+import type { SideName } from '../blocks/block-set.ts'
+import { requireNetworkFor } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, type ProjectCommands, refuseOverwritten } from '../building/side.ts'
-import { type CostSize, costCluster, NO_OWN_SYNCS } from './cost-cluster.ts'
-import { type CostSetup, type CostSide, performRun } from './cost-runs.ts'
+import { attemptCostRun } from './attempt.ts'
+import {
+  amongOf,
+  type CostSize,
+  costCluster,
+  NO_OWN_SYNCS,
+  refuseCostSize,
+} from './cost-cluster.ts'
+import { type CostSetup, type PerformedRun, performRuns } from './cost-trials.ts'
 
 /** What is needed to build and run two sides. */
-export type CostSubjects = Pick<Context, 'signal' | 'observer'> & {
+export type CostSubjects = Pick<CostSetup, 'signal' | 'observer' | 'isSerial'> & {
   readonly size: CostSize
   readonly project: ProjectCommands | undefined
   readonly settings: SettingsRequest | undefined
@@ -32,12 +46,33 @@ export type OpenedCost = CostSetup & {
 /** Enough to see whether a program talks to scripted peers at all. */
 const TRIAL_PEERS = 20
 
+/** Refuses a request that no build can make measurable. */
+export async function refuseCost(request: Pick<CostSubjects, 'size'> & OutFolders): Promise<void> {
+  requireLinux('--cost')
+  refuseCostSize(request.size)
+  await requireWritableFolder(request.resultsDir)
+  await requireWritableFolder(request.tracesDir)
+}
+
+/** A measurement that continues `stored` keeps its kind of cluster. */
 export async function openCost(
-  revisions: Readonly<Record<CostSide, Revision>>,
-  subjects: CostSubjects,
+  revisions: Readonly<Record<SideName, Revision>>,
+  requested: CostSubjects,
   tracesDir: string,
+  stored?: Pick<CostMeasurement, 'among' | 'members'>,
 ): Promise<OpenedCost> {
-  const { size, settings, observer } = subjects
+  const { settings, observer, project, repositoryFolder } = requested
+  const isSized = (requested.size.peers ?? requested.size.nodes) !== undefined
+  const size: CostSize =
+    stored === undefined || isSized
+      ? requested.size
+      : { [stored.among === 'peers' ? 'peers' : 'nodes']: stored.members }
+  const subjects = { ...requested, size }
+  const valgrind = await callgrindAvailability(thisMachine())
+  // Only our agent is counted without a network.
+  await requireNetworkFor(Object.values(revisions), { repositoryFolder, project }, !valgrind.ok)
+  if (!valgrind.ok)
+    observer.note(`${valgrind.reason}, so instructions cannot be counted. ${valgrind.advice}`)
   const amongPeers = await openWith(revisions, subjects, tracesDir, {
     ...settings,
     preferred: NO_OWN_SYNCS,
@@ -55,12 +90,20 @@ export async function openCost(
 }
 
 async function openWith(
-  revisions: Readonly<Record<CostSide, Revision>>,
+  revisions: Readonly<Record<SideName, Revision>>,
   subjects: CostSubjects,
   tracesDir: string,
   settings: SettingsRequest | undefined,
 ): Promise<OpenedCost> {
-  const { repositoryFolder = process.cwd(), size, project, seed, signal, observer } = subjects
+  const {
+    repositoryFolder = process.cwd(),
+    size,
+    project,
+    seed,
+    signal,
+    observer,
+    isSerial,
+  } = subjects
   const build = (revision: Revision): Promise<Build> =>
     buildSide(repositoryFolder, revision, { signal, observer, project }, settings)
   const builds = { base: await build(revisions.base), candidate: await build(revisions.candidate) }
@@ -75,6 +118,10 @@ async function openWith(
     seed,
     tracesDir,
     signal,
+    observer,
+    isSerial,
+    machine: thisMachine(),
+    attempt: attemptCostRun,
     build,
     conditions: { cpuModel: readMachine().cpuModel, preset, settings: digestOf(changed) },
   }
@@ -85,30 +132,41 @@ async function whyNotAmongPeers(setup: CostSetup): Promise<string | undefined> {
   const { isBuiltIn, isOurs } = setup.builds.base.program
   if (setup.format === undefined || isBuiltIn || isOurs) return undefined
   const trial = { ...setup, members: TRIAL_PEERS, phases: ['join' as const] }
-  const { run } = await performRun(trial, { isCounted: false, label: 'trial' }, 'base', 1)
+  const performed: PerformedRun[] = []
+  const kind = { isCounted: false, label: 'trial', numbers: [1], sides: ['base' as const] }
+  await performRuns(trial, [kind], { performed, add: (one) => void performed.push(one) })
+  const { run } = performed.at(-1) ?? {}
+  if (run === undefined) throw interrupted('interrupted before anything was measured')
+  // A member that fails although it learns its peers will show that failure in the runs.
+  if (run.phases.join !== undefined) return undefined
   return (
     run.spoiledBy ??
     (run.failure && `the base failed among them (see ${join(setup.tracesDir, run.name)})`)
   )
 }
 
-/** The fields of `cost.json` that do not come from its runs. */
-export function describeSetup(
-  { builds, seed, conditions }: OpenedCost,
-  startedAt: Date,
-): Pick<CostMeasurement, 'schemaVersion' | 'startedAt' | 'seed' | 'conditions' | CostSide> {
-  const sideOf = ({ revision, program }: Build): CostMeasurement[CostSide] => ({
+/** `cost.json` before the first run. */
+export function describeSetup(setup: OpenedCost): CostMeasurement {
+  const { builds, seed, conditions, members } = setup
+  const sideOf = ({ revision, program }: Build): CostMeasurement[SideName] => ({
     label: describeRevision(revision),
     subject: program.name,
     commit: revision.commit && { sha: revision.commit.sha, dirty: revision.commit.dirty },
+    revision,
   })
   return {
     schemaVersion: 1,
-    startedAt: startedAt.toISOString(),
+    startedAt: new Date().toISOString(),
     seed,
     conditions,
     base: sideOf(builds.base),
     candidate: sideOf(builds.candidate),
+    members,
+    among: amongOf(setup),
+    isUnfinished: true,
+    functions: [],
+    runs: [],
+    warnings: [],
   }
 }
 

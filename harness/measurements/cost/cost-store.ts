@@ -1,10 +1,14 @@
-/** Finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
+/** Writes, finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
 import { join } from 'node:path'
+import { listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
 import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
 import { type CostMeasurement, parseCostMeasurement } from '../../../analysis/records/cost.ts'
+import { storable } from '../../experiment/storage.ts'
 import { messageOf } from '../../machine/errors.ts'
-import { readJson } from '../../records/store/json-files.ts'
+import { readGzippedText } from '../../machine/files/read.ts'
+import { writeWhole } from '../../machine/files/write.ts'
+import { readJson, writeStored } from '../../records/store/json-files.ts'
 import {
   BISECTION_FILE,
   BLOCKS_FILE,
@@ -12,6 +16,85 @@ import {
   holding,
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
+import { describeSetup, type OpenedCost } from './cost-setup.ts'
+import type { PerformedRun, RunList } from './cost-trials.ts'
+import type { MeasuredPhase } from './measured-phase.ts'
+
+/** Beside a run's output: its phases with their functions, so that a resumed measurement can name one. */
+const PHASES_FILE = 'phases.json.gz'
+
+/** The `cost.json` of a measurement that is under way. It is saved after every attempt. */
+export class CostFile {
+  measurement: CostMeasurement
+  /** Why the last save failed. The measurement goes on, because its result may still be kept elsewhere. */
+  failure: unknown
+  readonly runs: RunList = this.#listOf('runs')
+  readonly explainingRuns: RunList = this.#listOf('explainingRuns')
+  readonly #folder: string
+  readonly #setup: OpenedCost
+  readonly #phasesByRun = new Map<string, readonly MeasuredPhase[]>()
+
+  private constructor(folder: string, setup: OpenedCost, measurement: CostMeasurement) {
+    this.#folder = folder
+    this.#setup = setup
+    this.measurement = measurement
+  }
+
+  /** Continues with the runs that the folder has. */
+  static async open(folder: string, setup: OpenedCost): Promise<CostFile> {
+    const stored = await storedCost(folder)
+    const file = new CostFile(folder, setup, stored ?? describeSetup(setup))
+    for (const { name } of stored?.runs ?? [])
+      file.#phasesByRun.set(name, await readPhases(join(setup.tracesDir, name, PHASES_FILE)))
+    return file
+  }
+
+  async save(changes: Partial<CostMeasurement> = {}): Promise<void> {
+    const changed = { ...this.measurement, ...changes }
+    const required = listRequired(changed, this.#setup.phases).map(({ id }) => id)
+    this.measurement = storable({ ...changed, required })
+    this.failure = await writeStored(this.#folder, COST_FILE, this.measurement).catch(
+      (error: unknown) => error,
+    )
+  }
+
+  #listOf(field: 'runs' | 'explainingRuns'): RunList {
+    const runs = () => this.measurement[field] ?? []
+    const performed = (): PerformedRun[] =>
+      runs().map((run) => ({ run, phases: this.#phasesByRun.get(run.name) ?? [] }))
+    return {
+      get performed() {
+        return performed()
+      },
+      add: async ({ run, phases }) => {
+        this.#phasesByRun.set(run.name, phases)
+        // A bisection pairs the runs of the two sides by their order.
+        const sorted = [...runs(), run].sort((a, b) =>
+          a.name.localeCompare(b.name, 'en', { numeric: true }),
+        )
+        await this.save({ [field]: sorted })
+        if (field === 'runs') await writePhases(join(this.#setup.tracesDir, run.name), phases)
+      },
+    }
+  }
+}
+
+/** Without this file, only the names of functions are lost. */
+async function writePhases(folder: string, phases: readonly MeasuredPhase[]): Promise<void> {
+  const text = JSON.stringify(phases, (key, value) => (key === 'callers' ? [...value] : value))
+  await writeWhole(folder, PHASES_FILE, [text]).catch(() => {})
+}
+
+function readPhases(path: string): Promise<MeasuredPhase[]> {
+  return readGzippedText(path)
+    .then((text) => JSON.parse(text, (key, value) => (key === 'callers' ? new Map(value) : value)))
+    .catch(() => [])
+}
+
+/** Undefined if the folder has no `cost.json`. */
+export async function storedCost(folder: string): Promise<CostMeasurement | undefined> {
+  return holding(COST_FILE)(folder) ? await readCost(folder) : undefined
+}
 
 export async function readCost(folder: string): Promise<CostMeasurement> {
   return (await readJson(join(folder, COST_FILE), parseCostMeasurement, 'cost measurement')).value

@@ -1,5 +1,6 @@
 /** Explains a change of cost: its functions, its size in a smaller cluster, and a differential flame graph of its phase. */
 import { geometricMean } from 'simple-statistics'
+import { undecidedRuns } from '../../../analysis/judgement/cost/cost-failures.ts'
 import {
   type CountedPhase,
   countedFunctions,
@@ -7,8 +8,12 @@ import {
 } from '../../../analysis/judgement/cost/cost-functions.ts'
 import {
   type CostCell,
+  type CostCriteria,
+  type CostJudgement,
   cellsOf,
   isListed,
+  judgeCost,
+  leadingCell,
   valuesOf,
 } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
@@ -19,33 +24,31 @@ import {
   type CostFunction,
   type CostPhaseName,
 } from '../../../analysis/records/cost.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
+import type { SideName } from '../blocks/block-set.ts'
 import { allEnded } from '../explanation/instruments.ts'
 import { profileAgent } from './agent/count-agent.ts'
+import type { CostFile } from './cost-store.ts'
 import {
   type CostSetup,
-  type CostSide,
+  numbersAfter,
   type PerformedRun,
-  performPairs,
+  performRuns,
   protocolOf,
-} from './cost-runs.ts'
+  type RunList,
+} from './cost-trials.ts'
 
-export type CostExplanation = Pick<Cost, 'growth'> & {
-  /** From the profiles. They are needed only if Valgrind has named none. */
-  readonly functions: readonly CostFunction[]
-  readonly profiles: ProfileDiff | undefined
-  readonly warnings: readonly Warning[]
-}
-
-const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2 }
+const NOT_PROFILED = 'cost-not-profiled'
+const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2, repeats: 6 }
 
 /** The functions behind the change of the headline, and then those of each phase whose instructions have changed. */
 export function functionsBehind(
-  cost: Cost,
-  leading: CostCell | undefined,
+  judgement: CostJudgement,
   performed: readonly PerformedRun[],
 ): CostFunction[] {
+  const { cost } = judgement
+  if (cost.uncountedBecause !== undefined) return []
+  const leading = headlineOf(judgement)
   const size = ({ phase, change }: CostCell): number =>
     phase === leading?.phase ? Number.MAX_VALUE : Math.abs(Math.log1p(change))
   const ofInstructions = cellsOf(cost)
@@ -54,7 +57,7 @@ export function functionsBehind(
   const changed =
     leading && leading.measure !== 'instructions' ? [leading, ...ofInstructions] : ofInstructions
   return changed.flatMap(({ phase, measure, change }) => {
-    const runsOf = (side: CostSide): CountedPhase[] =>
+    const runsOf = (side: SideName): CountedPhase[] =>
       performed
         .filter(({ run }) => run.side === side)
         .flatMap(({ phases }) => phases.filter(({ name }) => name === phase))
@@ -70,42 +73,64 @@ export function phasesUpTo(phase: CostPhaseName): CostPhaseName[] {
   return COST_PHASES.slice(0, 1 + Math.max(COST_PHASES.indexOf(phase), COST_PHASES.indexOf('idle')))
 }
 
-/** What cannot be found is a warning. `work` is the number of units in the leading phase. */
+function headlineOf({ cost, verdict }: CostJudgement): CostCell | undefined {
+  return verdict === 'regression' || verdict === 'improvement'
+    ? leadingCell(cost, verdict)
+    : undefined
+}
+
+/** Adds to `file` what explains its change, if it has one, and returns the flame graph. What cannot be found is a warning. */
 export async function explainCost(
   setup: CostSetup,
-  leading: CostCell,
-  { isCounted, work }: { readonly isCounted: boolean; readonly work: number },
-): Promise<CostExplanation> {
+  criteria: CostCriteria,
+  file: CostFile,
+): Promise<ProfileDiff | undefined> {
+  const judgement = judgeCost(file.measurement, criteria)
+  const leading = headlineOf(judgement)
+  const hasFailed = (judgement.evidence.failures?.candidate.failed ?? 0) > 0
+  if (leading === undefined || hasFailed || setup.signal.aborted) return undefined
+  setup.observer.note('Explaining the change: a smaller cluster, and a profile of each side.')
   const { phase, measure, change } = leading
+  const isCounted = file.measurement.uncountedBecause === undefined
   const shortened = { ...setup, phases: phasesUpTo(phase) }
-  const warnings: Warning[] = []
-  const growing = growthOf(shortened, leading, isCounted)
-  // No code runs in `retained`: it shows what the other phases have left behind.
-  const profiling =
-    phase === 'retained'
-      ? Promise.resolve(undefined)
-      : profilesOf(shortened, phase).catch((error: unknown) => {
-          if (!(error instanceof UserError)) throw error
-          const message = `there is no flame graph: ${error.message}`
-          warnings.push({ code: 'cost-not-profiled', message, advice: error.suggestion ?? null })
-          return undefined
-        })
-  await Promise.allSettled([growing, profiling])
-  const isOfTime = measure === 'instructions' || measure === 'cpuS'
-  const direction = { phase, sign: Math.sign(change) }
-  const [growth, profiles] = [await growing, await profiling]
-  return {
-    ...(growth && { growth }),
-    functions: profiles && isOfTime ? profiledFunctions(profiles, work, direction) : [],
-    profiles: profiles && diffOf(profiles, phase),
-    warnings,
+  const warnings = file.measurement.warnings.filter(({ code }) => code !== NOT_PROFILED)
+  const growing = growthOf(shortened, leading, isCounted, file.explainingRuns)
+  const profile = async (): Promise<Record<SideName, Profile> | undefined> => {
+    if (setup.isSerial) await growing
+    // No code runs in `retained`: it shows what the other phases have left behind.
+    if (phase === 'retained') return undefined
+    return await profilesOf(shortened, phase, file.explainingRuns).catch((error: unknown) => {
+      if (setup.signal.aborted) return undefined
+      if (!(error instanceof UserError)) throw error
+      const message = `there is no flame graph: ${error.message}`
+      warnings.push({ code: NOT_PROFILED, message, advice: error.suggestion ?? null })
+      return undefined
+    })
   }
+  const profiling = profile()
+  await Promise.allSettled([growing, profiling])
+  const [growth, profiles] = [await growing, await profiling]
+  const { work = 1 } =
+    file.runs.performed
+      .flatMap(({ run, phases }) => (run.isCounted === isCounted ? phases : []))
+      .find(({ name }) => name === phase) ?? {}
+  // A profile must name the functions only if Valgrind has named none.
+  const { functions } = file.measurement
+  const isNeeded = functions.length === 0 && (measure === 'instructions' || measure === 'cpuS')
+  const direction = { phase, sign: Math.sign(change) }
+  await file.save({
+    ...(growth && { growth }),
+    functions: profiles && isNeeded ? profiledFunctions(profiles, work, direction) : functions,
+    warnings,
+  })
+  return profiles && diffOf(profiles, phase)
 }
 
 async function growthOf(
   setup: CostSetup,
   { phase, measure }: CostCell,
   canCount: boolean,
+  list: RunList,
 ): Promise<Cost['growth']> {
   const members =
     setup.format === undefined
@@ -113,9 +138,20 @@ async function growthOf(
       : Math.max(SMALLER.peersMin, Math.round(setup.members / SMALLER.peersDivisor))
   if (2 * members > setup.members) return undefined
   const isCounted = canCount && measure !== 'cpuS' && measure !== 'residentBytes'
-  const kind = { isCounted, label: 'smaller' }
-  const performed = await performPairs({ ...setup, members }, kind, 1, SMALLER.runs)
-  const runs = performed.map(({ run }) => run)
+  const smaller = { ...setup, members }
+  const numbers = numbersAfter(0, SMALLER.runs)
+  const smallerRuns = () =>
+    list.performed.flatMap(({ run }) => (run.name.startsWith('smaller') ? [run] : []))
+  await performRuns(smaller, [{ isCounted, label: 'smaller', numbers }], list)
+  if (undecidedRuns(smallerRuns()).length > 0) {
+    const repeats = numbersAfter(0, SMALLER.repeats)
+    await performRuns(
+      smaller,
+      [{ isCounted: false, label: 'smaller-plain', numbers: repeats }],
+      list,
+    )
+  }
+  const runs = smallerRuns()
   const base = valuesOf(runs, 'base', phase, measure)
   const candidate = valuesOf(runs, 'candidate', phase, measure)
   if (base.length === 0 || candidate.length === 0) return undefined
@@ -125,20 +161,27 @@ async function growthOf(
 async function profilesOf(
   setup: CostSetup,
   phase: CostPhaseName,
-): Promise<Record<CostSide, Profile>> {
+  list: RunList,
+): Promise<Record<SideName, Profile>> {
   const { builds, members, seed, signal } = setup
   const [baseTree, candidateTree] = [builds.base.program.build, builds.candidate.program.build]
   if (builds.base.program.isOurs && baseTree !== undefined && candidateTree !== undefined) {
-    const profileOf = (side: CostSide, build: string): Promise<Profile> =>
+    const profileOf = (side: SideName, build: string): Promise<Profile> =>
       profileAgent({ build, protocol: protocolOf(setup, side), members, seed, signal }, phase)
     const sides = [profileOf('base', baseTree), profileOf('candidate', candidateTree)]
     const [base, candidate] = (await allEnded(sides)) as [Profile, Profile]
     return { base, candidate }
   }
-  const kind = { isCounted: false, profiled: phase, label: 'profiled' }
-  const performed = await performPairs(setup, kind, 1, 1)
-  const profileOf = (side: CostSide): Profile => {
-    const { run, phases = [] } = performed.find((one) => one.run.side === side) ?? {}
+  // Profiles are not stored, so a resumed measurement takes them again.
+  const performed: PerformedRun[] = []
+  const add = async (attempt: PerformedRun): Promise<void> => {
+    performed.push(attempt)
+    await list.add(attempt)
+  }
+  const kind = { isCounted: false, profiled: phase, label: 'profiled', numbers: [1] }
+  await performRuns(setup, [kind], { performed, add })
+  const profileOf = (side: SideName): Profile => {
+    const { run, phases = [] } = performed.findLast((one) => one.run.side === side) ?? {}
     const profile = phases.find(({ name }) => name === phase)?.profile
     if (profile?.threads.length) return profile
     throw new UserError(run?.spoiledBy ?? `the profiler collected no samples of the ${side}`)
@@ -148,10 +191,10 @@ async function profilesOf(
 
 /** Both sides did the same work, so both are drawn as if it had taken them one second. */
 function diffOf(
-  profiles: Record<CostSide, Profile>,
+  profiles: Record<SideName, Profile>,
   phase: CostPhaseName,
 ): ProfileDiff | undefined {
-  const perPhase = (side: CostSide): Profile => ({ ...profiles[side], title: side, durationS: 1 })
+  const perPhase = (side: SideName): Profile => ({ ...profiles[side], title: side, durationS: 1 })
   const options = { title: `base → candidate, ${phase} phase`, measure: 'second' } as const
   const result = diffProfiles(perPhase('base'), perPhase('candidate'), options)
   return result.ok ? result.diff : undefined

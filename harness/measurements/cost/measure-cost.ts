@@ -1,22 +1,25 @@
 /** Adds rounds of cost runs until there is a verdict, and falls back to CPU time if instructions cannot be counted. */
 import { basename } from 'node:path'
-import { formatCount, formatPercent } from '../../../analysis/formatting/format.ts'
+import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { failureCountsOf, undecidedRuns } from '../../../analysis/judgement/cost/cost-failures.ts'
 import {
   type CostCriteria,
   type CostJudgement,
   judgeCost,
-  type Measured,
 } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { judgedRuns } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { blamedSide, isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
-import type { CostRun } from '../../../analysis/records/cost.ts'
+import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
-import { type ExperimentObserver, roughly } from '../../experiment/progress.ts'
-import { thisMachine } from '../../machine/doctor/examine.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
-import { type CostSetup, type PerformedRun, performPairs, protocolOf } from './cost-runs.ts'
+import { SIDES } from '../blocks/block-set.ts'
+import type { CostFile } from './cost-store.ts'
+import { type CostSetup, numbersAfter, performRuns, protocolOf } from './cost-trials.ts'
+import { functionsBehind } from './explain-cost.ts'
 
 export type CostPlan = {
   readonly criteria: CostCriteria
@@ -24,18 +27,9 @@ export type CostPlan = {
   readonly runs?: number | undefined
   /** No further round starts after this time. */
   readonly budgetMs: number
-  readonly observer: Pick<ExperimentObserver, 'note' | 'busy'>
 }
 
-/** Tests pass their own. */
-export type CostBackend = { readonly machine: Machine; readonly perform: typeof performPairs }
-
-export type CostResult = {
-  readonly measured: Measured
-  readonly performed: readonly PerformedRun[]
-  readonly warnings: readonly Warning[]
-}
-
+type RoundKind = 'counted' | 'plain'
 type Uncounted = { readonly reason: string; readonly advice: string | null }
 
 /** On a busy machine, a second round must still be able to start. */
@@ -44,39 +38,44 @@ export const ROUND_RUNS = 3
 /** The replay of our agent is deterministic, and takes longer to start than any other run. */
 const AGENT_ROUND_RUNS = 2
 const ROUNDS_MAX = { counted: 3, timed: 6 }
-/** Fisher's test cannot blame a side with fewer runs than these rounds have. */
+/** Fisher's test can blame neither a side nor Valgrind with fewer runs than these rounds have. */
 const FAILURE_ROUNDS = 2
 /** Counts that differ this much between the runs of one build are no better than CPU time. */
 const DEVIATION_MAX = 0.15
-const STATUS_MS = 1000
 const JIT_RUNTIME = /^(?:node|java|dotnet|deno|bun)$/
 
-/** An interruption keeps the finished rounds. */
-export async function measureCost(
-  setup: CostSetup,
-  plan: CostPlan,
-  { machine, perform }: CostBackend = { machine: thisMachine(), perform: performPairs },
-): Promise<CostResult> {
-  const rounds = new Rounds(setup, plan, perform)
-  const uncounted = (await whyUncountable(setup, machine)) ?? (await rounds.count())
-  if (uncounted === undefined) return rounds.result(undefined)
-  plan.observer.note(`Comparing CPU time instead of instructions: ${uncounted.reason}.`)
-  await rounds.time(uncounted.reason)
-  const result = rounds.result(uncounted.reason)
+/**
+ * Leaves the runs in `file`, which stays unfinished if it is interrupted. A resumed measurement goes through the same
+ * rounds, and the engine skips the runs that are stored. A finished one gets no second chance.
+ */
+export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFile): Promise<void> {
+  if (!file.measurement.isUnfinished) return
+  await file.save()
+  const rounds = new Rounds(setup, plan, file)
+  const { uncountedBecause: earlier } = file.measurement
+  const uncounted =
+    (await whyUncountable(setup)) ??
+    (earlier === undefined ? await rounds.count() : { reason: earlier, advice: null })
+  if (uncounted !== undefined) await rounds.time(uncounted.reason)
+  await rounds.repeatFailures()
+  const judgement = judgeCost(file.measurement, plan.criteria)
   // If a side failed in every run, no CPU time is compared either.
-  if (judgeCost(result.measured, plan.criteria).cost.phases.length === 0) return result
-  const message = `CPU time stands in for instructions, and is far less precise: ${uncounted.reason}`
-  const warning = { code: 'cost-uncounted', message, advice: uncounted.advice }
-  return { ...result, warnings: [warning, ...result.warnings] }
+  const isTimed = uncounted !== undefined && judgement.cost.phases.length > 0
+  const message = `CPU time stands in for instructions, and is far less precise: ${uncounted?.reason}`
+  await file.save({
+    ...(!setup.signal.aborted && { isUnfinished: undefined }),
+    functions: functionsBehind(judgement, file.runs.performed),
+    warnings: [
+      ...(isTimed ? [{ code: 'cost-uncounted', message, advice: uncounted.advice }] : []),
+      ...runWarnings(file, setup),
+    ],
+  })
 }
 
-export async function whyUncountable(
-  setup: CostSetup,
-  machine: Machine,
-): Promise<Uncounted | undefined> {
-  const available = await callgrindAvailability(machine)
+export async function whyUncountable(setup: CostSetup): Promise<Uncounted | undefined> {
+  const available = await callgrindAvailability(setup.machine)
   if (!available.ok) return available
-  const isCompiledJustInTime = (['base', 'candidate'] as const).some((side) => {
+  const isCompiledJustInTime = SIDES.some((side) => {
     const { program, executed } = setup.builds[side]
     if (program.isOurs) return program.build === undefined
     const { file, args } = sampleCommand(program, protocolOf(setup, side))
@@ -90,71 +89,77 @@ export async function whyUncountable(
 class Rounds {
   readonly #setup: CostSetup
   readonly #plan: CostPlan
-  readonly #perform: CostBackend['perform']
+  readonly #file: CostFile
   readonly #startedAtMs = performance.now()
-  #performed: PerformedRun[] = []
-  #nextNumber = 1
+  /** The number of runs of each side so far. */
+  readonly #planned: Record<RoundKind, number> = { counted: 0, plain: 0 }
 
-  constructor(setup: CostSetup, plan: CostPlan, perform: CostBackend['perform']) {
-    this.#perform = perform
+  constructor(setup: CostSetup, plan: CostPlan, file: CostFile) {
     this.#setup = setup
     this.#plan = plan
+    this.#file = file
   }
 
   /** Returns why the counts cannot be used, if they cannot. */
   async count(): Promise<Uncounted | undefined> {
-    const { builds, format } = this.#setup
+    const { builds, format, signal } = this.#setup
     // Only our member programs report their memory. Real copies show it beside the counted member.
     const needsPlainRuns = format !== undefined && !builds.base.program.isBuiltIn
     const isAgent = builds.base.program.isOurs && this.#plan.runs === undefined
     for (let round = 0; this.#hasRoomFor(round, ROUNDS_MAX.counted); round++) {
-      const kinds = [true, ...(needsPlainRuns && round === 0 ? [false] : [])]
-      await this.#round(round, kinds, isAgent ? AGENT_ROUND_RUNS : ROUND_RUNS)
-      const counted = this.#runs().filter(({ isCounted }) => isCounted)
-      const spoiled = (['base', 'candidate'] as const).flatMap((side) => {
-        const ofSide = counted.filter((run) => run.side === side)
-        const lost = ofSide.filter(({ spoiledBy }) => spoiledBy !== undefined)
-        return 2 * lost.length > ofSide.length ? lost : []
-      })
-      if (spoiled[0]) return { reason: `under Valgrind, ${spoiled[0].spoiledBy}`, advice: null }
-      const judgement = this.#judge(undefined)
-      const { failures } = judgement.evidence
-      if (failures && blamedSide(failures)) break
+      await this.#round(
+        needsPlainRuns && round === 0 ? ['counted', 'plain'] : ['counted'],
+        isAgent ? AGENT_ROUND_RUNS : this.#sizeOf(round),
+      )
+      if (signal.aborted || this.#isBlamed()) break
+      const loss = this.#commonLoss()
+      if (loss !== undefined) return { reason: `under Valgrind, ${loss}`, advice: null }
+      const judgement = this.#judge()
       if (judgement.verdict === 'inconclusive' && judgement.deviation > DEVIATION_MAX) {
         const reason = `the counts of one build differ by ${formatPercent(judgement.deviation)} between runs`
         return { reason, advice: null }
       }
       if (!this.#needsMore(judgement)) break
     }
-    const { failures } = this.#judge(undefined).evidence
-    // Only runs without Valgrind can settle whether the failure is the candidate's.
-    if (failures && isSuspected(failures)) await this.#round(0, [false])
     return undefined
   }
 
   async time(reason: string): Promise<void> {
-    this.#performed = this.#performed.filter(({ run }) => !run.isCounted)
-    for (let round = 0; round < ROUNDS_MAX.timed; round++) {
-      const judgement = this.#judge(reason)
-      const { failures } = judgement.evidence
-      if (failures && blamedSide(failures)) return
-      const haveAllFailed = round >= FAILURE_ROUNDS && judgement.cost.phases.length === 0
-      const isNeeded =
-        round === 0 || (failures !== undefined && isSuspected(failures) && round < FAILURE_ROUNDS)
-      const isWanted = this.#hasRoomFor(round, ROUNDS_MAX.timed) && this.#needsMore(judgement)
-      if (haveAllFailed || !(isNeeded || isWanted)) return
-      await this.#round(round, [false])
+    this.#setup.observer.note(`Comparing CPU time instead of instructions: ${reason}.`)
+    await this.#file.save({ uncountedBecause: reason })
+    this.#planned.plain = 0
+    for (let round = 0; this.#hasRoomFor(round, ROUNDS_MAX.timed); round++) {
+      await this.#round(['plain'], this.#sizeOf(round))
+      const judgement = this.#judge()
+      const haveAllFailed = judgement.cost.phases.length === 0
+      if (haveAllFailed || this.#isBlamed() || !this.#needsMore(judgement)) return
     }
   }
 
-  result(uncountedBecause: string | undefined): CostResult {
-    const warnings = (['base', 'candidate'] as const).flatMap((side) => {
-      const runs = this.#runs().filter((run) => run.side === side)
-      const causes = runs.flatMap(({ spoiledBy }) => spoiledBy ?? [])
-      const message = `${causes.length} of the ${side}'s ${runs.length} runs could not be used: ${causes[0]}`
-      return causes.length === 0 ? [] : [{ code: 'cost-runs-spoiled', message, advice: null }]
-    })
-    return { measured: this.#measured(uncountedBecause), performed: this.#performed, warnings }
+  /** Only runs without Valgrind can settle whose a failure is, so they are made whatever the budget. */
+  async repeatFailures(): Promise<void> {
+    while (this.#planned.plain < FAILURE_ROUNDS * ROUND_RUNS && !this.#setup.signal.aborted) {
+      const { measurement } = this.#file
+      const isOpen =
+        undecidedRuns(measurement.runs).length > 0 || isSuspected(failureCountsOf(measurement))
+      if (!isOpen || this.#isBlamed()) return
+      await this.#round(['plain'], ROUND_RUNS)
+    }
+  }
+
+  /** Why most counted runs of a side have no values, unless they failed by their own fault. */
+  #commonLoss(): string | undefined {
+    return SIDES.flatMap((side) => {
+      const counted = this.#file.measurement.runs.filter(
+        (run) => run.isCounted && run.side === side,
+      )
+      const losses = counted.flatMap(({ phases, spoiledBy, undecided }) =>
+        Object.keys(phases).length > 0
+          ? []
+          : (spoiledBy ?? (undecided ? describeFailure(undecided, `the ${side}`) : [])),
+      )
+      return 2 * losses.length > counted.length ? losses : []
+    })[0]
   }
 
   #hasRoomFor(round: number, roundsMax: number): boolean {
@@ -164,55 +169,41 @@ class Rounds {
     return round === 0 || (round < roundsMax && performance.now() - this.#startedAtMs < budgetMs)
   }
 
+  #sizeOf(round: number): number {
+    return Math.min(ROUND_RUNS, (this.#plan.runs ?? Infinity) - round * ROUND_RUNS)
+  }
+
   #needsMore(judgement: CostJudgement): boolean {
     return this.#plan.runs !== undefined || judgement.isOpen
   }
 
-  /** Each of `kinds` says whether its runs are counted. All run at once, because they spend much of their time waiting. */
-  async #round(round: number, kinds: readonly boolean[], size: number = ROUND_RUNS): Promise<void> {
-    const { observer, runs } = this.#plan
-    const { signal, members } = this.#setup
-    const left = runs === undefined ? size : runs - round * size
-    const count = left > 0 ? Math.min(size, left) : size
-    const first = this.#nextNumber
-    this.#nextNumber += count
-    using _status = setInterval(() => {
-      const elapsed = roughly(performance.now() - this.#startedAtMs)
-      observer.busy?.(`round ${round + 1}, at ${formatCount(members)} members, after ${elapsed}`)
-    }, STATUS_MS)
-    const outcomes = await Promise.allSettled(
-      kinds.map((isCounted) =>
-        this.#perform(
-          this.#setup,
-          { isCounted, label: isCounted ? 'counted' : 'plain' },
-          first,
-          count,
-        ),
-      ),
-    )
-    observer.busy?.(undefined)
-    for (const outcome of outcomes) {
-      if (outcome.status === 'fulfilled') this.#performed.push(...outcome.value)
-      else if (!signal.aborted) throw outcome.reason
-    }
+  async #round(labels: readonly RoundKind[], size: number): Promise<void> {
+    const kinds = labels.map((label) => {
+      const numbers = numbersAfter(this.#planned[label], size)
+      this.#planned[label] += size
+      return { label, isCounted: label === 'counted', numbers }
+    })
+    await performRuns(this.#setup, kinds, this.#file.runs)
   }
 
-  #runs(): CostRun[] {
-    return this.#performed.map(({ run }) => run)
+  #isBlamed(): boolean {
+    return blamedSide(failureCountsOf(this.#file.measurement)) !== undefined
   }
 
-  #measured(uncountedBecause: string | undefined): Measured {
-    const { members, format } = this.#setup
-    return {
-      members,
-      among: format === undefined ? 'copies' : 'peers',
-      ...(uncountedBecause !== undefined && { uncountedBecause }),
-      functions: [],
-      runs: this.#runs(),
-    }
+  #judge(): CostJudgement {
+    return judgeCost(this.#file.measurement, this.#plan.criteria)
   }
+}
 
-  #judge(uncountedBecause: string | undefined): CostJudgement {
-    return judgeCost(this.#measured(uncountedBecause), this.#plan.criteria)
-  }
+function runWarnings({ measurement }: CostFile, { isSerial }: CostSetup): Warning[] {
+  const { base, candidate } = failureCountsOf(measurement)
+  const spoiled = SIDES.flatMap((side) => {
+    const runs = judgedRuns(measurement).filter((run) => run.side === side)
+    const causes = runs.flatMap(({ spoiledBy }) => spoiledBy ?? [])
+    const message = `${causes.length} of the ${side}'s ${runs.length} runs could not be used: ${causes[0]}`
+    return causes.length === 0 ? [] : [{ code: 'cost-runs-spoiled', message, advice: null }]
+  })
+  const mayConflict = !isSerial && base.exited > 0 && candidate.exited > 0
+  const conflict = 'members of both sides exited while several clusters ran at once'
+  return [...spoiled, ...when(mayConflict, 'duet-failed', conflict, SERIAL_ADVICE)]
 }

@@ -1,8 +1,8 @@
 /** What one run of a cost measurement yields, whichever way it was made. */
+import { type Failure, failureOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { CountedFunction } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CostPhaseName, CostValues } from '../../../analysis/records/cost.ts'
-import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 
 export type MeasuredPhase = {
   readonly name: CostPhaseName
@@ -14,23 +14,21 @@ export type MeasuredPhase = {
   readonly durationMs?: number | undefined
   /** Where a member may rightly do less than was planned: the share of the updates or probe cycles that it did. */
   readonly done?: number
-  /** The copies that crashed instead of leaving. The values remain valid. */
-  readonly crashes?: readonly MemberExit[]
   /** Only under Valgrind. */
   readonly functions?: readonly CountedFunction[] | undefined
   /** Only for the phase that a run was asked to profile. */
   readonly profile?: Profile | undefined
 }
 
-/** The member did not do the work of a phase. The message is a predicate, such as "did not learn every peer". */
+/** Ends a run whose member did not do the work of a phase. */
 export class WorkUndone extends Error {
   override readonly name = 'WorkUndone'
-  /** What was observed. */
-  readonly detail: string
+  readonly failure: Failure
 
-  constructor(symptom: string, detail: string) {
+  /** `symptom` is a predicate, such as "did not learn every peer", and the failure's signature. */
+  constructor(symptom: string, observed: string) {
     super(symptom)
-    this.detail = detail
+    this.failure = failureOf('work-undone', symptom, { observed })
   }
 }
 
@@ -45,8 +43,9 @@ const RUNNING_COSTS = [
 ] as const
 
 /**
- * Subtracts what the member would have spent at rest in the same time, which depends on the machine's speed. A measure
- * that is mostly that is left out, because its remainder would be the error of the subtraction. So is one that `idle` lacks.
+ * Subtracts what the member would have spent at rest in the same time, which depends on the machine's speed. It takes no more
+ * than `shareMax` of a value, because a smaller remainder would be the error of the subtraction. A measure that `idle` lacks is
+ * left out.
  */
 export function aboveRest(
   phase: MeasuredPhase,
@@ -58,8 +57,8 @@ export function aboveRest(
   for (const measure of RUNNING_COSTS) {
     const [total, atRest] = [totals[measure], idle.totals[measure]]
     if (total === undefined) continue
-    if (atRest === undefined || timeShare * atRest > shareMax * total) delete totals[measure]
-    else totals[measure] = total - timeShare * atRest
+    if (atRest === undefined) delete totals[measure]
+    else totals[measure] = total - Math.min(timeShare * atRest, shareMax * total)
   }
   return { ...phase, totals }
 }

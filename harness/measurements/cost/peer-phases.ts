@@ -4,9 +4,9 @@ import type { CostPhaseName } from '../../../analysis/records/cost.ts'
 import type { Peers, ScriptStatus } from '../../cluster/members/peers.ts'
 import { UserError } from '../../machine/errors.ts'
 import { waitFor } from '../../machine/wait.ts'
-import type { CostStage } from './cost-stage.ts'
 import { aboveRest, type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter } from './meter.ts'
+import type { MeteredCluster } from './metered-cluster.ts'
 import type { PeerWork } from './peer-work.ts'
 
 const IDLE = { cyclesMin: 2, attempts: 3 }
@@ -19,16 +19,18 @@ const POLL_MS = 25
 const PATIENCE_MS = 3000
 
 export class PeerPhases {
-  readonly #stage: CostStage
+  readonly #metered: MeteredCluster
   readonly #peers: Peers
   readonly #work: PeerWork
   readonly #meter: Meter
+  readonly #patienceMs: number
 
-  constructor(stage: CostStage, peers: Peers, work: PeerWork) {
-    this.#stage = stage
+  constructor(metered: MeteredCluster, peers: Peers, work: PeerWork, patienceMs = PATIENCE_MS) {
+    this.#patienceMs = patienceMs
+    this.#metered = metered
     this.#peers = peers
     this.#work = work
-    this.#meter = stage.meterOf(stage.measured)
+    this.#meter = metered.meterOf(metered.measured)
   }
 
   /** Undefined if the phase does not apply to the member, or could not be measured. */
@@ -63,11 +65,11 @@ export class PeerPhases {
    * unknown on which side of the boundary that cycle is, so the window is measured again.
    */
   async #idle(): Promise<MeasuredPhase | undefined> {
-    const { protocol, signal } = this.#stage
+    const { protocol, signal } = this.#metered
     const intervalMs = protocol.probeIntervalMs
     const cyclesWanted = Math.max(IDLE.cyclesMin, Math.round(this.#work.idleMs / intervalMs))
     for (let attempt = 0; attempt < IDLE.attempts; attempt++) {
-      const stopProfiler = await this.#stage.profile('idle')
+      const stopProfiler = await this.#metered.profile('idle')
       const first = await this.#nextProbe()
       const begun = await this.#whileWatchingProbes(first.probes, () => this.#meter.begin())
       const before = await this.#status()
@@ -76,22 +78,24 @@ export class PeerPhases {
         await waitFor(first.atMs + (cyclesWanted - 0.3) * intervalMs - performance.now(), signal)
       }
       const last = isExact ? await this.#nextProbe() : first
-      let isReportExact = true
+      let reportedProbes = last.probes
       const ended = await this.#whileWatchingProbes(last.probes, () =>
         this.#meter.end(async () => {
           const { counts } = await this.#status()
-          isReportExact = counts.pingsAnswered === last.probes
+          reportedProbes = counts.pingsAnswered
           isExact &&= counts.syncs === before.counts.syncs
         }),
       )
       const profile = await stopProfiler()
       const { functions, endedEpochMs } = ended.result
-      if (!isExact || !(isReportExact || endedEpochMs < ended.noProbeUntilMs)) continue
-      // The member's own counters stop later than Valgrind's, and may have one more cycle.
-      const { allocations: _, allocatedBytes: __, ...unreported } = ended.result.totals
-      const totals = isReportExact ? ended.result.totals : unreported
-      // A build that probes twice as often does two cycles in the time of one, and must count as dearer.
+      if (!isExact || !(reportedProbes === last.probes || endedEpochMs < ended.noProbeUntilMs))
+        continue
       const cycles = last.probes - first.probes
+      // The member's own counters stop later than Valgrind's, and on a busy machine they cover more cycles.
+      const totals = { ...ended.result.totals }
+      for (const counter of ['allocations', 'allocatedBytes'] as const)
+        totals[counter] &&= (totals[counter] * cycles) / (reportedProbes - first.probes)
+      // A build that probes twice as often does two cycles in the time of one, and must count as dearer.
       const intervals = (last.atMs - first.atMs) / intervalMs
       const work = Math.abs(intervals / cycles - 1) < PACE_TOLERANCE ? cycles : intervals
       const durationMs = work * intervalMs
@@ -114,7 +118,7 @@ export class PeerPhases {
 
   /** Half of the updates come from peers, and the member publishes the others. */
   async #updates(): Promise<MeasuredPhase | undefined> {
-    const { measured: member, canPublish, publish, nextPayload, receipts } = this.#stage
+    const { measured: member, canPublish, publish, nextPayload, receipts } = this.#metered
     if (!canPublish) return undefined
     const { steadyUpdates, burstUpdates } = this.#work
     const pairs = steadyUpdates + burstUpdates
@@ -174,7 +178,7 @@ export class PeerPhases {
     work: number,
     perform: () => Promise<void>,
   ): Promise<MeasuredPhase | undefined> {
-    const stopProfiler = await this.#stage.profile(name)
+    const stopProfiler = await this.#metered.profile(name)
     const before = (await this.#status()).counts
     await this.#meter.begin()
     await perform()
@@ -212,7 +216,7 @@ export class PeerPhases {
     const { counts } = await this.#until(
       (now) => now.counts.pingsAnswered > before,
       'stopped probing',
-      3 * this.#stage.protocol.probeIntervalMs,
+      3 * this.#metered.protocol.probeIntervalMs,
     )
     const atMs = performance.now()
     await this.#meter.untilAsleep()
@@ -249,15 +253,15 @@ export class PeerPhases {
       // Only a drain can make progress without reaching its goal.
       const pings = status.isDraining ? status.counts.pings : 0
       if (pings !== progress.pings) progress = { pings, atMs: performance.now() }
-      if (performance.now() > progress.atMs + PATIENCE_MS + extraMs) {
+      if (performance.now() > progress.atMs + this.#patienceMs + extraMs) {
         await this.#meter.untilAsleep()
-        await waitFor(PATIENCE_MS / 3, this.#stage.signal)
+        await waitFor(this.#patienceMs / 3, this.#metered.signal)
         const last = await this.#status()
         if (!isDone(last) && (!last.isDraining || last.counts.pings === pings)) {
           throw new WorkUndone(symptom, 'it was idle, and the peers were still waiting')
         }
       }
-      await waitFor(POLL_MS, this.#stage.signal)
+      await waitFor(POLL_MS, this.#metered.signal)
     }
   }
 
@@ -281,14 +285,14 @@ export class PeerPhases {
     symptom: string,
     describe: (missing: number) => string,
   ): Promise<void> {
-    const { signal } = this.#stage
+    const { signal } = this.#metered
     for (let missing = countMissing(), sinceMs = performance.now(); missing > 0; ) {
       await waitFor(POLL_MS, signal)
       await this.#meter.untilAsleep()
       signal.throwIfAborted()
       if (countMissing() < missing) sinceMs = performance.now()
       missing = countMissing()
-      if (missing > 0 && performance.now() > sinceMs + PATIENCE_MS) {
+      if (missing > 0 && performance.now() > sinceMs + this.#patienceMs) {
         throw new WorkUndone(symptom, describe(missing))
       }
     }
@@ -296,7 +300,7 @@ export class PeerPhases {
 
   /** Throws if the peers have failed, which is never the member's fault. */
   async #status(): Promise<ScriptStatus> {
-    this.#stage.signal.throwIfAborted()
+    this.#metered.signal.throwIfAborted()
     const status = await this.#peers.status()
     if (status.unreadable !== null) {
       throw new UserError(

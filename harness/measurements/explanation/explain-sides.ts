@@ -1,11 +1,13 @@
 /**
  * Collects system call traces, profiles and counters for both sides of a measurement. It uses separate clusters, so
- * that the tools do not affect the timed runs. All clusters run at once: first under strace, then under a profiler.
- * Memory is sampled throughout.
+ * that the tools do not affect the timed runs. Each is a trial of the experiment engine: first under strace, then under a
+ * profiler. Memory is sampled throughout.
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { breakdownOf, runFailureOf } from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
+import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
   type Explanation,
   type MemberTrial,
@@ -18,6 +20,12 @@ import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
+import {
+  type ClusterTrial,
+  runUntimed,
+  SERIAL_ADVICE,
+  type UntimedTurn,
+} from '../../experiment/untimed.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { CpuMeter } from '../../inspect/profiling/sampling-plan.ts'
@@ -39,7 +47,7 @@ import {
   StackTable,
   sampleMemory,
 } from './instruments.ts'
-import { startTrialCluster, type TrialCluster, type TrialMember } from './trial-cluster.ts'
+import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const NOT_EXPLAINED = 'not-explained'
@@ -64,15 +72,21 @@ type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
 }
 
+type Surroundings = Pick<Context, 'signal' | 'observer'> & {
+  /** One cluster at a time. */
+  readonly isSerial?: boolean | undefined
+}
+
 /**
- * Stores the result beside the runs, unless an earlier call stored a complete one. A failure leaves a result with only
- * a warning, which is not stored. Returns undefined if interrupted.
+ * Stores the result beside the runs, unless an earlier call stored a complete one. If our instruments fail, the result has
+ * only a warning and the failures of members. Returns undefined if it is interrupted before any member failed.
  */
 export async function explainSides(
   sides: Sides,
-  { signal, observer, executor }: Context,
+  context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
+  const { signal, observer, executor, isSerial } = context
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
@@ -80,17 +94,35 @@ export async function explainSides(
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   observer.note(
-    'Tracing and profiling both sides in untimed trials (about 30 s; --no-explain skips this).',
+    `Tracing and profiling both sides in untimed trials (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
   )
+  const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
+  // A repeat must not wipe out a failure.
+  const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
+  const session = { signal, observer, isSerial, sides, phases, table, trials }
+  const explanation = await runTrials({
+    ...session,
+    warnings: [],
+    watch: { watched: [], sampled: [] },
+  }).catch((error) => {
+    const advice = error instanceof UserError ? error.suggestion : undefined
+    return {
+      ...unexplained(`the untimed trials failed: ${messageOf(error)}`, advice ?? null),
+      trials,
+    }
+  })
+  if (signal.aborted && !trials.some(hasFailed)) return undefined
   try {
-    const explanation = await runTrials(sides, phases, { signal, observer })
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
     return explanation
   } catch (error) {
-    if (signal.aborted) return undefined
-    const advice = error instanceof UserError ? error.suggestion : undefined
-    return unexplained(`the untimed trials failed: ${messageOf(error)}`, advice ?? null)
+    const warning = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
+    return { ...explanation, warnings: [...explanation.warnings, warning] }
   }
+}
+
+function hasFailed({ failure, exits }: UntimedTrial): boolean {
+  return failure !== undefined || exits.length > 0
 }
 
 /** Undefined if the measurement has no explanation. A damaged file gives a warning, so the verdict is still reported. */
@@ -111,52 +143,71 @@ function notComparedWarning(what: string, reason: string, advice: string | null)
   return { code: NOT_EXPLAINED, message: `${what} were not compared: ${reason}`, advice }
 }
 
-type StartedTrial = Pick<UntimedTrial, 'side' | 'name' | 'nodes'> & {
-  readonly round: number
-  readonly cluster: TrialCluster
-}
+/** One side in one round. */
+type SideTrial = ClusterTrial & { readonly side: SideName; readonly round: number }
 
-/** One side in one round. `members` is undefined if the trial failed. */
-type RoundResult = Pick<StartedTrial, 'side' | 'round'> & {
-  readonly members: MemberTrial[] | undefined
-}
+/** `members` is empty if there is a `problem`. */
+type TrialReadings = { readonly members: MemberTrial[]; readonly problem: string | undefined }
 
-/** What all rounds share. */
-type Session = Pick<Context, 'signal' | 'observer'> & {
+/** What all trials share. */
+type Session = Surroundings & {
   readonly sides: Sides
   readonly phases: typeof PHASES
   readonly table: StackTable
+  /** Every cluster that was started. */
   readonly trials: UntimedTrial[]
   readonly warnings: Warning[]
+  watch: Watch
+  /** The CPU use of a cluster. It is measured once, so that all trials are profiled at the same frequency. */
+  cores?: number
 }
 
-async function runTrials(
-  sides: Sides,
-  phases: typeof PHASES,
-  context: Pick<Context, 'signal' | 'observer'>,
-): Promise<Explanation> {
-  const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
-  const session: Session = { ...context, sides, phases, table, trials: [], warnings: [] }
-  const measured = await measureRounds(session, ROUNDS)
-  const failedRounds = () =>
-    new Set(measured.flatMap(({ round, members }) => (members ? [] : [round])))
-  // One failed round is replaced. If both have failed, the cause would probably recur.
-  if (failedRounds().size === 1) measured.push(...(await measureRounds(session, [ROUNDS.length])))
-  const completeResults = measured.filter(({ round }) => !failedRounds().has(round))
-  const isReplicated = completeResults.length >= ROUNDS.length * SIDES.length
-  if (!isReplicated) {
+/** The clusters that run at the same time. They share one set of instruments, because perf's buffers are limited. */
+type Watch = {
+  readonly watched: TrialCluster[]
+  /** Those whose memory is sampled. */
+  readonly sampled: TrialCluster[]
+  /** The first is that of memory. */
+  readings?: Promise<Reading[]>
+}
+
+async function runTrials(session: Session): Promise<Explanation> {
+  const { sides, phases, table, isSerial } = session
+  const tracesDir = outputFolder(sides, '')
+  const clusters: Record<SideName, MemberTrial[][]> = { base: [], candidate: [] }
+  await runUntimed<SideTrial, TrialReadings>(
+    {
+      groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
+      isTogether: !isSerial,
+      width: isSerial ? 1 : ROUNDS.length * SIDES.length,
+      resultsDir: tracesDir,
+      tracesDir,
+      expectedMs: () => WARM_UP_MS.max + phases.tracingMs + phases.profilingMs,
+      stored: async () => [],
+      perform: (trial, turn) => performTrial(session, trial, turn),
+      attempted() {
+        session.watch = { watched: [], sampled: [] }
+      },
+      whyUnusable: ({ problem }) => problem,
+      finished(results) {
+        for (const { trial, record, error, problem } of results) {
+          if (error) throw error
+          if (record && !problem) clusters[trial.side].push(record.members)
+        }
+        return undefined
+      },
+    },
+    session,
+  )
+  if (SIDES.some((side) => clusters[side].length < ROUNDS.length)) {
     const reason = 'too few untimed trials ran to their end'
-    session.warnings.push(notComparedWarning(ALL_INSTRUMENTS, reason, REPEAT_ADVICE))
+    const advice = isSerial ? REPEAT_ADVICE : `${REPEAT_ADVICE} ${SERIAL_ADVICE}`
+    session.warnings.push(notComparedWarning(ALL_INSTRUMENTS, reason, advice))
   }
-  const clustersOf = (name: SideName): MemberTrial[][] =>
-    (isReplicated ? completeResults : measured).flatMap(({ side, members }) =>
-      side === name && members ? [members] : [],
-    )
   const warnings = new Map(session.warnings.map((warning) => [warning.message, warning]))
   return {
     schemaVersion: 1,
-    base: clustersOf('base'),
-    candidate: clustersOf('candidate'),
+    ...clusters,
     trials: session.trials,
     ...(sides.runOptions.updates && { updateRate: sides.runOptions.updates.rate }),
     frames: table.frames,
@@ -165,102 +216,138 @@ async function runTrials(
   }
 }
 
-/** Runs a cluster of each side for each round, all at the same time. */
-async function measureRounds(session: Session, rounds: readonly number[]): Promise<RoundResult[]> {
-  await using scratch = await temporaryFolder()
-  await using resources = new AsyncDisposableStack()
-  const started = await startClusters(session, rounds, perf.launch(scratch.path), resources)
-  const members = started.flatMap(({ cluster }) => cluster.members)
-  const hasGo = members.some(({ pid }) => runtimeOf(pid) === 'go')
-  const memoryClusters = hasGo ? await startClusters(session, rounds, SMALL_GO_HEAP, resources) : []
-  const allClusters = [...started, ...memoryClusters]
-  // The sides of a round have one seed, so from a common start they publish at the same times.
-  for (const { cluster } of allClusters) cluster.startWorkload()
-  const { readings, memory } =
-    members.length === 0
-      ? { readings: [], memory: () => ({}) }
-      : await readInstruments(session, started, hasGo ? memoryClusters : started)
-  await allEnded(allClusters.map(({ cluster }) => cluster.finish()))
-  const failed = allClusters.filter((one) => !noteOutcome(session, one))
-  return started.map((one, index) => {
-    const memoryCluster = memoryClusters[index] ?? one
-    const readingsOf = (member: TrialMember, memberIndex: number): MemberTrial =>
-      Object.assign(
-        memory(memoryCluster.cluster.members[memberIndex] ?? member),
-        ...readings.map((reading) => reading(member)),
-      )
-    const hasFailed = failed.includes(one) || failed.includes(memoryCluster)
-    return { ...one, members: hasFailed ? undefined : one.cluster.members.map(readingsOf) }
+function trialsOf({ builds, runOptions }: Sides, round: number): SideTrial[] {
+  const nodesMax = SIDES.some((side) => builds[side].program.warmupMs) ? NODES.min : NODES.max
+  const nodes = Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes))
+  return (round % 2 === 0 ? SIDES : SIDES.toReversed()).map((side) => {
+    const { program, settings } = builds[side]
+    return {
+      name: `untimed-${side}-${round + 1}`,
+      label: `untimed trial ${round + 1} of the ${side}`,
+      side,
+      round,
+      cluster: { program, nodes, protocol: settings?.protocol ?? runOptions.protocol },
+    }
   })
 }
 
-/** The clusters are in the same order in every call, and end with `resources`. */
-function startClusters(
-  { sides, signal }: Session,
-  rounds: readonly number[],
-  launch: ToolLaunch,
-  resources: AsyncDisposableStack,
-): Promise<StartedTrial[]> {
+/** A Go program gets a second cluster for its memory, beside the first or after it. */
+async function performTrial(
+  session: Session,
+  trial: SideTrial,
+  { name, signal, partner }: UntimedTurn,
+): Promise<TrialReadings> {
+  const { sides, isSerial, watch } = session
   const { builds, runOptions, set } = sides
-  const programs = SIDES.map((side) => builds[side].program)
-  const nodesMax = programs.some(({ warmupMs }) => warmupMs) ? NODES.min : NODES.max
-  const nodes = Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes))
-  const starting = rounds.flatMap((round) =>
-    (round % 2 === 0 ? SIDES : SIDES.toReversed()).map(async (side) => {
-      const { program, settings } = builds[side]
-      const name = `untimed-${side}-${round + 1}${launch === SMALL_GO_HEAP ? '-memory' : ''}`
-      await makeFolder(outputFolder(sides, name))
-      const cluster = await startTrialCluster(
-        {
-          program,
-          launch,
-          signal,
-          nodes,
-          transport: runOptions.transport,
-          seed: seedOf(set.seed, round),
-          phasePosition: round % 2 === 0 ? 0 : 1,
-          protocol: settings?.protocol ?? runOptions.protocol,
-          isVirtual: programs.some(({ isOurs }) => !isOurs),
-          outputPath: join(outputFolder(sides, name), OUTPUT_FILE),
-        },
-        runOptions.updates,
-      )
-      return { side, round, name, nodes, cluster: resources.use(cluster) }
-    }),
-  )
-  return allEnded(starting)
+  await using scratch = await temporaryFolder()
+  await using resources = new AsyncDisposableStack()
+  const unfinished = new Map<string, TrialCluster>()
+  const problems: string[] = []
+  const start = async (folder: string, launch: ToolLaunch): Promise<TrialCluster> => {
+    await makeFolder(outputFolder(sides, folder))
+    const spec = {
+      ...trial.cluster,
+      launch,
+      signal,
+      transport: runOptions.transport,
+      seed: seedOf(set.seed, trial.round),
+      phasePosition: trial.round % 2 === 0 ? (0 as const) : (1 as const),
+      isVirtual: SIDES.some((side) => !builds[side].program.isOurs),
+      outputPath: join(outputFolder(sides, folder), OUTPUT_FILE),
+    }
+    const cluster = resources.use(await startTrialCluster(spec, runOptions.updates))
+    unfinished.set(folder, cluster)
+    return cluster
+  }
+  const finish = async (): Promise<void> => {
+    for (const [folder, cluster] of unfinished) {
+      unfinished.delete(folder)
+      problems.push(...(await finishCluster(session, trial, folder, cluster)))
+    }
+  }
+  const watched = await start(name, perf.launch(scratch.path))
+  const hasGo = watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const startSampled = async () => (hasGo ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched)
+  const isSampledLater = hasGo && isSerial
+  try {
+    let sampled = isSampledLater ? watched : await startSampled()
+    watch.watched.push(watched)
+    watch.sampled.push(sampled)
+    // The sides of a round have one seed, so from a common start they publish at the same times.
+    await partner?.meet('formed')
+    for (const cluster of unfinished.values()) cluster.startWorkload()
+    watch.readings ??= readInstruments(session, watch)
+    let [memory, ...readings] = await watch.readings
+    await finish()
+    if (isSampledLater) {
+      sampled = await startSampled()
+      sampled.startWorkload()
+      await warmUp(session)
+      memory = await memoryOf(session, [sampled])
+      await finish()
+    }
+    signal.throwIfAborted()
+    const members = watched.members.map((member, index) =>
+      Object.assign(
+        memory?.(sampled.members[index] ?? member) ?? {},
+        ...readings.map((reading) => reading(member)),
+      ),
+    )
+    return { members: problems.length > 0 ? [] : members, problem: problems[0] }
+  } finally {
+    // A member's failure counts even if an instrument has failed too.
+    await finish()
+  }
 }
 
 function outputFolder({ runOptions, folder }: Sides, name: string): string {
   return join(runOptions.tracesDir, basename(folder), name)
 }
 
-/** Records a trial that has ended, with a warning if it failed. Returns whether its readings can be used. */
-function noteOutcome({ sides, trials, warnings }: Session, started: StartedTrial): boolean {
-  const { side, name, nodes, cluster } = started
-  const exits = cluster.exits()
-  trials.push({ side, name, nodes, exits })
-  const reason =
-    exits.length > 0
-      ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')
-      : cluster.problem?.message
-  if (reason === undefined) return true
+/** Stops a cluster and records its conduct, with a warning if it failed. Returns why its readings cannot be used. */
+async function finishCluster(
+  { sides, trials, warnings, signal }: Session,
+  { side, cluster: { nodes } }: SideTrial,
+  name: string,
+  cluster: TrialCluster,
+): Promise<string[]> {
+  const conduct = await cluster.finish()
+  const failure = runFailureOf(name, conduct)
+  const { exits = [] } = failure ?? {}
+  trials.push({ side, name, nodes, exits, ...(failure && { failure }) })
+  const hasExit = exits.some(({ isOnStop }) => !isOnStop)
+  const problem = hasExit
+    ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')
+    : (cluster.problem?.message ?? breakdownOf(conduct))
+  const reason = problem ?? (failure && describeFailure(failure, 'it'))
+  if (reason === undefined || signal.aborted) return []
   warnings.push({
-    code: exits.length > 0 ? TRIAL_EXITED : 'trial-failed',
-    message: `an untimed trial of the ${side} failed and was left out: ${reason}`,
+    code: hasExit ? TRIAL_EXITED : 'trial-failed',
+    message: `an untimed trial of the ${side} failed${problem ? ' and was left out' : ''}: ${reason}`,
     advice: `The members' output is in ${join(outputFolder(sides, name), OUTPUT_FILE)}`,
   })
-  return false
+  return problem === undefined ? [] : [problem]
 }
 
-/** After a warm-up, traces and then profiles `started`. Meanwhile it samples the memory of `sampled`. */
-async function readInstruments(
-  { sides, phases, table, warnings, signal, observer }: Session,
-  started: readonly StartedTrial[],
-  sampled: readonly StartedTrial[],
-): Promise<{ readonly readings: Reading[]; readonly memory: Reading }> {
+function memoryOf(
+  { phases, signal }: Session,
+  clusters: readonly TrialCluster[],
+): Promise<Reading> {
+  const members = clusters.flatMap((cluster) => cluster.members)
+  return sampleMemory({ members, durationMs: phases.tracingMs + phases.profilingMs, signal })
+}
+
+function warmUp({ sides, signal }: Session): Promise<void> {
+  const { warmupMs } = sides.runOptions
+  return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
+}
+
+/** After a warm-up, traces and then profiles `watched`. Meanwhile it samples the memory of `sampled`. */
+async function readInstruments(session: Session, { watched, sampled }: Watch): Promise<Reading[]> {
+  const { phases, table, warnings, signal, observer } = session
   const { tracingMs, profilingMs } = phases
-  const members = started.flatMap(({ cluster }) => cluster.members)
+  const members = watched.flatMap((cluster) => cluster.members)
+  if (members.length === 0) return []
   const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
       if (signal.aborted || !(error instanceof UserError)) throw error
@@ -276,9 +363,9 @@ async function readInstruments(
   const during = (durationMs: number) => ({ members, durationMs, signal })
   const profilers = await chooseProfilers(members, (text) => observer.note(text))
   const meter = new CpuMeter(members.flatMap((member) => member.pids()))
-  const { warmupMs } = sides.runOptions
-  await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
-  const profiling = { cores: meter.cores ?? 0, table, warn: (one: Warning) => warnings.push(one) }
+  await warmUp(session)
+  session.cores ??= (meter.cores ?? 0) / watched.length
+  const profiling = { cores: session.cores, table, warn: (one: Warning) => warnings.push(one) }
   const traceThenProfile = async (): Promise<Reading[]> => {
     // Wait for the full tracing phase even if no tracer is available, so that profiling starts at the same time.
     const [syscalls] = await Promise.all([
@@ -288,17 +375,12 @@ async function readInstruments(
     const laterReadings = await allEnded([
       readOrWarn('functions', profile(during(profilingMs), profilers, profiling)),
       readOrWarn('instructions', countInstructions(during(profilingMs))),
-      ...started.map(({ cluster }) => countMessages(cluster, profilingMs, signal)),
+      ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
     ])
     return [syscalls, ...laterReadings]
   }
-  const memory = sampleMemory({
-    ...during(tracingMs + profilingMs),
-    members: sampled.flatMap(({ cluster }) => cluster.members),
-  })
-  const readings = traceThenProfile()
-  await Promise.allSettled([memory, readings])
-  return { readings: await readings, memory: await memory }
+  const memory = memoryOf(session, sampled).then((reading) => [reading])
+  return (await allEnded([memory, traceThenProfile()])).flat()
 }
 
 async function countMessages(

@@ -1,4 +1,4 @@
-/** The instruments of an untimed trial. Each observes all members of both sides at once, with a result per member. */
+/** The instruments of an untimed trial. Each observes all members that run at once, with a result per member. */
 import { basename, isAbsolute, join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/readers/profiles/code-origin.ts'
@@ -39,8 +39,6 @@ export type Watching = {
 export type Reading = (member: TrialMember) => MemberTrial
 
 const MEMORY_EVERY_MS = 250
-/** Each cluster of a trial gets about as many samples as one capture of `flamegraph`. */
-const CAPTURES = 4
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
 const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
@@ -138,7 +136,7 @@ export async function sampleMemory({ members, durationMs, signal }: Watching): P
 }
 
 export type Profiling = {
-  /** The CPU use of all members, where 1 is one busy core. */
+  /** The CPU use of a cluster, where 1 is one busy core. It gets about as many samples as one capture of `flamegraph`. */
   readonly cores: number
   /** Receives the stacks. */
   readonly table: StackTable
@@ -164,7 +162,7 @@ export async function profile(
 ): Promise<Reading> {
   const limits = [...profilers.values()].map(({ frequencyHzMax }) => frequencyHzMax ?? HZ_MAX)
   const frequencyHz = chooseFrequency({
-    cores: cores / CAPTURES,
+    cores,
     durationS: durationMs / 1000,
     frequencyHzMax: Math.min(...limits, HZ_MAX),
   })

@@ -1,8 +1,8 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
 import { FORWARDING_REFUSED } from '../../../analysis/metrics/record-warnings.ts'
+import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
-import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
@@ -37,13 +37,12 @@ export interface TrialCluster extends AsyncDisposable {
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Warning | undefined
-  exits(): MemberExit[]
   /** Starts publishing, if the trial has updates. */
   startWorkload(): void
   /** Updates the message counters. */
   report(): Promise<void>
-  /** Collects the remaining probe cycles. */
-  finish(): Promise<void>
+  /** Collects the remaining probe cycles, and stops the members. */
+  finish(): Promise<Conduct>
 }
 
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
@@ -75,7 +74,7 @@ export async function startTrialCluster(
       },
     },
   )
-  const { cluster, probes, warnings, exits } = resources.use(started)
+  const { cluster, probes, warnings } = resources.use(started)
   resources.use(workload)
   signal.throwIfAborted()
   probes.isWarm = true
@@ -102,7 +101,6 @@ export async function startTrialCluster(
   return {
     members,
     problem,
-    exits,
     startWorkload: () => void (problem === undefined && workload?.start(cluster)),
     async report() {
       await probes.flush()
@@ -112,6 +110,8 @@ export async function startTrialCluster(
     },
     async finish() {
       await Promise.all(cluster.running.map((address) => probes.settle(address, signal)))
+      await cluster.stop()
+      return started.conduct()
     },
     [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
   }

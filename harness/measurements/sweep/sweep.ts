@@ -71,6 +71,7 @@ import {
   storedOptions,
   withWarmup,
 } from '../blocks/block-run-options.ts'
+import { requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 
 export type SweepPoint = {
@@ -228,10 +229,15 @@ function changesTo(before: SurveyPlan, now: SurveyPlan): string[] {
 
 async function buildPoints(
   points: readonly SweepPoint[],
-  { signal, observer }: Context,
+  { signal, observer, executor }: Context,
 ): Promise<{ readonly build?: Build; readonly unavailable?: string }[]> {
   const builds: { build?: Build; unavailable?: string }[] = []
   const failures = new Map<string, UserError>()
+  for (const { side, runOptions } of new Map(points.map((point) => [point.side, point])).values()) {
+    // A side that cannot be found is reported below.
+    const revision = await resolveSide(process.cwd(), side).catch(() => undefined)
+    if (revision) await requireNetworkOfRuns([revision], runOptions, { executor })
+  }
   for (const { side, runOptions, request } of points) {
     try {
       if (failures.has(side)) throw failures.get(side)

@@ -221,17 +221,19 @@ export async function findMeasurement(
   argument: string,
   resultsDir: string,
   file: string,
+  ...alternatives: readonly string[]
 ): Promise<string> {
-  const accepts = holding(file)
+  const accepts = holding(file, ...alternatives)
   const latest = async () => {
     const names = await recordedFolders(resultsDir, accepts)
     // A field comparison's folder has no date in its name, so modification times determine which is the newest.
-    const savedMs = (name: string) => statSync(join(resultsDir, name, file)).mtimeMs
+    const savedMs = (name: string) =>
+      statSync(join(resultsDir, name, file), { throwIfNoEntry: false })?.mtimeMs ?? 0
     if (!names.some(isDated)) names.sort((one, other) => savedMs(one) - savedMs(other))
     const last = names.at(-1)
     return last === undefined ? undefined : join(resultsDir, last)
   }
-  const kind = { noun: 'measurement', files: [file], among: accepts, latest }
+  const kind = { noun: 'measurement', files: [file, ...alternatives], among: accepts, latest }
   const folder = await resolveFolder(argument, resultsDir, kind)
   if (accepts(folder)) return folder
   refuse(

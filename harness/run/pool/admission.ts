@@ -93,8 +93,20 @@ export function mayStart(
   return (
     capacity.harnessCores <= HARNESS_CORES_MAX &&
     cores <= capacity.cores * (isExpendable ? EXPENDABLE_CPU_SHARE_MAX : CPU_SHARE_MAX) &&
-    total(all, expectedBytes) <= capacity.quotaBytes &&
-    total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES
+    fitsInMemory(next, running, capacity)
+  )
+}
+
+export function fitsInMemory(
+  next: Candidate,
+  running: readonly Admitted[],
+  { quotaBytes, availableBytes }: Capacity,
+): boolean {
+  if (running.length === 0) return true
+  const starting = [...running.filter(({ isStarting }) => isStarting), next]
+  return (
+    total([...running, next], expectedBytes) <= quotaBytes &&
+    total(starting, expectedBytes) <= availableBytes - MEMORY_RESERVE_BYTES
   )
 }
 

@@ -5,13 +5,20 @@ import { interrupted } from '../../machine/errors.ts'
 import { membersBytesMax } from '../../machine/memory/guard-memory.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import type { RunOptions } from '../run-options.ts'
-import { type Candidate, type Cost, mayStart, scaleCost } from './admission.ts'
+import { type Candidate, type Cost, fitsInMemory, mayStart, scaleCost } from './admission.ts'
 import { MachineMonitor } from './machine-monitor.ts'
 import { MovingAverage } from './member-load.ts'
 import type { RunMonitor } from './run-monitor.ts'
 
+type QueuedOptions = Pick<
+  RunOptions,
+  'program' | 'protocol' | 'nodes' | 'signal' | 'partner' | 'features' | 'isBursty'
+>
+
 type QueuedRun = {
-  readonly options: RunOptions
+  readonly options: QueuedOptions
+  /** Set for a run that may wait for a CPU. */
+  readonly isUntimed?: boolean
   readonly monitor: RunMonitor
   readonly clustersMax: number
   /** Repeats go first, so that they stay close in time to the runs they are compared with. */
@@ -125,7 +132,8 @@ export class RunQueue implements Disposable {
     }
     const candidate = this.#candidate(next)
     const cost = candidate.cost ?? this.#estimate(next.options)
-    return mayStart({ ...candidate, cost }, running, capacity)
+    const admits = next.isUntimed ? fitsInMemory : mayStart
+    return admits({ ...candidate, cost }, running, capacity)
   }
 
   #candidate({ options, monitor, clustersMax }: QueuedRun): Candidate {
@@ -137,20 +145,20 @@ export class RunQueue implements Disposable {
     return { nodes, cost, clustersMax, isBursty, isOurs: program.isOurs, isExpendable }
   }
 
-  #estimate(options: RunOptions): Cost | undefined {
+  #estimate(options: QueuedOptions): Cost | undefined {
     const perMember = this.#memberCosts.get(programKey(options))
     return perMember && scaleCost(perMember, sizeOf(options))
   }
 }
 
-function sizeOf({ nodes, features }: RunOptions): number {
+function sizeOf({ nodes, features }: QueuedOptions): number {
   return features ? nodes ** RANDOM_SIZE_EXPONENT : nodes
 }
 
-function programKey({ program, protocol }: RunOptions): string {
+function programKey({ program, protocol }: QueuedOptions): string {
   return [program.name, program.checks, protocol.probeIntervalMs].join(' ')
 }
 
-function clusterKey(options: RunOptions): string {
+function clusterKey(options: QueuedOptions): string {
   return `${programKey(options)} ${options.nodes}`
 }

@@ -7,8 +7,11 @@ import {
   costHistoryRuns,
   usualCostMetrics,
 } from '../../../../analysis/judgement/history/cost-history.ts'
-import { withCostSection } from '../../../../analysis/judgement/sections/cost-section.ts'
-import { rule } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import {
+  costSectionEvidence,
+  withCostSection,
+} from '../../../../analysis/judgement/sections/cost-section.ts'
+import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { comparisonCsv } from '../../../../analysis/reports/comparison/comparison-csv.ts'
 import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
@@ -96,32 +99,61 @@ test('CSV has a row for each value, and JUnit a failure for each regression', ()
   assert.ok(!xml.includes('<&>'))
 })
 
-test('the section of --all decides only if it was measured', () => {
+test('the failures, flaws and gaps of the section deny --all its tick', () => {
   const five = { verdict: 'equivalent', sections: [], metrics: [] }
   const timed = { isCounted: false, noise: { all: 0.3 } }
-  const outcomes = [
-    doubled,
-    measuredCost(),
-    'Linux is needed',
-    measuredCost(timed, timed, { uncountedBecause: 'Valgrind is not installed' }),
-    measuredCost({ count: 6, ...LAZY }, { count: 6, ...LAZY }),
-    measuredCost({ count: 6, ...LAZY }, { count: 6, isCounted: false }, { uncountedBecause: 'x' }),
-  ].map((stage) => {
-    const judged = withCostSection(
-      five,
-      typeof stage === 'string' ? stage : { ...stage, flags: [] },
-      0.05,
-    )
-    return [judged.sections[0].verdict, rule(judged).exitCodes.regression, rule(judged).mark]
-  })
-  assert.deepEqual(outcomes, [
-    ['regression', 99, 'bad'],
-    ['equivalent', 0, 'good'],
-    ['unmeasured', 0, 'good'],
-    ['unmeasured', 0, 'good'],
-    ['unmeasured', 0, 'good'],
-    ['regression', 99, 'bad'],
-  ])
+  const withoutValgrind = measuredCost(timed, timed, { uncountedBecause: 'it is not installed' })
+  const [spoiled] = measuredCost({}, { phases: {}, spoiledBy: 'x' }).runs
+  const failing = (side) => {
+    const { runs, ...rest } = measuredCost()
+    return { ...rest, runs: [...runs, { ...runs[0], ...LAZY, side }] }
+  }
+  const noise = { 'idle.instructions': 0.1 }
+  const lazy = { count: 6, ...LAZY }
+  for (const [stage, ...expected] of [
+    [doubled, 'regression', 99, 'bad'],
+    [measuredCost(), 'equivalent', 0, 'good'],
+    ['--cost needs Linux, and this is macOS', 'unmeasured', 0, 'good'],
+    ['the comparison was interrupted', 'unmeasured', 0, 'attention'],
+    [withoutValgrind, 'unmeasured', 0, 'good'],
+    [
+      { ...withoutValgrind, runs: [spoiled, ...withoutValgrind.runs] },
+      'inconclusive',
+      0,
+      'attention',
+    ],
+    [failing('base'), 'inconclusive', 0, 'attention'],
+    [failing('candidate'), 'inconclusive', 0, 'attention'],
+    [
+      measuredCost({ noise, factors: { 'join.instructions': 0.5 } }, { noise }),
+      'inconclusive',
+      0,
+      'attention',
+    ],
+    [
+      measuredCost({}, {}, { required: ['cost.sync.instructions'] }),
+      'inconclusive',
+      0,
+      'attention',
+    ],
+    [measuredCost(lazy, lazy), 'inconclusive', 0, 'attention'],
+    [
+      measuredCost(lazy, { count: 6, isCounted: false }, { uncountedBecause: 'x' }),
+      'regression',
+      99,
+      'bad',
+    ],
+  ]) {
+    const flagged = typeof stage === 'string' ? stage : { ...stage, flags: [] }
+    const required = [
+      { name: 'the others', isPresent: true },
+      ...costSectionEvidence(flagged, 0.05),
+    ]
+    const judged = settle(withCostSection(five, flagged, 0.05), { required })
+    const { exitCodes, mark } = rule(judged)
+    const [{ verdict, summary }] = judged.sections
+    assert.deepEqual([verdict, exitCodes.regression, mark], expected, summary)
+  }
   const [{ regressions }] = withCostSection(five, { ...doubled, flags: [] }, 0.05).sections
   assert.deepEqual(regressions[0].bisect, ['--cost', '--metric', 'cost.turnover.instructions'])
 })

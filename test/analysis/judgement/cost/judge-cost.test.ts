@@ -152,13 +152,25 @@ test('counted runs exclude plain ones from a measure that both have', () => {
   assert.deepEqual(listed(judge({ ...measured, runs: [...measured.runs, ...plain] })), [])
 })
 
-test('a measure that only the candidate has above its cost of resting is a doubt', () => {
-  const flawsWithout = (side) => {
+test('in a file of 0.7.0, allocations that only some runs have are missing evidence', () => {
+  for (const lacks of [(run) => run.side === 'base', (run) => run.name !== 'candidate-1']) {
     const measured = measuredCost()
-    for (const run of measured.runs) if (run.side === side) delete run.phases.join.allocations
-    return judgeCost(measured, { margin: 0.05 }).evidence.flaws.map(({ kind }) => kind)
+    for (const run of measured.runs.filter(lacks)) delete run.phases.join.allocations
+    const missing = judge(measured).evidence.required.filter(({ isPresent }) => !isPresent)
+    assert.deepEqual(
+      missing.map(({ name }) => name),
+      ['allocations (join)'],
+    )
+    assert.deepEqual(decide(measured), ['inconclusive', 'attention'])
   }
-  assert.deepEqual([flawsWithout('base'), flawsWithout('candidate')], [['cost-undecided'], []])
+})
+
+test('a phase that neither side measured is not equal', () => {
+  const unvalued = measuredCost()
+  for (const run of unvalued.runs) run.phases.turnover = {}
+  const unperformed = measuredCost({}, {}, { required: ['cost.sync.instructions'] })
+  for (const measured of [unvalued, unperformed])
+    assert.deepEqual(decide(measured), ['inconclusive', 'attention'])
 })
 
 test("an improvement at rest stands, without a check mark, if the base's resting cost hides a phase", () => {

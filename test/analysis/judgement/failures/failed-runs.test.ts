@@ -5,7 +5,7 @@ import {
   failuresText,
   isSuspected,
   quoteOfFailures,
-  withTrialExits,
+  withTrialFailures,
 } from '../../../../analysis/judgement/failures/failed-runs.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
@@ -76,10 +76,13 @@ test('members that exit equally often on both sides are called a regression in a
 test('an exit in an untimed trial counts as a failed run of its side', () => {
   const exit = { members: ['a:1'], code: 2, signal: null, afterS: 1, lastLines: ['panic'] }
   const trial = (side, exits = []) => ({ side, name: side, nodes: 4, exits })
-  const counts = { base: { runs: 6, failed: 0 }, candidate: { runs: 6, failed: 0 } }
+  const counts = {
+    base: { runs: 6, failed: 0, exited: 0 },
+    candidate: { runs: 6, failed: 0, exited: 0 },
+  }
   const clean = [trial('base'), trial('base'), trial('candidate')]
-  assert.equal(withTrialExits(counts, clean), counts)
-  const { base, candidate } = withTrialExits(counts, [...clean, trial('candidate', [exit])])
+  assert.equal(withTrialFailures(counts, clean), counts)
+  const { base, candidate } = withTrialFailures(counts, [...clean, trial('candidate', [exit])])
   assert.deepEqual(base, { runs: 8, failed: 0, exited: 0 })
   assert.deepEqual(
     [candidate.runs, candidate.failed, candidate.exited, candidate.example.exits],

@@ -1,125 +1,256 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
-import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
-import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import type { CostMeasurement } from '../../../../analysis/records/cost.ts'
 import { parseNetworkCounters } from '../../../../harness/machine/network-counters.ts'
-import { NEVER } from '../../../../harness/machine/wait.ts'
 import { usesValgrind } from '../../../../harness/measurements/bisect/bisect-cost.ts'
-import { measureCost } from '../../../../harness/measurements/cost/measure-cost.ts'
+import { readCost } from '../../../../harness/measurements/cost/cost-store.ts'
 import { aboveRest } from '../../../../harness/measurements/cost/measured-phase.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
-import { costRuns, LAZY } from '../../../support/cost-runs.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
+import { mockContext } from '../../../support/mock-executor.ts'
+import {
+  exiting,
+  HEALTHY,
+  MEASURED,
+  panicking,
+  SPOILED,
+  scriptedCost,
+  UNDONE,
+  WITH_VALGRIND,
+} from '../../../support/scripted-cost.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-const WITH_VALGRIND = { 'valgrind --version': { text: 'valgrind-3.19.0' } }
-const SPOILED = { phases: {}, spoiledBy: 'the member fell behind its copies' }
-
-/** `script(side, isCounted)` gives the options of that side's runs. Returns the verdict and the rounds that were made. */
-async function measure(
-  script,
-  { file = './member', programs = WITH_VALGRIND, isBuiltIn = true, ...plan } = {},
-) {
-  const build = { program: { isBuiltIn, start: () => ({ file, args: [] }) } }
-  const setup = {
-    builds: { base: build, candidate: build },
-    protocol: configFrom('lan'),
-    format: 'memberlist',
-    members: 1000,
-    signal: NEVER,
-  }
-  const rounds = []
-  const perform = async (_setup, { isCounted, label }, seed, count) => {
-    rounds.push(`${label} ${count}`)
-    return ['base', 'candidate']
-      .flatMap((side) => costRuns(side, { seed, count, isCounted, ...script(side, isCounted) }))
-      .map((run) => ({ run, phases: [] }))
-  }
-  const criteria = { margin: 0.05 }
-  const { measured, warnings } = await measureCost(
-    setup,
-    { criteria, budgetMs: Infinity, observer: { note() {} }, ...plan },
-    { machine: fakeMachine({ programs }), perform },
-  )
-  const { verdict, evidence } = judgeCost(measured, criteria)
-  return {
-    verdict: settle({ verdict }, evidence).verdict,
-    rounds,
-    warnings: warnings.map(({ code }) => code),
-  }
+const healthy = () => ({})
+const slower = ({ side }) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
+const cheaper = ({ side }) =>
+  side === 'candidate' ? { factors: { 'join.instructions': 0.8 } } : {}
+/** The candidate is cheaper, and its runs that `applies` to end with `fields`. */
+const cheaperBut = (applies, fields) => (run) =>
+  run.side === 'candidate' && applies(run) ? { ...cheaper(run), ...fields } : cheaper(run)
+const outcomeOf = async (script, options) => {
+  const { verdict, mark, runs } = await scriptedCost(script, options)
+  return [verdict, mark, runs]
 }
 
-const slower = (side) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
-const TIMED = { verdict: 'regression', warnings: ['cost-uncounted'] }
+describe('rounds', () => {
+  test('a clear result takes one', async () => {
+    assert.deepEqual(await outcomeOf(healthy), ['equivalent', 'good', { counted: 6 }])
+    assert.deepEqual(await outcomeOf(cheaper), ['improvement', 'good', { counted: 6 }])
+    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', { counted: 6 }])
+  })
 
-test('a clear result takes one round', async () => {
-  assert.deepEqual(await measure(slower), {
-    verdict: 'regression',
-    rounds: ['counted 3'],
-    warnings: [],
+  test("a user's program also runs without Valgrind, for its memory", async () => {
+    const { runs } = await scriptedCost(slower, { isBuiltIn: false })
+    assert.deepEqual(runs, { counted: 6, plain: 6 })
+  })
+
+  test('an open result gets more, within the budget, and --blocks fixes them', async () => {
+    const noisy = () => ({ noise: { 'idle.instructions': 0.1 } })
+    const counts = []
+    for (const plan of [{}, { budgetMs: 0 }, { runs: 4 }])
+      counts.push((await scriptedCost(noisy, { plan })).runs.counted)
+    assert.deepEqual(counts, [18, 6, 8])
+  })
+
+  test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
+    for (const options of [{ programs: {} }, { file: '/usr/bin/java' }, { file: 'node' }]) {
+      const { verdict, runs, warnings } = await scriptedCost(slower, options)
+      assert.deepEqual([verdict, runs, warnings], ['regression', { plain: 6 }, ['cost-uncounted']])
+    }
+  })
+
+  test('CPU time stands in if counts do not repeat', async () => {
+    const { warnings } = await scriptedCost(({ isCounted }) => isCounted && { noise: { all: 0.5 } })
+    assert.deepEqual(warnings, ['cost-uncounted'])
+  })
+
+  test('--serial runs one cluster at a time', async () => {
+    assert.equal((await scriptedCost(healthy, { isSerial: true })).peak, 1)
+  })
+
+  test('exits on both sides suggest --serial, unless it was given', async () => {
+    const locked = ({ number }) => number > 1 && exiting({ code: 1 }, ['a copy'])
+    const codes = async (isSerial) => (await scriptedCost(locked, { isSerial })).warnings
+    assert.deepEqual([await codes(false), await codes(true)], [['duet-failed'], []])
   })
 })
 
-test("a user's program also runs without Valgrind, for its memory", async () => {
-  assert.deepEqual((await measure(slower, { isBuiltIn: false })).rounds, ['counted 3', 'plain 3'])
+describe('a failure', () => {
+  const inOneOfThree = ({ number }) => number % 3 === 0
+  const inFirstCounted = ({ name }) => name === 'counted-candidate-1'
+  const violations = [
+    { kind: 'violation', signature: 'corrupt', member: MEASURED, atS: 1, lines: ['corrupt'] },
+  ]
+  const FAILURES = {
+    panic: panicking('index out of range'),
+    'silent exit': exiting({ signal: 'SIGILL' }),
+    "copy's exit": exiting({ signal: 'SIGILL' }, ['a copy']),
+    'undone work': UNDONE,
+    violation: { conduct: { ...HEALTHY, violations } },
+  }
+  for (const [name, fields] of Object.entries(FAILURES)) {
+    test(`${name} denies the tick, and is a regression in every run`, async () => {
+      for (const applies of [inOneOfThree, inFirstCounted]) {
+        const [verdict, mark, runs] = await outcomeOf(cheaperBut(applies, fields))
+        assert.deepEqual([verdict, mark, runs.plain], ['inconclusive', 'attention', 12])
+      }
+      const always = await scriptedCost(
+        cheaperBut(() => true, fields),
+        { plan: { budgetMs: 0 } },
+      )
+      assert.deepEqual([always.verdict, always.exitCodes.regression], ['regression', 99])
+    })
+  }
+
+  test('in every run under Valgrind, and in none of six without it, is blamed on Valgrind', async () => {
+    const script = ({ side, isCounted }) => side === 'candidate' && isCounted && UNDONE
+    const { verdict, mark, runs, warnings } = await scriptedCost(script)
+    assert.deepEqual([verdict, mark, warnings], ['equivalent', 'good', ['cost-uncounted']])
+    assert.ok(runs.plain >= 12)
+  })
+
+  test('that the member printed itself is never blamed on Valgrind', async () => {
+    const { mark } = await scriptedCost(cheaperBut(({ isCounted }) => isCounted, FAILURES.panic))
+    assert.notEqual(mark, 'good')
+  })
+
+  test('of the base under Valgrind is settled by its repeats', async () => {
+    const outcome = await outcomeOf(({ name }) => name === 'counted-base-1' && UNDONE)
+    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 6, plain: 6 }])
+  })
+
+  test("of the candidate is not excused by the base's other failure", async () => {
+    const script = (run) =>
+      inOneOfThree(run) &&
+      (run.side === 'base' ? panicking('old bug') : panicking('nil map', 'main.g'))
+    assert.equal((await scriptedCost(script)).verdict, 'inconclusive')
+  })
+
+  test("in the explanation's runs denies the tick", async () => {
+    const marks = []
+    for (const fields of [{}, FAILURES.panic, UNDONE]) {
+      const script = cheaperBut(({ name }) => name === 'smaller-candidate-1', fields)
+      marks.push((await scriptedCost(script, { explains: true })).mark)
+    }
+    assert.deepEqual(marks, ['good', 'attention', 'attention'])
+  })
+
+  test('of our instruments is repeated, and counts against nobody', async () => {
+    const { mark, attempts } = await scriptedCost(
+      ({ name }) => name === 'counted-base-2' && SPOILED,
+    )
+    assert.deepEqual([mark, attempts.slice(6)], ['good', ['counted-base-2-2']])
+  })
+
+  test('of our instruments in every run of a side fails every gate', async () => {
+    const { mark, exitCodes } = await scriptedCost(({ side }) => side === 'candidate' && SPOILED)
+    assert.deepEqual(
+      [mark, exitCodes],
+      ['attention', { none: 0, regression: 1, 'any-regression': 1, inconclusive: 1 }],
+    )
+  })
 })
 
-test('an open result gets more rounds, within the budget, and --blocks fixes them', async () => {
-  const noisy = () => ({ noise: { 'idle.instructions': 0.1 } })
-  const roundsOf = async (plan) => (await measure(noisy, plan)).rounds
-  assert.deepEqual(await roundsOf({}), ['counted 3', 'counted 3', 'counted 3'])
-  assert.deepEqual(await roundsOf({ budgetMs: 0 }), ['counted 3'])
-  assert.deepEqual(await roundsOf({ runs: 4 }), ['counted 3', 'counted 1'])
+describe('evidence', () => {
+  test('is listed in cost.json before the first run', async () => {
+    await using folder = await temporaryFolder()
+    let first: CostMeasurement | undefined
+    const script = async () => {
+      first ??= await readCost(folder.path)
+    }
+    await scriptedCost(script, { folder: folder.path, isSerial: true })
+    const phases = ['join', 'idle', 'sync', 'turnover']
+    assert.deepEqual(
+      first.required,
+      phases.map((phase) => `cost.${phase}.instructions`),
+    )
+    assert.ok((await readCost(folder.path)).required.includes('cost.turnover.allocations'))
+  })
+
+  test('that no run delivers is named, and denies the tick', async () => {
+    const { mark, missing } = await scriptedCost(() => ({ lacks: 'allocations' }))
+    assert.deepEqual([mark, missing], ['attention', ['allocations (join, idle, sync, turnover)']])
+  })
+
+  test('that runs lack by chance is measured again, whatever the budget', async () => {
+    const script = ({ name }) => /^counted-base-[12]$/.test(name) && { lacks: 'allocations' }
+    const outcome = await outcomeOf(script, { plan: { budgetMs: 0 } })
+    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 8 }])
+  })
+
+  test('that the member does not offer is not required, unless its base offers it', async () => {
+    const without = { lacks: 'allocations', offers: ['instructions'] }
+    assert.equal((await scriptedCost(() => without)).mark, 'good')
+    assert.equal(
+      (await scriptedCost(({ side }) => side === 'candidate' && without)).mark,
+      'attention',
+    )
+  })
 })
 
-test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
-  for (const options of [{ programs: {} }, { file: '/usr/bin/java' }, { file: 'node' }])
-    assert.deepEqual(await measure(slower, options), { ...TIMED, rounds: ['plain 3'] })
+describe('cost.json', () => {
+  test('lets an interrupted measurement continue with its missing runs', async () => {
+    await using folder = await temporaryFolder()
+    const context = mockContext()
+    const options = { folder: folder.path, isSerial: true }
+    const interrupt = (run) => {
+      if (run.name === 'counted-candidate-3') context.stop.abort()
+      return cheaper(run)
+    }
+    const first = await scriptedCost(interrupt, { ...options, context })
+    assert.deepEqual([first.mark, first.missing], ['attention', ['the last round of runs']])
+    const second = await scriptedCost(cheaper, options)
+    assert.deepEqual([second.mark, second.attempts], ['good', ['counted-candidate-3-2']])
+    assert.deepEqual(
+      second.file.measurement.functions.map(({ name }) => name),
+      ['main.f'],
+    )
+    assert.deepEqual((await scriptedCost(slower, options)).attempts, [])
+  })
+
+  test('keeps a failure from before the interruption', async () => {
+    await using folder = await temporaryFolder()
+    const context = mockContext()
+    const options = { folder: folder.path, isSerial: true }
+    const interrupt = ({ name }) => {
+      if (name === 'counted-base-2') context.stop.abort()
+      return name === 'counted-candidate-1' && panicking('nil map')
+    }
+    await scriptedCost(interrupt, { ...options, context })
+    assert.equal((await scriptedCost(healthy, options)).mark, 'attention')
+  })
+
+  test('that cannot be written does not cost the verdict', async () => {
+    await using folder = await temporaryFolder()
+    await writeFile(join(folder.path, 'file'), '')
+    const options = { folder: join(folder.path, 'file', 'cost'), tracesDir: folder.path }
+    const { verdict, file } = await scriptedCost(slower, options)
+    assert.deepEqual([verdict, file.failure.name], ['regression', 'UserError'])
+  })
 })
 
 test('a bisection follows allocations without Valgrind, if that is missing', async () => {
   const build = { program: { start: () => ({ file: './member', args: [] }) } }
   const setup = { builds: { base: build, candidate: build }, protocol: configFrom('lan') }
   const uses = (programs) =>
-    usesValgrind({ measure: 'allocations' }, setup, fakeMachine({ programs }))
+    usesValgrind({ measure: 'allocations' }, { ...setup, machine: fakeMachine({ programs }) })
   assert.deepEqual([await uses(WITH_VALGRIND), await uses({})], [true, false])
 })
 
-test('CPU time stands in if counts do not repeat', async () => {
-  const { rounds, warnings } = await measure((_, isCounted) =>
-    isCounted ? { noise: { all: 0.5 } } : {},
-  )
-  assert.deepEqual([rounds.slice(0, 2), warnings], [['counted 3', 'plain 3'], ['cost-uncounted']])
-})
-
-test('a candidate that only falls behind under Valgrind is not blamed', async () => {
-  const { verdict } = await measure((side, isCounted) =>
-    side === 'candidate' && isCounted ? SPOILED : {},
-  )
-  assert.equal(verdict, 'equivalent')
-})
-
-test('a spoiled run that does not stop the counting is a warning', async () => {
-  const spoiled = (side, isCounted) => (side === 'candidate' && !isCounted ? SPOILED : {})
-  assert.deepEqual((await measure(spoiled, { isBuiltIn: false })).warnings, ['cost-runs-spoiled'])
-})
-
-test('a candidate that leaves its work undone without Valgrind too is a regression, whatever the budget', async () => {
-  const lazy = (side, isCounted) => (side === 'base' ? {} : isCounted ? SPOILED : LAZY)
-  assert.deepEqual(await measure(lazy, { budgetMs: 0 }), {
-    ...TIMED,
-    rounds: ['counted 3', 'plain 3', 'plain 3'],
-    warnings: [],
-  })
-})
-
-test('the cost of resting is subtracted, unless it is most of a value', () => {
+test('the cost of resting is subtracted, but takes at most its share of a value', () => {
   const idle = {
     totals: { instructions: 1000, sentBytes: 1000, liveBytes: 50 },
     durationMs: 10_000,
   }
   const phase = { totals: { instructions: 1000, sentBytes: 300, liveBytes: 50 }, durationMs: 2000 }
-  assert.deepEqual(aboveRest(phase, idle, 0.5).totals, { instructions: 800, liveBytes: 50 })
+  assert.deepEqual(aboveRest(phase, idle, 0.5).totals, {
+    instructions: 800,
+    sentBytes: 150,
+    liveBytes: 50,
+  })
   assert.deepEqual(aboveRest({ ...phase, totals: { allocations: 9 } }, idle, 0.5).totals, {})
 })
 

@@ -1,0 +1,85 @@
+/** Decides which failures of cost runs count against the subject. Valgrind is blamed only on proof. */
+import { reportOf } from '../../readers/crash-report.ts'
+import type { Conduct } from '../../records/conduct.ts'
+import type { CostMeasurement, CostRun } from '../../records/cost.ts'
+import type { FailureKind, RunFailure } from '../../records/failures.ts'
+import { fisherP } from '../../statistics/fisher.ts'
+import { breakdownOf, runFailureOf } from '../failures/conduct.ts'
+import type { FailureCounts } from '../failures/failed-runs.ts'
+import type { Failure } from '../failures/failure.ts'
+import { countFailures } from '../failures/run-failures.ts'
+
+type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns'>
+
+/** How a cost run ended. */
+export type Ending = {
+  readonly conduct: Conduct
+  /** The work that the member left undone. */
+  readonly undone?: Failure | undefined
+  /** The error with which one of our instruments ended the run. */
+  readonly breakdown?: string | undefined
+  /** The address of the member that is measured. */
+  readonly measured?: string | undefined
+}
+
+/** The member says these itself, so Valgrind is no excuse for them. */
+const SELF_REPORTED: readonly FailureKind[] = [
+  'thread-crash',
+  'thread-crash-on-stop',
+  'race',
+  'violation',
+]
+/**
+ * Valgrind is the cause if failures are this unlikely to fall on the counted runs alone by chance. Six clean runs without
+ * it excuse a failure in every counted run, and never a failure in one of three.
+ */
+const CHANCE_MAX = 0.04
+
+/** Under Valgrind a member may fall behind, or meet an instruction that Valgrind does not know. Its copies run without it. */
+export function judgeEnding(
+  { name, isCounted }: Pick<CostRun, 'name' | 'isCounted'>,
+  { conduct, undone, breakdown, measured = '' }: Ending,
+): Pick<CostRun, 'failure' | 'undecided' | 'spoiledBy'> {
+  const ofCluster = breakdownOf(conduct)
+  const failure = runFailureOf(name, conduct, undone && ofCluster === undefined ? [undone] : [])
+  const spoiledBy = ofCluster ?? breakdown
+  if (failure === undefined) return spoiledBy === undefined ? {} : { spoiledBy }
+  const { exits, shown = [] } = failure
+  const isCertain =
+    shown.some(({ kind }) => SELF_REPORTED.includes(kind)) ||
+    exits.some((exit) => reportOf(exit)?.isFatal) ||
+    exits[0]?.members.includes(measured) === false
+  return isCounted && !isCertain ? { undecided: failure } : { failure }
+}
+
+/** The runs that explain a change count only if one of them failed, as untimed trials do. */
+export function failureCountsOf({ runs, explainingRuns = [] }: AllRuns): FailureCounts {
+  const all = [...runs, ...(explainingRuns.some(({ failure }) => failure) ? explainingRuns : [])]
+  const countOf = (side: CostRun['side']) => {
+    const ofSide = all.filter((run) => run.side === side && run.spoiledBy === undefined)
+    return countFailures(
+      ofSide
+        .filter(({ undecided }) => undecided === undefined || isConfirmed(undecided, ofSide))
+        .map(({ failure, undecided }) => failure ?? undecided),
+    )
+  }
+  return { base: countOf('base'), candidate: countOf('candidate') }
+}
+
+/** The runs that failed under Valgrind, although it is not proven to be the cause, and no run without it has failed so. */
+export function undecidedRuns(runs: readonly CostRun[]): CostRun[] {
+  return (['candidate', 'base'] as const).flatMap((side) => {
+    const ofSide = runs.filter((run) => run.side === side && run.spoiledBy === undefined)
+    const open = ofSide.filter(({ undecided }) => undecided && !isConfirmed(undecided, ofSide))
+    const plain = ofSide.filter(({ isCounted }) => !isCounted)
+    if (open.length === 0 || plain.length === 0) return open
+    // A verdict claims nothing about the base's health, so its repeats need only pass.
+    if (side === 'base') return []
+    const counted = { runs: ofSide.length - plain.length, failed: open.length }
+    return fisherP(counted, { runs: plain.length, failed: 0 }) <= CHANCE_MAX ? [] : open
+  })
+}
+
+function isConfirmed({ signature }: RunFailure, ofSide: readonly CostRun[]): boolean {
+  return ofSide.some(({ failure }) => failure !== undefined && failure.signature === signature)
+}

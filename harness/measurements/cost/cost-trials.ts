@@ -1,0 +1,196 @@
+/** Cost runs as trials of the experiment engine: pairs of one run of each side, and the stored form of each attempt. */
+import { join } from 'node:path'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { judgeEnding } from '../../../analysis/judgement/cost/cost-failures.ts'
+import { lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
+import { isJudged } from '../../../analysis/metrics/cost/measures.ts'
+import { COST_MEASURES, type CostPhaseName, type CostRun } from '../../../analysis/records/cost.ts'
+import type { Context } from '../../experiment/engine.ts'
+import { timeLeft } from '../../experiment/progress.ts'
+import { seedOf } from '../../experiment/trial.ts'
+import { type ClusterTrial, runUntimed, type UntimedTurn } from '../../experiment/untimed.ts'
+import type { Machine } from '../../machine/doctor/finding.ts'
+import { UserError } from '../../machine/errors.ts'
+import { makeFolder } from '../../machine/files/write.ts'
+import { SIDES, type SideName } from '../blocks/block-set.ts'
+import type { Build } from '../building/side.ts'
+import type { attemptCostRun } from './attempt.ts'
+import { amongOf, type CostCluster } from './cost-cluster.ts'
+import type { MeasuredPhase } from './measured-phase.ts'
+import { peerWork } from './peer-work.ts'
+
+export type CostSetup = CostCluster &
+  Pick<Context, 'signal' | 'observer'> & {
+    readonly builds: Readonly<Record<SideName, Build>>
+    /** For a build of our agent. Any other has its own. */
+    readonly protocol: ProtocolConfig
+    readonly phases: readonly CostPhaseName[]
+    readonly seed: number
+    /** One cluster at a time. */
+    readonly isSerial?: boolean | undefined
+    readonly tracesDir: string
+    /** Tests pass their own machine and attempts. */
+    readonly machine: Machine
+    readonly attempt: typeof attemptCostRun
+  }
+
+/** A stored run, and its functions and profile, which are too large for `cost.json`. */
+export type PerformedRun = { readonly run: CostRun; readonly phases: readonly MeasuredPhase[] }
+
+/** Where the attempts are kept. A trial that has a usable one is not performed again. */
+export interface RunList {
+  readonly performed: readonly PerformedRun[]
+  add(attempt: PerformedRun): Promise<void> | void
+}
+
+export type RunKind = {
+  readonly isCounted: boolean
+  readonly profiled?: CostPhaseName | undefined
+  /** Begins the names of the runs. */
+  readonly label: string
+  /** Runs with one number have the same seed. */
+  readonly numbers: readonly number[]
+  /** Default: both. */
+  readonly sides?: readonly SideName[]
+}
+
+type CostTrial = ClusterTrial & {
+  readonly arm: SideName
+  readonly kind: RunKind
+  readonly number: number
+}
+
+/** Runs spend much of their time waiting, so all those of a round start at once if there is memory for them. */
+const RUNS_AT_ONCE_MAX = 12
+/** A pair on an idle machine. */
+const PAIR_MS = 30_000
+/** Fewer peers take less memory than the buffers that a member happens to hold when it is asked. */
+const MEMORY_JOINS_MIN = 100
+
+/** Adds these runs to `list`. A run that our instruments spoil, or that lacks a value, is repeated once. */
+export async function performRuns(
+  setup: CostSetup,
+  kinds: readonly RunKind[],
+  list: RunList,
+): Promise<void> {
+  const { tracesDir, isSerial, phases } = setup
+  await runUntimed<CostTrial, PerformedRun>(
+    {
+      groups: kinds.flatMap((kind) => kind.numbers.map((number) => pairOf(setup, kind, number))),
+      width: isSerial ? 1 : RUNS_AT_ONCE_MAX,
+      resultsDir: tracesDir,
+      tracesDir,
+      expectedMs: () => PAIR_MS,
+      stored: async ({ name }) =>
+        list.performed.filter(({ run }) => `${run.name}-`.startsWith(`${name}-`)),
+      async perform(trial, turn) {
+        const performed = await performAttempt(setup, trial, turn)
+        await list.add(performed)
+        return performed
+      },
+      whyUnusable({ run }) {
+        // A failure is a result, which no repeat may replace.
+        if (run.failure ?? run.undecided) return undefined
+        const [lacked] = lackedBy(run, amongOf(setup), phases)
+        return run.spoiledBy ?? (lacked && `it could not measure ${lacked.id}`)
+      },
+      finished(results, position) {
+        if (results.every(({ isStored }) => isStored)) return undefined
+        const labels = results.map(({ trial }) => trial.label).join(' and ')
+        return { line: `Finished ${labels}${isSerial ? timeLeft(position) : ''}` }
+      },
+    },
+    setup,
+  )
+}
+
+/** The `count` numbers that follow `last`. */
+export function numbersAfter(last: number, count: number): number[] {
+  return Array.from({ length: count }, (_, index) => last + index + 1)
+}
+
+export function protocolOf({ builds, protocol }: CostSetup, side: SideName): ProtocolConfig {
+  return builds[side].settings?.protocol ?? protocol
+}
+
+/** The sides take turns to start first. */
+function pairOf(setup: CostSetup, kind: RunKind, number: number): CostTrial[] {
+  const { label, sides = number % 2 === 0 ? SIDES.toReversed() : SIDES } = kind
+  return sides.map((arm) => ({
+    name: `${label}-${arm}-${number}`,
+    label: `${label} run ${number} of the ${arm}`,
+    arm,
+    kind,
+    number,
+    cluster: {
+      program: setup.builds[arm].program,
+      protocol: protocolOf(setup, arm),
+      nodes: setup.format ? 1 : setup.members,
+    },
+  }))
+}
+
+async function performAttempt(
+  setup: CostSetup,
+  { arm: side, kind, number, cluster }: CostTrial,
+  { name, signal, expectBytes }: UntimedTurn,
+): Promise<PerformedRun> {
+  const { builds, format, members } = setup
+  const identity = { side, name, isCounted: kind.isCounted }
+  const tracesDir = join(setup.tracesDir, name)
+  try {
+    await makeFolder(tracesDir)
+    const attempt = await setup.attempt({
+      ...cluster,
+      ...kind,
+      members,
+      executed: builds[side].executed?.files.map(({ path }) => path),
+      peerWork: format && peerWork(format, members),
+      phases: setup.phases,
+      seed: seedOf(setup.seed, number),
+      tracesDir,
+      signal,
+      expectBytes,
+    })
+    const ending = judgeEnding(identity, attempt)
+    const phases = ending.spoiledBy ? [] : inBaseCycles(attempt.phases, setup, side)
+    return { run: { ...identity, offers: attempt.offers, ...valuesOf(phases), ...ending }, phases }
+  } catch (error) {
+    if (signal.aborted || !(error instanceof UserError)) throw error
+    return { run: { ...identity, phases: {}, spoiledBy: error.message.split('\n')[0] }, phases: [] }
+  }
+}
+
+/** If a commit changes the probe interval, a cycle remains that of the base, so that probing more often costs more. */
+export function inBaseCycles(
+  phases: readonly MeasuredPhase[],
+  setup: CostSetup,
+  side: SideName,
+): readonly MeasuredPhase[] {
+  const { base, candidate } = setup.builds
+  const intervalOf = (one: SideName): number => protocolOf(setup, one).probeIntervalMs
+  if (base.program.name !== candidate.program.name) return phases
+  if (intervalOf('base') === intervalOf('candidate')) return phases
+  const factor = intervalOf(side) / intervalOf('base')
+  return phases.map((phase) =>
+    phase.name === 'idle'
+      ? { ...phase, work: phase.work * factor, done: (phase.done ?? 1) / factor }
+      : phase,
+  )
+}
+
+function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'done'> {
+  const perWork = ({ name, totals, work }: MeasuredPhase) =>
+    COST_MEASURES.flatMap((measure) => {
+      const total = totals[measure]
+      const isTooFew = name === 'join' && measure === 'liveBytes' && work < MEMORY_JOINS_MIN
+      if (total === undefined || isTooFew || !isJudged(name, measure)) return []
+      return [[measure, total / work]]
+    })
+  return {
+    phases: Object.fromEntries(phases.map((one) => [one.name, Object.fromEntries(perWork(one))])),
+    done: Object.fromEntries(
+      phases.flatMap(({ name, done }) => (done === undefined ? [] : [[name, done]])),
+    ),
+  }
+}

@@ -1,0 +1,141 @@
+/** What the phases of a cost run work with: a cluster that has formed, its measured member, and a meter for each member. */
+import { max, min } from 'simple-statistics'
+import { type CountersEvent, UPDATE_ID_CHARS } from '../../../agent/contract.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { CostPhaseName } from '../../../analysis/records/cost.ts'
+import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
+import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { Payloads } from '../../cluster/workload/payloads.ts'
+import { getOrInsert } from '../../machine/get-or-insert.ts'
+import type { Callgrind } from '../../machine/tools/callgrind.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { Meter } from './meter.ts'
+import { profilerFor } from './profile-phase.ts'
+
+export type MeteredCluster = {
+  readonly cluster: ProcessCluster
+  readonly protocol: ProtocolConfig
+  /** The size to which the cluster grows. */
+  readonly members: number
+  /** The address of the measured member. */
+  readonly measured: string
+  readonly canPublish: boolean
+  /** Aborted when the run is interrupted, has taken too long, or has lost a member. */
+  readonly signal: AbortSignal
+  meterOf(member: string): Meter
+  /** The payload of a new update, for a scripted peer. */
+  nextPayload(): string
+  /** Tells a member to publish a new update. */
+  publish(member: string): void
+  /** The updates that a member has reported, without its own. */
+  receipts(member: string): number
+  /** The mean time between a member's probes so far. Undefined unless it has reported at least two. */
+  probeGapMs(member: string): number | undefined
+  /** Starts a profiler if this is the phase to profile. The result stops it. */
+  profile(phase: CostPhaseName): Promise<() => Promise<Profile | undefined>>
+}
+
+const COUNTERS_MS_MAX = { builtIn: 60_000, other: 2000 }
+/**
+ * Updates have every size from `min` to `max` in turn. memberlist can mistake two queued broadcasts of one size for each
+ * other and lose one, depending on when its gossip timer fires.
+ */
+const UPDATE_BYTES = { min: 24, max: 230 }
+
+type MeterSpec = Pick<MeteredCluster, 'protocol' | 'members' | 'signal'> & {
+  readonly program: MemberProgram
+  readonly seed: number
+  readonly profiled?: CostPhaseName | undefined
+}
+
+type MeterParts = {
+  readonly cluster: ProcessCluster
+  readonly reports: Reports
+  readonly callgrind: Callgrind | undefined
+  readonly profilers: AsyncDisposableStack
+}
+
+export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster {
+  const { program, protocol, members, seed, signal } = spec
+  const { cluster, reports, callgrind, profilers } = parts
+  const measured = cluster.addresses.at(-1) ?? ''
+  const payloads = new Payloads(UPDATE_BYTES.max, seededRandom(seed, 1))
+  const meters = new Map<string, Meter>()
+  let published = 0
+  const nextPayload = (): string => {
+    const { bytesMax: limit = UPDATE_BYTES.max } = program.updates ?? {}
+    const bytesMax = typeof limit === 'number' ? limit : limit({ protocol, own: program.own })
+    const bytes = UPDATE_BYTES.min + (published % (UPDATE_BYTES.max - UPDATE_BYTES.min + 1))
+    return payloads.make(published++).slice(0, Math.min(bytes, bytesMax))
+  }
+  const slotOf = (member: string) => {
+    const slot = cluster.slots.find(({ address }) => address === member)
+    if (slot === undefined) throw new Error(`there is no member ${member}`)
+    return slot
+  }
+  const openMeter = (member: string): Meter => {
+    const { process } = slotOf(member)
+    const counters = async (): Promise<CountersEvent | undefined> => {
+      const earlier = reports.counters.get(member)
+      if (earlier === undefined) return undefined
+      process.send({ command: 'report' })
+      const isNew = (): boolean => reports.counters.get(member) !== earlier
+      await cluster.until(isNew, COUNTERS_MS_MAX[program.isBuiltIn ? 'builtIn' : 'other'], signal)
+      return isNew() ? reports.counters.get(member) : undefined
+    }
+    return new Meter({ process, counters, signal, ...(member === measured && { callgrind }) })
+  }
+  return {
+    cluster,
+    protocol,
+    members,
+    measured,
+    canPublish: reports.canPublish || program.adapted?.adapter.publish !== undefined,
+    signal,
+    meterOf: (member) => getOrInsert(meters, member, () => openMeter(member)),
+    nextPayload,
+    publish(member) {
+      const payload = nextPayload()
+      reports.publishers.set(payload.slice(0, UPDATE_ID_CHARS), member)
+      cluster.publish(member, payload)
+    },
+    receipts: (member) => reports.receipts.get(member)?.size ?? 0,
+    probeGapMs(member) {
+      const sentNs = reports.probesSentNs.get(member) ?? []
+      if (sentNs.length < 2) return undefined
+      return (max(sentNs) - min(sentNs)) / 1e6 / (sentNs.length - 1)
+    },
+    async profile(phase) {
+      if (phase !== spec.profiled) return async () => undefined
+      return profilers.use(await profilerFor(slotOf(measured), signal)).stop
+    },
+  }
+}
+
+/** What the members have printed that a cost run needs. */
+export class Reports {
+  canPublish = false
+  /** The latest of each member. */
+  readonly counters = new Map<string, CountersEvent>()
+  /** The ids of the updates that each member has received from others. */
+  readonly receipts = new Map<string, Set<string>>()
+  /** By the id of the update. Scripted peers are not among them. */
+  readonly publishers = new Map<string, string>()
+  /** When each member sent the probes that it has reported. */
+  readonly probesSentNs = new Map<string, number[]>()
+
+  take(event: ReceivedEvent): void {
+    if (event.event === 'probes') {
+      const times = getOrInsert(this.probesSentNs, event.agent, () => [])
+      for (const [, , , sentNs] of event.rows) times.push(sentNs)
+    }
+    if (event.event === 'ready') this.canPublish = event.updates !== undefined
+    if (event.event === 'counters') this.counters.set(event.agent, event)
+    if (event.event !== 'update') return
+    const id = event.payload.slice(0, UPDATE_ID_CHARS)
+    if (this.publishers.get(id) === event.agent) return
+    getOrInsert(this.receipts, event.agent, () => new Set<string>()).add(id)
+  }
+}
