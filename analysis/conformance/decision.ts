@@ -59,7 +59,7 @@ export function decideCheck(check: CheckResult): CheckDecision {
       .flat()
       .join('. ')
   const { headline, exitCodeUnder } = decide({
-    required: evidenceOf(check),
+    required: evidenceOfCheck(check),
     objections: [
       interrupted && { mark: 'attention', exitCodes: { always: EXIT_CODES.interrupted } },
       overall !== 'passed' && {
@@ -111,7 +111,7 @@ export function isUsable({ reason }: Pick<CaseResult, 'reason'>): boolean {
 }
 
 /** A case that passed, and a usable run of each side. The fixed cases and the random case each need their own. */
-function evidenceOf({ cases, against }: CheckResult): Evidence[] {
+function evidenceOfCheck({ cases, against }: CheckResult): Evidence[] {
   const fixed = cases.filter(({ random }) => random === undefined)
   const random = cases.find((one) => one.random)?.random
   const hasFixedRun = fixed.some((one) => [one, ...one.runs].some(isUsable))

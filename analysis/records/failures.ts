@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { memberExit } from './member-exit.ts'
 import { readonlyObject } from './schemas.ts'
 
-/** The ways in which a subject can fail, worst first. `metrics/flaws/treatments.ts` says what each command does with each. */
+/** The ways in which a subject can fail, worst first. `judgement/flaws/treatments.ts` says what each command does with each. */
 export const FAILURE_KINDS = [
   'exit',
   'thread-crash',
@@ -23,6 +23,7 @@ export const FAILURE_KINDS = [
   'work-undone',
   'missed-expectation',
   'crashes-missed',
+  'not-recovered',
   'saturated',
   'updates-damaged',
   'updates-unknown',

@@ -205,7 +205,12 @@ export async function startCluster(
     conduct: () => ({
       config: { nodes: spec.nodes },
       ...conductLog.recorded((atNs) => (atNs - cluster.startedAtNs) / 1e9),
-      warnings: [...warnings, ...breakdowns, ...adapterFailures(cluster.processes)],
+      warnings: [
+        ...warnings,
+        ...breakdowns,
+        ...adapterFailures(cluster.processes),
+        ...(scriptedPeers?.misconduct() ?? []),
+      ],
     }),
     exits: () =>
       cluster.processes

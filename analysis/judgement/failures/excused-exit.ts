@@ -8,9 +8,13 @@ import type { MemberExit } from '../../records/member-exit.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Life, Timeline } from '../../records/timeline.ts'
 
-type Run = Pick<Conduct, 'hosts' | 'timeline'> & Pick<RunRecord, 'faults'>
+type Circumstances = Pick<Conduct, 'hosts' | 'timeline'> & Pick<RunRecord, 'faults'>
 
-export function isExcused(exit: MemberExit, run: Run, stopsItself: RegExp | undefined): boolean {
+export function isExcused(
+  exit: MemberExit,
+  run: Circumstances,
+  stopsItself: RegExp | undefined,
+): boolean {
   const { members, memory, lastLines } = exit
   // A member that was killed for lack of memory is at fault only if its own growth caused that.
   if (memory !== undefined) return !memory.isCulprit
@@ -31,7 +35,7 @@ export function isExcused(exit: MemberExit, run: Run, stopsItself: RegExp | unde
   })
 }
 
-function wasOnLostHost(member: string, { hosts }: Run): boolean {
+function wasOnLostHost(member: string, { hosts }: Circumstances): boolean {
   return (hosts ?? []).some(({ lostAtS, members }) => lostAtS !== null && members.includes(member))
 }
 

@@ -7,13 +7,13 @@ import type { Detection, RunRecord } from '../../records/run-record.ts'
 import { isExcused } from './excused-exit.ts'
 import { describeMemoryStops } from './memory-stops.ts'
 
-type Run = Pick<Conduct, 'exits' | 'perAgent' | 'hosts' | 'faults' | 'timeline'>
+type Exits = Pick<Conduct, 'exits' | 'perAgent' | 'hosts' | 'faults' | 'timeline'>
 
 /**
  * The unexpected exits of a run, earliest first, without those that are excused. `stopsItself` is the adapter's pattern
  * for the last output of a member that exits by design.
  */
-export function exitsOf(run: Run, stopsItself?: RegExp): MemberExit[] {
+export function exitsOf(run: Exits, stopsItself?: RegExp): MemberExit[] {
   const { exits, perAgent = [], faults = [] } = run
   // Older and recovered records have only each member's outcome.
   const allExits: readonly MemberExit[] =
@@ -45,7 +45,7 @@ export function describeExits(exits: readonly MemberExit[], nodes: number, owner
   const forMemory = exits[0]?.memory && describeMemoryStops(exits, owner)
   if (forMemory) return forMemory
   const count = new Set(exits.flatMap(({ members }) => members)).size
-  const causes = new Set(exits.flatMap(causeOf))
+  const causes = new Set(exits.flatMap(statusText))
   const isOnStop = exits.every((exit) => exit.isOnStop)
   const afterS = isOnStop ? null : (exits[0]?.afterS ?? null)
   return [
@@ -62,7 +62,7 @@ export function lastLinesOf(exits: readonly MemberExit[]): string[] {
   return exits.find(({ lastLines }) => lastLines.length > 0)?.lastLines ?? []
 }
 
-function causeOf({ code, signal }: MemberExit): string[] {
+function statusText({ code, signal }: MemberExit): string[] {
   if (signal !== null) return [`signal ${signal}`]
   return code === null ? [] : [`code ${code}`]
 }

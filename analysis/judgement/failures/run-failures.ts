@@ -26,10 +26,10 @@ export function failureName({ failed, exited, undelivered = 0 }: FailureCount): 
   return 2 * undelivered >= failed - exited ? 'updates' : 'convergence'
 }
 
-/** Members that exit or never converge cannot be profiled. Those that only fall behind their updates or miss crashes can. */
+/** Members that exit or never converge cannot be profiled. Those that only fall behind their updates or cope badly with faults can. */
 export function preventsProfiling(failures: FailureCount | undefined): boolean {
   if (failures === undefined || failureName(failures) === 'updates') return false
-  return !failures.shown?.every(({ kind }) => kind === 'crashes-missed')
+  return !failures.shown?.every(({ kind }) => kind === 'crashes-missed' || kind === 'not-recovered')
 }
 
 /** `3 of 4 members of the candidate exited (code 2) after 1.2 s`, or `the candidate failed to converge: …`. */

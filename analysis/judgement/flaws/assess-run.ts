@@ -59,7 +59,7 @@ export type Flaw = {
 }
 
 type Observation = Pick<Flaw, 'summary'> & Partial<Omit<Flaw, 'kind' | 'fault' | 'spoils'>>
-type Rule<Evidence> = (record: Evidence) => Observation | string | false | undefined
+type Rule<Source> = (record: Source) => Observation | string | false | undefined
 
 const SPOILS: Partial<Record<FlawKind, readonly string[]>> = {
   'members-unreached': ['cpu.', 'memory.', 'growth.', 'updates.cpuPerUpdate'],
@@ -124,6 +124,8 @@ const CONDUCT_RULES = {
   },
   'peers-unknown': (record) =>
     !warned(record, [PEERS_BEHIND, PEERS_FAILED]) && warned(record, [PEERS_UNKNOWN]),
+  'probes-unanswered': (record) => warned(record, [PEERS_UNANSWERED]),
+  'wrong-member-list': (record) => warned(record, [PEERS_MISLISTED]),
   'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
   'thread-crash-on-stop': (record) => threadCrashed(record, true),
   race: (record) => reported(record, 'race', (race) => race),
@@ -155,8 +157,6 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
       detail: record.warnings[0]?.message ?? 'the run was interrupted',
     },
   hung: (record) => record.outcome !== 'interrupted' && warned(record, [MEMBERS_STALLED]),
-  'probes-unanswered': (record) => warned(record, [PEERS_UNANSWERED]),
-  'wrong-member-list': (record) => warned(record, [PEERS_MISLISTED]),
   'fell-apart': fellApart,
   // The member's host was lost, or the scenario had misconfigured it.
   'excused-exit': (record) => {

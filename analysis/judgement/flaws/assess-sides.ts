@@ -30,7 +30,7 @@ export type SideRuns = {
   readonly compared: Runs
 }
 
-export type Question = {
+export type ComparisonDesign = {
   readonly command: Command
   readonly primary: readonly string[]
   readonly isPaired: boolean
@@ -46,21 +46,21 @@ const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
 /** One entry for each attempt that failed or lasted to its end. An interrupted run without a failure proves nothing. */
 export function outcomesOf(
   sides: Sides<SideRuns>,
-  question: Question,
+  design: ComparisonDesign,
 ): Sides<(RunFailure | null)[]> {
   const [base, candidate] = [sides.base.compared, sides.candidate.compared]
-  const p = excessP(candidate, base, question.isPaired)
+  const p = excessP(candidate, base, design.isPaired)
   const paired = new Map([
-    ...(question.isPaired ? unmeasuredRuns(base, candidate, question.primary) : []),
-    ...(question.isPaired ? unmeasuredRuns(candidate, base, question.primary) : []),
-    ...missedUpdates({ base, candidate }, question, p),
+    ...(design.isPaired ? unmeasuredRuns(base, candidate, design.primary) : []),
+    ...(design.isPaired ? unmeasuredRuns(candidate, base, design.primary) : []),
+    ...missedUpdates({ base, candidate }, design, p),
     ...cutUpdates({ base, candidate }),
   ])
   const shared = sharedKinds({ base, candidate })
   const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FlawKind[]) =>
     attempts.flatMap((record) => {
-      const isValid = compared.includes(record) || !useOfRun(record, question.command).problem
-      const { failure } = useOfRun(record, question.command, isValid ? excused : FULL_RUN_FAILURES)
+      const isValid = compared.includes(record) || !useOfRun(record, design.command).problem
+      const { failure } = useOfRun(record, design.command, isValid ? excused : FULL_RUN_FAILURES)
       return failure ?? paired.get(record) ?? (record.outcome === 'complete' ? [null] : [])
     })
   return {
@@ -70,7 +70,7 @@ export function outcomesOf(
   }
 }
 
-/** Missed crashes and flaws of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
+/** Missed crashes, failures to recover and flaws of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
 function sharedKinds({ base, candidate }: Sides<Runs>): FlawKind[] {
   return FULL_RUN_FAILURES.filter((kind) => {
     const [before, after] = [base, candidate].map((runs) => ({
@@ -87,7 +87,10 @@ function sharedKinds({ base, candidate }: Sides<Runs>): FlawKind[] {
  * The flaws of the compared runs that deny the result a ✓: one for each kind and side. A flaw that is not the subject's
  * stands only if most runs have it, and one that spoils metrics only if they are primary.
  */
-export function flawsOfSides(sides: Sides<Runs>, { command, primary }: Question): ComparisonFlaw[] {
+export function flawsOfSides(
+  sides: Sides<Runs>,
+  { command, primary }: ComparisonDesign,
+): ComparisonFlaw[] {
   const shared = sharedKinds(sides)
   const flaws = Object.entries(sides).flatMap(([side, runs]): ComparisonFlaw[] => {
     const notes = runs.flatMap((record) => [
@@ -202,7 +205,7 @@ function failure(
 /** `p` is that of the test that the candidate misses more. */
 function missedUpdates(
   { base, candidate }: Sides<Runs>,
-  { primary, isPaired }: Question,
+  { primary, isPaired }: ComparisonDesign,
   p: number,
 ): Map<RunRecord, RunFailure> {
   const failures = new Map<RunRecord, RunFailure>()

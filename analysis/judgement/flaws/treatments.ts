@@ -68,7 +68,7 @@ const TABLE = {
   'probes-skipped':         ['machine',   'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],
   'crashes-missed':         ['subject',   'fail',  'count',   'count',   'keep',    'keep',    'keep'],
   'false-deaths':           ['subject',   'fail',  'weigh',   'keep',    'keep',    'keep',    'keep'],
-  'not-recovered':          ['subject',   'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],
+  'not-recovered':          ['subject',   'fail',  'count',   'count',   'keep',    'keep',    'keep'],
   'saturated':              ['subject',   'fail',  'count',   'count',   'keep',    'keep',    'keep'],
   'updates-damaged':        ['subject',   'fail',  'count',   'count',   'keep',    'keep',    'keep'],
   'updates-lost':           ['subject',   'fail',  'keep',    'keep',    'keep',    'keep',    'keep'],

@@ -44,6 +44,7 @@ const FAILURES: Partial<Record<FlawKind | FailureKind, readonly [RunFailure['nam
   race: ['convergence', 'had a data race'],
   violation: ['convergence', 'had a violation'],
   'crashes-missed': ['convergence', 'missed a crash'],
+  'not-recovered': ['convergence', 'did not recover'],
   saturated: ['updates', 'saturated'],
   'updates-damaged': ['updates', 'damaged its updates'],
   'updates-unknown': ['updates', 'reported unknown updates'],
@@ -53,7 +54,8 @@ const FAILURES: Partial<Record<FlawKind | FailureKind, readonly [RunFailure['nam
 
 /** Flaws that only a run of full length can show, and only if its conditions were valid. */
 export const FULL_RUN_FAILURES = FLAW_KINDS.filter(
-  (kind) => kind === 'crashes-missed' || FAILURES[kind]?.[0] === 'updates',
+  (kind) =>
+    kind === 'crashes-missed' || kind === 'not-recovered' || FAILURES[kind]?.[0] === 'updates',
 )
 
 /** `accepted` kinds are ignored, such as a CPU shortage that both sides of a comparison shared. */

@@ -88,7 +88,7 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
   const alpha = ERROR_RATE / METRIC_CHECKS.length / STAGE_LOOKS[check.stage].length
   const reach = (coverage: number): number => studentTQuantile(coverage, degrees) * error
   const limit = onScale(margin)
-  const verdictOf = (): Verdict => {
+  const verdictOfBlocks = (): Verdict => {
     if (blocks.length < BLOCKS_MIN) return 'inconclusive'
     const isShown = Math.abs(mean) >= limit && Math.abs(mean) - reach(1 - 2 * alpha) > limit / 2
     if (isShown) return mean > 0 ? 'regression' : 'improvement'
@@ -96,7 +96,7 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
     if (check.isRequired && isBetter) return 'improvement'
     return mean + reach(BOUND_COVERAGE) < limit ? 'equivalent' : 'inconclusive'
   }
-  const verdict = verdictOf()
+  const verdict = verdictOfBlocks()
   const reason =
     verdict === 'inconclusive' ? 'a change beyond the margin is neither shown nor ruled out' : null
   return {

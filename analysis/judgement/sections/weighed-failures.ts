@@ -30,11 +30,11 @@ export type WeighedFailure = StageCounts &
     readonly rewords: string | undefined
   }
 
-type Measured = ReadonlyMap<StageName, Blocks>
+type BlocksByStage = ReadonlyMap<StageName, Blocks>
 type Listed = Record<keyof Blocks, readonly (readonly Failure[])[]> & { readonly stage: StageName }
 
 /** The candidate's failures, the most significant difference first. */
-export function weighFailures(measured: Measured): WeighedFailure[] {
+export function weighFailures(measured: BlocksByStage): WeighedFailure[] {
   const listed = [...measured].map(([stage, { base, candidate }]) => ({
     stage,
     base: base.map(weighedIn),
@@ -91,7 +91,7 @@ function pOf({ base, candidate }: StageCounts): number {
 }
 
 /** By the signature of an error that only the candidate logs, the vanished one that it rewords. Each excuses one. */
-function rewordings(measured: Measured): Map<string, string> {
+function rewordings(measured: BlocksByStage): Map<string, string> {
   const errorsOf = (side: keyof Blocks): Map<string, MemberError[]> =>
     Map.groupBy(
       [...measured.values()].flatMap((blocks) => blocks[side].flatMap(loggedErrors)),

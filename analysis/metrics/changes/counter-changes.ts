@@ -43,7 +43,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
     )
     // The change must also hold per second, so that miscounted cycles or another probe rate alone are not listed.
     const isConfirmed =
-      per !== 'cycle' || (perSecond && verdictOf(perSecond)) === (levels && verdictOf(levels))
+      per !== 'cycle' || (perSecond && directionOf(perSecond)) === (levels && directionOf(levels))
     return levels && isConfirmed ? [{ name, ...levels, unit: 'count', per }] : []
   })
   const ofGauges = gaugeNames.flatMap((name) => {
@@ -54,11 +54,11 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
   return [...ofCounters, ...ofGauges].map((one) => ({
     kind: 'counter',
     ...one,
-    verdict: verdictOf(one),
+    verdict: directionOf(one),
   }))
 }
 
-function verdictOf({ base, candidate }: Levels): Change['verdict'] {
+function directionOf({ base, candidate }: Levels): Change['verdict'] {
   return candidate > base ? 'regression' : 'improvement'
 }
 

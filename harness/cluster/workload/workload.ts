@@ -195,7 +195,7 @@ export class Workload implements Disposable {
         this.#wasCut(),
       ),
     }
-    return { verdict: verdictOf(facts), ...facts }
+    return { verdict: deliveryVerdict(facts), ...facts }
   }
 
   #takeUpdate({ agent, payload, timeNs }: UpdateEvent): void {
@@ -284,7 +284,7 @@ export class Workload implements Disposable {
   }
 }
 
-function verdictOf(facts: Omit<Updates, 'verdict'>): Updates['verdict'] {
+function deliveryVerdict(facts: Omit<Updates, 'verdict'>): Updates['verdict'] {
   if (facts.growth?.of === 'latency') return 'saturated'
   if (facts.damaged) return 'damaged'
   if (facts.missed) return 'missed'

@@ -130,6 +130,7 @@ export async function startSubjectCluster(
     warnings: () => [
       ...startProblems,
       ...(peers?.warnings ?? []),
+      ...(cluster.peers?.misconduct() ?? []),
       ...(faults?.warnings() ?? []),
       ...exitedPeerWarnings(conduct().exits ?? [], address),
       ...pollingWarnings(program),

@@ -208,3 +208,23 @@ test('the headline locates and quotes the new failure, and not a worse one that 
   assert.deepEqual(quote, ['DATA RACE'])
   assert.match(text, /race: f, at f\.go:7/)
 })
+
+test('a check without a usable run of a side exits with 1, unless a case failed', () => {
+  const endedBy = (reason) => {
+    const check = checkOf(['inconclusive'])
+    const [one] = check.cases
+    return { ...check, cases: [{ ...one, reason, runs: [{ ...one.runs[0], reason }] }] }
+  }
+  const unbuilt = { against: { ...AGAINST, problem: 'the build failed' } }
+  const checks = [
+    endedBy('cpu-shortage'),
+    endedBy('incomplete'),
+    endedBy('no-effect'),
+    checkOf(['passed'], unbuilt),
+    checkOf(['failed'], unbuilt),
+  ]
+  assert.deepEqual(
+    checks.map((check) => decideCheck(check).exitCode),
+    [1, 1, 3, 1, 99],
+  )
+})

@@ -81,3 +81,24 @@ describe('the report of a sweep', () => {
     )
   })
 })
+
+test('a sweep gets no ✓ while a configuration or a run is missing, or a threshold is missed', () => {
+  const points = [
+    samplePoint({ side: 'serf', knownAfterS: quick }),
+    samplePoint({ side: 'mine', knownAfterS: [9, 9.1, 9.3] }),
+  ]
+  const toneWith = (more) =>
+    surveyDocument({ command: 'compare', id: 'survey-1', points, ...more }).verdict.tone
+  const thresholds = [{ isMet: false }]
+  const records = points[1].records.map((record) => ({ ...record, thresholds }))
+  assert.deepEqual(
+    [
+      toneWith({}),
+      toneWith({ points: [...points, { side: 'third', settings: {}, records: [] }] }),
+      toneWith({ planned: 12 }),
+      toneWith({ problems: ['the network failed'] }),
+      toneWith({ points: [points[0], { ...points[1], records }] }),
+    ],
+    ['good', 'attention', 'attention', 'attention', 'bad'],
+  )
+})

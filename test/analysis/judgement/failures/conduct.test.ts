@@ -25,6 +25,8 @@ for (const kind of [
   'violation',
   'not-formed',
   'peers-unknown',
+  'probes-unanswered',
+  'wrong-member-list',
 ]) {
   test(`a cluster without a record has the same failure as a run: ${kind}`, () => {
     const record = flawed(kind)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { captureDocument } from '../../../../analysis/reports/captures/capture-document.ts'
+import { flawed } from '../../../support/flawed-runs.ts'
 import { outlineOf, partIds, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
 import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
@@ -16,6 +17,14 @@ describe('the document of a capture', () => {
       '5 s',
     ])
     assert.equal(verdict, undefined)
+  })
+
+  test("leads with a member's crash report or violation", () => {
+    const tones = ['thread-crash', 'violation', 'wrong-member-list'].map((kind) => {
+      const { crashes, violations, warnings } = flawed(kind)
+      return captureDocument({ ...samplePerfStat(), crashes, violations, warnings }).verdict?.tone
+    })
+    assert.deepEqual(tones, ['bad', 'bad', 'bad'])
   })
 
   test('has the results first, then the overhead, and warnings last', () => {

@@ -132,6 +132,20 @@ describe('the live page', () => {
     assert.match(verdictOf(false, null) ?? '', /^Running, but not seen as alive by every member/)
   })
 
+  test('has no ✓ before any view is known, or after a member has exited by itself', () => {
+    const members = MEMBERS.map((address) => ({ address, isRunning: true }))
+    const toneOf = (view, faults = []) => {
+      const views = MEMBERS.map(() => MEMBERS.map(() => view))
+      return liveDocument('run', state([], { members, views, isPartial: true, faults }), []).verdict
+        .tone
+    }
+    const died = { kind: 'died', from: null, to: [MEMBERS[0]], startedAtS: 1, endedAtS: null }
+    assert.deepEqual(
+      [toneOf('alive'), toneOf(null), toneOf('alive', [died])],
+      ['good', 'attention', 'bad'],
+    )
+  })
+
   test('draws only states other than alive, and no chart without data', () => {
     const { charts = [] } = (liveDocument('watch', state([]), [])
       .blocks.filter((block) => block.kind === 'part')

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { newestFailureIn } from '../../../../analysis/judgement/history/newest-failure.ts'
+import { historyDocument } from '../../../../analysis/reports/history/history-document.ts'
+import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
+import { steppedHistory } from '../../../support/sample-history.ts'
+
+const at = (day, sha, record = FLAWLESS) => ({
+  ...record,
+  startedAt: `2026-01-0${day}T00:00:00.000Z`,
+  commit: { sha, dirty: false },
+})
+const hasFailure = (...records) => 'newestFailure' in newestFailureIn(records)
+
+test('only the failures of the commit that was measured last count', () => {
+  assert.equal(hasFailure(at(2, 'b', flawed('exit')), at(1, 'a')), true)
+  assert.equal(hasFailure(at(1, 'b', flawed('violation')), at(2, 'b')), true)
+  assert.equal(hasFailure(at(1, 'a', flawed('exit')), at(2, 'b')), false)
+  assert.equal(hasFailure(at(1, 'a'), at(2, 'b', flawed('short-of-cpu'))), false)
+})
+
+test('a history without a change gets no ✓ if its newest runs failed or have no value', () => {
+  const stepped = steppedHistory()
+  const series = stepped.series.map((one) => ({ ...one, steps: [] }))
+  const unmeasured = series.map((one) => ({
+    ...one,
+    spreads: one.spreads.with(-1, { ...one.spreads.at(-1), runs: 0 }),
+  }))
+  const tones = [{ series }, { series, newestFailure: 'b hung' }, { series: unmeasured }].map(
+    (more) => historyDocument({ ...stepped, ...more }).verdict.tone,
+  )
+  assert.deepEqual(tones, ['good', 'attention', 'attention'])
+})
