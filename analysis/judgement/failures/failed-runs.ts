@@ -41,11 +41,11 @@ export function withTrialFailures(
   counts: FailureCounts | undefined,
   trials: readonly UntimedTrial[] = [],
 ): FailureCounts | undefined {
-  const failureOf = ({ name, nodes, exits, failure }: UntimedTrial): RunFailure | undefined =>
+  const trialFailure = ({ name, nodes, exits, failure }: UntimedTrial): RunFailure | undefined =>
     failure ?? runFailureOf(name, { config: { nodes }, exits: [...exits], warnings: [] })
-  if (!trials.some(failureOf)) return counts
+  if (!trials.some(trialFailure)) return counts
   const countOf = (side: UntimedTrial['side']): FailureCount => {
-    const ofTrials = countFailures(trials.filter((trial) => trial.side === side).map(failureOf))
+    const ofTrials = countFailures(trials.filter((trial) => trial.side === side).map(trialFailure))
     const ofRuns = counts?.[side]
     if (ofRuns === undefined) return ofTrials
     const shown = countShown(

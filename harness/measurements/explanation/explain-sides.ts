@@ -100,7 +100,7 @@ export async function explainSides(
   // A repeat must not wipe out a failure.
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
   const session = { signal, observer, isSerial, sides, phases, table, trials }
-  const explanation = await runTrials({
+  const explanation = await collectReadings({
     ...session,
     warnings: [],
     watch: { watched: [], sampled: [] },
@@ -171,7 +171,7 @@ type Watch = {
   readings?: Promise<Reading[]>
 }
 
-async function runTrials(session: Session): Promise<Explanation> {
+async function collectReadings(session: Session): Promise<Explanation> {
   const { sides, phases, table, isSerial } = session
   const tracesDir = outputFolder(sides, '')
   const clusters: Record<SideName, MemberTrial[][]> = { base: [], candidate: [] }
