@@ -259,8 +259,9 @@ function sweepVerdict(lead: Document['verdict'], sweep: Sweep): Document['verdic
   if (lead === undefined && failing.length === 0) return undefined
   const records = points.flatMap((point) => point.records)
   const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
+  const isInterrupted = planned !== undefined && records.length < planned
   // A search for settings plans more configurations than it needs, and an interruption is named by itself.
-  const needed = sweep.wish || planned !== undefined ? [] : points
+  const needed = sweep.wish || isInterrupted ? [] : points
   const failures = failing.map(({ count }) => count)
   const { required, objections } = sweepQuestion({
     unmeasured: needed.filter((point) => point.records.length === 0).map(pointName),
@@ -268,7 +269,7 @@ function sweepVerdict(lead: Document['verdict'], sweep: Sweep): Document['verdic
     failures,
     hasLostTrial: problems.length > 0,
     hasMissedThreshold: missed > 0,
-    isInterrupted: planned !== undefined,
+    isInterrupted,
   })
   const sentence = presentOf([
     ...failing.map(({ name, count }) => describeFailures(count, `“${name}”`)),
