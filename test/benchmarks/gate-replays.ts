@@ -23,7 +23,7 @@ import {
   type MeasuredStage,
   withSections,
 } from '../../analysis/judgement/sections/judge-sections.ts'
-import { rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 import { readBlocks, storedPlan } from '../../harness/measurements/blocks/block-set.ts'
@@ -73,10 +73,12 @@ function replay(stage: StageName): MeasuredStage | string {
 
 const results = Array.from({ length: REPLAYS }, () => {
   const stages = Object.fromEntries(STAGES.map((stage) => [stage, replay(stage)]))
-  const result = settle(
-    withSections({ metrics: [], options: {} } as never, stages, MARGIN),
-    evidenceOf(stages),
-  )
+  const sectioned = withSections({ metrics: [], options: {} } as never, stages, MARGIN)
+  const sides = { base: { runs: stages.steady.base }, candidate: { runs: stages.steady.candidate } }
+  const result = settle(sectioned, {
+    ...evidenceOf(stages),
+    required: evidenceOfRuns(sides, sectioned),
+  })
   return { ...result, hasFailed: rule(result).exitCodes.regression !== 0 }
 })
 const count = (isCounted: (result: (typeof results)[number]) => boolean): number =>

@@ -27,7 +27,7 @@ import { CANNOT_PUBLISH } from '../sections/checks.ts'
 import { decide, usableRun } from './decide.ts'
 
 export type ComparisonEvidence = {
-  /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. */
+  /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. Without a list there is no ✓. */
   readonly required?: readonly Evidence[] | undefined
   readonly failures?: FailureCounts | undefined
   readonly flaws?: readonly ComparisonFlaw[] | undefined
@@ -45,8 +45,8 @@ const OVERLOADED_SHARE = 0.25
 
 /** `timings` compares the valid runs. */
 export function settle<T extends Settled>(timings: T, evidence: ComparisonEvidence): T & Settled {
-  const { required, failures, flaws = [], shortfall } = evidence
-  const hasGap = flaws.some((flaw) => flaw.isUnmeasured) || required?.some((one) => !one.isPresent)
+  const { required = [], failures, flaws = [], shortfall } = evidence
+  const hasGap = flaws.some((flaw) => flaw.isUnmeasured) || required.some((one) => !one.isPresent)
   const isUnmeasured = hasGap && timings.verdict !== 'regression'
   // Whatever differs between two runs of one program is not the commit's doing.
   if (flaws.some(({ kind }) => kind === SAME_PROGRAM))
@@ -58,7 +58,7 @@ export function settle<T extends Settled>(timings: T, evidence: ComparisonEviden
     verdict,
     ...(reason && { reason }),
     ...(flaws.length > 0 && { flaws }),
-    ...(required && { evidence: required }),
+    evidence: required,
   }
   const hasFailures = failures !== undefined && failures.base.failed + failures.candidate.failed > 0
   return hasFailures ? (withFailures(comparison, failures) as T & Settled) : comparison

@@ -10,7 +10,7 @@ import {
   isStageDecided,
   withSections,
 } from '../../../../analysis/judgement/sections/judge-sections.ts'
-import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { type Behaviour, stagedRuns } from '../../../support/staged-runs.ts'
 
@@ -52,10 +52,12 @@ function judged(candidate: Behaviour, base: Behaviour = {}, seed = 1, noise = 0.
     crash: measure('crash'),
     updates: base.cannotPublish || candidate.cannotPublish ? CANNOT_PUBLISH : measure('updates'),
   }
-  const result = settle(
-    withSections({ metrics: [], options: {} } as never, stages, 0.05),
-    evidenceOf(stages),
-  )
+  const sectioned = withSections({ metrics: [], options: {} } as never, stages, 0.05)
+  const sides = { base: { runs: stages.steady.base }, candidate: { runs: stages.steady.candidate } }
+  const result = settle(sectioned, {
+    ...evidenceOf(stages),
+    required: evidenceOfRuns(sides, sectioned),
+  })
   const others = result.sections?.filter(({ verdict }) => verdict !== 'equivalent')
   return {
     ...result,

@@ -14,7 +14,12 @@ import {
   treatmentOf,
 } from '../../../../analysis/judgement/flaws/treatments.ts'
 import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
-import { exitCodeUnder, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import {
+  evidenceOfRuns,
+  exitCodeUnder,
+  rule,
+  settle,
+} from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import { parseComparison, SAME_PROGRAM } from '../../../../analysis/records/comparison.ts'
 import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
@@ -66,7 +71,10 @@ function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string
     design: 'interleaved',
     seed: 1,
   } as const
-  const settled = settle(compareSides(sideOf('base'), sideOf('candidate'), options), {
+  const sides = { base: sideOf('base'), candidate: sideOf('candidate') }
+  const timings = compareSides(sides.base, sides.candidate, options)
+  const settled = settle(timings, {
+    required: evidenceOfRuns(sides, timings),
     failures: { base: countFailures(outcomes.base), candidate: countFailures(outcomes.candidate) },
     flaws: [
       ...(program ? [{ kind: program, message: program, advice: null }] : []),
@@ -186,7 +194,7 @@ test('missed deliveries and regressions of other measurements deny a ✓', () =>
 
 test('the warnings of an earlier release still deny a ✓, and keep its exit codes', () => {
   const decided = (code: string) => {
-    const { decision: _, ...stored } = judged(clean(), clean())
+    const { decision: _, evidence: __, ...stored } = judged(clean(), clean())
     const parsed = parseComparison(
       JSON.stringify({ ...stored, warnings: [{ code, message: 'why', advice: null }] }),
     )
@@ -200,4 +208,13 @@ test('the warnings of an earlier release still deny a ✓, and keep its exit cod
     ['attention', 0],
     ['good', 0],
   ])
+})
+
+test('a comparison that lists no evidence gets no ✓', () => {
+  assert.equal(rule(settle({ verdict: 'equivalent' }, {})).mark, 'attention')
+})
+
+test('without a usable run of a side, every gate exits with 1', () => {
+  const { decision } = judged(clean(), { kind: 'instrument-failed', count: BLOCKS, factor: 1 })
+  assert.deepEqual([decision.mark, ...Object.values(decision.exitCodes)], ['attention', 0, 1, 1, 1])
 })
