@@ -13,6 +13,8 @@ const BY_VARIANT: Readonly<Partial<Record<Variant, readonly Candidate[]>>> = {
   'false-deaths': [],
   oom: [],
   exited: [],
+  pair: ['udp-blocked', 'wrong-address', 'partition'],
+  'late-lines': [],
   silent: ['down', 'stalled'],
   'slow-probes': ['stalled', 'proxy', 'packet-loss'],
   'ring-address': ['wrong-address', 'tcp-blocked', 'stalled'],

@@ -19,6 +19,8 @@ export type WriterMatches = {
 
 /** A reachable member refutes a suspicion within this time. */
 const REFUTATION_S = 2
+/** Both ends log a join within this time. */
+const JOIN_S = 2
 
 /**
  * The minimum number of member names without a log before we assume that logs and members are named differently. One or
@@ -47,6 +49,8 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   const isAnonymous = (label: string): boolean => isGeneratedId(label) || !!parseAddress(label)
   const unnamedWriters = [...writers].filter((one) => !subjects.has(one) && !parseAddress(one))
   const membersWithoutLog = [...subjects].filter((one) => !writers.has(one))
+  const pair = matchPair(unnamedWriters, events)
+  if (pair !== undefined && writers.size === 2) return { members: pair, unmatched: [] }
   const hasIdNames = membersWithoutLog.some(isAnonymous)
   // If the members themselves are named by opaque ids, an id in a log's label is an ordinary member name.
   const hasIdLabels = !membersWithoutLog.some((name) => OPAQUE_ID.test(withoutRandomSuffix(name)))
@@ -100,6 +104,32 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
     return possibleMember !== undefined && availableMembers.delete(possibleMember)
   })
   return { members, unmatched }
+}
+
+/**
+ * Matches two logs of which each names only one member, whom it probes and sees joining at the same moment as the other
+ * log sees its own. That is one join seen from both ends; any third member would have seen both join.
+ */
+function matchPair(
+  labels: readonly string[],
+  events: readonly Event[],
+): Map<string, string> | undefined {
+  if (labels.length !== 2) return undefined
+  const [one, other] = labels.map((label) => {
+    const own = events.filter(
+      ({ observer, subject, traits }) =>
+        observer === label && subject !== '' && isAboutMember(traits),
+    )
+    const [join] = only(own, 'membership:alive')
+    const isOnlyPeer = own.every(({ subject }) => subject === join?.subject)
+    return isOnlyPeer && own.some((event) => isContact(event, false)) ? join : undefined
+  })
+  if (one === undefined || other === undefined || one.subject === other.subject) return undefined
+  if (Math.abs(one.atS - other.atS) > JOIN_S) return undefined
+  return new Map([
+    [one.observer, other.subject],
+    [other.observer, one.subject],
+  ])
 }
 
 /**

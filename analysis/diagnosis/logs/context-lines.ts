@@ -7,6 +7,7 @@ import type { LogEvent } from './log-event.ts'
 /** `events` are those of one writer, oldest first. Each of these messages has a single fact. */
 export function applyContextLines(events: readonly LogEvent[]): void {
   let serverPorts: readonly string[] = []
+  let pools: { readonly isShared: boolean; readonly wanPort: string } | undefined
   let leaderless: LogEvent[] = []
   for (const event of events) {
     const fact = event.facts[0]
@@ -19,8 +20,17 @@ export function applyContextLines(events: readonly LogEvent[]): void {
     } else if (fact?.kind === 'self' && fact.serverPorts) {
       serverPorts = fact.serverPorts
       event.facts = []
+    } else if (fact?.kind === 'self' && fact.wanPort) {
+      pools = {
+        isShared: fact.address?.endsWith(`:${fact.wanPort}`) === true,
+        wanPort: fact.wanPort,
+      }
     } else if (fact?.kind === 'bind-failure' && fact.reason === 'in-use') {
       if (serverPorts.includes(fact.port ?? '')) event.facts = [{ ...fact, isOwnServer: true }]
+      else if (pools !== undefined && fact.poolPorts !== undefined) {
+        const isSame = pools.isShared && pools.wanPort === fact.port
+        event.facts = [{ ...fact, poolPorts: isSame ? 'same' : undefined }]
+      }
     }
   }
 }

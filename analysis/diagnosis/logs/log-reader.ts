@@ -14,6 +14,7 @@ import type { SourceCoverage } from '../model/coverage.ts'
 import { type ObservationSink, UNKNOWN_WRITER } from '../model/observation.ts'
 import { applyContextLines } from './context-lines.ts'
 import { namespaceOf } from './kubernetes-origin.ts'
+import { markTimeoutsAfterLateLines } from './late-lines.ts'
 import { ListReader } from './list-reader.ts'
 import { Listings } from './listings.ts'
 import { LogCoverage } from './log-coverage.ts'
@@ -248,6 +249,12 @@ export class LogFile {
       event.atS = clock.secondsOf(event.record.time)
       this.#coverage.addRecord(event.record, event.atS)
     }
+    const inSystemLog = events.concat(unrelated).filter(({ record }) => programOf(record) !== '')
+    for (const lines of Map.groupBy(
+      inSystemLog,
+      ({ record }) => `${record.host} ${programOf(record)}`,
+    ).values())
+      markTimeoutsAfterLateLines(lines)
     const runs = new Map<string, { line: number; writer: string }[]>()
     if (isNewestFirst(events)) events.reverse()
     this.#origins.learn(events.filter(({ facts }) => facts.length > 0).map(({ record }) => record))

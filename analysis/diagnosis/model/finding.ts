@@ -115,6 +115,13 @@ export type Variant =
   | 'unopened'
   /** `bind-failure`: the member's own HTTP or gRPC server has the port. */
   | 'own-port'
+  /** `bind-failure`: a server's LAN and WAN gossip have the same port, or may have. */
+  | 'shared-port'
+  | 'pool-port'
+  /** `stalled`: the member's own log lines were late. */
+  | 'late-lines'
+  /** `partition`: the only two members have joined each other, and each fails its probes of the other. */
+  | 'pair'
   /** `proxy`: TLS works, but the other end does not speak HTTP/2. */
   | 'http1'
   /** `proxy`: Consul's mesh gateway. */

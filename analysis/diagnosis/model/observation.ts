@@ -110,6 +110,8 @@ type Stream = {
   readonly mayBeSelf?: boolean | undefined
   /** With `stalled`: the observer's write timed out, not its read. */
   readonly isWrite?: boolean | undefined
+  /** With `stalled`: just before, the observer's own lines had been slow to reach its system log. */
+  readonly isAfterLateLines?: boolean | undefined
 }
 
 /** The observer cannot accept traffic from `subject`, or a join to `subject` failed for this reason. */
@@ -254,6 +256,8 @@ type LogObservation =
       readonly port: string | undefined
       /** The observer's own HTTP or gRPC server has the port. */
       readonly isOwnServer?: boolean
+      /** The observer is a server with a LAN and a WAN pool. `same`: its banner gives both this port. */
+      readonly poolPorts?: 'same' | 'unknown' | undefined
     }
   /** `not-gossip`: the seed answered in another protocol. `rpc-port`: a peer's seed is the observer's RPC port. */
   | {

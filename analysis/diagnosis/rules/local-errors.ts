@@ -23,13 +23,20 @@ export const bindFailure: Rule = {
       member,
       evidence,
       isCertain: true,
-      variant: variantOf(evidence.at(-1) as Event),
+      variant: variantOf(evidence.findLast(namesPool) ?? (evidence.at(-1) as Event)),
     }))
   },
 }
 
+function namesPool({ traits }: Event): boolean {
+  return traits.kind === 'bind-failure' && traits.poolPorts !== undefined
+}
+
 function variantOf({ signal, traits }: Event): Variant | undefined {
-  return traits.kind === 'bind-failure' && traits.isOwnServer ? 'own-port' : VARIANTS[signal]
+  if (traits.kind !== 'bind-failure') return undefined
+  if (traits.isOwnServer) return 'own-port'
+  if (traits.poolPorts === undefined) return VARIANTS[signal]
+  return traits.poolPorts === 'same' ? 'shared-port' : 'pool-port'
 }
 
 /** The member's own host refuses to send. */

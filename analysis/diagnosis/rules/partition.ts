@@ -3,11 +3,12 @@
 import { durationOf } from '../history/episodes.ts'
 import { byTime, during, MISSED_PINGS, only, peersIn, REFUSALS } from '../history/events.ts'
 import type { History } from '../history/history.ts'
+import type { Investigation } from '../locate/investigation.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
-import type { Rule } from './rule.ts'
+import type { Detection, Rule } from './rule.ts'
 import { unansweredConnections } from './streams.ts'
 
 /**
@@ -23,13 +24,16 @@ const SUSPECTED_S = 30
 const OWN_FAILURES_MIN = 2
 /** After a pause, the probe that was in flight fails within this time of resuming. */
 const RESUME_S = 2
+/** In a cluster of two, the first probe of a new peer has failed by this time, also on a WAN. */
+const FIRST_PROBE_S = 10
 /** Gossip that a member sent before its death, or sends on its return, circulates for this long. */
 const IN_TRANSIT_S = 5
 
 export const partition: Rule = {
   cause: 'partition',
-  detect: (investigation) =>
-    splitsOf(investigation).flatMap(({ group, labels = [], span, isCertain }) =>
+  detect: (investigation) => [
+    ...separatedPair(investigation),
+    ...splitsOf(investigation).flatMap(({ group, labels = [], span, isCertain }) =>
       group
         .map((member) => ({ member, evidence: investigation.failuresOf(member, span) }))
         .filter(({ evidence }) => evidence.length > 0)
@@ -46,8 +50,40 @@ export const partition: Rule = {
           return { member, group, isCertain, evidence, symptoms }
         }),
     ),
+  ],
   classify: (memberFailures) =>
     isolated(memberFailures) ?? unansweredConnections(memberFailures) ?? brokenLink(memberFailures),
+}
+
+/**
+ * Detects a cluster of two whose probes have failed in both directions since they joined. Neither end is more at fault
+ * than the other, so this is one finding.
+ */
+function separatedPair(investigation: Investigation): Detection[] {
+  const { history } = investigation
+  const [member, peer, ...others] = [...history.members].sort()
+  if (member === undefined || peer === undefined || others.length > 0) return []
+  const evidence = investigation
+    .unexplained('suspicion')
+    .filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
+  const failsSinceJoin = (observer: string): boolean => {
+    const own = evidence.filter((event) => event.observer === observer)
+    const [first] = own
+    if (first === undefined || own.length < OWN_FAILURES_MIN) return false
+    const before = history.by(observer, { fromS: first.atS - FIRST_PROBE_S, toS: first.atS })
+    return only(before, 'membership:alive').some(({ subject }) => subject === first.subject)
+  }
+  // Failed connections, rejections and late acks say more, and are left to the rules that read them.
+  const isPlain = investigation
+    .unexplained()
+    .every(
+      ({ signal, traits }) =>
+        signal === 'suspicion' || traits.kind === 'membership' || signal === 'probe:no-direct-ack',
+    )
+  if (!isPlain || !failsSinceJoin(member) || !failsSinceJoin(peer)) return []
+  return [
+    { member, variant: 'pair', isCertain: false, evidence, symptoms: investigation.unexplained() },
+  ]
 }
 
 /**

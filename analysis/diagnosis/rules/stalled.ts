@@ -37,6 +37,15 @@ const CERTAIN_STALLS_MIN = 10
 
 export const stalled: Rule = {
   cause: 'stalled',
+  detect: (investigation) =>
+    investigation.unexplainedByObserver('stream:stalled').flatMap(([member, timeouts]) => {
+      const evidence = timeouts.filter(
+        ({ traits }) => traits.kind === 'stream' && traits.isAfterLateLines,
+      )
+      return evidence.length === 0
+        ? []
+        : { member, evidence, variant: 'late-lines', isCertain: false }
+    }),
   classify(memberFailures) {
     const { inbound, symptoms, outages, isCorroborated } = memberFailures
     if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined

@@ -11,6 +11,9 @@ import {
   steps,
 } from './cause-texts.ts'
 
+const SEPARATE_POOLS =
+  'give each pool a port of its own, such as the defaults of 8301 for ports.serf_lan and 8302 for ports.serf_wan'
+
 export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   intermittent: () => ({ summary: 'intermittently unreachable, although it is running' }),
   outbound: ({ isJoinOnly, peers, here }) =>
@@ -211,6 +214,27 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
       configCheck,
     ),
     fix: `give that server another port, such as 9095 for gRPC, or choose a free port in ${bind}. Peers need a new gossip port in their seeds and firewall rules`,
+  }),
+  'shared-port': ({ portName }) => ({
+    summary: `gossip did not start, because its LAN and WAN gossip both use ${portName}`,
+    confirm: 'compare ports.serf_lan with ports.serf_wan, or -serf-lan-port with -serf-wan-port',
+    fix: SEPARATE_POOLS,
+  }),
+  'pool-port': ({ port, portName, here }) => ({
+    summary: `gossip did not start, because its other gossip pool or another process holds ${portName}`,
+    confirm: steps(
+      'check that ports.serf_lan and ports.serf_wan differ',
+      here(`ss -lntup sport = :${port}`),
+    ),
+    fix: `if they are equal, ${SEPARATE_POOLS}. Otherwise move the port's holder, or choose a free port`,
+  }),
+  'late-lines': () => ({
+    summary:
+      'the process or its host stalled; its own log lines arrived late, and then its connections timed out',
+  }),
+  pair: ({ peers, advertise, allow }) => ({
+    summary: `it and ${peers} joined each other over TCP, but probes pass in neither direction`,
+    fix: `${allow()} in both directions, and check that ${advertise} is an address that the other member can reach`,
   }),
   http1: ({ targets, here }) => ({
     summary:

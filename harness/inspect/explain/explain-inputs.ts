@@ -107,9 +107,34 @@ function nothingToDiagnose(diagnosis: Diagnosis, label: string): UserError {
   const [reason] = diagnosis.gaps[0]?.kind === 'blind-spot' ? describeGaps(diagnosis) : []
   const example = diagnosis.unread.groups[0]?.example.text
   const warning = example === undefined ? '' : `; the most frequent warning or error is: ${example}`
+  const servers = unansweringServers(diagnosis).join(', ')
+  if (reason === undefined && servers !== '') {
+    return new UserError(
+      `no gossip or membership events in ${label}, but Raft or RPC calls to ${servers} fail`,
+      {
+        suggestion:
+          'Check whether that server runs, and pass its log together with the info-level lines of this one.',
+      },
+    )
+  }
   return new UserError(reason?.message ?? `no gossip or membership events in ${label}${warning}`, {
     suggestion:
       reason?.advice ??
       'Pass a capture of the gossip port, or info-level logs of Serf, Consul, Nomad, Docker, MetalLB, Loki, Mimir or swim-rs. Alertmanager needs debug level.',
   })
+}
+
+const SERVERS_NAMED_MAX = 3
+const SERVER_CALL =
+  /heartbeat to|appendEntries to|requestVote RPC|getting server health|RPC failed to server|failed to contact/i
+
+/** The names or addresses in the errors of calls between Consul or Nomad servers. One server may have both. */
+function unansweringServers({ unread }: Diagnosis): string[] {
+  const names = unread.groups
+    .filter(({ example }) => SERVER_CALL.test(example.text))
+    .flatMap(
+      ({ example }) =>
+        /\b(?:server|peer|target)="?(?:\{\w+ \S+ )?([^\s"}]+)/.exec(example.text)?.[1] ?? [],
+    )
+  return [...new Set(names)].slice(0, SERVERS_NAMED_MAX)
 }

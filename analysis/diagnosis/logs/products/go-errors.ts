@@ -196,8 +196,17 @@ function seedProblem(error: string): 'no-port' | 'malformed' | 'not-gossip' | un
 /** Classifies a failure to open the gossip port. */
 export function bindFailure(_groups: unknown, { text }: Message): Fact | undefined {
   const [, port, error = ''] = /(?::(\d+): )?(?:bind|socket): (.*)/.exec(text) ?? []
-  if (/address already in use|Only one usage/.test(error))
-    return { kind: 'bind-failure', reason: 'in-use', port, subject: '' }
+  if (/address already in use|Only one usage/.test(error)) {
+    // Only a Consul server writes the pool in capitals.
+    const hasPools = /start [LW]AN Serf/.test(text)
+    return {
+      kind: 'bind-failure',
+      reason: 'in-use',
+      port,
+      subject: '',
+      ...(hasPools && { poolPorts: 'unknown' }),
+    }
+  }
   if (/assign requested address|not valid in its context|address family not supported/.test(error))
     return { kind: 'bind-failure', reason: 'no-address', port, subject: '' }
   return / listener(?: on |\. )|obtain an address|parse bind addr|listen (?:tcp|udp)|listen address/.test(
