@@ -27,7 +27,9 @@ const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 /** `command` selects one of several commands in hyperfine's JSON. */
 export function parseSampleText(text: string, command?: string): ParsedSamples {
   const plain = unpasted(text.replace(/^\ufeff/, ''))
-  return /^\s*[[{]/.test(plain) ? parseJson(plain, command) : parseLines(plain)
+  // Read line by line, JSON below a comment would give the last number of each list.
+  const body = plain.replace(/^(?:\s*(?:#|\/\/).*\r?\n){1,100}/, '')
+  return /^\s*[[{]/.test(body) ? parseJson(body, command) : parseLines(plain)
 }
 
 /** Ignores blank lines and comments that start with `#`. */

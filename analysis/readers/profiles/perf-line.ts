@@ -42,10 +42,9 @@ const PARTIAL_HEAD =
  * empty. Almost any short line fits, so it is a header only if a frame follows.
  */
 export function partialPerfHead(line: string): PerfHead | undefined {
-  const text = line
-    .slice(0, HEAD_CHARACTERS_MAX)
-    .trim()
-    .replace(/ {12,}/g, ' '.repeat(11))
+  const padded = line.slice(0, HEAD_CHARACTERS_MAX).trimEnd()
+  // Without a command name, only its padding tells a period from a thread.
+  const text = padded.replace(/^\s+(?!\s|\d+(?: |$))/, '').replace(/ {12,}/g, ' '.repeat(11))
   const fields = PARTIAL_HEAD.exec(` ${text}`)?.groups
   if (fields === undefined) return undefined
   const {

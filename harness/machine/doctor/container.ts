@@ -14,8 +14,12 @@ export function isInContainer(read: Machine['read']): boolean {
   )
 }
 
-/** Whether this is a container without CAP_SYS_ADMIN. No sysctl then helps, because its runtime refuses the calls. */
-export function isConfined(read: Machine['read']): boolean {
-  const capabilities = /^CapEff:\s*([\da-f]+)$/m.exec(read('/proc/self/status') ?? '')?.[1] ?? '0'
+/**
+ * Whether this is a container without CAP_SYS_ADMIN. No sysctl then helps, because its runtime refuses the calls. With
+ * `CapBnd`, whether even root would lack it there.
+ */
+export function isConfined(read: Machine['read'], set: 'CapEff' | 'CapBnd' = 'CapEff'): boolean {
+  const pattern = new RegExp(String.raw`^${set}:\s*([\da-f]+)$`, 'm')
+  const capabilities = pattern.exec(read('/proc/self/status') ?? '')?.[1] ?? '0'
   return isInContainer(read) && ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 0n
 }

@@ -6,7 +6,7 @@ import { isConfined } from './container.ts'
 import type { Machine } from './finding.ts'
 
 /** At this level, users may sample only user space. Above it, Debian's and Ubuntu's kernels let them sample nothing. */
-const USER_SPACE_ONLY = 2
+export const USER_SPACE_ONLY = 2
 const REFUSAL = /permi(?:ssion|tted)|access to performance/i
 
 export function paranoidLevel(machine: Machine): number {

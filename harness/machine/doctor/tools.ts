@@ -42,12 +42,12 @@ export function installCommand(machine: Machine, debianPackages: string): string
     : `${install} ${names} && ${sudo}ln -sf "$(ls -v /usr/lib/linux-tools/*/perf | tail -1)" /usr/local/bin/perf`
 }
 
+export const SANDBOX_ADVICE = 'Lift the sandbox that forbids perf_event_open.'
+
 /** What to do if perf may not open events. */
 export function perfPermissionAdvice({ read, isRoot }: Pick<Machine, 'read' | 'isRoot'>): string {
-  if (isConfined(read)) return PRIVILEGED_ADVICE
-  return isRoot
-    ? 'Lift the sandbox that forbids perf_event_open.'
-    : 'sudo sysctl kernel.perf_event_paranoid=1'
+  if (isConfined(read, isRoot ? 'CapEff' : 'CapBnd')) return PRIVILEGED_ADVICE
+  return isRoot ? SANDBOX_ADVICE : 'sudo sysctl kernel.perf_event_paranoid=1'
 }
 
 async function chromium(machine: Machine): Promise<DoctorFinding> {

@@ -9,8 +9,8 @@ import { type RunningCommand, startCommand } from '../command.ts'
 import { isConfined } from '../doctor/container.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import type { Machine } from '../doctor/finding.ts'
-import { isPerfRefused, paranoidLevel } from '../doctor/perf-access.ts'
-import { installCommand, perfPermissionAdvice } from '../doctor/tools.ts'
+import { isPerfRefused, paranoidLevel, USER_SPACE_ONLY } from '../doctor/perf-access.ts'
+import { installCommand, perfPermissionAdvice, SANDBOX_ADVICE } from '../doctor/tools.ts'
 import { readText, unlessGone } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import { versionIn } from './requirements.ts'
@@ -34,7 +34,10 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
   }
   if (await isPerfRefused(machine)) {
     const reason = `no permission to use perf (kernel.perf_event_paranoid is ${paranoidLevel(machine)})`
-    return unavailable(reason, permissionAdvice(machine))
+    // At a level that allows user space, no sysctl helps.
+    const isSandboxed =
+      paranoidLevel(machine) <= USER_SPACE_ONLY && !isConfined(machine.read, 'CapBnd')
+    return unavailable(reason, isSandboxed ? SANDBOX_ADVICE : permissionAdvice(machine))
   }
   return { ok: true, version: versionIn(output.text, 'unknown') }
 }
@@ -151,7 +154,7 @@ export function startPerfScript(
 }
 
 export function permissionAdvice(machine: Machine): string {
-  const mayBecomeRoot = !machine.isRoot && !isConfined(machine.read)
+  const mayBecomeRoot = !machine.isRoot && !isConfined(machine.read, 'CapBnd')
   return `${mayBecomeRoot ? 'Run as root, or: ' : ''}${perfPermissionAdvice(machine)}`
 }
 

@@ -91,3 +91,8 @@ test("hyperfine's export has the times of the runs that succeeded, for the chose
   assert.deepEqual(parseSampleText(both, 'new').lists, [[3, 4]])
   assert.deepEqual([parseSampleText(both, 'other').lists, parseSampleText(both).bad], [[[]], 1])
 })
+
+test('JSON may follow a comment', () => {
+  for (const comment of ['# old', '// old'])
+    assert.deepEqual(parseSampleText(`${comment}\n[\n1,\n2\n]`).lists, [[1, 2]])
+})

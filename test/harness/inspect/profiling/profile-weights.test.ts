@@ -100,6 +100,7 @@ describe('perf script', () => {
     ['comm,period,event', 'gossipd     250000 cycles:u: \n', [750_000, 'cycles']],
     ['comm,tid,time', 'gossipd   700  5000.000250: \n', [3, 'samples']],
     ['comm,tid', 'gossipd   700 \n', [3, 'samples']],
+    ['period', '       900 \n', [2700, 'events']],
     ['none', '', [3, 'samples']],
   ]) {
     test(`is read with the header fields ${fields}`, async () => {

@@ -85,6 +85,19 @@ describe('perf', () => {
     assert.ok((await perfAvailability(answering(false, counted('u'), refusal))).ok)
     const refused = await perfAvailability(answering(false, refusal, refusal))
     assert.ok(!refused.ok)
-    assert.match(refused.advice, /sudo sysctl kernel\.perf_event_paranoid=1$/)
+    assert.match(refused.advice, /sandbox/)
+  })
+
+  test('that is refused in a container needs the sysctl only if the container is privileged', async () => {
+    const adviceWith = async (bound) => {
+      const files = {
+        '/.dockerenv': '',
+        '/proc/self/status': `CapEff:\t0000000000000000\nCapBnd:\t${bound}\n`,
+        '/proc/sys/kernel/perf_event_paranoid': '4',
+      }
+      return (await perfAvailability(fakeMachine({ files, programs: INSTALLED }))).advice
+    }
+    assert.match(await adviceWith('000001ffffffffff'), /sudo sysctl kernel\.perf_event_paranoid=1$/)
+    assert.match(await adviceWith('00000000a80425fb'), /--privileged/)
   })
 })
