@@ -1,12 +1,25 @@
 /** The stored answer to why a probe was slow. */
 import { z } from 'zod'
 
-const CAUSE_KINDS = ['gc', 'cpu-wait', 'busy', 'pause', 'network', 'unknown'] as const
+const CAUSE_KINDS = [
+  'gc',
+  'cpu-wait',
+  'busy',
+  'pause',
+  'blocked',
+  'throttled',
+  'network',
+  'unknown',
+] as const
 
 export const slowCause = z.object({
   kind: z.enum(CAUSE_KINDS),
   /** The prober or the target. Null for the network, and if the cause is unknown. */
   member: z.string().nullable(),
+  /** If the cause is unknown: the member in which most of the delay arose, if that much is known. */
+  delayedBy: z.string().optional(),
+  /** The time lost: the delay that was to be explained, or the timeout. Missing in older records. */
+  delayS: z.number().nonnegative().optional(),
   /** What was observed, or why that is not enough, as a sentence without its full stop. */
   evidence: z.string(),
 })

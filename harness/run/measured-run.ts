@@ -27,6 +27,7 @@ import { messageOf, UserError } from '../machine/errors.ts'
 import type { CostSampler } from '../machine/process-sampler.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { SchedulerSampler } from '../machine/scheduler-sampler.ts'
+import { ThrottleSampler } from '../machine/throttle-sampler.ts'
 import { NETWORK_CALLS } from '../machine/tools/call-filter.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
 import { NEVER } from '../machine/wait.ts'
@@ -111,6 +112,10 @@ export class MeasuredRun {
   readonly #schedulerSampler = new SchedulerSampler(
     () => this.pids.filter((pid) => !this.measurement.threads.reportsStalls(pid)),
     (pid, interval) => this.measurement.threads.takeInterval(pid, interval),
+  )
+  readonly #throttleSampler = new ThrottleSampler(
+    () => this.pids,
+    (pid, throttling) => this.measurement.threads.takeThrottling(pid, throttling),
   )
   /** Aborted when no member is left, memory is short, the network has failed, or raw data cannot be written. */
   readonly #abortOnFailure = new AbortController()
@@ -344,6 +349,7 @@ export class MeasuredRun {
     this.#cpuWaits.start()
     // A run among scripted peers has no RTT to explain.
     if (cluster.peers === undefined) this.#schedulerSampler.start()
+    this.#throttleSampler.start()
   }
 
   /** Runs the scenario for the planned duration. Returns whether it reached its end before `failure`. */
@@ -421,6 +427,7 @@ export class MeasuredRun {
     this.monitor?.finish(this.#networkUsage, measurement.beganAtNs)
     this.#cpuWaits.stop()
     this.#schedulerSampler.stop()
+    this.#throttleSampler.stop()
     if (this.#isSampling) await sampler.stop()
     await options.partner?.meet('measured')
     if (hosts !== undefined) {

@@ -1,4 +1,4 @@
-/** Puts the causes of the slowest probes into words: each one, and the most frequent as a line of the summary. */
+/** Puts the causes of the slowest probes into words: each one, and the member that cost the most time as a line of the summary. */
 import { formatDuration } from '../../formatting/format.ts'
 import { STALL_NS_MIN } from '../../metrics/latency/causes/observations.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
@@ -10,6 +10,8 @@ const PHRASES: Readonly<Record<Exclude<CauseKind, 'unknown'>, (side: string) => 
   'cpu-wait': (side) => `waited for a CPU on ${side}`,
   busy: (side) => `waited for a busy thread on ${side}`,
   pause: (side) => `waited while ${side} was paused`,
+  blocked: (side) => `waited while ${side} was blocked`,
+  throttled: (side) => `waited while ${side} was throttled`,
   network: () => 'waited for the network',
 }
 
@@ -19,25 +21,60 @@ export function causePhrase(cause: SlowCause, prober: string): string {
   return PHRASES[cause.kind](cause.member === prober ? 'the prober' : 'the target')
 }
 
-/** `7 of the 10 slowest probes waited for a CPU on the target`. Undefined for a record without causes. */
+/** Each follows "which". */
+const STATES: Readonly<Partial<Record<CauseKind, string>>> = {
+  gc: 'was collecting garbage',
+  'cpu-wait': 'was waiting for a CPU',
+  busy: 'was busy',
+  pause: 'was paused',
+  blocked: 'was blocked',
+  throttled: 'was throttled by its CPU quota',
+}
+
+type Delayed = SlowCycle & { readonly cause: SlowCause }
+
+/**
+ * `7 of the 10 slowest probes went to node-4, which was blocked, and lost 420 ms`. Probes are grouped by member, whatever
+ * their cause, and the group that lost the most time is named. Undefined for a record without causes.
+ */
 export function causeSummary(slowest: readonly SlowCycle[]): string | undefined {
   if (slowest.every(({ cause }) => cause === undefined)) return undefined
-  const { length: total } = slowest
-  const probes = (count: number): string => {
-    if (total === 1) return 'the slowest probe'
-    return `${count} of the ${total} slowest probes`
-  }
-  const delayed = slowest.flatMap(({ cause, agent }) => (cause ? [{ cause, agent }] : []))
-  if (delayed.length === 0)
+  const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
+  // The sort is stable, so a tie goes to the target of the slower probe.
+  const [worst] = [...new Set(delayed.flatMap(placesOf))]
+    .map((place) => ({ place, cycles: delayed.filter((cycle) => placesOf(cycle).includes(place)) }))
+    .sort((one, other) => lostS(other.cycles) - lostS(one.cycles))
+  if (worst === undefined)
     return `no probe was delayed by ${formatDuration(STALL_NS_MIN / 1e9)} or more`
-  const phrases = delayed
-    .filter(({ cause }) => cause.kind !== 'unknown')
-    .map(({ cause, agent }) => causePhrase(cause, agent))
-  // The sort is stable, so a tie goes to the cause of the slower probe.
-  const [commonest] = [...Map.groupBy(phrases, (phrase) => phrase)].sort(
-    ([, one], [, other]) => other.length - one.length,
-  )
-  if (commonest === undefined) return `the cause of ${probes(delayed.length)} is unknown`
-  const [phrase, { length: count }] = commonest
-  return `${probes(count)} ${phrase}`
+  const { place: member, cycles } = worst
+  const probes =
+    slowest.length === 1
+      ? 'the slowest probe'
+      : `${cycles.length} of the ${slowest.length} slowest probes`
+  const lost =
+    lostS(cycles) > 0
+      ? ` and lost ${formatDuration(lostS(cycles))}${cycles.length > 1 ? ' in all' : ''}`
+      : ''
+  if (member === null) return `${probes} waited for the network${lost}`
+  const directions = [
+    ...(cycles.some(({ target }) => target === member) ? ['went to'] : []),
+    ...(cycles.some(({ agent }) => agent === member) ? ['came from'] : []),
+  ]
+  const subject = `${probes} ${directions.join(' or ')} ${member}`
+  const [main] = [...Map.groupBy(cycles, ({ cause }) => STATES[cause.kind])]
+    .filter(([state]) => state !== undefined)
+    .sort(([, one], [, other]) => lostS(other) - lostS(one))
+  if (main === undefined) return `${subject}${lost}; the cause is unknown`
+  const [state, { length }] = main
+  return `${subject}, which ${state}${length < cycles.length ? ` in ${length} of them` : ''}${lost && `,${lost}`}`
+}
+
+/** The members that may have delayed a probe. Null stands for the network. */
+function placesOf({ cause, agent, target }: Delayed): (string | null)[] {
+  if (cause.kind !== 'unknown') return [cause.member]
+  return cause.delayedBy === undefined ? [target, agent] : [cause.delayedBy]
+}
+
+function lostS(cycles: readonly Delayed[]): number {
+  return cycles.reduce((sum, { cause, answerS }) => sum + (cause.delayS ?? answerS ?? 0), 0)
 }

@@ -36,6 +36,7 @@ export function observationsOf(run: ObservedRun, threads: ThreadLog): Observatio
     isPathDirect: world === 'local' || measuredUnder.forwarding === 'kernel',
     historyOf: threads.historyOf,
     intervalsOf: threads.intervalsOf,
+    throttlingOf: threads.throttlingOf,
   }
 }
 

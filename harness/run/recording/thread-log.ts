@@ -8,12 +8,13 @@ import type {
   Period,
   ProcessInterval,
   ThreadHistory,
+  Throttling,
 } from '../../../analysis/metrics/latency/causes/observations.ts'
 import { firstWhere } from '../../../analysis/statistics/first-where.ts'
 import { getOrInsert } from '../../machine/get-or-insert.ts'
 
 type Report = Period & Pick<StallsEvent, 'rows' | 'gc' | 'gcUntilNs'>
-type ProcessEntries = { reports: Report[]; intervals: ProcessInterval[] }
+type ProcessEntries = { reports: Report[]; intervals: ProcessInterval[]; throttling: Throttling[] }
 
 /** A probe whose evidence must not be dropped. */
 export type KeptProbe = { readonly members: readonly string[]; readonly sentNs: number }
@@ -59,6 +60,11 @@ export class ThreadLog {
     this.#count(1, interval.toNs)
   }
 
+  takeThrottling(pid: number, throttling: Throttling): void {
+    this.#entriesOf(pid).throttling.push(throttling)
+    this.#count(1, throttling.toNs)
+  }
+
   /** Undefined unless the member's reports cover the whole period. */
   readonly historyOf = (member: string, period: Period): ThreadHistory | undefined => {
     for (const { reports } of this.#processesOf(member)) {
@@ -90,12 +96,17 @@ export class ThreadLog {
       .find((chain) => chain.some(isLast))
   }
 
+  readonly throttlingOf = (member: string, period: Period): Throttling[] =>
+    this.#processesOf(member).flatMap(({ throttling }) =>
+      chainFrom(throttling, period.fromNs, ({ toNs }) => toNs >= period.toNs),
+    )
+
   #processesOf(member: string): ProcessEntries[] {
     return [...(this.#pidsOf.get(member) ?? [])].flatMap((pid) => this.#byPid.get(pid) ?? [])
   }
 
   #entriesOf(pid: number): ProcessEntries {
-    return getOrInsert(this.#byPid, pid, () => ({ reports: [], intervals: [] }))
+    return getOrInsert(this.#byPid, pid, () => ({ reports: [], intervals: [], throttling: [] }))
   }
 
   /** Whenever half of the limit has arrived, the half before it is dropped. */
@@ -113,6 +124,7 @@ export class ThreadLog {
         own.some(({ sentNs }) => toNs >= sentNs && fromNs <= sentNs + KEPT_NS)
       entries.reports = entries.reports.filter(isKept)
       entries.intervals = entries.intervals.filter(isKept)
+      entries.throttling = entries.throttling.filter(isKept)
     }
     this.#trimmedAtNs = this.#latestNs
     this.#newRows = 0

@@ -14,6 +14,7 @@ import {
 } from './observations.ts'
 import { causeInProcesses, type SampledMember, seenStopped } from './process-causes.ts'
 import { causeInSegments, causeOfMissingAck } from './thread-causes.ts'
+import { withThrottling } from './throttling.ts'
 
 /** An excess over the median of this size is worth explaining on any path. */
 const OUTLIER_NS_MIN = 4e6
@@ -30,10 +31,11 @@ export function causeOf(probe: SlowProbe, observations: Observations): SlowCause
   if (isOutlier ? delayNs < STALL_NS_MIN : !isAllSlow) return undefined
 
   const baselineNs = (isOutlier && observations.usualSegmentsNs) || []
-  return (
+  const roundTrip = { fromNs: sentNs, toNs: sentNs + answerNs }
+  const cause =
     (segmentsNs && causeInSegments(probe, segmentsNs, baselineNs, observations)) ??
-    causeFromOutside(probe, { fromNs: sentNs, toNs: sentNs + answerNs }, delayNs, observations)
-  )
+    causeFromOutside(probe, roundTrip, delayNs, observations)
+  return { ...withThrottling(cause, roundTrip, delayNs, observations), delayS: delayNs / 1e9 }
 }
 
 function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCause {
@@ -42,11 +44,12 @@ function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCaus
   if (timeoutNs === undefined) return unknownCause('no ack arrived')
   const timeout = { fromNs: sentNs, toNs: sentNs + Math.min(timeoutNs, answerNs ?? timeoutNs) }
   const sampled = sample(target, timeout, observations)
-  return (
+  const cause =
     causeOfMissingAck(probe, timeout, observations) ??
     (sampled && seenStopped(sampled, timeout)) ??
     unknownCause('no direct ack arrived; the target may have been down or unreachable')
-  )
+  const delayNs = lengthOf(timeout)
+  return { ...withThrottling(cause, timeout, delayNs, observations), delayS: delayNs / 1e9 }
 }
 
 function causeFromOutside(
@@ -69,7 +72,8 @@ function causeFromOutside(
   if (transitNs - usualNs > delayNs / 2) return { kind: 'network', member: null, evidence: times }
   const targetDelayNs = lengthOf(turnaround) - usualNs
   const sampled = sample(target, turnaround, observations)
-  if (targetDelayNs <= delayNs / 2 || sampled === undefined) return unknownCause(times)
+  if (targetDelayNs <= delayNs / 2) return unknownCause(times)
+  if (sampled === undefined) return unknownCause(times, target)
   return causeInProcesses([sampled], turnaround, targetDelayNs, true)
 }
 

@@ -48,6 +48,14 @@ export type ProcessInterval = Period & {
   readonly wokenSleepers: number
 }
 
+/** How a CPU quota held back a member's control group between two readings. */
+export type Throttling = Period & {
+  /** Summed over CPUs. */
+  readonly throttledNs: number
+  /** In how many of the quota's periods it was used up. */
+  readonly times: number
+}
+
 /** The observations of a run. Injected faults are deliberately not among them. */
 export type Observations = {
   /** The run's medians. */
@@ -60,10 +68,15 @@ export type Observations = {
   historyOf(member: string, period: Period): ThreadHistory | undefined
   /** Consecutive intervals that cover the whole period, or undefined. */
   intervalsOf(member: string, period: Period): readonly ProcessInterval[] | undefined
+  /** The readings that overlap the period. Empty if the member has no quota. */
+  throttlingOf(member: string, period: Period): readonly Throttling[]
 }
 
 /** Agents report no shorter stall, so no shorter delay can be explained. */
 export const STALL_NS_MIN = 500_000
+
+/** A shorter time in which a thread neither ran nor waited for a CPU may be a virtual CPU that was slow to wake. */
+export const BLOCKED_NS_MIN = 10e6
 
 export function lengthOf({ fromNs, toNs }: Period): number {
   return toNs - fromNs
@@ -78,6 +91,6 @@ export function timeWithin(periods: readonly Period[], window: Period): number {
   return periods.reduce((sum, period) => sum + overlapOf(period, window), 0)
 }
 
-export function unknownCause(evidence: string): SlowCause {
-  return { kind: 'unknown', member: null, evidence }
+export function unknownCause(evidence: string, delayedBy?: string): SlowCause {
+  return { kind: 'unknown', member: null, evidence, ...(delayedBy !== undefined && { delayedBy }) }
 }

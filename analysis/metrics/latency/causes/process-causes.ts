@@ -1,13 +1,14 @@
 /**
  * Finds a slow probe's cause in readings of /proc, for members that do not report on their own threads.
  *
- * The readings are much further apart than a delay is long, and add up all threads. They can rule a cause out, since a
- * process that ran for 1 ms in all was not busy for 20 ms, but they cannot place one. A cause is therefore named only
- * when it fits and the others are ruled out. Garbage collection looks like any other work, so neither is ever named.
+ * The readings are much further apart than a delay is long, and add up all threads. Their totals can only rule a cause
+ * out, since a process that ran for 1 ms in all was not busy for 20 ms. They never explain a probe: half a second of short
+ * waits adds up to any delay. What can is the mean length of one wait. Garbage collection looks like any other work, so
+ * neither is ever named.
  */
 import { formatDuration } from '../../../formatting/format.ts'
 import type { SlowCause } from '../../../records/slow-cause.ts'
-import { type Period, type ProcessInterval, unknownCause } from './observations.ts'
+import { BLOCKED_NS_MIN, type Period, type ProcessInterval, unknownCause } from './observations.ts'
 
 export type SampledMember = {
   readonly member: string
@@ -15,8 +16,6 @@ export type SampledMember = {
   readonly intervals: readonly ProcessInterval[]
 }
 
-/** A total over a whole interval must cover nearly all of the delay, because some of it belongs to other moments. */
-const DELAY_SHARE_MIN = 0.8
 /** A timer can wake one sleeping thread by chance. */
 const WOKEN_SLEEPERS_MIN = 2
 
@@ -48,22 +47,35 @@ export function causeInProcesses(
   const suspects = uses.filter((use) => use.wasSignalled || use.ranNs + use.waitedNs >= delayNs / 2)
   const delay = `the ${formatDuration(delayNs / 1e9)} delay`
   const readings = `around ${delay}, ${uses.map(describe).join(', and ')}`
-  const [suspect] = suspects
+  // If only one member can have caused the delay, it need not have used a CPU for that.
+  const [suspect, ...others] = uses.length === 1 ? uses : suspects
   if (suspect === undefined) return unknownCause(`${readings}, which is too little to explain it`)
-  if (suspects.length > 1 || !isNetworkRuledOut) return unknownCause(readings)
+  if (others.length > 0 || !isNetworkRuledOut) return unknownCause(readings)
 
   const { member, ranNs, waitedNs, slices, wasSignalled, mayHaveStopped } = suspect
-  if (wasSignalled && ranNs + waitedNs < delayNs / 2) {
-    const evidence = `${readings}; all of its threads were woken, as by a stop signal`
-    return { kind: 'pause', member, evidence }
+  if (ranNs + waitedNs < delayNs / 2) {
+    if (wasSignalled) {
+      const evidence = `${readings}; all of its threads were woken, as by a stop signal`
+      return { kind: 'pause', member, evidence }
+    }
+    // A stop wakes every thread. In a process with one thread, so does anything else.
+    if (mayHaveStopped) return unknownCause(`${readings}, so it was blocked or stopped`, member)
+    const evidence = `${readings}, so it was blocked for the rest, or its virtual CPU was not running`
+    return delayNs - ranNs - waitedNs < BLOCKED_NS_MIN
+      ? unknownCause(evidence, member)
+      : { kind: 'blocked', member, evidence }
   }
-  // A process with one thread never has one that slept. It counts if even its average wait would explain the delay.
-  const isPauseUnlikely = !mayHaveStopped || (!wasSignalled && waitedNs / slices >= delayNs / 2)
-  if (isPauseUnlikely && ranNs < delayNs / 2 && waitedNs >= DELAY_SHARE_MIN * delayNs)
-    return { kind: 'cpu-wait', member, evidence: readings }
-  if (ranNs >= DELAY_SHARE_MIN * delayNs && waitedNs < delayNs / 2)
-    return unknownCause(`${readings}; /proc cannot tell a busy thread from garbage collection`)
-  return unknownCause(readings)
+  const meanWaitNs = waitedNs / Math.max(1, slices)
+  if (!wasSignalled && ranNs < delayNs / 2 && meanWaitNs >= delayNs / 2) {
+    const evidence = `${readings}, and a single wait took ${formatDuration(meanWaitNs / 1e9)} on average`
+    return { kind: 'cpu-wait', member, evidence }
+  }
+  const isWork = ranNs >= delayNs / 2 && waitedNs < delayNs / 2
+  const limit = isWork
+    ? 'cannot tell a busy thread from garbage collection'
+    : 'does not show how much of that fell within the probe'
+  const evidence = `${readings}; /proc ${limit}`
+  return unknownCause(evidence, uses.length === 1 ? member : undefined)
 }
 
 type CpuUse = Pick<ProcessInterval, 'ranNs' | 'waitedNs' | 'slices'> & {

@@ -9,6 +9,7 @@ import { formatDuration } from '../../../formatting/format.ts'
 import type { CauseKind, SlowCause } from '../../../records/slow-cause.ts'
 import { SEGMENT_NAMES, SEGMENT_SIDES } from '../segments.ts'
 import {
+  BLOCKED_NS_MIN,
   lengthOf,
   type Observations,
   overlapOf,
@@ -22,7 +23,7 @@ import {
 } from './observations.ts'
 
 /** `blocked`: neither running nor runnable, without a sign of a stop. `running`: busy, or collecting garbage. */
-type ThreadState = Exclude<CauseKind, 'network' | 'unknown'> | 'blocked' | 'running'
+type ThreadState = Exclude<CauseKind, 'network' | 'throttled' | 'unknown'> | 'running'
 type Finding = {
   readonly state: ThreadState | 'network'
   readonly member: string | null
@@ -163,6 +164,7 @@ function conclude(findings: readonly Finding[], delayNs: number, noun: string): 
   }
   const { state, member } = first
   const evidence = `${describe(first)} of ${delay}`
-  if (state === 'blocked' || state === 'running') return unknownCause(evidence)
+  if (state === 'running' || (state === 'blocked' && first.atLeastNs < BLOCKED_NS_MIN))
+    return unknownCause(evidence, member ?? undefined)
   return { kind: state, member, evidence }
 }

@@ -145,7 +145,7 @@ test('a cause reaches the summary, and Markdown has its evidence and the trace i
   const document = runDocument(shownRun({ detection: [], slowest: [{ ...cycle([]), cause }] }))
   assert.match(
     renderMarkdown(shortForm(document)),
-    /slowest probe waited for garbage collection on the target/,
+    /slowest probe went to 127.0.0.1:9001, which was collecting garbage/,
   )
   assert.match(renderMarkdown(document), /it was seen.*`0af7651916cd43dd8448eb211c80319c`/)
 })

@@ -53,7 +53,7 @@ test('each cycle gets its own cause, and a simulation none', () => {
   const use = {
     ranNs: 1e6,
     waitedNs: 21e6,
-    slices: 9,
+    slices: 1,
     isStopped: false,
     hasWokenAll: false,
     wokenSleepers: 0,

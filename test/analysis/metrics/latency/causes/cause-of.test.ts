@@ -64,6 +64,7 @@ function observed(
     isPathDirect: true,
     historyOf: (member) => histories[member],
     intervalsOf: (member) => intervals[member],
+    throttlingOf: () => [],
     ...rest,
   }
 }
@@ -93,6 +94,7 @@ describe('from the members’ stalls', () => {
     assert.deepEqual(causeOf(split({ [WAKE_UP]: 6 }), observed({ a, b: QUIET })), {
       kind: 'cpu-wait',
       member: 'a',
+      delayS: 0.006,
       evidence:
         'the thread of a was runnable but had no CPU for at least 5.59 ms of the 6.00 ms delay',
     })
@@ -158,11 +160,35 @@ describe('from the members’ stalls', () => {
       'the wait may precede the stop': history([
         stall(100, 108.2, { waited: 7, wasInterrupted: true }),
       ]),
-      'the thread slept without a signal': history([stall(100, 108.2, { ran: 0.2 })]),
+      'so short a sleep may be the hypervisor': history([stall(100, 108.2, { ran: 0.2 })]),
       'no stall was reported': QUIET,
     }
     for (const [reason, target] of Object.entries(unknowns))
       assert.equal(atTarget(target), 'unknown', reason)
+  })
+
+  test('a thread that slept for long without a signal was blocked', () => {
+    const b = history([stall(100, 158.8, { ran: 0.4, waited: 0.8 })])
+    assert.equal(found(split({ [PEER_WAKE_UP]: 58.7 }), observed({ a: QUIET, b })), 'blocked on b')
+  })
+
+  test('a quota is the cause if it held the member back most of the time, and long enough each time', () => {
+    const under = (throttled, times, state) => {
+      const throttlingOf = () => [{ ...period(0, 500), throttledNs: throttled * MS, times }]
+      const b = history([stall(100, 160.1, state)])
+      return found(split({ [PEER_WAKE_UP]: 60 }), observed({ a: QUIET, b }, {}, { throttlingOf }))
+    }
+    const [waiting, asleep] = [{ waited: 60 }, {}]
+    assert.deepEqual(
+      [under(400, 5, waiting), under(400, 5, asleep)],
+      ['throttled on b', 'throttled on b'],
+    )
+    assert.deepEqual(
+      [under(400, 50, waiting), under(80, 1, waiting)],
+      ['cpu-wait on b', 'cpu-wait on b'],
+    )
+    assert.deepEqual([under(80, 1, asleep), under(20, 1, asleep)], ['unknown', 'blocked on b'])
+    assert.equal(under(400, 5, { ran: 60 }), 'busy on b')
   })
 
   test('transit is the network only if the sender is known not to have stalled', () => {
@@ -274,11 +300,25 @@ describe('from packets and /proc', () => {
     assert.equal(found(slowPath, observed({}, { b: interval({ waited: 50 }) })), 'network')
   })
 
-  test('a wait for a CPU is named when work and a pause are ruled out', () => {
-    assert.equal(atTarget(interval({ waited: 22 })), 'cpu-wait on b')
+  test('a wait for a CPU is named when work and a pause are ruled out, and one wait is long enough', () => {
+    assert.equal(atTarget(interval({ waited: 220 })), 'cpu-wait on b')
     assert.equal(atTarget(interval({ waited: 12 })), 'unknown')
-    assert.equal(atTarget(interval({ waited: 22, ran: 15 })), 'unknown')
-    assert.equal(atTarget(interval({ waited: 22, hasWokenAll: true, wokenSleepers: 3 })), 'unknown')
+    assert.equal(atTarget(interval({ waited: 220, ran: 15 })), 'unknown')
+    assert.equal(
+      atTarget(interval({ waited: 220, hasWokenAll: true, wokenSleepers: 3 })),
+      'unknown',
+    )
+  })
+
+  test('many short waits never explain one probe, but the member is still known', () => {
+    const b = interval({ waited: 400, slices: 200 })
+    const { kind, member, delayedBy } = causeOf(slowTarget, observed({}, { b }))
+    assert.deepEqual([kind, member, delayedBy], ['unknown', null, 'b'])
+  })
+
+  test('a target that hardly ran or waited was blocked, unless it may have been stopped', () => {
+    assert.equal(atTarget(interval({})), 'blocked on b')
+    assert.equal(atTarget(interval({ hasWokenAll: true })), 'unknown')
   })
 
   test('a single thread counts as waiting only if its average wait is long', () => {
@@ -292,7 +332,6 @@ describe('from packets and /proc', () => {
     assert.equal(atTarget(stoppedAt(110)), 'pause on b')
     assert.equal(found(probe(undefined), observed({}, { b: stoppedAt(500) })), 'pause on b')
     assert.equal(atTarget(stoppedAt(500)), 'unknown')
-    assert.equal(atTarget(interval({})), 'unknown')
   })
 
   test('work is never named, because it may be garbage collection', () => {
@@ -300,7 +339,7 @@ describe('from packets and /proc', () => {
   })
 
   test('without packet times, one member alone must fit, on a path without a network', () => {
-    const [waiting, idle] = [interval({ waited: 22 }), interval({})]
+    const [waiting, idle] = [interval({ waited: 220 }), interval({})]
     assert.equal(found(probe(20), observed({}, { a: waiting, b: idle })), 'cpu-wait on a')
     assert.equal(found(probe(20), observed({}, { a: waiting, b: waiting })), 'unknown')
     assert.equal(found(probe(20), observed({}, { a: waiting })), 'unknown')
