@@ -23,5 +23,5 @@ test('the budget ends a schedule whose bursts would take hours', async () => {
     '--json',
   ]
   const { code, stdout } = await cli(['check', '--simulate', ...flags])
-  assert.deepEqual([code, JSON.parse(stdout).cases[0].reason], [3, 'incomplete'])
+  assert.deepEqual([code, JSON.parse(stdout).cases[0].reason], [1, 'incomplete'])
 })
