@@ -70,11 +70,11 @@ const CHEAP_STARTUP_CPU_S = 1
 /** A cluster starts several members at a time. */
 const EXPENSIVE_STARTUP_CORES = 4
 /**
- * A random run takes about `runS`, and its network and record cost `overheadCpuS`. With a factor of 1, the starts would
+ * A random run takes about `runS`, and its start, network and record cost `overheadCpuS`. With a factor of 1, the starts would
  * use all cores. The factor is `calmFactor` without delays, and 1 more at this `pressure`. Runs begin to be short of CPU
  * when the pool's mean pressure is about 0.4.
  */
-const PACE = { runS: 12, overheadCpuS: 0.3, calmFactor: 0.5, pressure: 0.25 }
+const PACE = { runS: 12, overheadCpuS: 0.6, calmFactor: 0.5, pressure: 0.2 }
 
 export function mayStart(
   next: Candidate,

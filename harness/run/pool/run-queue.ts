@@ -31,8 +31,11 @@ type WaitingRun = QueuedRun & {
 }
 
 const POLL_MS = 100
-/** About the length of a run. A pool of young runs is calm, and must remember what became of the earlier ones. */
-const USUAL_PRESSURE_MS = 10_000
+/**
+ * A pool of young runs is calm, so it remembers its pressure for about the length of a run. It begins with that of a
+ * full pool, and starts runs faster once the machine has shown that it has room.
+ */
+const USUAL_PRESSURE = { spanMs: 10_000, first: 0.25 }
 /** The load of one random schedule says little about the next, which must not wait for an empty pool. */
 const RANDOM_CORES_MAX = 0.4
 /** In a random run every member also publishes updates or makes calls, so the cost grows faster than the cluster. */
@@ -51,7 +54,11 @@ export class RunQueue implements Disposable {
   readonly #settledKinds = new Set<string>()
   /** The cost per member, by program. It gives an estimate for the first cluster of another size. */
   readonly #memberCosts = new Map<string, Cost>()
-  readonly #usualPressure = new MovingAverage(USUAL_PRESSURE_MS, 0, performance.now())
+  readonly #usualPressure = new MovingAverage(
+    USUAL_PRESSURE.spanMs,
+    USUAL_PRESSURE.first,
+    performance.now(),
+  )
   readonly #membersBytesMax = membersBytesMax() ?? Number.POSITIVE_INFINITY
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
   readonly #machine = new MachineMonitor((delay) => {

@@ -49,12 +49,12 @@ describe('admission to a pool', () => {
       return ageMs
     }
     const heavy = { cost: { ...cost, cores: 0.5 } }
-    assert.deepEqual([gapMs(), gapMs(heavy), gapMs({}, { cores: 8 })], [700, 1600, 200])
+    assert.deepEqual([gapMs(), gapMs(heavy), gapMs({}, { cores: 8 })], [800, 1700, 200])
     assert.deepEqual(
-      [0.25, 0.5].map((pressure) => gapMs({}, { pressure })),
-      [2100, 6100],
+      [0.2, 0.4].map((pressure) => gapMs({}, { pressure })),
+      [2300, 6800],
     )
-    assert.equal(gapMs({ isStrained: true }), 700)
+    assert.equal(gapMs({ isStrained: true }), 800)
     assert.equal(gapMs({ isExpendable: false }, { pressure: 1 }), 0)
   })
 

@@ -47,6 +47,6 @@ test('a calm pool remembers the delays of earlier random runs for a while', (t) 
     for (enter(); queue.running < 3 && nowMs < startedMs + 60_000; ) advance(100)
     return nowMs - startedMs
   }
-  const [calm, delayed] = [gapMsAfter(0), gapMsAfter(1)]
+  const [calm, delayed] = [gapMsAfter(0), gapMsAfter(0.6)]
   assert.ok(delayed > calm && delayed < 10_000, `${delayed} against ${calm}`)
 })
