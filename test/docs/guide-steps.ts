@@ -169,8 +169,8 @@ export const STEPS: readonly (Step | Unrun)[] = [
     set: '--budget 5s',
     swap: { all: 'crash' },
     needs: ['project'],
-    // So short a search may judge too few runs, and the example member has tight timeouts.
-    codes: [0, 3, 99],
+    // So short a search may judge too few runs or none, and the example member has tight timeouts.
+    codes: [0, 1, 3, 99],
     prints: /random/,
   },
   { command: /^check /, set: '--case crash', needs: ['project'], codes: [0, 3, 99], prints: MARK },
