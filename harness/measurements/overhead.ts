@@ -4,9 +4,10 @@ import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { formatDuration, plural } from '../../analysis/formatting/format.ts'
 import { countInvalid, invalidRunWarnings } from '../../analysis/judgement/flaws/invalid-runs.ts'
+import { countedFailures } from '../../analysis/judgement/flaws/use-of-run.ts'
 import { type ArmRun, armCosts } from '../../analysis/metrics/overhead/arms.ts'
 import { overheadWarnings } from '../../analysis/metrics/overhead/overhead-warnings.ts'
-import type { RunRecord } from '../../analysis/records/run-record.ts'
+import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Overhead } from '../../analysis/reports/overhead-document.ts'
 import { type Context, expectedMs, runPlan } from '../experiment/engine.ts'
 import { clusterExecutor } from '../experiment/executors.ts'
@@ -134,8 +135,26 @@ export async function measureOverhead(
     arms: costs.map((cost, index) => ({ ...cost, label: arms[index]?.label ?? cost.name })),
     skipped,
     invalidRuns,
-    warnings: [...overheadWarnings(costs), ...invalidRunWarnings(invalidRuns), ...failures],
+    warnings: [
+      ...overheadWarnings(costs),
+      ...invalidRunWarnings(invalidRuns),
+      ...failures,
+      ...results.flatMap(incidentWarnings),
+    ],
   }
+}
+
+/** What went wrong in a trial that still gave values: in an attempt that was repeated, in a member, or in the tool. */
+function incidentWarnings({ trial, record, problem, rejected }: TrialResult): Warning[] {
+  if (record === undefined || problem !== undefined) return []
+  const failed = [
+    ...rejected.filter(({ kind }) => kind === 'failed').map(({ message }) => message),
+    ...countedFailures(record, 'compare').map(({ signature }) => signature),
+  ]
+  return [
+    ...failed.map((message) => ({ code: 'run-failed', message, advice: null })),
+    ...record.warnings.filter(({ code }) => code === 'capture-incomplete'),
+  ].map((warning) => ({ ...warning, message: `${trial.label}: ${warning.message}` }))
 }
 
 async function measurableArms(

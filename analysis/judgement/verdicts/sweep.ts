@@ -1,6 +1,7 @@
 /** What every sweep must show, whatever it was asked: usable runs of each configuration, and none that failed. */
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import type { FailureCount } from '../../records/failures.ts'
+import { isCrashKind } from '../failures/failure.ts'
 import { type Question, usableRun } from './decide.ts'
 
 export type SweepFacts = {
@@ -17,7 +18,9 @@ export type SweepFacts = {
 
 export function sweepQuestion(facts: SweepFacts): Required<Omit<Question, 'sentence'>> {
   const { unmeasured = [], hasUsableRun, failures, hasLostTrial, isInterrupted } = facts
-  const hasExit = failures.some(({ exited }) => exited > 0)
+  const hasCrash = failures.some(
+    ({ exited, shown = [] }) => exited > 0 || shown.some(({ kind }) => isCrashKind(kind)),
+  )
   return {
     required: [
       usableRun(hasUsableRun),
@@ -26,7 +29,10 @@ export function sweepQuestion(facts: SweepFacts): Required<Omit<Question, 'sente
     ],
     objections: [
       isInterrupted && { mark: 'attention', exitCodes: { always: EXIT_CODES.interrupted } },
-      failures.length > 0 && { mark: 'bad', exitCodes: hasExit ? { exit: EXIT_CODES.failed } : {} },
+      failures.length > 0 && {
+        mark: 'bad',
+        exitCodes: hasCrash ? { exit: EXIT_CODES.failed } : {},
+      },
       hasLostTrial && { mark: 'attention', exitCodes: { always: EXIT_CODES.error } },
       // A sweep that lost trials cannot show that a threshold was missed.
       facts.hasMissedThreshold && {

@@ -5,7 +5,7 @@
 
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { failuresOfConduct } from '../../../analysis/judgement/failures/conduct.ts'
+import { breakdownOf, failuresOfConduct } from '../../../analysis/judgement/failures/conduct.ts'
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -164,9 +164,14 @@ async function examineProgram(
 /** Any failure here would fail every later run too. */
 function conductFindings(conduct: Conduct): DoctorFinding[] {
   const advice = 'Fix this first: it counts against the program in every run.'
-  return failuresOfConduct(conduct).map(({ signature, evidence }) =>
+  const findings = failuresOfConduct(conduct).map(({ signature, evidence }) =>
     requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
   )
+  // Without a network, for example, a killed member is declared dead like all the others.
+  const breakdown = breakdownOf(conduct)
+  if (breakdown === undefined) return findings
+  const remedy = 'The other findings may be wrong. Run doctor again.'
+  return [...findings, requiredCheck('cluster', false, breakdown, remedy)]
 }
 
 async function plainLogFindings(

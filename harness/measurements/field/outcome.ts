@@ -1,16 +1,24 @@
 /** The values from one attempt at a field run, and whether the run should be repeated. */
 
 import { flawOf } from '../../../analysis/judgement/flaws/assess-run.ts'
-import { type RunProblem, useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import {
+  countedFailures,
+  type RunProblem,
+  useOfRun,
+} from '../../../analysis/judgement/flaws/use-of-run.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'
+import type { FailureKind } from '../../../analysis/records/failures.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Attempt } from '../../experiment/trial.ts'
 import { publishable } from './entrants.ts'
 
 export type Outcome = Pick<FieldRun, 'values' | 'problem'>
+
+/** Failures that a member reports while it keeps running. */
+const SURVIVED: readonly FailureKind[] = ['thread-crash', 'race', 'violation']
 
 /** Phases that ended before a failure or a CPU shortage keep their values. */
 export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
@@ -29,7 +37,13 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   const values = fieldValues(timeline, validMarks)
   if (shortage !== undefined) return { values, problem: shortage }
   if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
-  if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
+  if (outcome === 'complete') {
+    const survived = countedFailures(record, 'field').find((one) => SURVIVED.includes(one.kind))
+    return {
+      values: kind === 'cost' ? costValues(record) : values,
+      ...(survived && { problem: publishable(survived.signature) }),
+    }
+  }
   const problem = flawOf(record, 'unfinished')?.detail ?? `run outcome: ${outcome}`
   return { values, problem: publishable(problem) }
 }
