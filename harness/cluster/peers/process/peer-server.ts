@@ -32,10 +32,10 @@ export class PeerServer {
   /** Undefined until the harness first asks for them. */
   #exchanges: Omit<Exchanges, 'backlog'> | undefined
 
-  constructor(setup: PeersSetup) {
+  constructor(setup: PeersSetup, open = openTransport) {
     const { count, port, protocol, seed } = setup
     this.#format = FORMATS[setup.format](setup)
-    this.#transport = openTransport(this.#format.transport, port)
+    this.#transport = open(this.#format.transport, port)
     this.#script = new (setup.isPaced ? PacedScript : PeerScript)({
       peers: Array.from({ length: count }, (_, index) => `${peerHost(index)}:${port}`),
       isPeer: isPeerAddress,

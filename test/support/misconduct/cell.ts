@@ -1,0 +1,80 @@
+/** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
+import { getOrInsert } from '../../../harness/machine/get-or-insert.ts'
+import { gitRunner } from '../../../harness/machine/git.ts'
+import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
+import { findImplementation } from '../../../harness/subjects/registry.ts'
+import { endStandIns, injectStandIns } from '../../runner/stand-ins.ts'
+import type { CliResult } from '../cli.ts'
+import { cliInProcess } from '../cli-in-process.ts'
+import { replaceProperty } from '../replace-property.ts'
+import { VirtualMachine } from '../virtual-machine/machine.ts'
+import { type Column, type Mode, outcomeOf } from './mode.ts'
+import { CellPlot } from './plot.ts'
+import { projects } from './project.ts'
+
+type Cell = CliResult & {
+  /** The mark and the exit code. */
+  readonly outcome: string
+  readonly misdeeds: number
+}
+
+type Table = AsyncDisposable & { run(mode: Mode, column: Column): Promise<Cell> }
+
+/** Until it is disposed of, this process runs on the virtual machine. */
+export async function openTable(): Promise<Table> {
+  await using resources = new AsyncDisposableStack()
+  const sandbox = resources.use(await projects())
+  resources.defer(endStandIns)
+  resources.use(await injectStandIns(import.meta.filename))
+  resources.use(rememberingGit([sandbox.at('plain'), sandbox.at('peered')]))
+  resources.use(withoutSimulatorBuild())
+  const machine = resources.use(new VirtualMachine())
+  const owned = resources.move()
+  let cells = 0
+  return {
+    async run(mode, column) {
+      const plot = new CellPlot(machine, mode, column)
+      // A folder of its own keeps a cell from reusing the runs of another.
+      const args = mode.command.replace('OUT', sandbox.at(`out-${++cells}`)).split(' ')
+      const options = {
+        cwd: sandbox.at(/\bpeers\b/.test(mode.command) ? 'peered' : 'plain'),
+        environment: { XDG_CACHE_HOME: sandbox.at('cache') },
+      }
+      const result = await machine.run(plot, () => cliInProcess(args, options))
+      return { ...result, outcome: outcomeOf(result, mode), misdeeds: plot.misdeeds }
+    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  }
+}
+
+/** swimbench only reads the user's repository, so each question about it always has the same answer. */
+function rememberingGit(repositories: readonly string[]): Disposable {
+  const { run } = gitRunner
+  const answers = new Map<string, ReturnType<typeof run>>()
+  const remembering: typeof run = (file, args, options) => {
+    const ask = () => run(file, args, options)
+    const question = JSON.stringify([args, options])
+    return repositories.includes(args[1] ?? '') ? getOrInsert(answers, question, ask) : ask()
+  }
+  return replaceProperty(gitRunner, 'run', remembering)
+}
+
+/** Only a built-in library can be simulated. memberlist's simulator becomes that of the virtual machine. */
+function withoutSimulatorBuild(): Disposable {
+  const memberlist = findImplementation('memberlist')
+  const adapter = {
+    name: 'memberlist',
+    presets: ['lan'],
+    settings: ['probeIntervalMs'],
+    command: () => ['simulator'],
+  } as const
+  return replaceProperty(memberlist, 'simulated', {
+    simulator: {
+      ...memberlist.simulated?.simulator,
+      settings: ({ protocol }: { protocol: { probeIntervalMs: number } }) => ({
+        probeIntervalMs: protocol.probeIntervalMs,
+      }),
+    },
+    implementation: fromAdapter(adapter, undefined, true),
+  })
+}
