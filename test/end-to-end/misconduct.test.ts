@@ -16,7 +16,8 @@ for (const [name, mode] of Object.entries(MODES)) {
     for (const [column, expected] of cellsOf(mode)) {
       test(`${name}: ${column}`, async () => {
         const { outcome, misdeeds, stdout, stderr } = await table.run(mode, column)
-        assert.equal(outcome, expected, `${outcome} instead of ${expected}\n${stdout}${stderr}`)
+        const message = `${outcome} instead of ${expected}\n${stdout}${stderr}`
+        assert.ok(expected.split('|').includes(outcome), message)
         assert.equal(misdeeds > 0, column !== 'healthy', 'whether the misconduct took place')
       })
     }

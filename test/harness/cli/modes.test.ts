@@ -61,7 +61,9 @@ test('a row has a ✓ when healthy and in no other cell, and explains the cells 
     assert.deepEqual(control, ['healthy', '✓0'], name)
     // A bisection may still name the true culprit. An innocent one has another mark.
     const allowed = mode.markOf === culpritMark ? /^[✓!-]\d+$/ : /^[!✗-]\d+$/
-    for (const [column, outcome] of others) assert.match(outcome, allowed, `${name}: ${column}`)
+    for (const [column, outcomes] of others)
+      for (const outcome of outcomes.split('|'))
+        assert.match(outcome, allowed, `${name}: ${column}`)
     const columns = [...cells.map(([column]) => column), ...Object.keys(mode.omitted ?? {})]
     assert.deepEqual(columns.sort(), [...COLUMNS].sort(), name)
   }

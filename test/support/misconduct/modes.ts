@@ -2,7 +2,7 @@
  * The rows of the table of misconduct. A row's name is its command, and the flags that switch it into this mode.
  *
  * A cell is the mark and the exit code. Its mark is `-` if the command ends with an error instead of a result. `.` is no
- * cell, and `omitted` says why.
+ * cell, and `omitted` says why. `|` separates two right answers, where the budget ends near the point of decision.
  */
 import type { Member } from '../virtual-machine/member.ts'
 import { GO_PANIC } from './kinds.ts'
@@ -181,7 +181,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     omitted: TOLERATED,
   },
   'check --case --against': {
-    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     .       !3      !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     .       !3|✗99  !3      -1',
     command: `check --against base ${RANDOM}`,
     omitted: TOLERATED,
     failedStartMs: 15_000,
