@@ -108,6 +108,16 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
   )
   const graph = (page: Page) => page.getByRole('application')
   const crumbs = (page: Page) => page.locator('#crumbs button').allTextContents()
+
+  test('inverted, starts with the function that has the most self time', async () => {
+    await open(pageOf(small), DESKTOP, async (page) => {
+      await page.getByLabel('Inverted').check()
+      await graph(page).press('ArrowDown')
+      assert.equal(await page.locator('#told strong').innerText(), 'handle')
+      await graph(page).press('ArrowDown')
+      assert.match(await page.locator('#told').innerText(), /^run .* 60 %/)
+    })
+  })
   const told = (page: Page) => page.locator('#told').innerText()
   /** The pointer position for a frame, given its row and its horizontal position as a fraction of the width. */
   const at = async (page: Page, row: number, share: number) => {

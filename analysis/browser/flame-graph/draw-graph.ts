@@ -7,9 +7,11 @@ import { ROW_PX, shownBoxes, WIDTH_MIN_PX } from './shown-boxes.ts'
 import type { State } from './state.ts'
 
 /** Proportional, because more of a name fits than in a monospaced font. */
-const FONT = '12px Arial,"Liberation Sans",Helvetica,sans-serif'
+const FONT = '11.5px Arial,"Liberation Sans",Helvetica,sans-serif'
 /** The total padding to the left and right of a label. */
 const MARGINS_PX = 5
+/** A label may be condensed to this share of its width before it is cut. */
+const CONDENSED_SHARE = 0.8
 const LABELLED_MIN_PX = 20
 
 export type Picture = Pick<State, 'arrangement' | 'zoom' | 'selected' | 'hovered' | 'matches'> & {
@@ -25,7 +27,7 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
   const { clientWidth: width, clientHeight: height } = canvas
   const context = clearedContext(canvas)
   if (context === null) return
-  const widthOf = (text: string) => context.measureText(text).width
+  const widthOf = (text: string) => CONDENSED_SHARE * context.measureText(text).width
   const zoomedDepth = layout.depths[layout.boxes[zoom] ?? 0] ?? 0
   for (const { node, depth, leftPx, widthPx } of shownBoxes(layout, zoom, width)) {
     const top = topOf(depth)
@@ -46,7 +48,7 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
       context.globalAlpha = isFaded ? 0.55 : 1
       context.fillStyle = isFaded ? ink : LABEL_INK
       const text = labelFor(nameAt(arrangement, node), visiblePx - MARGINS_PX, widthOf)
-      context.fillText(text, x + 2, top + ROW_PX / 2)
+      context.fillText(text, x + 2, top + ROW_PX / 2, visiblePx - MARGINS_PX)
     }
     if (node === selected || node === hovered) {
       context.globalAlpha = 1
