@@ -27,7 +27,8 @@ export function parseJsonProfile(
  */
 function tracedProfiles(events: readonly Json[], options: CpuProfileOptions): Profile[] {
   const named = (name: string) => events.filter((event) => event['name'] === name)
-  const keyOf = (event: Json, field: 'id' | 'tid') => JSON.stringify([event['pid'], event[field]])
+  const keyOf = (event: Json, field: 'id' | 'tid') =>
+    [event['pid'], event[field]].map((value) => (typeof value === 'object' ? '' : value)).join(' ')
   const names = new Map(
     named('thread_name').map((event) => [keyOf(event, 'tid'), record(event['args'])['name']]),
   )

@@ -219,3 +219,9 @@ test('a DevTools trace has the samples of its chunks, as an object or a list', a
     assert.deepEqual([size, shares], [[0.04, 'seconds', 40, 'samples'], { onPing: 75, merge: 25 }])
   }
 })
+
+test("a trace's ids may be nested too deeply to print", async () => {
+  const nested = `${'['.repeat(50_000)}${']'.repeat(50_000)}`
+  const { shares } = await read(sample('devtools-trace.json').replaceAll('"0x1"', nested))
+  assert.deepEqual(shares, { onPing: 75, merge: 25 })
+})
