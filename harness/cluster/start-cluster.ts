@@ -6,7 +6,6 @@ import { PEERS_FAILED } from '../../analysis/metrics/peers.ts'
 import { FORWARDING_REFUSED, when } from '../../analysis/metrics/record-warnings.ts'
 import { portOf } from '../../analysis/readers/packets/address.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
-import type { MemberExit } from '../../analysis/records/member-exit.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding } from '../../analysis/records/traffic.ts'
@@ -110,8 +109,6 @@ export interface StartedCluster extends AsyncDisposable {
    * cluster has stopped, because a member's last crash report is read when its process ends.
    */
   conduct(): Conduct
-  /** The unexpected exits so far, earliest first. */
-  exits(): MemberExit[]
 }
 
 /** Throws if it is interrupted before all members listen, or if not even one process could be launched. */
@@ -212,10 +209,6 @@ export async function startCluster(
         ...(scriptedPeers?.misconduct() ?? []),
       ],
     }),
-    exits: () =>
-      cluster.processes
-        .toSorted((a, b) => (a.exit?.atNs ?? 0) - (b.exit?.atNs ?? 0))
-        .flatMap(({ unexpectedExit }) => unexpectedExit ?? []),
     [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
   }
 }

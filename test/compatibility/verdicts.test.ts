@@ -18,6 +18,13 @@ const SUPERSEDED: Readonly<Partial<Record<Release, readonly string[]>>> = {
   ],
 }
 
+/** Wrong results that no later release has recorded, with what is right. CHANGELOG.md lists each kind. */
+const CORRECTED: Readonly<Record<string, Partial<Row>>> = {
+  // Every run of the candidate crashed, and a gate does not pass without a usable run.
+  'compare results/20261228-124420-compare-uuit/block-*-base results/20261228-124420-compare-uuit/block-*-candidate --seed 1 --fail-on regression':
+    { exit: 1 },
+}
+
 const tableOf = (release: Release) => readSnapshot<Row[]>(release, 'verdicts')
 
 /** Commands that read only the shared inputs run once for all releases. */
@@ -46,7 +53,7 @@ for (const [index, release] of RELEASES.entries()) {
           ? RELEASES.slice(index + 1)
               .flatMap(tableOf)
               .findLast((row) => row.command === command)
-          : released
+          : { ...released, ...CORRECTED[command] }
         // Further findings and fields are additions.
         assert.partialDeepStrictEqual(current, expected ?? assert.fail('no later release has it'))
       })

@@ -125,7 +125,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
     : await performPhases(spec, metered).then(
         (phases) => ({ phases }),
         // Whatever fails after a member's exit is a symptom of that.
-        (error: unknown) => (started.exits().length > 0 ? { phases: [] } : endedBy(error)),
+        (error: unknown) => (started.conduct().exits ? { phases: [] } : endedBy(error)),
       )
   await cluster.stop()
   spec.signal.throwIfAborted()
