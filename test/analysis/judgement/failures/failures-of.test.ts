@@ -119,12 +119,13 @@ function blames(change, runs, commitFailed, baseFailed) {
     return { ...run, findings: findingsOf(run) }
   })
   const [failure] = randomRunOf(failed).failures
-  const tallyOf = (count) => ({
-    runs,
+  const tallyOf = (total, count) => ({
+    runs: total,
     shown: new Map(count > 0 ? [[failure.signature, count]] : []),
   })
   const pairs = ofCommit.map((commit, index) => ({ commit, base: ofBase[index] }))
-  const tallies = { commit: tallyOf(commitFailed + 1), base: tallyOf(baseFailed) }
+  // The commit also made the run that found the failure.
+  const tallies = { commit: tallyOf(runs + 1, commitFailed + 1), base: tallyOf(runs, baseFailed) }
 
   const ends = { good: base, bad: candidate }
   const fixed = attributeRuns(...sidesOf((record) => judgeCase(record, LIMITS)))
