@@ -62,6 +62,7 @@ export type CostJudgement = {
 
 /** A smaller change is not listed, and a regression must exceed it with confidence. */
 export const LISTED_CHANGE = 0.02
+export const COUNTING_FAILED = 'counting-failed'
 const CONFIDENCE = { change: 0.999, suspicion: 0.99, anotherLook: 0.95, equivalence: 0.9 }
 const RUNS_MIN = 2
 const INTERRUPTED = 'the measurement was interrupted'
@@ -148,13 +149,23 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
     evidence: {
       required: [...values, ...runEvidence(stored)],
       failures: failureCountsOf(stored),
-      flaws: [...lessWork, ...doubts, ...undecidedExplainingRun],
+      flaws: [...lessWork, ...doubts, ...undecidedExplainingRun, ...failedCounting(stored)],
       shortfall: shortfall ?? undecidedText(stored.runs) ?? (stored.isUnfinished && INTERRUPTED),
     },
     isOpen:
       verdict !== 'regression' && (verdict === 'inconclusive' || doubts.length > 0 || isPromising),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
   }
+}
+
+/**
+ * The question asked for instructions if any run was counted. CPU time then still gives the verdict, but no ✓. A subject
+ * that is known beforehand to be uncountable has no counted run.
+ */
+export function failedCounting({ uncountedBecause, runs }: Measured): ComparisonFlaw[] {
+  if (uncountedBecause === undefined || !runs.some(({ isCounted }) => isCounted)) return []
+  const message = 'counting instructions failed, so the cost was judged by CPU time alone'
+  return [{ kind: COUNTING_FAILED, message, advice: null }]
 }
 
 export function cellsOf({ phases }: Pick<Cost, 'phases'>): CostCell[] {

@@ -2,11 +2,19 @@
 import { formatCount } from '../../formatting/format.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
-import type { Comparison, Section } from '../../records/comparison.ts'
+import type { Comparison, ComparisonFlaw, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { costClause, culpritOf } from '../cost/describe-change.ts'
-import { cellsOf, isListed, judgeCost, leadingCell, type Measured } from '../cost/judge-cost.ts'
+import {
+  COUNTING_FAILED,
+  cellsOf,
+  failedCounting,
+  isListed,
+  judgeCost,
+  leadingCell,
+  type Measured,
+} from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
 import { worstOf } from './judge-sections.ts'
@@ -35,7 +43,12 @@ export function costSectionEvidence(stage: CostStage | undefined, margin: number
   ]
 }
 
-/** Appends the section. Its failures, flaws and gaps make it inconclusive, and with it the whole. */
+/** What denies the whole its ✓, and leaves the section its verdict. */
+export function costSectionFlaws(stage: CostStage | undefined): ComparisonFlaw[] {
+  return typeof stage === 'object' ? failedCounting(stage) : []
+}
+
+/** Appends the section. Its failures, other flaws and gaps make it inconclusive, and with it the whole. */
 export function withCostSection(
   comparison: Comparison,
   stage: CostStage,
@@ -73,13 +86,14 @@ function judgeStage(
     const where = culprit === undefined ? '' : `, mostly in ${culprit}`
     return resultOf(`${costClause(leading)} ${size}${where}`, verdict, costMetricId(leading))
   }
-  const objection = reason ?? (failures ? failuresText(failures) : flaws[0]?.message)
+  const flaw = flaws.find(({ kind }) => kind !== COUNTING_FAILED)
+  const objection = reason ?? (failures ? failuresText(failures) : flaw?.message)
   if (objection !== undefined) return resultOf(objection, 'inconclusive')
   if (leading && verdict === 'improvement') return resultOf(`${costClause(leading)} ${size}`)
   if (verdict === 'equivalent') return resultOf(equivalenceText(cost, size))
   if (cost.uncountedBecause === undefined) return resultOf(`the runs differ too much ${size}`)
   // CPU time seldom decides. If it was known beforehand that nothing can be counted, the other sections' verdict stands.
-  const wasCountable = stage.runs.some(({ isCounted }) => isCounted)
+  const wasCountable = failedCounting(stage).length > 0
   const summary = `CPU time varies too much, and ${cost.uncountedBecause}`
   return resultOf(summary, wasCountable ? 'inconclusive' : 'unmeasured')
 }

@@ -11,6 +11,7 @@ import {
 import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
 import {
   costSectionEvidence,
+  costSectionFlaws,
   withCostSection,
 } from '../../../analysis/judgement/sections/cost-section.ts'
 import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
@@ -100,7 +101,12 @@ export async function judgeSides(
   const evidence = all
     ? evidenceOf(all.stages)
     : { failures: sides.failures, flaws: flawsOfSides(records, question) }
-  const flaws = [...(sides.flaws ?? []), ...(evidence.flaws ?? []), ...noiseFlaws(timingComparison)]
+  const flaws = [
+    ...(sides.flaws ?? []),
+    ...(evidence.flaws ?? []),
+    ...noiseFlaws(timingComparison),
+    ...costSectionFlaws(all?.cost),
+  ]
   const failures = withTrialFailures(evidence.failures, explanation?.trials)
   const required = [
     ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),

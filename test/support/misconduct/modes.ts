@@ -59,7 +59,6 @@ const TOLERATED = {
   freeze: 'Not detected: the random case judges only whether the cluster recovers.',
   'wrong list': 'Not detected: the random case restarts a member that stays split off.',
 }
-const TOO_SLOW = 'It takes too many runs. The row of compare has it.'
 const NO_NETWORK = { 'no namespaces': 'It needs no virtual network.' }
 const SIMULATED = {
   ...NO_NETWORK,
@@ -133,15 +132,14 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --all': {
-    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     ✗99     .       -1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      -1      -1',
     command: `compare base tip --all --nodes 4 ${COMMON} ${GATE}`,
-    omitted: { freeze: TOO_SLOW, 'one in three': TOO_SLOW },
     ...IMPROVED,
   },
   'compare --cost': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !1      ✗99     ✗99     !0      !1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !1      ✗99     ✗99     !0      !0      -1',
     command: `compare base tip --cost --nodes 4 ${COMMON} ${GATE}`,
-    // If Valgrind alone fails, CPU time decides instead, and can give a ✓.
+    instrument: 'valgrind',
     ...IMPROVED,
   },
   'compare --cost --peers': {

@@ -107,8 +107,9 @@ describe('a failure', () => {
 
   test('in every run under Valgrind, and in none of six without it, is blamed on Valgrind', async () => {
     const script = ({ side, isCounted }) => side === 'candidate' && isCounted && UNDONE
-    const { verdict, mark, runs, warnings } = await scriptedCost(script)
-    assert.deepEqual([verdict, mark, warnings], ['equivalent', 'good', ['cost-uncounted']])
+    const { verdict, mark, runs, warnings, exitCodes } = await scriptedCost(script)
+    assert.deepEqual([verdict, mark, warnings], ['equivalent', 'attention', ['cost-uncounted']])
+    assert.deepEqual([exitCodes.regression, exitCodes.inconclusive], [0, 0])
     assert.ok(runs.plain >= 12)
   })
 
