@@ -31,6 +31,7 @@ import { type History, MARKS } from '../verdict.ts'
 import { excessAfterHealing } from './aftermath.ts'
 import { healedAtS, RANDOM_MARKS } from './marks.ts'
 import { misleads, type Schedule } from './schedule.ts'
+import { unexplainedRemoval } from './unexplained-removal.ts'
 
 export type JudgedRun = {
   /** Worst first. */
@@ -45,6 +46,8 @@ export type JudgedRun = {
   readonly doubt: Judgement | undefined
   /** The doubt is due to our own instruments or to a shortage of memory, so it says nothing about the subject. */
   readonly isInstrumentFailure?: boolean
+  /** Who removed a running member without a fault. A stall of the machine can do that too, so it is no failure. */
+  readonly removal?: string | undefined
   /** The kinds of step that took effect, and `views` if those were judged. */
   readonly exercised: readonly string[]
 }
@@ -96,6 +99,7 @@ export function judgeRun(
     errors: isMisled ? [] : loggedErrors(record),
     doubt,
     isInstrumentFailure: whyBroken(record) !== undefined,
+    removal: doubt === undefined && history ? unexplainedRemoval(history, schedule) : undefined,
     exercised: [
       ...new Set(steps.map((name) => name.slice(RANDOM_MARKS.step.length))),
       ...(hasViews ? ['views'] : []),

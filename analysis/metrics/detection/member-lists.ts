@@ -35,6 +35,24 @@ export function transitionsOf(timeline: Timeline, toS: number): Transition[] {
   return [...new Views(timeline, Number.NEGATIVE_INFINITY).advance(toS)]
 }
 
+/** The first time within the period that a running member removed a running peer from its list. */
+export function firstRemoval(
+  timeline: Timeline,
+  fromS: number,
+  toS: number,
+): Transition | undefined {
+  for (const one of new Views(timeline, fromS).advance(toS)) {
+    if (!isListed(one.before) || isListed(one.after)) continue
+    // A peer may notice an exit before the harness does, and a member that exits has a failure of its own.
+    const isRunning = (member: string): boolean => {
+      const exit = lifeAt(timeline, member, one.atS)?.exit
+      return exit === null || (exit !== undefined && exit.outcome !== 'died' && exit.atS > one.atS)
+    }
+    if (isRunning(one.agent) && isRunning(one.member)) return one
+  }
+  return undefined
+}
+
 /** All members' views of their peers at a point in time, which can only be moved forward. */
 export class Views {
   readonly #timeline: Timeline

@@ -1,9 +1,11 @@
 /** The half of the search's machine that spends the budget. search.ts explains the order. */
+
 import { sum } from 'simple-statistics'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
 import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
 import { endMsOf, reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
+import { withQuietStart } from '../../../analysis/conformance/random/unexplained-removal.ts'
 import { isCrashKind, severityOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 import {
@@ -48,6 +50,8 @@ const CONTROLS = { runs: 10, unformed: 3, choices: 8 }
 const SHRINKING_RUNS_PER_SCHEDULE = 2
 /** Each schedule has its own random sequence, so that neighbouring seeds share none. The search itself uses sequence 1. */
 const FIRST_DRAW_SEQUENCE = 2
+/** Faults excuse every removal, so a few of the schedules that a pass needs begin without any. */
+const QUIET_DRAWS = [3, 5, 7, 9]
 
 /** Records the most valuable next run, or pair of runs, as open. Returns none if nothing is worth a run now. */
 export function chooseRuns(search: Search, clock: Clock): RunOrder[] {
@@ -134,9 +138,9 @@ function worstFirst(one: Suspect, other: Suspect): number {
 }
 
 function scheduleAt({ plan: { replay, commit, seed } }: Search, index: number): Schedule {
-  return replay
-    ? reseeded(replay.schedule, index)
-    : drawSchedule(commit.repertoire, seededRandom(seed, FIRST_DRAW_SEQUENCE + index))
+  if (replay) return reseeded(replay.schedule, index)
+  const drawn = drawSchedule(commit.repertoire, seededRandom(seed, FIRST_DRAW_SEQUENCE + index))
+  return QUIET_DRAWS.includes(index) ? withQuietStart(drawn, commit.repertoire.paceMs) : drawn
 }
 
 function draw(search: Search): RunOrder {

@@ -12,6 +12,8 @@ export type Coverage = {
   ended: number
   /** Why each of the other finished runs was not judged. */
   readonly doubts: Judgement[]
+  /** One for each run in which a running member was removed without a fault. */
+  readonly removals: string[]
   readonly exercised: Record<string, number>
   readonly features: Record<string, number>
   /** How many steps had no effect, and the first of them in words. */
@@ -25,6 +27,8 @@ const JUDGED_SHARE_MIN = 0.25
 const BROKEN_SHARE_MAX = 0.1
 /** Fewer schedules are likely to miss a failure that one in ten of them shows. */
 const JUDGED_MIN = 20
+/** One removal among many runs may be a stall of the machine that was too short to notice. */
+const REMOVALS_MIN = 2
 /** A run has stalled if it takes longer than both. */
 const STALLED = { ms: 30_000, factor: 4 }
 
@@ -33,6 +37,7 @@ export function newCoverage(): Coverage {
     judged: 0,
     ended: 0,
     doubts: [],
+    removals: [],
     exercised: {},
     features: {},
     skipped: { steps: 0, first: undefined },
@@ -48,9 +53,10 @@ export function cover(
 ): void {
   if (tookMs !== undefined) coverage.timesMs[outcome ? 'finished' : 'cut'].push(tookMs)
   if (outcome === undefined) return
-  const { doubt, exercised, schedule, skipped = [] } = outcome
+  const { doubt, removal, exercised, schedule, skipped = [] } = outcome
   if (doubt !== undefined) coverage.doubts.push(doubt)
   else coverage[endingOf(outcome) ? 'ended' : 'judged']++
+  if (removal !== undefined) coverage.removals.push(removal)
   for (const name of exercised) coverage.exercised[name] = (coverage.exercised[name] ?? 0) + 1
   if (doubt?.reason === 'not-formed') return
   for (const name of Object.keys(schedule.features))
@@ -93,7 +99,9 @@ export function doubtAbout(coverage: Coverage): Judgement | undefined {
  * number of runs of a given schedule, all of whose steps must then have been performed.
  */
 export function caveatOf(coverage: Coverage, replays: number | undefined): string | undefined {
-  const { judged, ended, doubts, timesMs, skipped } = coverage
+  const { judged, ended, doubts, removals, timesMs, skipped } = coverage
+  if (removals.length >= Math.min(REMOVALS_MIN, replays ?? REMOVALS_MIN))
+    return `In ${plural(removals.length, 'random run')}, a running member was removed although no fault explains it: ${removals[0]}. Look for a member that freezes or keeps a wrong member list`
   const usualMs = timesMs.finished.toSorted((a, b) => a - b)[timesMs.finished.length >> 1] ?? 0
   const stalled = timesMs.cut.filter(
     (ms) => ms > Math.max(STALLED.ms, STALLED.factor * usualMs),

@@ -130,3 +130,15 @@ test('a storm of bytes fails the run, and the shortage of CPU that comes with it
   )
   assert.deepEqual([failures.map(({ kind }) => kind), doubt], [['flood'], undefined])
 })
+
+test('a removal is unexplained only before the first step that can cause one', () => {
+  const removalWith = (step, script = split(), changes = {}) =>
+    judge(script.expect(-1, 0, 'formed'), changes, scheduleOf([step])).removal
+  const [early, late] = [4000, 6000].map((atMs) => stepOf('cut', { atMs }))
+  const updates = (amount) => stepOf('updates', { atMs: 0, forMs: 1000, bytes: 16, amount })
+  const delay = (amount) => stepOf('delay', { atMs: 0, amount })
+  for (const step of [late, updates(10), delay(10)]) assert.equal(removalWith(step), 'a removed b')
+  for (const step of [early, updates(500), delay(500)]) assert.equal(removalWith(step), undefined)
+  assert.equal(removalWith(late, split().stop(5.1, 'b', 'died')), undefined)
+  assert.equal(removalWith(late, split(), SHORT_OF_CPU), undefined)
+})

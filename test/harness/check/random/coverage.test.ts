@@ -69,3 +69,12 @@ test('each schedule that was not judged in full is counted under one cause', () 
     [9, { failed: 1, cpuShortage: 2, incomplete: 3, outOfTime: 4 }],
   )
 })
+
+test('removals without a fault deny a pass once they repeat, or in the only run of a schedule', () => {
+  const removed = { ...JUDGED, removal: 'a removed b' }
+  assert.deepEqual(
+    [hasCaveat([40, JUDGED], [1, removed]), hasCaveat([40, JUDGED], [2, removed])],
+    [false, true],
+  )
+  assert.match(caveatOf(coverageOf([1, removed]), 1), /a removed b/)
+})
