@@ -36,7 +36,15 @@ import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { markdownOf, writeResultPage } from '../../records/write-report.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { type Entrant, openEntrants } from './entrants.ts'
-import { betterOf, type Outcome, outcomeOf, reasonToRepeat } from './outcome.ts'
+import {
+  betterOf,
+  failureIn,
+  type Outcome,
+  outcomeOf,
+  reasonToRepeat,
+  storedFailureIn,
+  withEarlierFailure,
+} from './outcome.ts'
 import { type FullDesign, fieldScenario, initialCluster, USUAL_KINDS } from './scenarios.ts'
 
 export type FieldOptions = Context & {
@@ -100,6 +108,7 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   await save()
 
   const outcomes = new Map<string, Outcome>()
+  const failures = new Map(field.runs.map((run) => [labelOf(run), storedFailureIn(run)]))
   const plan: Omit<Plan<FieldTrial>, 'groups'> = {
     resultsDir,
     tracesDir,
@@ -107,11 +116,14 @@ export async function measureField(options: FieldOptions): Promise<Field> {
     problemOf(attempt, { key, label }) {
       const outcome = outcomeOf(key.kind, attempt)
       outcomes.set(label, betterOf(outcomes.get(label), outcome))
-      return reasonToRepeat(outcome, attempt.record)
+      const reason = reasonToRepeat(outcome, attempt.record)
+      if (reason !== undefined) failures.set(label, failures.get(label) ?? failureIn(attempt))
+      return reason
     },
     async finished(results) {
       const [{ trial, rejected, problem }] = results as [TrialResult<FieldTrial>]
-      const run = { ...trial.key, values: {}, ...outcomes.get(trial.label) }
+      const outcome = outcomes.get(trial.label) ?? { values: {} }
+      const run = { ...trial.key, ...withEarlierFailure(outcome, failures.get(trial.label)) }
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
       // If all attempts were rejected, one of them may still have given values.
       const isKept = problem !== undefined && hasValues(run)

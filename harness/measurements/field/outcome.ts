@@ -7,11 +7,13 @@ import {
   useOfRun,
 } from '../../../analysis/judgement/flaws/use-of-run.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
+import { firstRemoval } from '../../../analysis/metrics/detection/member-lists.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'
 import type { FailureKind } from '../../../analysis/records/failures.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Timeline } from '../../../analysis/records/timeline.ts'
 import type { Attempt } from '../../experiment/trial.ts'
 import { publishable } from './entrants.ts'
 
@@ -19,6 +21,9 @@ export type Outcome = Pick<FieldRun, 'values' | 'problem'>
 
 /** Failures that a member reports while it keeps running. */
 const SURVIVED: readonly FailureKind[] = ['thread-crash', 'race', 'violation']
+
+const EXITED = 'a member exited unexpectedly'
+const REMOVED = 'a running member was removed before any fault was injected'
 
 /** Phases that ended before a failure or a CPU shortage keep their values. */
 export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
@@ -36,12 +41,13 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   const validMarks = marks.filter(({ atS }) => atS < validUntilS)
   const values = fieldValues(timeline, validMarks)
   if (shortage !== undefined) return { values, problem: shortage }
-  if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
+  if (exit !== undefined) return { values, problem: EXITED }
   if (outcome === 'complete') {
     const survived = countedFailures(record, 'field').find((one) => SURVIVED.includes(one.kind))
+    const problem = survived ? publishable(survived.signature) : earlyRemovalOf(record, timeline)
     return {
       values: kind === 'cost' ? costValues(record) : values,
-      ...(survived && { problem: publishable(survived.signature) }),
+      ...(problem && { problem }),
     }
   }
   const problem = flawOf(record, 'unfinished')?.detail ?? `run outcome: ${outcome}`
@@ -67,6 +73,29 @@ export function reasonToRepeat(
 export function betterOf(earlier: Outcome | undefined, later: Outcome): Outcome {
   const count = ({ values }: Outcome): number => Object.keys(values).length
   return earlier && later.problem !== undefined && count(earlier) > count(later) ? earlier : later
+}
+
+/** The subject's own failure in an attempt. A repeat that succeeds must not wipe it out. */
+export function failureIn({ record }: Attempt): string | undefined {
+  const [failure] = record ? countedFailures(record, 'field') : []
+  return failure && (failure.kind === 'exit' ? EXITED : publishable(failure.signature))
+}
+
+/** The same for a run that an earlier command stored, and that is now repeated. */
+export function storedFailureIn({ problem }: Outcome): string | undefined {
+  return problem?.endsWith(EXITED) ? EXITED : undefined
+}
+
+export function withEarlierFailure(outcome: Outcome, failure: string | undefined): Outcome {
+  if (failure === undefined || outcome.problem?.includes(failure)) return outcome
+  const problems = [outcome.problem ?? [], `in one attempt, ${failure}`]
+  return { ...outcome, problem: problems.flat().join('; ') }
+}
+
+/** The phases count false positives only under their own faults. A join gives no reason to remove a member. */
+function earlyRemovalOf({ faults }: RunRecord, timeline: Timeline): string | undefined {
+  const startsS = faults.filter(({ kind }) => kind !== 'join').map(({ startedAtS }) => startedAtS)
+  return firstRemoval(timeline, Number.NEGATIVE_INFINITY, Math.min(...startsS)) && REMOVED
 }
 
 function shortageOf(record: RunRecord): string | undefined {
