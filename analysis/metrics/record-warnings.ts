@@ -29,6 +29,8 @@ export const FORWARDING_CHANGED = 'forwarding-changed'
  * the gossip protocol.
  */
 export const MEMBERS_UNREACHED = 'members-unreached'
+/** The code of the warning that a running member was declared dead or long suspected, in a cluster without faults. */
+export const MEMBERS_DROPPED = 'members-dropped'
 /** The code of the warning that members stopped probing although no fault had been injected. */
 export const MEMBERS_STALLED = 'members-stalled'
 

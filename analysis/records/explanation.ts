@@ -41,6 +41,8 @@ const trial = z.object({
   exits: z.array(memberExit).readonly(),
   /** What counts against its side. Files of 0.7.0 and earlier have only `exits`. */
   failure: runFailure.optional(),
+  /** Which running member was declared dead or long suspected. Absent if none was. */
+  dropped: z.string().optional(),
 })
 
 const explanation = z.object({

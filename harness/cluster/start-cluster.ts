@@ -34,6 +34,7 @@ import { PeersProcess } from './peers/peers-process.ts'
 import { ScriptedPeers } from './peers/scripted-peers.ts'
 import { type ClusterOptions, DEFAULT_CLUSTER_NAME } from './processes/cluster-options.ts'
 import { adapterFailures, ConductLog } from './processes/conduct-log.ts'
+import { DroppedMembers } from './processes/dropped-members.ts'
 import { makeKeyFile } from './processes/key-file.ts'
 import type { ProcessObserver } from './processes/launched-process.ts'
 import { outputObserver } from './processes/member-output.ts'
@@ -139,10 +140,12 @@ export async function startCluster(
   using cpu = new CpuDemand()
   let isForming = true
   const conductLog = new ConductLog()
+  const dropped = new DroppedMembers(spec.protocol.probeIntervalMs)
   const ownObserver: ProcessObserver = {
     ended: (process) => void conductLog.takeEnd(process),
     event({ pid }, event) {
       if (event.event === 'error') conductLog.takeError(event)
+      if (event.event === 'member' && !isForming) dropped.take(event, cluster)
       if (spec.keepsCycles) probes.take(event)
       if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)
     },
@@ -206,6 +209,7 @@ export async function startCluster(
         ...warnings,
         ...breakdowns,
         ...adapterFailures(cluster.processes),
+        ...dropped.warnings(),
         ...(scriptedPeers?.misconduct() ?? []),
       ],
     }),

@@ -1,6 +1,8 @@
 /** Judges a cluster that leaves no run record, such as a cost run or an untimed trial, by the rules of a comparison's runs. */
+import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
 import type { Conduct } from '../../records/conduct.ts'
 import type { RunFailure } from '../../records/failures.ts'
+import type { Warning } from '../../records/run-record.ts'
 import { countedFailures, standingFlaws, storedFailure } from '../flaws/use-of-run.ts'
 import { type Failure, severityOf } from './failure.ts'
 
@@ -24,4 +26,9 @@ export function runFailureOf(
 /** Why the cluster says nothing about the subject: one of our instruments failed, or the machine ran out of memory. */
 export function breakdownOf(conduct: Conduct): string | undefined {
   return standingFlaws(conduct, 'compare').find(({ fault }) => fault !== 'subject')?.detail
+}
+
+/** A running member that its peers gave up on. Our own tool may be the cause, so it denies a clean result and blames nobody. */
+export function droppedIn({ warnings }: Pick<Conduct, 'warnings'>): Warning | undefined {
+  return warnings.find(({ code }) => code === MEMBERS_DROPPED)
 }

@@ -8,8 +8,10 @@ import { formatPercent, plural } from '../../formatting/format.ts'
 import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
 import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
+import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
 import { type ComparisonFlaw, SAME_PROGRAM } from '../../records/comparison.ts'
 import type { Executed } from '../../records/executed.ts'
+import type { UntimedTrial } from '../../records/explanation.ts'
 import type { RunFailure } from '../../records/failures.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
@@ -287,4 +289,16 @@ function excessP(one: Runs, other: Runs, isPaired: boolean): number {
   const [more = [], fewer = []] = [one, other].map((runs) => runs.map(missedOf).map(Math.sqrt))
   const { mean: excess, error, degrees } = meanDifference(fewer, more, isPaired)
   return (1 - studentTWithin(excess / error, degrees)) / 2
+}
+
+/**
+ * A tracer can itself get a member declared dead, so that never blames a commit. It denies the ✓ only if it happened in
+ * several trials of the candidate, and in none of the base.
+ */
+export function flawsOfTrials(trials: readonly UntimedTrial[] = []): ComparisonFlaw[] {
+  const affected = trials.filter(({ dropped }) => dropped !== undefined)
+  if (affected.length < 2 || affected.some(({ side }) => side === 'base')) return []
+  const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected`
+  const advice = `Look for a member that freezes or keeps a wrong member list: ${affected[0]?.dropped}.`
+  return [{ kind: MEMBERS_DROPPED, message, advice }]
 }

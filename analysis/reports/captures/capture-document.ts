@@ -1,7 +1,7 @@
 /** The report of a capture: a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
 
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
-import { failuresOfConduct } from '../../judgement/failures/conduct.ts'
+import { droppedIn, failuresOfConduct } from '../../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../judgement/failures/member-exits.ts'
 import { assessRun } from '../../judgement/flaws/assess-run.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -93,6 +93,11 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
     const { observed, quote } = failure.evidence
     const summary = assessRun(conduct).find(({ kind }) => kind === failure.kind)?.summary
     return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
+  }
+  const dropped = droppedIn(record)
+  if (dropped !== undefined && outcome === 'complete') {
+    const text = `The capture is not of a steady cluster: ${dropped.message}.`
+    return { verdict: { tone: 'attention', text } }
   }
   if (outcome === 'complete') return {}
   const how =

@@ -59,6 +59,8 @@ export class ProcessCluster implements Cluster {
   startError: UserError | undefined
   /** When the first process was started; time to convergence counts from here. */
   startedAtNs = 0
+  /** Whether a running member may be declared dead for good reason: after a pause, a restart, a network fault or the stop. */
+  isDisturbed = false
   readonly disturb: Cluster['disturb']
   readonly traffic: Cluster['traffic']
   readonly peers: Cluster['peers']
@@ -81,7 +83,13 @@ export class ProcessCluster implements Cluster {
   private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
-    this.disturb = allowedFor(this.#place.disturb, options.scriptedPeers)
+    const disturb = allowedFor(this.#place.disturb, options.scriptedPeers)
+    this.disturb =
+      disturb &&
+      ((conditions) => {
+        this.isDisturbed = true
+        return disturb(conditions)
+      })
     this.traffic = this.#place.traffic
     this.peers = options.scriptedPeers
     this.#directory = new MemberDirectory(this.peers)
@@ -222,6 +230,7 @@ export class ProcessCluster implements Cluster {
   }
 
   pause(member: string): void {
+    this.isDisturbed = true
     this.#exclusiveSlot(member, 'paused').process.pause()
   }
 
@@ -247,6 +256,7 @@ export class ProcessCluster implements Cluster {
   ): Promise<void> {
     const slot = this.#slot(member)
     if (isRunning(slot)) refuse(`${member} is already running`)
+    this.isDisturbed = true
     await this.#start([member], seeds, overrides)
   }
 
@@ -272,6 +282,7 @@ export class ProcessCluster implements Cluster {
 
   /** Stops all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
+    this.isDisturbed = true
     this.peers?.endWatch()
     await onePerTurn(this.#runningProcesses(), (launched) => launched.stop())
     await this.#directory[Symbol.asyncDispose]()

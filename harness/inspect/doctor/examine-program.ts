@@ -5,7 +5,11 @@
 
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { breakdownOf, failuresOfConduct } from '../../../analysis/judgement/failures/conduct.ts'
+import {
+  breakdownOf,
+  droppedIn,
+  failuresOfConduct,
+} from '../../../analysis/judgement/failures/conduct.ts'
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -30,7 +34,8 @@ import {
 import { assignments, learnPatterns } from './learn-patterns.ts'
 import { FIX_EXIT, type PlainLog } from './log-trial.ts'
 
-const MEMBERS = 3
+/** Two members will leave or be killed. The other two then show whether they keep listing each other. */
+const MEMBERS = 4
 /** Two members will leave or be killed, and a server may still need a majority to declare a failure. */
 const SERVERS = 5
 /** The time that memberlist's slowest preset needs to detect a crash in a cluster this small. */
@@ -167,6 +172,9 @@ function conductFindings(conduct: Conduct): DoctorFinding[] {
   const findings = failuresOfConduct(conduct).map(({ signature, evidence }) =>
     requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
   )
+  const dropped = droppedIn(conduct)
+  if (dropped !== undefined)
+    findings.push(finding('conduct', 'warn', dropped.message, dropped.advice ?? undefined))
   // Without a network, for example, a killed member is declared dead like all the others.
   const breakdown = breakdownOf(conduct)
   if (breakdown === undefined) return findings

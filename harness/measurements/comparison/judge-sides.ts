@@ -6,6 +6,7 @@ import { withTrialFailures } from '../../../analysis/judgement/failures/failed-r
 import {
   defaultPrimary,
   flawsOfSides,
+  flawsOfTrials,
   flawWarnings,
 } from '../../../analysis/judgement/flaws/assess-sides.ts'
 import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
@@ -106,6 +107,7 @@ export async function judgeSides(
     ...(evidence.flaws ?? []),
     ...noiseFlaws(timingComparison),
     ...costSectionFlaws(all?.cost),
+    ...flawsOfTrials(explanation?.trials),
   ]
   const failures = withTrialFailures(evidence.failures, explanation?.trials)
   const required = [

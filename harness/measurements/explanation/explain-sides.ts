@@ -5,7 +5,11 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { breakdownOf, runFailureOf } from '../../../analysis/judgement/failures/conduct.ts'
+import {
+  breakdownOf,
+  droppedIn,
+  runFailureOf,
+} from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
@@ -314,7 +318,15 @@ async function finishCluster(
   const conduct = await cluster.finish()
   const failure = runFailureOf(name, conduct)
   const { exits = [] } = failure ?? {}
-  trials.push({ side, name, nodes, exits, ...(failure && { failure }) })
+  const dropped = droppedIn(conduct)?.message
+  trials.push({
+    side,
+    name,
+    nodes,
+    exits,
+    ...(failure && { failure }),
+    ...(dropped && { dropped }),
+  })
   const hasExit = exits.some(({ isOnStop }) => !isOnStop)
   const problem = hasExit
     ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')

@@ -20,7 +20,8 @@ const SMALL = `--nodes 3 --duration 10s --warmup 1s ${COMMON}`
 const CRASHES = `--nodes 4 --scenario crash --crashes 2 ${COMMON}`
 const ROLLOUT = `--scenario churn --every 2s --duration 12s --warmup 1s ${COMMON}`
 const CASE = `--case crash --detection-time 15s --repair-time 15s ${COMMON}`
-const RANDOM = `--case random --jobs 4 --budget 2m ${COMMON}`
+/** Enough for a good many more than the 20 judged runs that a ✓ needs. */
+const RANDOM = `--case random --jobs 4 --budget 150s ${COMMON}`
 const REPLAY = `--schedule schedule.json ${COMMON}`
 const GATE = '--fail-on regression --no-explain'
 const CAPTURE = `--probe-interval 500ms --duration 20s --no-control ${COMMON}`
@@ -52,13 +53,6 @@ const BROKEN = {
 /** After the capture's own warm-up. */
 const CAPTURED = { instrument: 'tracer', onsetMs: 8000, markOf: captureMark } as const
 
-const NOT_AMONG_COPIES =
-  'Not detected: only a run record, or the scripted peers, judge the answers and the list of a member.'
-const UNJUDGED = { freeze: NOT_AMONG_COPIES, 'wrong list': NOT_AMONG_COPIES }
-const TOLERATED = {
-  freeze: 'Not detected: the random case judges only whether the cluster recovers.',
-  'wrong list': 'Not detected: the random case restarts a member that stays split off.',
-}
 const NO_NETWORK = { 'no namespaces': 'It needs no virtual network.' }
 const SIMULATED = {
   ...NO_NETWORK,
@@ -119,12 +113,11 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --explain': {
-    cells:   '✓0      !0     !0      !0      .       .       .       !0      .       .',
+    cells:   '✓0      !0     !0      !0      !0      .       !0      !0      .       .',
     command: `compare base tip --explain --blocks 7 ${SMALL} --fail-on regression`,
     // Only the members of the untimed trials misbehave.
     awaitsTracer: true,
     omitted: {
-      ...UNJUDGED,
       'no start': 'The row of compare has it.',
       'no namespaces': 'The row of compare has it.',
       instrument: 'The verdict needs no tracer, so it keeps its ✓.',
@@ -173,21 +166,18 @@ export const MODES: Readonly<Record<string, Mode>> = {
     command: `check --against base ${CASE}`,
   },
   'check --case': {
-    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     .       ✗99     !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !3      -1',
     command: `check ${RANDOM}`,
     failedStartMs: 15_000,
-    omitted: TOLERATED,
   },
   'check --case --against': {
-    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     .       !3|✗99  !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      !3|✗99  !3      -1',
     command: `check --against base ${RANDOM}`,
-    omitted: TOLERATED,
     failedStartMs: 15_000,
   },
   'check --schedule': {
-    cells:   '✓0      ✗99    ✗99     ✗99     .       ✗99     .       ✗99     !1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !1      -1',
     command: `check --runs 3 ${REPLAY}`,
-    omitted: TOLERATED,
   },
   'check --simulate': {
     cells:   '✓0      ✗99    .       ✗99     ✗99     -1      ✗99     ✗99     !1      .',
@@ -195,13 +185,9 @@ export const MODES: Readonly<Record<string, Mode>> = {
     omitted: SIMULATED,
   },
   field: {
-    cells:   '✓0      !0     !0      !0      .       !1      !0      .       !0      -1',
+    cells:   '✓0      !0     !0      !0      !0      !1      !0      !0      !0      -1',
     command: 'field . --rounds 1 --defaults-only --nodes 5 --crashes 1 --out OUT',
     markOf: warningMark,
-    omitted: {
-      freeze: 'Not detected: false positives count only in the phases that measure them.',
-      'one in three': 'Not detected: a run that had no values is repeated, and its exit is forgotten.',
-    },
   },
   overhead: {
     cells:   '✓0      -1     -1      !0      -1      -1      !0      !0      !0      .',
@@ -211,30 +197,27 @@ export const MODES: Readonly<Record<string, Mode>> = {
     omitted: NO_NETWORK,
   },
   doctor: {
-    cells:   '✓0      ✗1     ✗1      ✗1      .       ✗1      .       .       ✗1      ✗1',
+    cells:   '✓0      ✗1     ✗1      ✗1      !0      ✗1      !0      .       ✗1      ✗1',
     command: 'doctor .',
     // The others leave or are killed at once.
     isChosen: ({ network }) => network.running === 0,
     onsetMs: 500,
     markOf: worstFinding,
-    omitted: { ...UNJUDGED, 'one in three': 'It judges one cluster.' },
+    omitted: { 'one in three': 'It judges one cluster.' },
   },
   'trace-syscalls': {
-    cells:   '✓0      ✗0     ✗0      ✗0      .       -1      .       ✗0      -1      -1',
+    cells:   '✓0      ✗0     ✗0      ✗0      !0      -1      !0      ✗0      -1      -1',
     command: `trace-syscalls . --tool strace --nodes 3 ${CAPTURE}`,
-    omitted: UNJUDGED,
     ...CAPTURED,
   },
   flamegraph: {
-    cells:   '✓0      ✗0     ✗0      ✗0      .       -1      .       ✗0      -1      -1',
+    cells:   '✓0      ✗0     ✗0      ✗0      !0      -1      !0      ✗0      -1      -1',
     command: `flamegraph . --nodes 3 ${CAPTURE}`,
-    omitted: UNJUDGED,
     ...CAPTURED,
   },
   'perf-stat': {
-    cells:   '✓0      ✗0     ✗0      ✗0      .       -1      .       ✗0      -1      -1',
+    cells:   '✓0      ✗0     ✗0      ✗0      !0      -1      !0      ✗0      -1      -1',
     command: `perf-stat . --nodes 3 ${CAPTURE}`,
-    omitted: UNJUDGED,
     ...CAPTURED,
   },
   'perf-stat --peers': {
