@@ -19,6 +19,7 @@ export type WatchedPeers = {
   exchanges(): Promise<Exchanges>
   listsGone(member: string, peer: string): boolean
   unlistedBy(member: string): string[]
+  hasDropped(member: string, peer: string): boolean
 }
 
 /** A member that runs, and that no scenario has paused. */
@@ -85,6 +86,7 @@ export class ConductWatch {
       lossChance,
       listsGone: (peer) => peers.listsGone(address, peer),
       unlisted: backlog > (peers.isPaced ? 0 : BACKLOG_MAX) ? [] : peers.unlistedBy(address),
+      hasDropped: (peer) => peers.hasDropped(address, peer),
     }
     const conduct = getOrInsert(this.#conducts, pid, () => new MemberConduct(address))
     conduct.take(step, this.#limits(delayMs))

@@ -20,6 +20,8 @@ export type Step = Omit<Exchanges, 'backlog'> & {
   listsGone(peer: string): boolean
   /** The running peers that it should have heard of, and does not list. */
   readonly unlisted: readonly string[]
+  /** Whether it has listed and then removed this peer, which was never stopped or paused. */
+  hasDropped(peer: string): boolean
 }
 
 export type Limits = {
@@ -58,6 +60,7 @@ export class MemberConduct {
   #removedAtMs = 0
   /** Since when each running peer has been missing from its list. */
   #unlisted = new Map<string, number>()
+  #hasLostPackets = false
   /** The most peers that were overdue at once. */
   readonly #wrong = { stale: 0, unlisted: 0 }
 
@@ -131,7 +134,10 @@ export class MemberConduct {
     if (waitMs > limitMs) this.#longestSilenceMs = Math.max(this.#longestSilenceMs, waitMs)
   }
 
-  #judgeList({ departures, lossChance, listsGone, unlisted }: Step, limits: Limits): void {
+  #judgeList(
+    { departures, lossChance, listsGone, unlisted, hasDropped }: Step,
+    limits: Limits,
+  ): void {
     const nowMs = this.#clockMs
     for (const { peer, status } of departures) {
       const allLostChance = lossChance * (this.#stale.get(peer)?.lossChance ?? 1)
@@ -153,7 +159,11 @@ export class MemberConduct {
     // A join that the network has lost is repaired only by a state sync.
     const judged = lossChance === 0 ? unlisted : []
     this.#unlisted = new Map(judged.map((peer) => [peer, this.#unlisted.get(peer) ?? nowMs]))
-    const overdue = [...this.#unlisted.values()].filter((since) => nowMs - since > BEHIND_MS_MAX)
+    // A join may wait behind others. A peer that is wrongly removed refutes that at once, unless the message is lost.
+    this.#hasLostPackets ||= lossChance > 0
+    const limitMsOf = (peer: string): number =>
+      hasDropped(peer) && !this.#hasLostPackets ? limits.updateMs : BEHIND_MS_MAX
+    const overdue = [...this.#unlisted].filter(([peer, since]) => nowMs - since > limitMsOf(peer))
     this.#wrong.unlisted = Math.max(this.#wrong.unlisted, overdue.length)
   }
 }

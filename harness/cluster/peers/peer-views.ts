@@ -8,16 +8,21 @@ type View = {
   readonly suspect: Set<string>
   /** The running peers that are not in `alive`. */
   readonly missing: Set<string>
+  /** The steady peers that it has listed, and then removed. */
+  readonly dropped: Set<string>
 }
 
 export class PeerViews {
   /** The most peers that one member has listed as alive at once. */
   known = 0
   readonly #running: Set<string>
+  /** The peers that have run since the start. An old message may rightly remove any other. */
+  readonly #steady: Set<string>
   readonly #views = new Map<string, View>()
 
   constructor(peers: readonly string[]) {
     this.#running = new Set(peers)
+    this.#steady = new Set(peers)
   }
 
   get running(): ReadonlySet<string> {
@@ -50,7 +55,12 @@ export class PeerViews {
     )
   }
 
+  hasDropped(member: string, peer: string): boolean {
+    return this.#steady.has(peer) && this.#views.get(member)?.dropped.has(peer) === true
+  }
+
   setRunning(peer: string, isRunning: boolean): void {
+    this.#steady.delete(peer)
     include(this.#running, peer, isRunning)
     for (const { alive, missing } of this.#views.values())
       include(missing, peer, isRunning && !alive.has(peer))
@@ -61,6 +71,7 @@ export class PeerViews {
       alive: new Set(),
       suspect: new Set(),
       missing: new Set(this.#running),
+      dropped: new Set(),
     }))
   }
 
@@ -69,7 +80,9 @@ export class PeerViews {
   }
 
   take({ agent, peer, state }: Pick<MemberLine, 'agent' | 'peer' | 'state'>): void {
-    const { alive, suspect, missing } = this.add(agent)
+    const { alive, suspect, missing, dropped } = this.add(agent)
+    if (state === 'alive' || state === 'suspect') dropped.delete(peer)
+    else if (this.#steady.has(peer) && this.lists(agent, peer)) dropped.add(peer)
     include(alive, peer, state === 'alive')
     include(suspect, peer, state === 'suspect')
     include(missing, peer, state !== 'alive' && this.#running.has(peer))

@@ -39,6 +39,7 @@ export class ScriptedPeers implements Peers {
     this.#protocol = setup.protocol
     const views = this.#views
     this.#watch = new ConductWatch({
+      hasDropped: (member, peer) => views.hasDropped(member, peer) && !this.#pauses.has(peer),
       count: setup.count,
       isPaced: setup.isPaced === true,
       protocol: () => this.#protocol,

@@ -77,8 +77,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   'run --peers': {
     cells:   '✓0      ✗99    ✗99     ✗0      ✗0      -1      ✗0      ✗99     ✗1      -1',
-    // A running peer may be missing from the list for a minute.
-    command: `run --peers 20 --duration 70s ${COMMON} --fail-on exit`,
+    command: `run --peers 20 --duration 15s ${COMMON} --fail-on exit`,
     instrument: 'peers',
   },
   'run --peers --scenario': {

@@ -10,7 +10,10 @@ function judged(seconds, stepAt, limits = {}) {
   const conduct = new MemberConduct('member')
   const idle = { pings: [], acks: [], departures: [], unlisted: [], ownMs: 1000, lossChance: 0 }
   for (let atS = 0; atS < seconds; atS++)
-    conduct.take({ ...idle, listsGone: () => false, ...stepAt(atS) }, { ...LIMITS, ...limits })
+    conduct.take(
+      { ...idle, listsGone: () => false, hasDropped: () => false, ...stepAt(atS) },
+      { ...LIMITS, ...limits },
+    )
   return conduct.warnings().map(({ code }) => code)
 }
 
@@ -78,4 +81,18 @@ test('a member that works through a backlog is not blamed, unless it stops short
 test('a running peer may be missing for a while, but not for good', () => {
   const missingUntil = (endS) => (atS) => ({ unlisted: atS < endS ? ['peer'] : [] })
   assert.deepEqual([judged(90, missingUntil(50)), judged(90, missingUntil(90))], [[], MISLISTED])
+})
+
+test('a peer that it has dropped must be back soon, unless the network has lost packets', () => {
+  const droppedUntil =
+    (endS, firstLossChance = 0) =>
+    (atS) => ({
+      unlisted: atS < endS ? ['peer'] : [],
+      hasDropped: () => true,
+      lossChance: atS === 0 ? firstLossChance : 0,
+    })
+  assert.deepEqual(
+    [droppedUntil(4), droppedUntil(20), droppedUntil(20, 0.5)].map((one) => judged(20, one)),
+    [[], MISLISTED, []],
+  )
 })
