@@ -1,9 +1,9 @@
-/** A member's CPU use, memory and traffic over the time of a run among scripted peers. */
-import { formatBytes, formatPercent } from '../formatting/format.ts'
+/** A member's CPU use, traffic, memory and ack latency in a run among scripted peers, on one time axis. */
+import { formatBytes, formatDuration, formatPercent } from '../formatting/format.ts'
 import { type Usage, usageOverTime } from '../metrics/capacity/member-cost.ts'
 import type { PeersRecord } from '../records/peers.ts'
-import { bytesAxis, linearAxis, round, titled } from './axes.ts'
-import { type Chart, color, fn } from './chart.ts'
+import { bytesAxis, durationAxis, linearAxis, round, titled } from './axes.ts'
+import { type Chart, type ChartOption, color, fn } from './chart.ts'
 import { timeOption } from './layouts.ts'
 import { hueAt } from './palette.ts'
 
@@ -43,9 +43,89 @@ const PANELS: readonly Panel[] = [
   },
 ]
 
-export const MEMBER_COST_CHARTS: readonly string[] = PANELS.map(({ id }) => id)
+const ACK_CHART = 'member-acks'
+const HEIGHT_PX = 240
+/** More lines than this would hide the data, so they get no labels. */
+const LABELLED_SYNCS_MAX = 6
+
+/** What all charts share. */
+type Frame = {
+  readonly range: { readonly fromS: number; readonly toS: number }
+  readonly marks: readonly ChartOption[]
+  readonly caption: string
+}
+
+export const MEMBER_COST_CHARTS: readonly string[] = [...PANELS.map(({ id }) => id), ACK_CHART]
 
 export function memberCostCharts(peers: PeersRecord): Chart[] {
+  const frame = frameOf(peers)
+  return [...usageCharts(peers, frame), ...ackChart(peers, frame)]
+}
+
+function frameOf({ samples, changedAtS }: PeersRecord): Frame {
+  const syncsAt = (index: number): number =>
+    (samples[index]?.syncs?.periodic ?? 0) + (samples[index]?.syncs?.joins ?? 0)
+  const syncs = samples.filter(({ atS }, index) => atS > 0 && syncsAt(index) > syncsAt(index - 1))
+  const spans = typeof changedAtS === 'number' ? [[{ xAxis: 0 }, { xAxis: round(changedAtS) }]] : []
+  const mark = {
+    type: 'line',
+    name: 'marks',
+    data: [],
+    markArea: { silent: true, itemStyle: { color: color('dead'), opacity: 0.08 }, data: spans },
+    markLine: {
+      symbol: 'none',
+      silent: true,
+      lineStyle: { color: color('muted'), type: 'dashed', width: 1 },
+      label: {
+        show: syncs.length <= LABELLED_SYNCS_MAX,
+        formatter: 'state sync',
+        position: 'insideEndBottom',
+        color: color('muted'),
+        fontSize: 11,
+      },
+      data: syncs.map(({ atS }) => ({ xAxis: round(atS) })),
+    },
+  }
+  return {
+    range: { fromS: 0, toS: samples.at(-1)?.atS ?? 0 },
+    marks: spans.length + syncs.length > 0 ? [mark] : [],
+    caption: [
+      spans.length > 0 ? ' Shading marks the rollout.' : '',
+      syncs.length > 0 ? ' Dashed lines mark state syncs.' : '',
+    ].join(''),
+  }
+}
+
+function ackChart({ acks }: PeersRecord, { range, marks, caption }: Frame): Chart[] {
+  if (!acks || acks.overTime.length < 2) return []
+  const series = {
+    name: 'ack',
+    type: 'scatter',
+    symbolSize: 5,
+    itemStyle: { color: color(hueAt(0)) },
+    tooltip: { valueFormatter: fn('duration') },
+    data: acks.overTime.map(({ atS, durationS }) => [round(atS), round(durationS)]),
+  }
+  const durationsS = acks.overTime.map(({ durationS }) => durationS).filter((one) => one > 0)
+  return [
+    {
+      id: ACK_CHART,
+      title: 'Ack latency of a member',
+      summary: `From a ping's arrival to its ack. The probe timeout is ${formatDuration(acks.timeoutS)}.${caption}`,
+      heightPx: HEIGHT_PX,
+      option: timeOption(range, durationAxis('Latency (log scale)', durationsS), [series], marks),
+      table: {
+        columns: ['time', 'latency'],
+        rows: acks.overTime.map(({ atS, durationS }) => [
+          `${atS.toFixed(0)} s`,
+          formatDuration(durationS),
+        ]),
+      },
+    },
+  ]
+}
+
+function usageCharts(peers: PeersRecord, { range, marks, caption }: Frame): Chart[] {
   const intervals = usageOverTime(peers).filter(({ atS }) => atS >= 0)
   return PANELS.flatMap(({ axis, unit, lines, ...heading }) => {
     const keys = Object.values(lines)
@@ -64,8 +144,9 @@ export function memberCostCharts(peers: PeersRecord): Chart[] {
     const format = unit === 'bytes' ? formatBytes : formatPercent
     return {
       ...heading,
-      heightPx: 240,
-      option: timeOption({ fromS: 0, toS: known.at(-1)?.atS ?? 0 }, yAxis, series),
+      summary: heading.summary + caption,
+      heightPx: HEIGHT_PX,
+      option: timeOption(range, yAxis, series, marks),
       table: {
         columns: ['time', ...Object.keys(lines)],
         rows: known.map((one) => [

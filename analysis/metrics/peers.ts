@@ -1,6 +1,8 @@
 /** The limits of a run among scripted peers: the metrics that it cannot have, and what makes the others unreliable. */
-import { formatDuration, plural } from '../formatting/format.ts'
+import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
+import type { PeersRecord, SlowAck } from '../records/peers.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
+import { isSaturated, isUnfinished, paceOf, replacedIn } from './capacity/backlog.ts'
 import { when } from './record-warnings.ts'
 
 /** The codes of the warnings. The first two are failures of swimbench. */
@@ -12,12 +14,14 @@ export const PEERS_MISLISTED = 'wrong-member-list'
 export const PEERS_UNSETTLED = 'peers-unsettled'
 export const PEERS_SUSPECTED = 'peers-suspected'
 export const GOSSIP_SATURATED = 'gossip-saturated'
+export const COST_UNFINISHED = 'cost-unfinished'
 export const DATAGRAMS_DROPPED = 'datagrams-dropped'
 
 /** For a program that does not state its own. */
 const PROBE_TIMEOUT_S = 0.5
 /** Fewer unsent broadcasts are merely waiting for the next rounds of gossip. */
 const BACKLOG_MIN = 100
+const QUEUE_WARNINGS_MAX = 3
 
 /** Whether the metric with this id would measure the script. A run among peers has only what a member spends. */
 export function isScriptedMetric(metric: string): boolean {
@@ -43,13 +47,95 @@ export function withoutScriptedTimings(record: RunRecord): RunRecord {
 }
 
 /** The part of a run record that a capture has too. */
-type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> & {
-  readonly implementation: Pick<RunRecord['implementation'], 'settings'>
+type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> &
+  Partial<Pick<RunRecord, 'errors'>> & {
+    readonly implementation: Pick<RunRecord['implementation'], 'settings'>
+  }
+
+export function peerWarnings(record: AmongPeers): Warning[] {
+  if (!record.peers?.script) return []
+  return [...backlogWarnings(record.peers), ...queueWarnings(record), ...limitWarnings(record)]
 }
 
-export function peerWarnings({ peers, implementation, faults }: AmongPeers): Warning[] {
+const CAUSES: Readonly<Record<NonNullable<SlowAck['cause']>, string>> = {
+  'state-sync': 'during a state sync',
+  busy: 'while the member was busy on a CPU',
+  'cpu-wait': 'while the member waited for a CPU',
+  blocked: 'while the member was blocked',
+}
+
+/** Empty if the cause is unknown. */
+export function ackCauseText(ack: SlowAck | undefined): string {
+  return ack?.cause ? CAUSES[ack.cause] : ''
+}
+
+/** Undefined if every ping was answered in time. */
+export function lateAcksText({ peers }: Pick<RunRecord, 'peers'>): string | undefined {
+  if (!peers?.acks?.late) return undefined
+  const { late, timeoutS, slowest } = peers.acks
+  const [first] = slowest.filter(({ durationS }) => durationS > timeoutS)
+  const example =
+    first && `; the slowest took ${formatDuration(first.durationS)} ${ackCauseText(first)}`
+  return `${plural(late, 'ping')} had no ack within the probe timeout of ${formatDurationShort(timeoutS)}${example?.trimEnd() ?? ''}`
+}
+
+/** Two significant digits, because the pace is an estimate. */
+export function paceText(perS: number): string {
+  return perS >= 100 ? formatCount(Math.round(perS)) : String(Number(perS.toPrecision(2)))
+}
+
+/** Whole seconds, like the samples that it comes from. If gossip never came to rest, a lower bound. */
+export function backlogText({ backlogS, changedAtS, samples }: PeersRecord): string {
+  if (typeof backlogS === 'number') return formatDurationShort(Math.round(backlogS))
+  const { atS = 0, queuedS = 0 } = samples.at(-1) ?? {}
+  return `at least ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
+}
+
+function backlogWarnings(peers: PeersRecord): Warning[] {
+  const { changes, changesPerSecondMax, samples, script } = peers
+  const [pace, replaced] = [paceOf(peers), replacedIn(changes)]
+  const work = pace ? `${paceText(pace)} peers a second` : plural(replaced, 'peer')
+  const saturation = changesPerSecondMax
+    ? {
+        message: `gossip was saturated: replacing ${work} left a backlog of ${backlogText(peers)}, and at this size it carries about ${paceText(changesPerSecondMax)} a second`,
+        advice: `Replace one peer every ${formatDurationShort(Number((1 / changesPerSecondMax).toPrecision(2)))} at most (--every), or shorten --gossip-interval.`,
+      }
+    : {
+        message:
+          'gossip was saturated: the changes and updates exceeded what it carries with these settings',
+        advice: 'Use a longer --every or fewer --updates, or a shorter --gossip-interval.',
+      }
+  return [
+    ...when(
+      isSaturated(samples) || (script?.backlog ?? 0) >= BACKLOG_MIN,
+      GOSSIP_SATURATED,
+      saturation.message,
+      saturation.advice,
+    ),
+    ...when(
+      isUnfinished(peers),
+      COST_UNFINISHED,
+      'the measurement ended before gossip was at rest again, so it has only part of the cost of replacing the peers',
+      'Without --duration, run and compare wait up to five minutes for the rest. A longer --every leaves less to wait for.',
+    ),
+  ]
+}
+
+/** What the member itself has logged about its queues, which is how an operator meets saturation. */
+function queueWarnings({ errors = [] }: AmongPeers): Warning[] {
+  return errors
+    .filter(({ level, example }) => level !== 'unknown' && /\bqueue/i.test(example))
+    .slice(0, QUEUE_WARNINGS_MAX)
+    .map(({ count, example }) => ({
+      code: 'member-queue',
+      message: `the member logged ${plural(count, 'warning')} like this: ${example}`,
+      advice: null,
+    }))
+}
+
+function limitWarnings({ peers, implementation, faults }: AmongPeers): Warning[] {
   if (!peers?.script) return []
-  const { lagS, dropped, unreadable, backlog, refutations } = peers.script
+  const { lagS, dropped, unreadable, refutations } = peers.script
   const timeoutS = Number(implementation.settings['probeTimeoutS'] ?? PROBE_TIMEOUT_S)
   if (lagS > timeoutS || dropped > 0) {
     const symptom =
@@ -76,12 +162,6 @@ export function peerWarnings({ peers, implementation, faults }: AmongPeers): War
       DATAGRAMS_DROPPED,
       `a member dropped ${plural(peers.dropped ?? 0, 'datagram')} that it did not read in time`,
       'It did less work than the cluster gave it, so its costs are too low.',
-    ),
-    ...when(
-      backlog >= BACKLOG_MIN,
-      GOSSIP_SATURATED,
-      `the changes exceeded what gossip carries with these settings: ${plural(backlog, 'broadcast')} had not been sent by the end`,
-      'Use a longer --every or fewer --updates, or a shorter --gossip-interval.',
     ),
     ...when(
       refutations > 0 && faults.length + leaves + crashes + pauses === 0,

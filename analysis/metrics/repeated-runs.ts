@@ -38,7 +38,7 @@ export type RunsFigureName =
       | 'updatesMissed'
       | 'updateBytes'
     )
-  | ('cpuPerReplaced' | 'joinCpu' | 'restMemory' | 'peakMemory')
+  | ('cpuPerReplaced' | 'backlog' | 'changesPerSecondMax' | 'joinCpu' | 'restMemory' | 'peakMemory')
 
 export const RUNS_FIGURES: Readonly<Record<string, Definition>> = Object.fromEntries(
   CATALOGUE.flatMap((metric) => (metric.sweep ? [[metric.sweep.key, metric]] : [])),

@@ -6,6 +6,7 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
+import { isUnfinished } from './capacity/backlog.ts'
 import { CATALOGUE, isUnobserved, type MeasuredFigures } from './comparison/metrics.ts'
 import { mayHideSuspicions } from './detection/reported-states.ts'
 import { hasCuts, prefixText, whyUnknown } from './updates.ts'
@@ -115,6 +116,8 @@ function obstacleTo(metric: string, record: Checked): string | undefined {
   if (isUnobserved(metric, record)) return 'the packet observer missed packets'
   if (/suspicions$/i.test(metric) && 'warnings' in record && mayHideSuspicions(record))
     return 'no member ever reported a suspicion, and probes may have failed'
+  if (metric === 'peers.cpuPerReplaced' && record.peers && isUnfinished(record.peers))
+    return 'the run ended before gossip was at rest, so the cost is unfinished'
   return record.updates && updateObstacle(record.updates, metric, record)
 }
 

@@ -44,6 +44,7 @@ export type MeasurementMethods = {
   readonly rtt?: string
   readonly baseline?: string
   readonly resources?: string
+  readonly peers?: string
 }
 
 export type Side = { readonly label: string; readonly runs: readonly RunValues[] }

@@ -21,7 +21,7 @@ const join = z.object({
   cpuS: seconds,
 })
 
-/** All values except `rssBytes` and `missing` are running totals, so a rate is the difference of two samples. */
+/** Counts of work are running totals, so a rate is the difference of two samples. Optional fields are absent up to 0.7.0. */
 const sample = z.object({
   /** Negative in the warm-up, in which the peers are at rest. */
   atS: z.number(),
@@ -33,6 +33,47 @@ const sample = z.object({
   /** The most running peers that one member did not list as alive. */
   missing: count,
   changes,
+  /** The most peers that one member listed although they had gone, or did not list although they answered. */
+  outdated: count.exactOptional(),
+  /** The bytes of gossip about membership that a member has exchanged with the peers. */
+  gossip: z.object({ sent: count, received: count }).exactOptional(),
+  /** A member's state syncs over a connection: those with which a peer joined, and all others. */
+  syncs: z.object({ periodic: z.number(), joins: z.number() }).exactOptional(),
+  /** How long gossip would have needed for what the peers had queued. */
+  queuedS: seconds.exactOptional(),
+  /** The same for all broadcasts so far, had each been transmitted in full. */
+  offeredS: seconds.exactOptional(),
+})
+
+const bytesByKind = z.object({
+  probes: z.number(),
+  /** Updates about membership, including Serf's intents. */
+  gossip: z.number(),
+  stateSyncs: z.number(),
+  application: z.number(),
+})
+
+const ackPoint = z.object({ atS: seconds, durationS: seconds })
+
+const slowAck = ackPoint.extend({
+  /** `busy`: the member was using a CPU. `blocked`: it neither ran nor waited for one. Null if the evidence allows several. */
+  cause: z.enum(['state-sync', 'busy', 'cpu-wait', 'blocked']).nullable(),
+})
+
+/** The time from a ping's arrival at a member to its ack. Pings under a network fault are left out. */
+const acks = z.object({
+  /** The acks that were timed. */
+  count,
+  /** Null without enough acks for a confidence interval. */
+  p50: seconds.nullable(),
+  p99: seconds.nullable(),
+  max: seconds.nullable(),
+  /** The pings that had no ack within the probe timeout. */
+  late: count,
+  timeoutS: seconds,
+  slowest: z.array(slowAck),
+  /** Every ack, or in a long run the slowest of each stretch of time. */
+  overTime: z.array(ackPoint),
 })
 
 const scriptCounts = z.object({
@@ -62,6 +103,18 @@ export const peers = z.object({
   dropped: count.nullable(),
   /** One a second, or fewer in a long run. There is one at 0 s, and the last is at the end of the measurement. */
   samples: z.array(sample),
+  /** When a peer last joined, went, paused or resumed. Null if none did. This and the next five are absent up to 0.7.0. */
+  changedAtS: seconds.nullable().exactOptional(),
+  /** From then until gossip was at rest; 0 without a change. Null if it never was. */
+  backlogS: seconds.nullable().exactOptional(),
+  /** The pace of replacements that gossip carries at this size. Null unless it was saturated. */
+  changesPerSecondMax: z.number().nullable().exactOptional(),
+  /** The periodic state syncs that a member takes part in at this size, on average. */
+  syncsPerS: z.number().exactOptional(),
+  /** Null if nothing was measured. */
+  acks: acks.nullable().exactOptional(),
+  /** The IP bytes that a member sent during the measurement. Null if they were not counted. */
+  sentByKind: bytesByKind.nullable().exactOptional(),
   /** The peers' own process during the measurement. Null if nothing was measured. */
   script: scriptCounts
     .extend({
@@ -85,3 +138,6 @@ export type PeersJoin = z.infer<typeof join>
 export type PeersSample = z.infer<typeof sample>
 export type PeerChanges = z.infer<typeof changes>
 export type ScriptCounts = z.infer<typeof scriptCounts>
+export type BytesByKind = z.infer<typeof bytesByKind>
+export type Acks = z.infer<typeof acks>
+export type SlowAck = z.infer<typeof slowAck>

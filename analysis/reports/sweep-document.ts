@@ -139,7 +139,9 @@ export function surveyDocument(sweep: Sweep): Document {
     advice: `When it is available: swimbench compare --resume ${sweep.id}`,
   }))
   const titleParts = [
-    ...(records[0].simulation ? [subjectText(records[0])] : []),
+    ...(records[0].simulation || (hasPeers(points) && isSameInAllRuns(subjectText))
+      ? [subjectText(records[0])]
+      : []),
     `${plural(records.length, isSimulated ? 'simulated run' : 'run')} of ${hasOneSize ? plural(config.nodes, 'member') : 'clusters'}${hasPeers(points) ? ' among scripted peers' : ''}`,
     ...(isSameInAllRuns((record) => record.config.scenario) ? [config.scenario] : []),
     ...(isSameInAllRuns((record) => record.config.requestedDurationS)

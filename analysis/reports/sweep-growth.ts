@@ -1,24 +1,21 @@
 /** The part of a sweep's report about scripted peers: a member's costs at each size, and how they grow. */
 
-import { ABSENT, formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
+import { ABSENT, formatBytes, formatCount, formatNumber, plural } from '../formatting/format.ts'
 import { standingFlaws } from '../judgement/flaws/use-of-run.ts'
 import { decide } from '../judgement/verdicts/decide.ts'
+import { isUnfinished } from '../metrics/capacity/backlog.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import {
-  asSentence,
-  type Block,
-  listOf,
-  part,
-  presentOf,
-  tableOf,
-  type VerdictBlock,
-} from './document.ts'
+import { asSentence, type Block, part, presentOf, tableOf, type VerdictBlock } from './document.ts'
 
 /** The configurations that differ only in the number of peers, from the smallest to the largest. */
 type Series = { readonly name: string; readonly points: readonly MeasuredPoint[] }
+
+type FigureGrowth = { readonly figure: RunsFigureName; readonly growth: Growth }
+
+const SATURATION: readonly string[] = ['gossip-saturated', 'gossip-backlog']
 
 export const COST_FIGURES = Object.entries(RUNS_FIGURES)
   .filter(([, { id }]) => id.startsWith('peers.'))
@@ -51,63 +48,96 @@ export function hasPeers(points: readonly MeasuredPoint[]): boolean {
   return points.some(({ records }) => records[0]?.peers !== undefined)
 }
 
-/** Undefined unless the number of peers was swept. */
+/** At most three sentences: the trend, saturation, and what casts doubt on them. Undefined if there is nothing to say. */
 export function growthVerdict(points: readonly MeasuredPoint[]): VerdictBlock | undefined {
   const allSeries = seriesOf(points)
   const leads = allSeries.flatMap((series) => {
     const [lead] = growthsOf(series, LEADING)
     if (lead === undefined) return []
     const subject = allSeries.length > 1 ? `${series.name}: ` : ''
-    return { ...lead, text: `${subject}${trendText(lead.figure, lead.growth)}` }
+    return { ...lead, text: `${subject}${trendText(lead, series)}` }
   })
-  const flawed = points.flatMap(({ name, records }) => {
-    const [flaw] = records.flatMap((record) => standingFlaws(record, 'run'))
-    return flaw === undefined ? [] : `With ${name}, ${flaw.summary}`
-  })
-  const isRough = leads.length > 0 && points.some(({ records }) => records.length < 2)
-  const doubts = [...flawed, ...(isRough ? ['One run of a size gives only a rough trend'] : [])]
+  const doubts = [saturationText(points), doubtText(points, leads.length > 0)].filter(Boolean)
   if (leads.length + doubts.length === 0) return undefined
   const isGood = doubts.length === 0 && leads.every(({ figure, growth }) => scales(figure, growth))
-  const text = [...leads.map((lead) => lead.text), ...doubts].join('. ')
+  const trends = leads.map((lead) => lead.text).join('; ')
   return decide({
     // Each lead is a trend over several sizes. Without one, the doubts say why.
     required: leads.map(({ figure }) => ({ name: `the growth of ${figure}`, isPresent: true })),
     objections: [!isGood && { mark: 'attention' }],
-    sentence: text,
+    sentence: `${[trends, ...doubts].filter(Boolean).join('. ')}.`,
   }).headline
 }
 
-/** A table with a column for each size, and a sentence on the growth of each cost. */
+/** A table with a column for each size, and one for the growth of each cost. */
 export function growthBlocks(points: readonly MeasuredPoint[]): Block[] {
   const allSeries = seriesOf(points)
   if (allSeries.every((series) => series.points.length === 1))
-    return presentOf([costTable(points, ({ name }) => name)])
+    return presentOf([costTable(points, ({ name }) => name, [])])
   return allSeries.flatMap((series, index) => {
-    const growths = growthsOf(series, COST_FIGURES)
-    const sizes = growths[0]?.growth
-    const blocks = presentOf<Block>([
-      costTable(series.points, (point) => `${formatCount(peersOf(point))} peers`),
-      sizes && {
-        kind: 'text',
-        text: `From ${formatCount(sizes.fromPeers)} to ${formatCount(sizes.toPeers)} peers:`,
-      },
-      listOf(growths.map(({ figure, growth }) => growthText(figure, growth))),
-    ])
+    const headingOf = (point: MeasuredPoint): string => `${formatCount(peersOf(point))} peers`
+    const blocks = presentOf([costTable(series.points, headingOf, growthsOf(series, COST_FIGURES))])
     if (allSeries.length === 1) return blocks
     return presentOf([part('answer', `cost-${index + 1}`, series.name, blocks)])
   })
 }
 
+function saturationText(points: readonly MeasuredPoint[]): string {
+  const paces = points.flatMap(({ name, figures: { changesPerSecondMax: pace } }) =>
+    pace === undefined ? [] : `${figureText(pace).mean} replacements a second with ${name}`,
+  )
+  return paces.length === 0 ? '' : `Gossip was saturated: it carries ${paces.join(', and ')}`
+}
+
+/** The first flaw, apart from a saturation that `saturationText` reports. */
+function doubtText(points: readonly MeasuredPoint[], hasTrend: boolean): string {
+  const [first, ...others] = points.flatMap(({ name, records, figures }) => {
+    const flaw = records
+      .flatMap((record) => standingFlaws(record, 'run'))
+      .find(({ kind }) => !(SATURATION.includes(kind) && figures.changesPerSecondMax))
+    return flaw === undefined ? [] : { name, summary: flaw.summary }
+  })
+  const isRough = hasTrend && points.some(({ records }) => records.length < 2)
+  if (first === undefined) return isRough ? 'One run of a size gives only a rough trend' : ''
+  const more = others.length > 0 ? ` (${plural(others.length, 'other size')} had a flaw too)` : ''
+  return `With ${first.name}, ${first.summary}${more}`
+}
+
 function costTable(
   points: readonly MeasuredPoint[],
   headingOf: (point: MeasuredPoint) => string,
+  growths: readonly FigureGrowth[],
 ): Block | undefined {
   const measured = COST_FIGURES.filter((name) => points.some(({ figures }) => figures[name]))
+  const cell = (point: MeasuredPoint, name: RunsFigureName): string => {
+    const figure = point.figures[name]
+    if (figure === undefined) return ABSENT
+    return `${isLowerBound(point, name) ? '≥ ' : ''}${figureText(figure).mean}`
+  }
+  const sizes = growths[0]?.growth
+  const growthCell = (name: RunsFigureName): string[] => {
+    const { growth } = growths.find(({ figure }) => figure === name) ?? {}
+    const isShown = growth?.fromPeers === sizes?.fromPeers && growth?.toPeers === sizes?.toPeers
+    return sizes ? [growth && isShown ? growthText(name, growth) : ''] : []
+  }
   const rows = measured.map((name) => [
     titleOf(name),
-    ...points.map(({ figures }) => (figures[name] ? figureText(figures[name]).mean : ABSENT)),
+    ...points.map((point) => cell(point, name)),
+    ...growthCell(name),
   ])
-  return tableOf('Cost of a member', { columns: ['', ...points.map(headingOf)], rows })
+  const growthHeading = sizes
+    ? [`${formatCount(sizes.fromPeers)} → ${formatCount(sizes.toPeers)}`]
+    : []
+  return tableOf('Cost of a member', {
+    columns: ['', ...points.map(headingOf), ...growthHeading],
+    rows,
+  })
+}
+
+/** The backlog is unknown for an unfinished run, so the mean of the others is too low as well. */
+function isLowerBound({ records }: MeasuredPoint, figure: RunsFigureName): boolean {
+  const isAffected = figure === 'cpuPerReplaced' || figure === 'backlog'
+  return isAffected && records.some(({ peers }) => peers && isUnfinished(peers))
 }
 
 function seriesOf(points: readonly MeasuredPoint[]): Series[] {
@@ -125,15 +155,16 @@ function peersOf({ records }: MeasuredPoint): number {
   return records[0]?.peers?.count ?? 0
 }
 
-function growthsOf(
-  { points }: Series,
-  figures: readonly RunsFigureName[],
-): { readonly figure: RunsFigureName; readonly growth: Growth }[] {
+/** A lower bound would make a cost seem to fall with the size, so it is left out. */
+function growthsOf({ points }: Series, figures: readonly RunsFigureName[]): FigureGrowth[] {
   return figures.flatMap((figure) => {
-    const costs = points.map((point) => ({
-      peers: peersOf(point),
-      values: point.records.flatMap((record) => RUNS_FIGURES[figure]?.of(record) ?? []),
-    }))
+    const costs = points
+      .filter((point) => !isLowerBound(point, figure))
+      .map((point) => ({
+        peers: peersOf(point),
+        values: point.records.flatMap((record) => RUNS_FIGURES[figure]?.of(record) ?? []),
+        mean: point.figures[figure]?.mean ?? 0,
+      }))
     const growth = growthOf(costs)
     return growth === undefined ? [] : [{ figure, growth }]
   })
@@ -145,21 +176,29 @@ function scales(figure: RunsFigureName, { shape }: Growth): boolean {
   return figure === 'joinCpu' && (shape === 'sublinear' || shape === 'linear')
 }
 
-function trendText(figure: RunsFigureName, { shape }: Growth): string {
-  const rollout = figure === 'cpuPerReplaced' ? FULL_ROLLOUT[shape] : undefined
-  return `${titleOf(figure)} ${VERBS[shape]}${rollout ? `, so a full rollout is ${rollout}` : ''}`
+function trendText({ figure, growth }: FigureGrowth, { points }: Series): string {
+  const { shape, factor, fromPeers, toPeers } = growth
+  const change = `× ${formatNumber(factor)} from ${formatCount(fromPeers)} to ${formatCount(toPeers)} peers`
+  if (figure !== 'cpuPerReplaced') return `${titleOf(figure)} ${VERBS[shape]} (${change})`
+  const [fewer = 0, more = 0] = [fromPeers, toPeers].map(
+    (size) => points.find((point) => peersOf(point) === size)?.records[0]?.peers?.changes.joins,
+  )
+  // The updates of a faster rollout share more datagrams, so such a fall says nothing about the size.
+  const trend =
+    shape === 'falling' && more > fewer
+      ? `${VERBS.flat} (${change}, at a faster pace)`
+      : `${VERBS[shape]} (${change})`
+  const rollout = FULL_ROLLOUT[shape]
+  return `${titleOf(figure)} ${trend}${rollout ? `, so a full rollout is ${rollout}` : ''}`
 }
 
 function growthText(figure: RunsFigureName, { shape, factor, perAdditionalPeer }: Growth): string {
-  const title = titleOf(figure)
-  if (shape === 'unclear') return `${title} ${VERBS[shape]}.`
-  // The runtime's fixed memory would make linear growth look slower, so the slope says more than the exponent.
+  if (shape === 'unclear') return 'unclear'
+  // The runtime's fixed memory would make linear growth look slower, so the slope says more than the factor.
   const isMemory = figure === 'restMemory' || figure === 'peakMemory'
-  const trend =
-    isMemory && perAdditionalPeer > 0
-      ? `grows by ${formatBytes(perAdditionalPeer)} per peer`
-      : VERBS[shape]
-  return `${title} ${trend} (× ${formatNumber(factor)}).`
+  return isMemory && perAdditionalPeer > 0
+    ? `${formatBytes(perAdditionalPeer)}/peer`
+    : `× ${formatNumber(factor)}`
 }
 
 function titleOf(figure: RunsFigureName): string {

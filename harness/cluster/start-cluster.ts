@@ -28,6 +28,7 @@ import { joinPeers } from './join-peers.ts'
 import { loopback, loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
 import { LiveObserver, type LiveObserverOptions } from './packets/live-observer.ts'
 import { cycleOrigin, ProbeLog } from './packets/probe-log.ts'
+import { DepartedHosts } from './peers/departed-hosts.ts'
 import { candidateKeys } from './peers/member-keys.ts'
 import { peerFormatOf, refusePeersWith } from './peers/peer-options.ts'
 import { PeersProcess } from './peers/peers-process.ts'
@@ -295,6 +296,7 @@ async function startPeers(
   return new ScriptedPeers(
     resources.use(await PeersProcess.start(await network.addPeersHost(), setup)),
     setup,
+    new DepartedHosts(network),
   )
 }
 

@@ -333,7 +333,11 @@ async function performSweep(
   const { finishSweep, measureSweep } = await import('../measurements/sweep/sweep.ts')
   const args = [...owner.args, ...flagWords(table, owner.input)]
   const plan = { args, seed: given.seed, rounds: blocks, resumed, owner, ...foldersOf(out) }
-  const measured = await measureSweep(points, { ...plan, ...(await session.experimentContext()) })
+  const measured = await measureSweep(points, {
+    ...plan,
+    isSerial: given.serial,
+    ...(await session.experimentContext()),
+  })
   return await finishSweep(measured, { ...given, isInterrupted: session.signal.aborted })
 }
 

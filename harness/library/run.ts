@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
-import { nodesFrom } from '../cluster/peers/peer-options.ts'
+import { nodesFrom, restToRest } from '../cluster/peers/peer-options.ts'
 import { updateOptions } from '../cluster/workload/update-options.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { readEnvironment } from '../machine/environment.ts'
@@ -115,7 +115,7 @@ export async function planRun(
     nodes,
     // Among scripted peers there is no RTT, and packets are not decoded.
     bareRtt: values.bareRtt && values.peers === undefined,
-    warmupMs,
+    ...restToRest(given, warmupMs),
     thresholds,
     hosts,
     signal: session.signal,

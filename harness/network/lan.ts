@@ -13,7 +13,12 @@ export const PEER_BLOCKS = [
 /** The range of their third octet. */
 const PEER_OCTETS = { first: 64, count: 160 }
 export const PEER_HOSTS = PEER_OCTETS.count * 256
+/** The host that takes over the addresses of peers that have left. Nothing listens on it. */
+export const VACANT_HOST = `${LAN}.224.1`
 const LAN_ADDRESS = /^10\.77\.(\d+)\.\d+(?::\d+)?$/
+
+/** What a member meets at a peer's address: the peer, a host that refuses connections, or no answer at all. */
+export type Presence = 'running' | 'vacant' | 'silent'
 
 export function peerHost(index: number): string {
   return `${LAN}.${PEER_OCTETS.first + (index >> 8)}.${index & 255}`

@@ -1,8 +1,10 @@
 /** The control protocol between the harness and a virtual switch: JSON lines, with one reply per request, in order. */
+
 import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
 import type { PacketCounts } from './conditions/network-conditions.ts'
 import type { AppliedMutation, Mutation } from './damage/damage-log.ts'
+import type { Presence } from './lan.ts'
 
 export type SwitchProcessOptions = {
   readonly seed: number
@@ -40,7 +42,7 @@ export type HostNamespace = {
 export type Request =
   /**
    * Creates a virtual host. With `isExempt`, its traffic is not subject to faults and is not counted. With `hasPeers`, it
-   * has the addresses of all scripted peers.
+   * has the addresses of all scripted peers, and gets their packets unless it is the `VACANT_HOST`.
    */
   | {
       readonly ask: 'host'
@@ -58,6 +60,8 @@ export type Request =
       readonly own: number
       readonly key: string
     }
+  /** Changes where the packets for these scripted peers go. */
+  | { readonly ask: 'presence'; readonly hosts: readonly string[]; readonly presence: Presence }
   /** Registers a virtual host that is attached to another switch. `wire` is the index of that switch. */
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
   /** Starts injecting a fault. The reply has the `id` to pass to `end` and `counts`. */
@@ -74,6 +78,7 @@ export type Replies = {
   readonly host: HostNamespace
   readonly join: null
   readonly neighbour: null
+  readonly presence: null
   readonly begin: { readonly id: number; readonly atNs: number }
   /** When the conditions ended, in nanoseconds of CLOCK_MONOTONIC like `atNs`. */
   readonly end: number

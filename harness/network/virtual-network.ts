@@ -10,7 +10,7 @@ import { requireLinux } from '../machine/platform.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { PacketCounts } from './conditions/network-conditions.ts'
 import type { Mutation } from './damage/damage-log.ts'
-import { LAN, peerHost } from './lan.ts'
+import { LAN, type Presence, peerHost, VACANT_HOST } from './lan.ts'
 import {
   type Contacts,
   combineUsage,
@@ -130,11 +130,17 @@ export class VirtualNetwork implements AsyncDisposable {
     if (vswitch === undefined || !this.#isOnThisMachine) {
       throw new UserError('scripted peers need the virtual network of this machine alone')
     }
+    await vswitch.ask({ ask: 'host', address: VACANT_HOST, isExempt: false, hasPeers: true })
     const address = peerHost(0)
     return virtualHost(
       address,
       await vswitch.ask({ ask: 'host', address, isExempt: false, hasPeers: true }),
     )
+  }
+
+  /** Makes the hosts of these scripted peers refuse or drop what members send them, or brings them back. */
+  async setPresence(hosts: readonly string[], presence: Presence): Promise<void> {
+    await this.#askAll((vswitch) => vswitch.ask({ ask: 'presence', hosts, presence }))
   }
 
   /** The switch processes on this machine. */

@@ -46,6 +46,7 @@ import type { RunCaptures } from './recording/run-captures.ts'
 import { silentAgents } from './recording/run-warnings.ts'
 import { oldNewsS } from './recording/view-log.ts'
 import { type Witnessed, witnessedBy } from './recording/witnessed.ts'
+import { awaitRest, settle, type Waiting } from './rest-to-rest.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import type { RunPhases, RunState } from './run-phases.ts'
 import { executeScenario } from './scenarios/execute-scenario.ts'
@@ -58,7 +59,7 @@ export type MeasuredRunParts = {
   readonly scenario: PlannedScenario
   readonly captures: Pick<RunCaptures, 'event' | 'failed'>
   readonly sampler: CostSampler
-  readonly phases: Pick<RunPhases, 'enter'>
+  readonly phases: Pick<RunPhases, 'enter' | 'describe'>
   /** Undefined if the members run on this machine. */
   readonly hosts?: Hosts | undefined
   readonly observer: RunObserver | undefined
@@ -257,6 +258,8 @@ export class MeasuredRun {
     await options.partner?.meet('formed')
     using workload = this.workload
     workload?.start(cluster, parts.exporter && updateTracer(parts.exporter))
+    const waiting = this.#waiting(cluster, parts, this.stop)
+    if (waiting && options.warmupMs > 0) await settle(waiting)
     phases.enter('warming-up', options.warmupMs)
     if (!this.monitor?.isParallel) collectGarbage()
     await Promise.all([cluster.wait(options.warmupMs, this.stop), parts.duringWarmUp?.()])
@@ -296,6 +299,12 @@ export class MeasuredRun {
       networkUsage,
       witnessed,
     }
+  }
+
+  /** Undefined without scripted peers. */
+  #waiting(cluster: Cluster, { phases }: Parts, signal: AbortSignal): Waiting | undefined {
+    const [{ peers }, log] = [cluster, this.#peerLog]
+    return peers && log && { cluster, peers, log, phases, signal }
   }
 
   /** Applies the network conditions that hold for all packets until the end of the run. */
@@ -401,6 +410,8 @@ export class MeasuredRun {
       )
       if (!scenario.endsRun) await cluster.wait((stage.endsAtNs - cluster.nowNs()) / 1e6, end)
       await awaitSamples(cluster, measurement, options, end)
+      const waiting = options.untilRest && this.#waiting(cluster, parts, end)
+      if (waiting) await awaitRest(waiting)
       return !failure.aborted
     } catch (error) {
       const advice =

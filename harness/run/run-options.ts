@@ -140,6 +140,8 @@ export interface RunOptions
   readonly durationMs: number
   /** Measure beyond `durationMs` until this many probes were answered, for at most `maxMs` in total. */
   readonly untilSamples?: { readonly samples: number; readonly maxMs: number }
+  /** Among scripted peers: after the scenario, measure until gossip is at rest again. */
+  readonly untilRest?: true
   readonly warmupMs: number
   /** Our agents skip their JIT warm-up, which is most of their start-up. Only for runs without sub-second timings. */
   readonly isCold?: boolean
@@ -184,6 +186,8 @@ export type RunProgress = {
   readonly elapsedMs: number
   /** Undefined when the phase has no planned end. */
   readonly plannedMs: number | undefined
+  /** What a phase without a planned end is waiting for. */
+  readonly detail?: string
   readonly agentsRunning: number
   readonly agents: number
   /** Members that every agent sees alive. */

@@ -12,6 +12,7 @@ export class RunPhases implements Disposable {
   #phase: RunProgress['phase']
   #beganAtMs: number
   #plannedMs: number | undefined
+  #detail: string | undefined
   #timer: NodeJS.Timeout
   readonly #nowMs: () => number
 
@@ -34,8 +35,14 @@ export class RunPhases implements Disposable {
   enter(phase: RunProgress['phase'], plannedMs?: number): void {
     this.#phase = phase
     this.#plannedMs = plannedMs
+    this.#detail = undefined
     this.#beganAtMs = this.#nowMs()
     this.#report()
+  }
+
+  /** Says what the run is waiting for, until the next phase. */
+  describe(detail: string): void {
+    this.#detail = detail
   }
 
   [Symbol.dispose](): void {
@@ -47,6 +54,7 @@ export class RunPhases implements Disposable {
       phase: this.#phase,
       elapsedMs: this.#nowMs() - this.#beganAtMs,
       plannedMs: this.#plannedMs,
+      ...(this.#detail !== undefined && { detail: this.#detail }),
       ...this.#state(),
     })
   }

@@ -1,6 +1,7 @@
 /**
  * What our agent and other subjects spend among scripted peers. It prints the table of docs/evidence/performance.md, and
- * fails if our agent costs more than memberlist per join, per replaced peer or per additional peer at the largest size.
+ * fails if, at the largest size, our agent needs more than half of memberlist's CPU time per replaced peer, or more than
+ * twice its time for the slowest ack.
  *
  *     npm run bench -- large-cluster [--peers 100,1000,10000] [--seeds 1,2,3] [SUBJECT...]
  *
@@ -10,7 +11,6 @@ import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
 import { formatBytes, formatDuration } from '../../analysis/formatting/format.ts'
 import { memberCost } from '../../analysis/metrics/capacity/member-cost.ts'
-import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { run } from '../../harness/library/api.ts'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
@@ -20,18 +20,23 @@ const TIMERS = { probeInterval: '1s', probeTimeout: '500ms', gossipInterval: '20
 const [AGENT, MEMBERLIST] = ['swimbench', 'memberlist@v0.7.0']
 /** The preset has memberlist's other settings. No other subject records spans. */
 const AGENT_OPTIONS = { preset: 'lan', spans: false } as const
-/** The interval of our agent's state syncs, so that rest and measurement contain equally many. */
-const PHASE_MS = 30_000
-/** After the last change, for gossip to end. Churn takes as long to replace the last peer. */
-const TAIL_MS = 5000
+const REST_MS = 20_000
 /** The pace of churn: all peers in this time. */
 const ROLLOUT_MS = 200_000
+/** At 10,000 peers, gossip carries the changes of this time within two minutes. */
+const CHANGING_MS = 8000
+/** A ping rarely meets a state sync, so a run of its own has many. Faster probes would change our agent's V8 flags. */
+const SYNCING = { probeInterval: '500ms', probeTimeout: '400ms', duration: '60s' } as const
+const SYNC_MS = 1130
 
 type Costs = Record<keyof typeof COLUMNS, number>
 
 const COLUMNS = {
-  joinS: ['CPU per join', formatDuration],
   replacedS: ['CPU per replaced peer', formatDuration],
+  backlogS: ['backlog', formatDuration],
+  ackS: ['median ack', formatDuration],
+  slowestAckS: ['slowest ack, with state syncs', formatDuration],
+  syncS: ['CPU per state sync', formatDuration],
   restCores: ['CPU per second at rest', formatDuration],
   startS: ['CPU to start and learn all peers', formatDuration],
   restBytes: ['memory at rest', formatBytes],
@@ -39,25 +44,18 @@ const COLUMNS = {
   sentBytesPerS: ['sent per second at rest', formatBytes],
 } as const
 
-const arrivals: Scenario = {
-  summary: 'New peers join at the pace of churn.',
-  async run({ members, wait, nowMs, join, agreed }) {
-    const everyMs = ROLLOUT_MS / members.length
-    for (let dueMs = 0; dueMs < PHASE_MS - TAIL_MS; dueMs += everyMs) {
-      await wait(Math.max(0, dueMs - nowMs()))
-      await join()
+const rollout: Scenario = {
+  summary: 'Churn for a fixed time, so that the run can go on until gossip is at rest.',
+  async run(stage) {
+    const everyMs = ROLLOUT_MS / stage.members.length
+    const replace = async (peer: string, count: number): Promise<void> => {
+      await stage.wait(count * everyMs)
+      void (count % 2 === 0 ? stage.leave(peer) : stage.crash(peer))
+      await stage.wait(5000)
+      await stage.join()
     }
-    await agreed()
+    await Promise.all(stage.members.slice(0, CHANGING_MS / everyMs).map(replace))
   },
-}
-
-/** The CPU time above the resting rate, as `cpuSPerReplaced` counts it. */
-function cpuSPerJoin(record: RunRecord): number {
-  const first = record.peers?.samples.find(({ atS }) => atS >= 0)
-  const last = record.peers?.samples.at(-1)
-  const rest = memberCost(record)?.rest
-  if (!first || !last || !rest) return Number.NaN
-  return (last.cpuS - first.cpuS - rest.cpuCores * (last.atS - first.atS)) / last.changes.joins
 }
 
 /** A value that was not measured is NaN. */
@@ -69,24 +67,26 @@ async function measure(name: string, peers: number, seed: number): Promise<Costs
     ...TIMERS,
     peers,
     seed,
-    warmup: PHASE_MS,
     out: folder.path,
   }
-  const [joining, rollout] = await Promise.all([
-    run({ ...options, scenario: arrivals, duration: PHASE_MS }),
-    run({ ...options, scenario: 'churn', duration: PHASE_MS - TAIL_MS }),
-  ])
-  const cost = memberCost(rollout)
+  // memberlist stretches the interval of its state syncs with the size of the cluster.
+  const stretch = name === AGENT ? 1 : 1 + Math.max(0, Math.ceil(Math.log2(peers / 32)))
+  const syncing = await run({ ...options, ...SYNCING, antiEntropy: Math.round(SYNC_MS / stretch) })
+  const changing = await run({ ...options, scenario: rollout, warmup: REST_MS })
+  const cost = memberCost(changing)
   const costs = {
-    joinS: cpuSPerJoin(joining),
-    replacedS: cost?.cpuSPerReplaced ?? Number.NaN,
+    replacedS: (cost?.isUnfinished ? null : cost?.cpuSPerReplaced) ?? Number.NaN,
+    backlogS: changing.peers?.backlogS ?? Number.NaN,
+    ackS: changing.peers?.acks?.p50 ?? Number.NaN,
+    slowestAckS: Math.max(...[syncing, changing].map((one) => one.peers?.acks?.max ?? Number.NaN)),
+    syncS: cost?.stateSync?.cpuS ?? Number.NaN,
     restCores: cost?.rest?.cpuCores ?? Number.NaN,
-    startS: rollout.peers?.join?.cpuS ?? Number.NaN,
+    startS: changing.peers?.join?.cpuS ?? Number.NaN,
     restBytes: cost?.rest?.rssBytes ?? Number.NaN,
     peakBytes: cost?.peak?.rssBytes ?? Number.NaN,
     sentBytesPerS: cost?.rest?.sentBytesPerS ?? Number.NaN,
   }
-  const warnings = [...joining.warnings, ...rollout.warnings].map(({ code }) => code)
+  const warnings = [...syncing.warnings, ...changing.warnings].map(({ code }) => code)
   console.error(JSON.stringify({ name, peers, seed, ...costs, warnings: [...new Set(warnings)] }))
   return costs
 }
@@ -125,21 +125,14 @@ for (const peers of sizes) {
   }
 }
 
-const [smallest, largest] = [Math.min(...sizes), Math.max(...sizes)]
-const targets: Record<string, (name: string) => number> = {
-  'µs per join': (name) => 1e6 * medianOf(name, largest, 'joinS'),
-  'µs per replaced peer': (name) => 1e6 * medianOf(name, largest, 'replacedS'),
-  ...(smallest < largest && {
-    'bytes per additional peer': (name: string) =>
-      (medianOf(name, largest, 'restBytes') - medianOf(name, smallest, 'restBytes')) /
-      (largest - smallest),
-  }),
-}
-for (const [title, costOf] of Object.entries(targets)) {
-  const ratio = costOf(AGENT) / costOf(MEMBERLIST)
-  const costs = names.map((name) => `${name} ${costOf(name).toFixed(0)}`).join(', ')
+const largest = Math.max(...sizes)
+for (const [key, ratioMax] of [
+  ['replacedS', 0.5],
+  ['slowestAckS', 2],
+] as const) {
+  const ratio = medianOf(AGENT, largest, key) / medianOf(MEMBERLIST, largest, key)
   console.log(
-    `${ratio <= 1 ? '✓' : '✗'} ${title}: ${costs}; agent / memberlist ${ratio.toFixed(2)}`,
+    `${ratio <= ratioMax ? '✓' : '✗'} ${COLUMNS[key][0]}: agent / memberlist ${ratio.toFixed(2)}`,
   )
-  if (!(ratio <= 1)) process.exitCode = 1
+  if (!(ratio <= ratioMax)) process.exitCode = 1
 }

@@ -78,7 +78,19 @@ export const GROUPS: readonly Group[] = [
   {
     title: 'Among scripted peers',
     metrics: {
-      'peers.cpuPerReplaced': ['CPU time above rest, per replaced peer', '/proc'],
+      'peers.cpuPerReplaced': [
+        'CPU time above rest until gossip is at rest again, per replaced peer',
+        '/proc',
+      ],
+      'peers.backlog': ['From the last change until gossip is at rest', 'Peers'],
+      'peers.changesPerSecondMax': [
+        'The pace of replacements that gossip carries; only if it was saturated',
+        'Peers',
+      ],
+      'peers.acks.p50': ["From a ping's arrival to its ack", 'Packet timestamps'],
+      'peers.acks.p99': ["From a ping's arrival to its ack", 'Packet timestamps'],
+      'peers.acks.max': ["From a ping's arrival to its ack", 'Packet timestamps'],
+      'peers.acks.late': ['Pings without an ack within the probe timeout', 'Packet timestamps'],
       'peers.joinTime': ['From its first message until the member lists every peer', 'Views'],
       'peers.joinCpu': ['Its CPU time until then, with start-up', '/proc'],
       'peers.restCpu': ['Use of one core at rest', '/proc'],
@@ -90,6 +102,6 @@ export const GROUPS: readonly Group[] = [
       'peers.restReceived': ['Received per second at rest', 'Virtual network'],
       'peers.peakReceived': ['The same at the peak', 'Virtual network'],
     },
-    note: 'Rest is the measurement if nothing changed in it, and otherwise the warm-up. A peak is the highest of samples about a second apart.\n`compare --cost` has [measures of its own](../concepts/cost.md#measures).',
+    note: 'Rest is the measurement if nothing changed in it, and otherwise the warm-up; state syncs are spread over their interval.\nA peak is the highest of samples about a second apart, or a second with a state sync. An unfinished cost misses its threshold.\n`compare --cost` has [measures of its own](../concepts/cost.md#measures).',
   },
 ]

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { planRun } from '../../harness/library/run.ts'
+import { startCommand } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
+import { peerHost } from '../../harness/network/lan.ts'
+import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { serfAgent } from '../../harness/subjects/serf/agent.ts'
@@ -41,6 +44,8 @@ async function rollOut(subject, more = {}) {
   assert.ok(changes.joins >= 4 && changes.joins === changes.leaves + changes.crashes)
   const [first, last] = [samples.find(({ atS }) => atS === 0), samples.at(-1)]
   assert.equal(last.missing, 0)
+  const { probes, gossip } = record.peers.sentByKind
+  assert.ok(probes > 0 && gossip > 0)
   assert.ok(last.cpuS > first.cpuS && last.received.bytes > first.received.bytes)
   return record
 }
@@ -60,7 +65,9 @@ function serfWith(program) {
 
 describe('a rollout among 300 peers', { concurrency: true }, () => {
   test('our agent, with updates', { skip: noNetwork }, async () => {
-    assert.ok((await rollOut('swimbench', { updates: 20, spans: false })).peers.updatesReceived > 0)
+    const { peers } = await rollOut('swimbench', { updates: 20, spans: false })
+    assert.ok(peers.updatesReceived > 0 && peers.sentByKind.application > 0)
+    assert.equal(peers.backlogS, null)
   })
 
   test('two members of memberlist, through the switch', { skip: noMemberlist }, async () => {
@@ -80,3 +87,36 @@ describe('a rollout among 300 peers', { concurrency: true }, () => {
     await assert.rejects(rollOut(adapter.key), /unknown key/)
   })
 })
+
+for (const forwarding of ['kernel', 'switch']) {
+  test(`a departed host drops or refuses connections, through the ${forwarding}`, {
+    skip: noNetwork,
+  }, async () => {
+    await using network = await VirtualNetwork.open({ seed: 1, forwarding })
+    const [member, peers] = [await network.addHost(), await network.addPeersHost()]
+    const inHost = (host, code) => {
+      const { file, args } = host.enter(process.execPath, ['-e', code])
+      return startCommand(file, args, { bound: true })
+    }
+    const server = await inHost(
+      peers,
+      "net.createServer((one) => one.destroy()).listen(1234, '0.0.0.0', () => console.log())",
+    )
+    await server.lines().next()
+    await network.setPresence([peerHost(0), peerHost(2)], 'silent')
+    await network.setPresence([peerHost(1)], 'vacant')
+    await network.setPresence([peerHost(2)], 'running')
+    // The silent host is dialled first, so any answer from it would come before those of the others.
+    const client = await inHost(
+      member,
+      `const ends = []
+      for (const [index, host] of ${JSON.stringify([0, 1, 2].map(peerHost))}.entries()) {
+        const end = (how) => ends.push(index + ' ' + how) === 2 && console.log(ends.sort().join())
+        net.connect(1234, host).on('connect', () => end('open')).on('error', ({ code }) => end(code))
+      }`,
+    )
+    const { value } = await client.lines().next()
+    await Promise.all([server, client].map((command) => command.endWithin(0)))
+    assert.equal(value, '1 ECONNREFUSED,2 open')
+  })
+}

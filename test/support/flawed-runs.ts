@@ -2,6 +2,14 @@
 import { PANIC, SHORT_OF_CPU } from './mock-executor.ts'
 import { sampleRun } from './sample-run.ts'
 
+const PEERS = {
+  count: 100,
+  known: 100,
+  join: null,
+  changes: { joins: 0, leaves: 0, crashes: 0, pauses: 0, updates: 0 },
+  samples: [],
+}
+
 export const FLAWLESS = sampleRun({ agents: 3, durationS: 5 }).record
 const CRASHED = sampleRun({ agents: 4, durationS: 30, crashes: 1 }).record
 const EXIT = { members: ['a'], code: 2, signal: null, afterS: 1, lastLines: [PANIC] }
@@ -108,6 +116,9 @@ export const FLAWS = {
   backlog: updates({ growth: { of: 'queue', from: 1, to: 90 } }),
   'updates-unjudged': updates({ tooShort: true }),
   overwhelmed: warned('datagrams-dropped'),
+  'gossip-saturated': { ...warned('gossip-saturated'), peers: { ...PEERS, backlogS: 130 } },
+  'cost-unfinished': warned('cost-unfinished'),
+  'late-acks': { peers: { ...PEERS, acks: { count: 30, late: 4, timeoutS: 0.5, slowest: [] } } },
   'gossip-backlog': warned('gossip-saturated'),
   'updates-unchecked': updates({ unchecked: 90, prefixChars: 24 }),
   'recovery-unseen': fault('pause', { endedAtS: 2 }),

@@ -15,8 +15,10 @@ import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.t
 import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { mayHideSuspicions, reportedStates } from '../../metrics/detection/reported-states.ts'
 import {
+  COST_UNFINISHED,
   DATAGRAMS_DROPPED,
   GOSSIP_SATURATED,
+  lateAcksText,
   PEERS_BEHIND,
   PEERS_FAILED,
   PEERS_MISLISTED,
@@ -188,7 +190,12 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
   backlog: (record) => ofUpdates(record, 'backlog', 'Compare at a lower --updates rate'),
   'updates-unjudged': (record) => ofUpdates(record, 'unjudged', 'Use a longer --duration.'),
   overwhelmed: (record) => warned(record, [DATAGRAMS_DROPPED, PEERS_SUSPECTED]),
-  'gossip-backlog': (record) => warned(record, [GOSSIP_SATURATED, PEERS_UNSETTLED]),
+  // A backlog that was followed to its end is a finding, and leaves the costs comparable.
+  'gossip-saturated': (record) => !!record.peers?.backlogS && warned(record, [GOSSIP_SATURATED]),
+  'gossip-backlog': (record) =>
+    warned(record, [PEERS_UNSETTLED, ...(record.peers?.backlogS ? [] : [GOSSIP_SATURATED])]),
+  'cost-unfinished': (record) => warned(record, [COST_UNFINISHED]),
+  'late-acks': lateAcksText,
   'updates-unchecked': (record) => ofUpdates(record, 'unchecked'),
   'memory-growth': (record) => warned(record, [MEMORY_GROWTH]),
   'many-errors': (record) => {

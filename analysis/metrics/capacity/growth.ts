@@ -2,10 +2,13 @@
  * How a cost grows with the cluster. It is judged between the two largest sizes, where a member's fixed costs hide the
  * least, by the exponent k for which cost ∝ size^k.
  */
-import { median } from 'simple-statistics'
 
-/** The value of each run at one cluster size. */
-export type CostAtSize = { readonly peers: number; readonly values: readonly number[] }
+/** The value of each run at one cluster size, and the estimate that a report shows for them. */
+export type CostAtSize = {
+  readonly peers: number
+  readonly values: readonly number[]
+  readonly mean: number
+}
 
 export type GrowthShape = (typeof SHAPES)[number][0] | 'unclear'
 
@@ -13,7 +16,7 @@ export type Growth = {
   readonly shape: GrowthShape
   readonly fromPeers: number
   readonly toPeers: number
-  /** The ratio of the two medians. */
+  /** The ratio of the two estimates. */
   readonly factor: number
   readonly perAdditionalPeer: number
 }
@@ -41,7 +44,7 @@ export function growthOf(costs: readonly CostAtSize[]): Growth | undefined {
 
   const exponentOf = (ratio: number): number =>
     Math.log(ratio) / Math.log(large.peers / small.peers)
-  const [before, after] = [median([...small.values]), median([...large.values])]
+  const [before, after] = [small.mean, large.mean]
   const lowest = exponentOf(Math.min(...large.values) / Math.max(...small.values))
   const highest = exponentOf(Math.max(...large.values) / Math.min(...small.values))
   const [shape = 'quadratic'] = SHAPES.find(([, below]) => exponentOf(after / before) < below) ?? []

@@ -3,8 +3,10 @@
  * method moves a metric although the implementation is no faster or slower.
  */
 import type { MeasurementMethods, RunValues } from '../../records/comparison.ts'
+import type { PeersRecord } from '../../records/peers.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
+import { isUnfinished } from '../capacity/backlog.ts'
 
 /**
  * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
@@ -18,6 +20,7 @@ const GROUPS: readonly (readonly [keyof MeasurementMethods, string])[] = [
   ['rtt', 'RTT'],
   ['baseline', 'baseline RTT'],
   ['resources', 'CPU and memory'],
+  ['peers', 'the costs among scripted peers'],
 ]
 
 /** These descriptions are stored with comparisons, where they also identify the RTT source. */
@@ -52,7 +55,13 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
     ...(record.cpu.perAgent !== null && {
       resources: methodVersion < 3 ? mainProcess : 'whole process tree',
     }),
+    ...(record.peers && { peers: peersMethodOf(record.peers) }),
   }
+}
+
+function peersMethodOf(peers: PeersRecord): string {
+  if (peers.backlogS === undefined) return 'as in 0.7.0, without settling and without the backlog'
+  return isUnfinished(peers) ? 'from rest, without the whole backlog' : 'from rest to rest'
 }
 
 /** The source of a run's RTT samples. It is derived for records that predate the `rttSource` field. */

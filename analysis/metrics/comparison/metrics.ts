@@ -8,6 +8,7 @@ import type { Values } from '../../records/field.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { Updates } from '../../records/updates.ts'
+import { replacedIn } from '../capacity/backlog.ts'
 import { memberCost, type Usage } from '../capacity/member-cost.ts'
 import { type DetectionStages, detectionStages } from '../detection/detection-stages.ts'
 import { healingsOf } from '../detection/healings.ts'
@@ -252,6 +253,32 @@ export const CATALOGUE = catalogue([
     'seconds',
     (run) => memberCost(run)?.cpuSPerReplaced,
   ),
+  peerMetric('backlog', 'backlog after the last change', 'seconds', ({ peers }) =>
+    typeof peers?.changedAtS === 'number' ? peers.backlogS : null,
+  ),
+  peerMetric(
+    'changesPerSecondMax',
+    'replacements that gossip carries',
+    'per-second',
+    ({ peers }) => peers?.changesPerSecondMax,
+    { better: 'higher' },
+  ),
+  ...(['p50', 'p99', 'max'] as const).map((name) =>
+    peerMetric(
+      `acks.${name}`,
+      `ack latency ${name}`,
+      'seconds',
+      ({ peers }) => peers?.acks?.[name],
+    ),
+  ),
+  peerMetric(
+    'acks.late',
+    'late acks',
+    'count',
+    // Under a network fault no ping is timed.
+    ({ peers }) => (peers?.acks?.count || peers?.acks?.late ? peers.acks.late : null),
+    { marginAbsolute: RARE_EVENT.marginAbsolute },
+  ),
   peerMetric('joinCpu', 'CPU time to start and join', 'seconds', ({ peers }) => peers?.join?.cpuS),
   peerMetric(
     'joinTime',
@@ -302,7 +329,14 @@ export function usualMetrics(hasCrashes: boolean, hasUpdates = false): readonly 
 /** The default metrics among scripted peers, in any scenario. */
 export const PEER_METRICS: readonly string[] = ['cpu.perAgent', 'memory.perAgent']
 
+/** With fewer, the cost of each is lost in the noise of the resting rate. */
+const REPLACED_MIN = 20
+
 export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readonly string[] {
+  // A run that waits for its backlog has a length of its own, which would dilute a rate.
+  const isRollout = (run: RunRecord | undefined): boolean =>
+    !!run?.peers?.backlogS && replacedIn(run.peers.changes) >= REPLACED_MIN
+  if (runs.length > 0 && runs.every(isRollout)) return ['peers.cpuPerReplaced', 'memory.perAgent']
   if (runs.some((run) => run?.peers)) return PEER_METRICS
   return usualMetrics(
     runs.some((run) => run?.detection.length),
@@ -357,9 +391,12 @@ function peerMetric(
   title: string,
   unit: Quantity['unit'],
   of: Metric['of'],
+  details: Details = {},
 ): Definition {
-  const sweep = { key, heading: title }
-  return metric(`peers.${key}`, title, unit, (run) => of(run) ?? null, { sweep })
+  // `acks.p50` becomes `acksP50`.
+  const sweepKey = key.replace(/\.(.)/, (_, letter: string) => letter.toUpperCase())
+  const sweep = { key: sweepKey, heading: title }
+  return metric(`peers.${key}`, title, unit, (run) => of(run) ?? null, { sweep, ...details })
 }
 
 function restAndPeak(

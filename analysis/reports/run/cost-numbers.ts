@@ -8,9 +8,18 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { type MemberCost, memberCost } from '../../metrics/capacity/member-cost.ts'
+import { type MemberCost, memberCost, type Usage } from '../../metrics/capacity/member-cost.ts'
+import { ackCauseText, backlogText } from '../../metrics/peers.ts'
+import type { Acks, BytesByKind, PeersRecord } from '../../records/peers.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type HeadlineNumber, numberOf } from '../document.ts'
+import { type Block, type HeadlineNumber, numberOf, part, presentOf, tableOf } from '../document.ts'
+
+const KINDS: Readonly<Record<keyof BytesByKind, string>> = {
+  gossip: 'gossip',
+  stateSyncs: 'state syncs',
+  probes: 'probes',
+  application: 'application',
+}
 
 /** The clause for the verdict. Empty if the cost is unknown. */
 export function costClauses(record: RunRecord): string[] {
@@ -23,10 +32,32 @@ export function costClauses(record: RunRecord): string[] {
   return [`one member uses ${cpu} and up to ${formatBytes(peak.rssBytes)}`]
 }
 
+/** Each resource at rest, while the peers changed, and at its peak. */
+export function costTable(record: RunRecord): Block | undefined {
+  const { rest, rollout, peak } = memberCost(record) ?? {}
+  if (peak === undefined) return undefined
+  const usages = rollout === undefined ? [rest, peak] : [rest, rollout, peak]
+  const rate = (bytesPerS: number | null | undefined): string =>
+    typeof bytesPerS === 'number' ? `${formatBytes(bytesPerS)}/s` : ABSENT
+  const row = (label: string, cell: (usage: Usage | undefined) => string): string[] => [
+    label,
+    ...usages.map(cell),
+  ]
+  return tableOf('Cost of a member', {
+    columns: ['', 'at rest', ...(rollout ? ['rollout'] : []), 'peak'],
+    rows: [
+      row('CPU, of one core', (usage) => formatPercent(usage?.cpuCores)),
+      row('Memory', (usage) => formatBytes(usage?.rssBytes)),
+      row('Sent', (usage) => rate(usage?.sentBytesPerS)),
+      row('Received', (usage) => rate(usage?.receivedBytesPerS)),
+    ],
+  })
+}
+
 export function costNumbers(record: RunRecord): HeadlineNumber[] {
   const { peers } = record
   if (peers === undefined) return []
-  const { join, known, count } = peers
+  const { join, known, count, acks, sentByKind } = peers
   const joinNumber: HeadlineNumber = {
     label: 'Join time',
     value: formatDuration(join?.durationS),
@@ -37,30 +68,79 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
   }
   const cost = memberCost(record)
   if (cost?.peak === undefined) return [joinNumber]
-  const { rest, peak, restDurationS } = cost
-  const rate = (bytesPerS: number | null | undefined): string =>
-    typeof bytesPerS === 'number' ? `${formatBytes(bytesPerS)}/s` : ABSENT
-  const resource = (label: string, atRest: string, atPeak: string): HeadlineNumber =>
-    numberOf(`${label} at rest`, atRest, `${atPeak} at the peak`)
-  const restNote = 'a state sync counts only if it fell into that time'
-  return [
-    resource('CPU', formatPercent(rest?.cpuCores), `of one core; ${formatPercent(peak.cpuCores)}`),
-    resource('Memory', formatBytes(rest?.rssBytes), formatBytes(peak.rssBytes)),
-    resource('Sent', rate(rest?.sentBytesPerS), rate(peak.sentBytesPerS)),
-    resource('Received', rate(rest?.receivedBytesPerS), rate(peak.receivedBytesPerS)),
-    ...replacementNumbers(cost),
-    joinNumber,
-    { ...numberOf('Time at rest', formatDurationShort(restDurationS), restNote), isMethod: true },
-    {
-      ...numberOf('RTT, detection', 'omitted', 'they would time the scripted peers'),
-      isMethod: true,
-    },
+  const restNote = cost.stateSync
+    ? 'state syncs are spread over their interval'
+    : 'a state sync counts only if it fell into that time'
+  const methods = [
+    numberOf('Time at rest', formatDurationShort(cost.restDurationS), restNote),
+    numberOf('RTT, detection', 'omitted', 'they would time the scripted peers'),
   ]
+  return presentOf([
+    replacementNumber(cost),
+    backlogNumber(peers),
+    acks ? ackNumber(acks) : undefined,
+    sentByKind ? sentNumber(sentByKind) : undefined,
+    syncNumber(cost, peers),
+    joinNumber,
+    ...methods.map((number) => ({ ...number, isMethod: true })),
+  ])
 }
 
-function replacementNumbers({ replaced, cpuSPerReplaced }: MemberCost): HeadlineNumber[] {
-  if (replaced === 0) return []
-  const note =
-    cpuSPerReplaced === null ? '' : `${formatDuration(cpuSPerReplaced)} of extra CPU time for each`
-  return [numberOf('Replaced peers', formatCount(replaced), note)]
+export function slowAcksPart({ peers }: RunRecord): Block | undefined {
+  const rows = (peers?.acks?.slowest ?? []).map((ack) => [
+    formatDuration(ack.durationS),
+    formatDuration(ack.atS),
+    ackCauseText(ack) || 'unknown',
+  ])
+  return part('detail', 'slow-acks', 'Slowest acks', [
+    tableOf('Slowest acks', { columns: ['latency', 'at', 'cause'], rows }, { texts: [2] }),
+  ])
+}
+
+function replacementNumber(cost: MemberCost): HeadlineNumber | undefined {
+  const { replaced, cpuSPerReplaced, isUnfinished } = cost
+  if (replaced === 0) return undefined
+  const each = `${isUnfinished ? 'at least ' : ''}${formatDuration(cpuSPerReplaced)}`
+  const note = cpuSPerReplaced === null ? '' : `${each} of extra CPU time for each`
+  return numberOf('Replaced peers', formatCount(replaced), note)
+}
+
+function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
+  if (typeof peers.changedAtS !== 'number') return undefined
+  return peers.backlogS === null
+    ? numberOf('Backlog', 'unfinished', 'gossip was not at rest when the run ended')
+    : numberOf('Backlog', backlogText(peers), 'from the last change until gossip was at rest')
+}
+
+function ackNumber({ count, p50, p99, max, late, slowest }: Acks): HeadlineNumber {
+  if (count + late === 0) return numberOf('Ack latency', ABSENT, 'no ping was timed')
+  const notes = [
+    ...(p99 === null ? [] : [`p99 ${formatDuration(p99)}`]),
+    ...(max === null ? [] : [`max ${formatDuration(max)} ${ackCauseText(slowest[0])}`.trimEnd()]),
+    late === 0 ? `none of ${formatCount(count)} was late` : `${formatCount(late)} late`,
+  ]
+  const value = p50 === null ? ABSENT : `p50 ${formatDuration(p50)}`
+  return { label: 'Ack latency', value, note: notes.join('; '), alarming: late > 0 }
+}
+
+function sentNumber(sent: BytesByKind): HeadlineNumber {
+  const totalBytes = Object.values(sent).reduce((sum, bytes) => sum + bytes, 0)
+  const shares = (Object.keys(KINDS) as (keyof BytesByKind)[])
+    .filter((kind) => sent[kind] > 0)
+    .sort((a, b) => sent[b] - sent[a])
+    .map((kind) => `${KINDS[kind]} ${formatPercent(sent[kind] / totalBytes)}`)
+  return numberOf('Sent in all', formatBytes(totalBytes), shares.join(', '))
+}
+
+function syncNumber(
+  { stateSync }: MemberCost,
+  { syncsPerS }: PeersRecord,
+): HeadlineNumber | undefined {
+  if (stateSync === undefined) return undefined
+  const { cpuS, sentBytes } = stateSync
+  // A small one can vanish in the noise of the resting rate.
+  const cpu = cpuS > 0 ? `, ${formatDuration(cpuS)} of CPU time` : ''
+  const period = syncsPerS ? `, about every ${formatDurationShort(1 / syncsPerS)}` : ''
+  const sent = Number.isNaN(sentBytes) ? ABSENT : formatBytes(Math.round(sentBytes))
+  return numberOf('State sync', sent, `sent${cpu}${period}`)
 }

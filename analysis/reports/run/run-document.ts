@@ -23,6 +23,7 @@ import { syscallBlocks } from '../syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
+import { costTable, slowAcksPart } from './cost-numbers.ts'
 import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
@@ -56,7 +57,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   const agents = agentTable(record.perAgent)
   const mainCharts = mainChartIds(record)
     .flatMap((main) => charts.filter(({ id }) => id === main))
-    .slice(0, 2)
+    .slice(0, record.peers ? undefined : 2)
   const chartsWithId = (...ids: readonly string[]) =>
     charts.filter((chart) => ids.includes(chart.id) && !mainCharts.includes(chart))
   const detection = part('detail', 'detection-and-accusations', 'Failure detection', [
@@ -80,6 +81,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     probeText(record),
   ])
   const blocks: (Block | undefined)[] = [
+    costTable(record),
     { kind: 'numbers', numbers: headline },
     // After a crash the slowest probes are those to the dead member, which need no explanation.
     hasCrashes ? undefined : textOf(causeSummary(record.slowest)),
@@ -105,8 +107,9 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     hasCrashes ? undefined : detection,
     hostsPart(record, probes),
     slowCycles(record),
+    slowAcksPart(record),
     part('detail', 'load', 'Message load and resource use', [
-      chartsOf(chartsWithId('message-load', 'resources', ...MEMBER_COST_CHARTS)),
+      chartsOf(chartsWithId('message-load', 'resources')),
       { kind: 'facts', facts: loadFacts(record) },
       trafficTable(record),
     ]),
@@ -132,7 +135,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   }
 }
 
-/** The page opens with the first two of these that the run has. With updates, it opens with their part instead. */
+/** The page opens with the first two of these that the run has, or with all among peers. With updates, it opens with their part instead. */
 function mainChartIds({ updates, faults, peers }: RunRecord): readonly string[] {
   if (peers !== undefined) return MEMBER_COST_CHARTS
   if (updates !== undefined) return []

@@ -85,6 +85,7 @@ export function progressLine(
   const parts = [
     paint('bold', truncate(phase, columns)),
     elapsedText(progress),
+    progress.detail ?? '',
     memberCountText(progress),
     progress.probes > 0 ? plural(progress.probes, 'probe') : '',
     progress.rttP50Ms === undefined ? '' : `p50 ${formatDuration(progress.rttP50Ms / 1000)}`,

@@ -1,9 +1,24 @@
 /** The interface through which a run and its scenario control a cluster's scripted peers. `../peers/` implements it. */
-import type { PeerChanges, ScriptCounts } from '../../../analysis/records/peers.ts'
+import type {
+  Acks,
+  BytesByKind,
+  PeerChanges,
+  ScriptCounts,
+} from '../../../analysis/records/peers.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { ReceivedEvent } from './member-rows.ts'
 import type { PeerView } from './reported-views.ts'
+
+/** What lies ahead of a real member at the cluster's present size. */
+export type Outlook = {
+  /** How long gossip needs for the transmissions that are queued. */
+  readonly queuedS: number
+  /** The same for everything that was ever queued, had nothing been replaced by a newer broadcast. */
+  readonly offeredS: number
+  /** Its periodic state syncs over a connection, whichever side starts them. */
+  readonly syncsPerS: number
+}
 
 /** The state of the peers' process. Totals count from its start. */
 export type ScriptStatus = {
@@ -11,6 +26,13 @@ export type ScriptStatus = {
   readonly isDraining: boolean
   /** The broadcasts that gossip has not yet had room to send even once. */
   readonly backlog: number
+  /** Null for paced peers. */
+  readonly outlook: Outlook | null
+  /** What all real members have sent to running peers, and the gossip that they were sent, since the cluster formed. */
+  readonly sentByKind: BytesByKind
+  readonly gossipReceivedBytes: number
+  /** The state syncs over a connection: those with which a peer joined, and all others. */
+  readonly syncs: { readonly periodic: number; readonly joins: number }
   /** The longest delay of a timer since the previous status. */
   readonly lagS: number
   readonly cpuS: number
@@ -31,6 +53,10 @@ export interface Peers {
   /** Those that have neither crashed nor left. */
   readonly running: readonly string[]
   readonly changes: Readonly<PeerChanges>
+  /** When a peer last joined, went, paused or resumed. */
+  readonly changedAtNs: number | undefined
+  /** That of the real members, if they have reported it. */
+  readonly probeIntervalMs: number
   /** Rejects if the peers' process ends unexpectedly. Never resolves. */
   readonly failed: Promise<never>
 
@@ -38,6 +64,8 @@ export interface Peers {
   readonly known: number
   /** The most running peers that one real member does not list as alive now. */
   readonly missing: number
+  /** The most peers that one real member lists although they have gone, or does not list although they answer. */
+  readonly outdated: number
   /** The application updates that the real members have reported. */
   readonly updatesReceived: number
   /** Whether no real member lists the peer as alive or suspect. */
@@ -63,6 +91,8 @@ export interface Peers {
    * at any time, also after the stop.
    */
   misconduct(): Warning[]
+  /** Times the real members' acks from now on. The returned function summarizes them. */
+  timeAcks(): () => Acks
   /** Keeps the effects of a network fault from counting as misconduct, until the returned function is called. */
   allowFor(conditions: Conditions): () => void
   /** The members are about to be stopped, so their conduct is no longer judged. */

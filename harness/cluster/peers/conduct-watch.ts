@@ -1,4 +1,4 @@
-/** Follows what the real members and the peers send each other, and gives each member's `MemberConduct` its steps. */
+/** Follows what the real members and the peers send each other, and feeds it to each member's `MemberConduct` and to the `AckLog`. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -8,6 +8,7 @@ import { pidsOfTree } from '../../machine/process-tree.ts'
 import { readTreeTimes, type TreeTimes } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { type Conditions, combine, NO_FAULTS } from '../../network/conditions/conditions.ts'
+import type { AckLog, Activity } from './ack-log.ts'
 import { type Limits, MemberConduct, type Step } from './member-conduct.ts'
 import type { Exchanges } from './process/control.ts'
 
@@ -17,6 +18,8 @@ export type WatchedPeers = {
   readonly isPaced: boolean
   protocol(): ProtocolConfig
   exchanges(): Promise<Exchanges>
+  /** Whether the peer runs, and the member knows that. It may ignore the pings of others. */
+  isAcquainted(member: string, peer: string): boolean
   listsGone(member: string, peer: string): boolean
   unlistedBy(member: string): string[]
   hasDropped(member: string, peer: string): boolean
@@ -37,6 +40,7 @@ const BACKLOG_MAX = 100
 export class ConductWatch {
   /** The network faults in force. */
   readonly conditions = new Set<Conditions>()
+  ackLog: AckLog | undefined
   readonly #peers: WatchedPeers
   /** By process, because a member that is restarted begins anew. */
   readonly #conducts = new Map<number, MemberConduct>()
@@ -56,7 +60,7 @@ export class ConductWatch {
       if (exchanges === undefined || signal.aborted) return
       const elapsedMs = performance.now() - lastMs
       lastMs += elapsedMs
-      for (const member of members()) this.#step(member, exchanges, elapsedMs, conditions)
+      this.#stepAll(members(), exchanges, elapsedMs, conditions)
     }
   }
 
@@ -70,10 +74,32 @@ export class ConductWatch {
     return all.filter(({ code }, index) => all.findIndex((one) => one.code === code) === index)
   }
 
+  #stepAll(
+    members: readonly WatchedMember[],
+    exchanges: Exchanges,
+    elapsedMs: number,
+    conditions: readonly Conditions[],
+  ): void {
+    const peers = this.#peers
+    const pings = exchanges.pings.filter(
+      ({ member, from }) => peers.isPaced || peers.isAcquainted(member, from),
+    )
+    const activity = new Map<string, Activity>()
+    for (const member of members) {
+      const spent = this.#readActivity(member.pid)
+      activity.set(member.address, spent)
+      const ownMs = this.#ownMs(member.pid, spent, elapsedMs)
+      this.#step(member, { ...exchanges, pings }, ownMs, conditions)
+    }
+    // Under a network fault, the time until an ack is not the member's own.
+    const timed = pings.filter(({ member }) => conditions.length === 0 && activity.has(member))
+    this.ackLog?.take({ ...exchanges, pings: timed, activity })
+  }
+
   #step(
     { address, pid }: WatchedMember,
     { pings, acks, departures, backlog }: Exchanges,
-    elapsedMs: number,
+    ownMs: number,
     conditions: readonly Conditions[],
   ): void {
     const peers = this.#peers
@@ -82,7 +108,7 @@ export class ConductWatch {
       pings: pings.filter(({ member }) => member === address),
       acks,
       departures: departures.filter(({ member }) => member === address),
-      ownMs: this.#ownMs(pid, elapsedMs),
+      ownMs,
       lossChance,
       listsGone: (peer) => peers.listsGone(address, peer),
       unlisted: backlog > (peers.isPaced ? 0 : BACKLOG_MAX) ? [] : peers.unlistedBy(address),
@@ -107,18 +133,22 @@ export class ConductWatch {
     }
   }
 
-  /**
-   * The part of a step in which the member did not wait for a CPU. If a tool slows it, only its idle time counts: a
-   * member that is stopped or deadlocked does not run at all.
-   */
-  #ownMs(pid: number, elapsedMs: number): number {
+  #readActivity(pid: number): Activity {
     const [before, after] = [this.#times.get(pid), readTreeTimes(pid)]
     this.#times.set(pid, after)
     const spentMs = (key: 'usedS' | 'waitedS'): number =>
       before && after ? Math.max(0, after[key] - before[key]) * 1000 : 0
+    return { usedMs: spentMs('usedS'), waitedMs: spentMs('waitedS') }
+  }
+
+  /**
+   * The part of a step in which the member did not wait for a CPU. If a tool slows it, only its idle time counts: a
+   * member that is stopped or deadlocked does not run at all.
+   */
+  #ownMs(pid: number, { usedMs, waitedMs }: Activity, elapsedMs: number): number {
     // The time in a tracer's hands looks like sleep.
-    if (spentMs('usedS') > 0 && pidsOfTree(pid).some(isTraced)) return 0
-    const excusedMs = spentMs('waitedS') + (this.#peers.isPaced ? spentMs('usedS') : 0)
+    if (usedMs > 0 && pidsOfTree(pid).some(isTraced)) return 0
+    const excusedMs = waitedMs + (this.#peers.isPaced ? usedMs : 0)
     return Math.max(0, Math.min(STEP_MS_MAX, elapsedMs - excusedMs))
   }
 }

@@ -11,7 +11,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Exchanges } from './process/control.ts'
 
 /** What happened since the previous step. */
-export type Step = Omit<Exchanges, 'backlog'> & {
+export type Step = Pick<Exchanges, 'pings' | 'acks' | 'departures'> & {
   /** The time that the member had to itself. */
   readonly ownMs: number
   /** The chance that injected faults lose or hold up a packet, or its answer. */

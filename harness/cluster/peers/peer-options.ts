@@ -31,6 +31,30 @@ export function nodesFrom(given: Sizes, defaultNodes: number): number {
   return given.nodes ?? defaultNodes
 }
 
+/** A scenario's cost is what exceeds the rate in the warm-up, so that rate needs this long to measure. */
+const REST_MS = 10_000
+
+type Timing = {
+  readonly peers?: number | undefined
+  readonly duration?: number | undefined
+  readonly warmup?: number | undefined
+  readonly scenario?: unknown
+  readonly updates?: unknown
+}
+
+/** How a run among peers replaces the default warm-up and duration. `given` has the options without their defaults. */
+export function restToRest(
+  given: Timing,
+  warmupMs: number,
+): { warmupMs: number; untilRest?: true } {
+  if (given.peers === undefined) return { warmupMs }
+  const isQuiet = (given.scenario ?? 'steady') === 'steady' && given.updates === undefined
+  return {
+    warmupMs: given.warmup ?? Math.max(warmupMs, isQuiet ? 0 : REST_MS),
+    ...(given.duration === undefined && !isQuiet && { untilRest: true }),
+  }
+}
+
 /** Throws if scripted peers cannot talk to this program. */
 export function peerFormatOf(program: MemberProgram): FormatName {
   const { name, isOurs, isBuiltIn, adapted } = program

@@ -29,18 +29,29 @@ export class PeerViews {
     return this.#running
   }
 
+  get members(): string[] {
+    return [...this.#views.keys()]
+  }
+
   get missing(): number {
     return Math.max(0, ...[...this.#views.values()].map(({ missing }) => missing.size))
   }
 
   isGone(peer: string): boolean {
-    return [...this.#views.keys()].every((member) => !this.lists(member, peer))
+    return this.members.every((member) => !this.lists(member, peer))
   }
 
   /** Whether the member lists the peer as alive or suspect. */
   lists(member: string, peer: string): boolean {
     const view = this.#views.get(member)
     return view !== undefined && (view.alive.has(peer) || view.suspect.has(peer))
+  }
+
+  /** How many peers the member lists although they have gone. */
+  countListedGone(member: string): number {
+    const { alive, suspect, missing } = this.add(member)
+    const goneSuspects = [...suspect].filter((peer) => !this.#running.has(peer)).length
+    return alive.size - (this.#running.size - missing.size) + goneSuspects
   }
 
   /** The running peers that the member does not list at all. */

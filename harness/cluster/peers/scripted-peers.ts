@@ -1,17 +1,22 @@
 /** A cluster's scripted peers, as the harness sees them: it decides who runs, and follows what the real members report. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import type { PeerChanges } from '../../../analysis/records/peers.ts'
+import type { Acks, PeerChanges } from '../../../analysis/records/peers.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import { isPeerAddress, PEER_HOSTS, peerHost } from '../../network/lan.ts'
 import type { ReceivedEvent } from '../members/member-rows.ts'
 import type { Peers, ScriptStatus } from '../members/peers.ts'
 import type { PeerView } from '../members/reported-views.ts'
+import { AckLog } from './ack-log.ts'
 import { ConductWatch, type WatchedMember } from './conduct-watch.ts'
+import type { DepartedHosts } from './departed-hosts.ts'
+import { hostNamed } from './formats/peer-names.ts'
 import { PeerViews } from './peer-views.ts'
 import type { PeersProcess } from './peers-process.ts'
 import type { PeersSetup } from './process/control.ts'
+import type { PeerChange } from './script/messages.ts'
 
 type Script = Pick<PeersProcess, 'send' | 'ask' | 'failed'>
 type Setup = Pick<PeersSetup, 'count' | 'port' | 'protocol' | 'isPaced'>
@@ -21,16 +26,21 @@ export class ScriptedPeers implements Peers {
   readonly changes: PeerChanges = { joins: 0, leaves: 0, crashes: 0, pauses: 0, updates: 0 }
   readonly failed: Promise<never>
   updatesReceived = 0
+  changedAtNs: number | undefined
   readonly #script: Script
   readonly #setup: Setup
   readonly #views: PeerViews
   /** The pauses in force, by peer. */
   readonly #pauses = new Map<string, Set<symbol>>()
+  readonly #hosts: DepartedHosts
+  /** Resolves when the changes so far have been sent. Undefined if none is waiting for its host. */
+  #sending: Promise<void> | undefined
   readonly #watch: ConductWatch
   #protocol: ProtocolConfig
   #addressesTaken = 0
 
-  constructor(script: Script, setup: Setup) {
+  constructor(script: Script, setup: Setup, hosts: DepartedHosts) {
+    this.#hosts = hosts
     this.#script = script
     this.#setup = setup
     this.count = setup.count
@@ -43,10 +53,14 @@ export class ScriptedPeers implements Peers {
       count: setup.count,
       isPaced: setup.isPaced === true,
       protocol: () => this.#protocol,
-      exchanges: () => script.ask('exchanges'),
+      async exchanges() {
+        const exchanges = await script.ask('exchanges')
+        hosts.depart(exchanges.silenced)
+        return exchanges
+      },
+      isAcquainted: (member, peer) => views.running.has(peer) && views.lists(member, peer),
       listsGone: (member, peer) => !views.running.has(peer) && views.lists(member, peer),
-      unlistedBy: (member) =>
-        views.unlistedBy(member).filter((peer) => !this.#pauses.get(peer)?.size),
+      unlistedBy: (member) => this.#unlistedBy(member),
     })
   }
 
@@ -62,6 +76,18 @@ export class ScriptedPeers implements Peers {
     return this.#views.missing
   }
 
+  get outdated(): number {
+    const views = this.#views
+    const counts = views.members.map(
+      (member) => this.#unlistedBy(member).length + views.countListedGone(member),
+    )
+    return Math.max(0, ...counts)
+  }
+
+  get probeIntervalMs(): number {
+    return this.#protocol.probeIntervalMs
+  }
+
   isGone(peer: string): boolean {
     return this.#views.isGone(peer)
   }
@@ -74,7 +100,7 @@ export class ScriptedPeers implements Peers {
     if (this.#views.running.has(peer)) refuse(`${peer} is already running`)
     this.#views.setRunning(peer, true)
     this.changes.joins++
-    this.#script.send({ kind: 'change', change: 'join', peer })
+    this.#change('join', peer)
     return peer
   }
 
@@ -83,7 +109,7 @@ export class ScriptedPeers implements Peers {
     this.#views.setRunning(peer, false)
     this.#pauses.delete(peer)
     this.changes[how === 'crash' ? 'crashes' : 'leaves']++
-    this.#script.send({ kind: 'change', change: how, peer })
+    this.#change(how, peer)
   }
 
   pause(peer: string): () => void {
@@ -93,11 +119,11 @@ export class ScriptedPeers implements Peers {
     this.#pauses.set(peer, pauses.add(pause))
     if (pauses.size === 1) {
       this.changes.pauses++
-      this.#script.send({ kind: 'change', change: 'pause', peer })
+      this.#change('pause', peer)
     }
     return () => {
       const wasLast = this.#pauses.get(peer)?.delete(pause) && pauses.size === 0
-      if (wasLast) this.#script.send({ kind: 'change', change: 'resume', peer })
+      if (wasLast) this.#change('resume', peer)
     }
   }
 
@@ -127,6 +153,12 @@ export class ScriptedPeers implements Peers {
     return this.#watch.warnings()
   }
 
+  timeAcks(): () => Acks {
+    const log = new AckLog(nowNs() / 1e6, this.#protocol.probeTimeoutMs)
+    this.#watch.ackLog = log
+    return () => log.summary()
+  }
+
   allowFor(conditions: Conditions): () => void {
     const entry = { ...conditions }
     this.#watch.conditions.add(entry)
@@ -138,7 +170,8 @@ export class ScriptedPeers implements Peers {
   }
 
   resolve(text: string): string | undefined {
-    return isPeerAddress(text) ? `${text.split(':')[0]}:${this.#setup.port}` : undefined
+    const address = hostNamed(text) ?? text
+    return isPeerAddress(address) ? `${address.split(':')[0]}:${this.#setup.port}` : undefined
   }
 
   take(event: ReceivedEvent): boolean {
@@ -155,6 +188,26 @@ export class ScriptedPeers implements Peers {
   forget(member: string): void {
     this.#views.forget(member)
     this.#script.send({ kind: 'change', change: 'crash', peer: member })
+  }
+
+  /** A peer returns only once its host can be reached again, and later changes wait for it. */
+  #change(change: PeerChange, peer: string): void {
+    this.changedAtNs = nowNs()
+    const send = (): void => this.#script.send({ kind: 'change', change, peer })
+    const isReturn = change === 'join' || change === 'resume'
+    if (!isReturn) this.#hosts.expect(peer, change === 'leave' ? 'vacant' : 'silent')
+    const restoring = isReturn ? this.#hosts.restore(peer) : undefined
+    if (restoring === undefined && this.#sending === undefined) return void send()
+    const sending: Promise<void> = Promise.all([this.#sending, restoring]).then(() => {
+      send()
+      if (this.#sending === sending) this.#sending = undefined
+    })
+    this.#sending = sending
+  }
+
+  /** A paused peer may rightly be missing. */
+  #unlistedBy(member: string): string[] {
+    return this.#views.unlistedBy(member).filter((peer) => !this.#pauses.get(peer)?.size)
   }
 
   /** The peers stand for copies of the member, so its own defaults apply to them too. */

@@ -1,6 +1,6 @@
 /** The options of interleaved measurements, which `compare` and `bisect` share. */
 
-import { nodesFrom, refusePeersWith } from '../../cluster/peers/peer-options.ts'
+import { nodesFrom, refusePeersWith, restToRest } from '../../cluster/peers/peer-options.ts'
 import { updateOptions } from '../../cluster/workload/update-options.ts'
 import {
   command,
@@ -76,7 +76,7 @@ export const interleavedOptions = {
   ...methodOptions,
   serial: toggle('Run the two sides one after the other, not at the same time.', {
     description:
-      'Only two sides in the steady scenario run at the same time, and not with --hosts, --ui or a baseline RTT. So do the runs of --cost and the untimed trials.',
+      'Only two sides in the steady scenario run at the same time, and not with --hosts, --ui or a baseline RTT. So do the runs of --cost, the untimed trials, and the sizes of a sweep among --peers.',
   }),
   jobs: {
     ...jobs,
@@ -127,6 +127,7 @@ export async function interleavedRuns(
   return {
     runOptions: {
       ...(await workloadFrom(values)),
+      ...restToRest(given, values.warmup),
       nodes: nodesFrom(given, values.nodes),
       agentsPerProcess: 1,
       basePort: 0,

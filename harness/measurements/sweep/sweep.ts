@@ -10,6 +10,7 @@ import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
+import { costClauses } from '../../../analysis/reports/run/cost-numbers.ts'
 import { surveyDocument } from '../../../analysis/reports/sweep-document.ts'
 import {
   type AdviceMetrics,
@@ -73,6 +74,7 @@ import {
 } from '../blocks/block-run-options.ts'
 import { requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
+import { fitSideBySide, formingInTurn } from './side-by-side.ts'
 
 export type SweepPoint = {
   readonly side: string
@@ -88,6 +90,8 @@ export type SweepRequest = Context &
     /** Default: the stored seed, or a random one. */
     readonly seed: number | undefined
     readonly rounds: number
+    /** No two runs may share the machine. */
+    readonly isSerial?: boolean | undefined
     readonly resumed: StoredSurvey | undefined
     readonly resultsDir: string
     readonly tracesDir: string
@@ -96,7 +100,7 @@ export type SweepRequest = Context &
 /** `problems` says why trials failed. Invalid runs are only counted. */
 export type MeasuredSweep = { readonly survey: StoredSurvey; readonly problems: readonly string[] }
 
-export type SweepTrial = Trial & { readonly point: number }
+export type SweepTrial = Trial & { readonly point: number; readonly round: number }
 
 /** Builds every side first. An implementation that is unavailable is skipped, unless no side is left. */
 export async function measureSweep(
@@ -119,7 +123,15 @@ export async function measureSweep(
     const checkout = build?.revision.checkout ?? resumed?.plan.points[index]?.checkout
     return { side, settings, checkout, unavailable }
   })
-  const survey = await openSweep({ command: 'compare', points: planned }, request, {
+  const available = options.flatMap((common, index) => {
+    const { program, settings } = builds[index]?.build ?? {}
+    return program ? [{ ...common, ...settings, program }] : []
+  })
+  const isSideBySide = resumed
+    ? resumed.plan.isSideBySide
+    : !request.isSerial && fitSideBySide(available)
+  const layout = { points: planned, ...(isSideBySide && { isSideBySide }) }
+  const survey = await openSweep({ command: 'compare', ...layout }, request, {
     programs: Object.fromEntries(
       builds.flatMap(({ build }) => (build ? [[build.revision.name, build.fingerprint]] : [])),
     ),
@@ -153,7 +165,7 @@ export async function measureSweep(
 
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
-  planFields: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search'>,
+  planFields: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search' | 'isSideBySide'>,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {
@@ -186,24 +198,41 @@ export async function runSweep(
 ): Promise<string[]> {
   const maxRounds = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
   const order = shuffledRounds([...plan.points.entries()], maxRounds, plan.seed)
-  const groups = order.flatMap(
-    ({ item: [point, { side, settings, seedOffset = 0, role }], round }): SweepTrial[][] => {
+  const trials = order.flatMap(
+    ({ item: [point, { side, settings, seedOffset = 0, role }], round }): SweepTrial[] => {
       const pointOptions = options[point]
       if (pointOptions === undefined || round > roundsOf(plan, point)) return []
       const label =
         role?.label ?? [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
       const name = surveyRunName(point + 1, round)
       const seed = seedOf(plan.seed, seedOffset + round - 1)
-      return [[{ name, label, arm: `${point}`, point, options: { ...pointOptions, seed } }]]
+      return [{ name, label, arm: `${point}`, point, round, options: { ...pointOptions, seed } }]
     },
   )
   const problems: string[] = []
-  const finished = ([result]: readonly TrialResult<SweepTrial>[], position: Position) => {
-    if (result?.problem?.kind === 'failed') problems.push(result.problem.message)
-    return result && view(result, position)
+  const finished = (results: readonly TrialResult<SweepTrial>[], position: Position) => {
+    const views = results.flatMap((result) => {
+      if (result.problem?.kind === 'failed') problems.push(result.problem.message)
+      return view(result, position) ?? []
+    })
+    // A step has one line, so the other runs of a round get notes.
+    for (const { line } of views.slice(0, -1)) {
+      if (typeof line === 'string') request.observer.note(line)
+    }
+    return views.at(-1)
   }
-  const tracesDir = join(request.tracesDir, plan.id)
-  await runPlan({ groups, resultsDir: folder, tracesDir, reuses: true, finished }, request)
+  const isTogether = plan.isSideBySide
+  // The smallest cluster starts first, so that the others wait least.
+  const bySize = trials.toSorted((a, b) => (a.options.peers ?? 0) - (b.options.peers ?? 0))
+  const groups = isTogether
+    ? [...Map.groupBy(bySize, ({ round }) => round).values()]
+    : trials.map((trial) => [trial])
+  const executor = isTogether ? formingInTurn(request.executor) : request.executor
+  const folders = { resultsDir: folder, tracesDir: join(request.tracesDir, plan.id) }
+  await runPlan(
+    { groups, ...folders, reuses: true, isTogether, finished },
+    { ...request, executor },
+  )
   return problems
 }
 
@@ -261,7 +290,8 @@ async function buildPoints(
 
 function trialLine(result: TrialResult<SweepTrial>, position: Position): StepView | undefined {
   const { trial, record, problem, isStored } = result
-  const resultText = problem?.message ?? (record && detectionText(record))
+  const resultText =
+    problem?.message ?? (record && (costClauses(record)[0] ?? detectionText(record)))
   const line = `${position.finished} of ${position.planned}  ${trial.label}: ${resultText}${timeLeft(position)}`
   return isStored ? undefined : { line }
 }

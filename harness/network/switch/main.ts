@@ -8,7 +8,7 @@ import { readSync, writeSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import { comeForward, standBack } from '../../../agent/transport/linux/stand-back.ts'
-import { addressBytes, PEER_BLOCKS } from '../lan.ts'
+import { addressBytes, PEER_BLOCKS, type Presence, VACANT_HOST } from '../lan.ts'
 import type {
   Fallback,
   HostNamespace,
@@ -67,6 +67,7 @@ let router: Router | undefined
 let fallback: Fallback | undefined
 let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
+const peerInterfaces: Partial<Record<Presence, number>> = {}
 
 type RequestOf<Ask extends Request['ask']> = Extract<Request, { ask: Ask }>
 
@@ -85,7 +86,9 @@ const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = 
       { address: bytes, blocks, hardwareAddress, switchIndex, mtu },
       namespace,
     )
-    withRouter(() => router?.addHost(switchIndex, bytes, hardwareAddress, blocks))
+    const isVacant = address === VACANT_HOST
+    if (hasPeers) peerInterfaces[isVacant ? 'vacant' : 'running'] = switchIndex
+    withRouter(() => router?.addHost(switchIndex, bytes, hardwareAddress, isVacant ? [] : blocks))
     const link = linkAddress(switchIndex, hardwareAddress)
     vswitch.addHost({ address, interfaceIndex: switchIndex, link, isExempt, hasPeers })
     if (!isExempt) hosts.push({ address, descriptor, isUp: true })
@@ -100,6 +103,13 @@ const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = 
   },
   neighbour({ address, wire: number }: RequestOf<'neighbour'>) {
     vswitch.addNeighbour(address, number)
+    return null
+  },
+  presence({ hosts: addresses, presence }: RequestOf<'presence'>) {
+    for (const address of addresses) {
+      withRouter(() => router?.reroute(addressBytes(address), peerInterfaces[presence]))
+      vswitch.reroute(address, peerInterfaces[presence])
+    }
     return null
   },
   begin({ conditions }: RequestOf<'begin'>) {

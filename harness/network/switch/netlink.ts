@@ -12,6 +12,8 @@ const RTM_NEWROUTE = 24
 const FLAGS = 0x1 | 0x4 | 0x200 | 0x400
 /** Without NLM_F_EXCL, a new route takes precedence over one with the same prefix. */
 const PREPEND = 0x1 | 0x4 | 0x400
+/** With NLM_F_REPLACE instead, it takes the place of that one. */
+const REPLACE = 0x1 | 0x4 | 0x100 | 0x400
 const REQUEST_ONLY = 0x1 | 0x4
 const HEADER_BYTES = 16
 
@@ -158,11 +160,17 @@ export function outsideRoutes(index: number): Uint8Array[] {
  * packets but cannot send ICMP errors of its own, which the switch does not send either.
  */
 export function hostRoute(index: number, address: Uint8Array, prefixBits = 32): Uint8Array {
-  return route(prefixBits, RT_SCOPE_LINK, RTN_UNICAST, [
-    attribute(RTA_DST, address),
-    attribute(RTA_OIF, u32(index)),
-    attribute(RTA_PREFSRC, addressBytes('127.0.0.1')),
-  ])
+  return route(
+    prefixBits,
+    RT_SCOPE_LINK,
+    RTN_UNICAST,
+    [
+      attribute(RTA_DST, address),
+      attribute(RTA_OIF, u32(index)),
+      attribute(RTA_PREFSRC, addressBytes('127.0.0.1')),
+    ],
+    REPLACE,
+  )
 }
 
 /** Makes a whole block of addresses the host's own. */
@@ -178,6 +186,11 @@ export function blackholeRoute(): Uint8Array {
   return route(0, RT_SCOPE_UNIVERSE, RTN_BLACKHOLE, [])
 }
 
+/** Silently drops the packets for one host. */
+export function hostBlackhole(address: Uint8Array): Uint8Array {
+  return route(32, RT_SCOPE_UNIVERSE, RTN_BLACKHOLE, [attribute(RTA_DST, address)], REPLACE)
+}
+
 /** The errno in the kernel's reply, or 0 for success. */
 export function errorOf(answer: Buffer): number {
   return -answer.readInt32LE(HEADER_BYTES)
@@ -188,10 +201,11 @@ function route(
   scope: number,
   type: number,
   attributes: readonly Buffer[],
+  flags = PREPEND,
 ): Uint8Array {
   const table = type === RTN_LOCAL ? RT_TABLE_LOCAL : RT_TABLE_MAIN
   const header = Uint8Array.of(AF_INET, prefixBits, 0, 0, table, RTPROT_BOOT, scope, type)
-  return message(RTM_NEWROUTE, PREPEND, [header, u32(0), ...attributes])
+  return message(RTM_NEWROUTE, flags, [header, u32(0), ...attributes])
 }
 
 function linkHeader(index: number, flags: number, changed = flags): Buffer {

@@ -8,6 +8,7 @@
 import { type AddressBlock, netlinkRequest } from './host-namespace.ts'
 import {
   blackholeRoute,
+  hostBlackhole,
   hostRoute,
   LOOPBACK_INDEX,
   linkForwarding,
@@ -38,6 +39,13 @@ export class Router {
       netlinkRequest(hostRoute(interfaceIndex, block.address, block.prefixBits))
     netlinkRequest(linkForwarding(interfaceIndex, true))
     this.#interfaceIndexes.push(interfaceIndex)
+  }
+
+  /** Sends the packets for one address to another link, or drops them. */
+  reroute(address: Uint8Array, interfaceIndex: number | undefined): void {
+    netlinkRequest(
+      interfaceIndex === undefined ? hostBlackhole(address) : hostRoute(interfaceIndex, address),
+    )
   }
 
   /** Stops forwarding, so that the virtual switch can take over. */

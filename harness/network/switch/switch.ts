@@ -14,7 +14,7 @@ import { type Inbox, InFlight } from '../conditions/in-flight.ts'
 import { NetworkConditions, type Release } from '../conditions/network-conditions.ts'
 import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
 import { DamageLog, type Mutation } from '../damage/damage-log.ts'
-import { addressBytes, isGroupAddress, PEER_HOSTS, peerHost } from '../lan.ts'
+import { addressBytes, isGroupAddress, PEER_HOSTS, peerHost, VACANT_HOST } from '../lan.ts'
 import type { Contacts, NetworkUsage } from '../messages.ts'
 import { ContactLog } from './contact-log.ts'
 import { ForwardingDelay } from './forwarding-delay.ts'
@@ -138,6 +138,8 @@ export class Switch {
   readonly #byInterface: Port[] = []
   /** The hosts on this switch that receive broadcast and multicast packets. */
   readonly #members: Port[] = []
+  /** The addresses of scripted peers whose hosts are down. */
+  readonly #silent = new Set<number>()
   readonly #byAddress = new Map<number, Port | Neighbour>()
   readonly #forwardingDelay = new ForwardingDelay()
   #hostCount = 0
@@ -170,15 +172,25 @@ export class Switch {
       sent: noTraffic(host.address),
       received: noTraffic(host.address),
     }
-    if (host.hasPeers) {
+    if (host.hasPeers && host.address !== VACANT_HOST) {
       for (let index = 0; index < PEER_HOSTS; index++)
         this.#byAddress.set(numberOf(peerHost(index)), port)
-    } else if (!host.isExempt) {
+    } else if (!host.isExempt && !host.hasPeers) {
       this.traffic.push(port.sent)
       this.#members.push(port)
     }
     this.#byInterface[host.interfaceIndex] = port
     this.#byAddress.set(numberOf(host.address), port)
+  }
+
+  /** Sends the packets for one address to another link, or drops them. */
+  reroute(address: string, interfaceIndex: number | undefined): void {
+    const port = interfaceIndex === undefined ? undefined : this.#byInterface[interfaceIndex]
+    if (port === undefined) this.#silent.add(numberOf(address))
+    else {
+      this.#silent.delete(numberOf(address))
+      this.#byAddress.set(numberOf(address), port)
+    }
   }
 
   addNeighbour(address: string, wire: number): void {
@@ -314,8 +326,14 @@ export class Switch {
   #forward(sentMs: number, nowMs: number): void {
     const ring = this.#ring
     const from = this.#byInterface[ring.interfaceIndex]
-    const to = this.#byAddress.get(ring.bytes.readInt32LE(ring.start + DESTINATION))
+    const destination = ring.bytes.readInt32LE(ring.start + DESTINATION)
+    const to = this.#byAddress.get(destination)
     if (from === undefined) return
+    if (this.#silent.has(destination)) {
+      this.#count(from)
+      this.#log?.add(from.logInterface, ring, NO_HOST, sentMs, nowMs)
+      return
+    }
     if (from.isExempt || to?.isExempt === true) {
       if (to?.wire === null) this.#addToBatch(to, ring, Number.NaN)
       return

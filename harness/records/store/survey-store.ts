@@ -38,6 +38,8 @@ const surveyPlan = z.object({
   seed: z.number().int().nonnegative(),
   /** Runs per point, unless the point has its own number. */
   rounds: z.number().int().positive(),
+  /** The points of a round are measured at the same time. */
+  isSideBySide: z.boolean().optional(),
   /** The goal of `--advise`: the target full detection time, and the limit on healthy members declared dead per day. */
   wish: z
     .object({ withinS: z.number().positive(), deathsPerDay: z.number().positive() })

@@ -1,5 +1,11 @@
 /** Samples what the real members spend among scripted peers, from the warm-up on, for the record's `peers`. */
-import type { PeersRecord, PeersSample } from '../../../analysis/records/peers.ts'
+import { backlogOf, paceMaxOf } from '../../../analysis/metrics/capacity/backlog.ts'
+import type {
+  Acks,
+  BytesByKind,
+  PeersRecord,
+  PeersSample,
+} from '../../../analysis/records/peers.ts'
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import { totalIfKnown } from '../../../analysis/statistics/totals.ts'
 import type { Peers, ScriptStatus } from '../../cluster/members/peers.ts'
@@ -7,8 +13,14 @@ import type { StartedCluster } from '../../cluster/start-cluster.ts'
 import { readTreeUsage } from '../../machine/process-sampler.ts'
 import { readUdpDrops } from '../../machine/udp-drops.ts'
 
-type Reading = Omit<PeersSample, 'atS'> & { readonly atNs: number }
-/** The state at one end of the measurement. A part is undefined if its process has failed, which the run reports. */
+type Reading = {
+  readonly atNs: number
+  readonly sample: Omit<PeersSample, 'atS'>
+  /** Each is undefined if its process has failed, which the run reports. */
+  readonly status: ScriptStatus | undefined
+  readonly sent: readonly MemberTraffic[] | undefined
+}
+/** The state at one end of the measurement. A member that has exited leaves no reading. */
 type Edge = {
   readonly reading: Reading | undefined
   readonly status: ScriptStatus | undefined
@@ -17,6 +29,8 @@ type Edge = {
 
 const SAMPLE_MS = 1000
 const SAMPLES_MAX = 600
+/** Gossip is at rest after this many probe intervals without any, because probes may be all that carries it. */
+const QUIET = { probeIntervals: 3, msMin: 3000 }
 
 export class PeerLog implements Disposable {
   readonly #started: StartedCluster
@@ -26,6 +40,11 @@ export class PeerLog implements Disposable {
   #timer: NodeJS.Timeout | undefined
   #first: Edge | undefined
   #last: Edge | undefined
+  #isDisposed = false
+  /** The longest delay of the peers' timers during the measurement. */
+  #lagS = 0
+  #summarizeAcks: (() => Acks) | undefined
+  #acks: Acks | null = null
 
   constructor(started: StartedCluster, peers: Peers) {
     this.#started = started
@@ -33,16 +52,40 @@ export class PeerLog implements Disposable {
     void this.#sample()
   }
 
+  /** Before the measurement, their times count from the first. */
+  get samples(): PeersSample[] {
+    const originNs = (this.#first?.reading ?? this.#readings[0])?.atNs ?? 0
+    return this.#readings.map(({ atNs, sample }) => ({ atS: (atNs - originNs) / 1e9, ...sample }))
+  }
+
+  /** When the peers last changed, and how long gossip went on after that. */
+  get backlog(): Required<Pick<PeersRecord, 'changedAtS' | 'backlogS'>> {
+    const { changedAtNs, probeIntervalMs } = this.#peers
+    if (changedAtNs === undefined) return { changedAtS: null, backlogS: 0 }
+    const changedAtS = (changedAtNs - (this.#first?.reading?.atNs ?? changedAtNs)) / 1e9
+    const quietS = Math.max(QUIET.msMin, QUIET.probeIntervals * probeIntervalMs) / 1000
+    return { changedAtS, backlogS: backlogOf(this.samples, changedAtS, quietS) }
+  }
+
+  /** Drops the samples so far, because the members were not yet at rest. */
+  restart(): void {
+    this.#readings = this.#readings.slice(-1)
+  }
+
   async begin(): Promise<void> {
     this.#first = await this.#readEdge()
+    this.#lagS = 0
+    this.#summarizeAcks = this.#peers.timeAcks()
   }
 
   async end(): Promise<void> {
     this.#last = await this.#readEdge()
-    clearTimeout(this.#timer)
+    this.#acks = this.#summarizeAcks?.() ?? null
+    this[Symbol.dispose]()
   }
 
   [Symbol.dispose](): void {
+    this.#isDisposed = true
     clearTimeout(this.#timer)
   }
 
@@ -50,10 +93,8 @@ export class PeerLog implements Disposable {
   recorded(isCounted: boolean): PeersRecord {
     const { count, known, changes, updatesReceived } = this.#peers
     const [first, last] = [this.#first, this.#last]
-    const beganAtNs = first?.reading?.atNs
-    const samples = this.#readings.map(({ atNs, ...reading }) => ({
-      atS: (atNs - (beganAtNs ?? 0)) / 1e9,
-      ...reading,
+    const samples = (first?.reading === undefined ? [] : this.samples).map((sample) => ({
+      ...sample,
       ...(!isCounted && { sent: null, received: null }),
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
@@ -67,16 +108,28 @@ export class PeerLog implements Disposable {
       ),
       dropped:
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
-      samples: beganAtNs === undefined ? [] : samples,
-      script: first?.status && last?.status ? scriptBetween(first.status, last.status) : null,
+      samples,
+      ...this.backlog,
+      changesPerSecondMax: paceMaxOf({ samples, changes }),
+      syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
+      acks: this.#acks,
+      sentByKind: isCounted ? sentBetween(first?.reading, last?.reading) : null,
+      script:
+        first?.status && last?.status ? scriptBetween(first.status, last.status, this.#lagS) : null,
     }
   }
 
   async #readEdge(): Promise<Edge> {
     const dropped = totalIfKnown(this.#started.cluster.pids.map((pid) => readUdpDrops(pid) ?? null))
     const reading = await this.#sample()
-    const status = await this.#peers.status().catch(() => undefined)
+    const status = reading?.status ?? (await this.#readStatus())
     return { reading, status, dropped: reading === undefined ? null : dropped }
+  }
+
+  async #readStatus(): Promise<ScriptStatus | undefined> {
+    const status = await this.#peers.status().catch(() => undefined)
+    this.#lagS = Math.max(this.#lagS, status?.lagS ?? 0)
+    return status
   }
 
   /** Takes a sample now, and schedules the next. After a member's exit, the means would no longer be running totals. */
@@ -84,22 +137,26 @@ export class PeerLog implements Disposable {
     clearTimeout(this.#timer)
     const { cluster, network } = this.#started
     const { pids, addresses } = cluster
-    if (pids.length < addresses.length) return undefined
+    if (pids.length < addresses.length || this.#isDisposed) return undefined
     this.#timer = setTimeout(() => void this.#sample(), this.#intervalMs)
     const { cpuS, rssBytes } = readTreeUsage(pids)
     if (rssBytes === 0) return undefined
-    const { missing, changes } = this.#peers
+    const { missing, outdated, changes } = this.#peers
+    const atNs = cluster.nowNs()
     const levels = {
-      atNs: cluster.nowNs(),
       cpuS: cpuS / pids.length,
       rssBytes: Math.round(rssBytes / pids.length),
       missing,
+      outdated,
       changes: { ...changes },
     }
-    const [sent, received] = await Promise.all([network?.traffic(), network?.received()]).catch(
-      () => [],
-    )
-    const reading = { ...levels, sent: meanVolume(sent), received: meanVolume(received) }
+    const [[sent, received], status] = await Promise.all([
+      Promise.all([network?.traffic(), network?.received()]).catch(() => []),
+      this.#readStatus(),
+    ])
+    const volumes = { sent: meanVolume(sent), received: meanVolume(received) }
+    const sample = { ...levels, ...volumes, ...(status && seenByPeers(status, pids.length)) }
+    const reading = { atNs, sample, status, sent }
     this.#keep(reading)
     return reading
   }
@@ -129,7 +186,52 @@ function meanVolume(members: readonly MemberTraffic[] | undefined): PeersSample[
   return { packets: mean('packets'), bytes: mean('bytes') }
 }
 
-function scriptBetween(first: ScriptStatus, last: ScriptStatus): PeersRecord['script'] {
+function seenByPeers(
+  { sentByKind, gossipReceivedBytes, syncs, outlook }: ScriptStatus,
+  members: number,
+): Pick<PeersSample, 'gossip' | 'syncs' | 'queuedS' | 'offeredS'> {
+  return {
+    gossip: {
+      sent: Math.round(sentByKind.gossip / members),
+      received: Math.round(gossipReceivedBytes / members),
+    },
+    syncs: { periodic: syncs.periodic / members, joins: syncs.joins / members },
+    queuedS: outlook?.queuedS ?? 0,
+    offeredS: outlook?.offeredS ?? 0,
+  }
+}
+
+/**
+ * The network knows the bytes, and the peers know the kinds of those that reached a running peer. TCP is all state syncs,
+ * unless it carries the datagrams too.
+ */
+function sentBetween(first: Reading | undefined, last: Reading | undefined): BytesByKind | null {
+  const [before, after] = [first?.status?.sentByKind, last?.status?.sentByKind]
+  if (!first?.sent || !last?.sent || !before || !after) return null
+  const meanBytes = (members: readonly MemberTraffic[], protocol: 'udp' | 'tcp'): number =>
+    members.reduce((sum, member) => sum + member[protocol].bytes, 0) / members.length
+  const udpBytes = meanBytes(last.sent, 'udp') - meanBytes(first.sent, 'udp')
+  const tcpBytes = meanBytes(last.sent, 'tcp') - meanBytes(first.sent, 'tcp')
+  const hasStreams = udpBytes > 0 && !!last.status?.outlook?.syncsPerS
+  const seen = (kind: keyof BytesByKind): number =>
+    hasStreams && kind === 'stateSyncs' ? 0 : after[kind] - before[kind]
+  const seenBytes = seen('probes') + seen('gossip') + seen('stateSyncs') + seen('application')
+  const sharedBytes = udpBytes + (hasStreams ? 0 : tcpBytes)
+  const share = (kind: keyof BytesByKind): number =>
+    Math.round((sharedBytes * seen(kind)) / Math.max(1, seenBytes))
+  return {
+    probes: share('probes'),
+    gossip: share('gossip'),
+    stateSyncs: hasStreams ? Math.round(tcpBytes) : share('stateSyncs'),
+    application: share('application'),
+  }
+}
+
+function scriptBetween(
+  first: ScriptStatus,
+  last: ScriptStatus,
+  lagS: number,
+): PeersRecord['script'] {
   const counts = { ...last.counts }
   for (const name of Object.keys(counts) as (keyof typeof counts)[])
     counts[name] -= first.counts[name]
@@ -137,7 +239,7 @@ function scriptBetween(first: ScriptStatus, last: ScriptStatus): PeersRecord['sc
     ...counts,
     cpuS: last.cpuS - first.cpuS,
     rssBytes: last.rssBytes,
-    lagS: last.lagS,
+    lagS,
     dropped: last.dropped - first.dropped,
     unreadable: (last.unreadable?.count ?? 0) - (first.unreadable?.count ?? 0),
     backlog: last.backlog,

@@ -14,7 +14,7 @@ import { RunPhases } from '../run-phases.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
 import { UpdateAges } from './update-ages.ts'
 
-const NO_PROGRESS = { enter() {} }
+const NO_PROGRESS = { enter() {}, describe() {} }
 const NO_CAPTURES = { event: async () => {}, failed: new Promise<never>(() => {}) }
 
 type NamedOptions = RunOptions & { readonly name: string }

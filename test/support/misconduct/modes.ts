@@ -18,7 +18,8 @@ import {
 const COMMON = '--seed 1 --out OUT'
 const SMALL = `--nodes 3 --duration 10s --warmup 1s ${COMMON}`
 const CRASHES = `--nodes 4 --scenario crash --crashes 2 ${COMMON}`
-const ROLLOUT = `--scenario churn --every 2s --duration 12s --warmup 1s ${COMMON}`
+/** With a `--duration`, its cost would be unfinished. */
+const ROLLOUT = `--scenario churn --every 2s --warmup 1s ${COMMON}`
 const CASE = `--case crash --detection-time 15s --repair-time 15s ${COMMON}`
 /** Enough for a good many more than the 20 judged runs that a ✓ needs. */
 const RANDOM = `--case random --jobs 4 --budget 150s ${COMMON}`
@@ -221,7 +222,8 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   'perf-stat --peers': {
     cells:   '✓0      ✗0     ✗0      ✗0      ✗0      -1      ✗0      ✗0      !0      -1',
-    command: `perf-stat . --peers 20 --scenario churn --every 2s ${CAPTURE}`,
+    // Two replacements, whose work ends within the capture.
+    command: `perf-stat . --peers 20 --scenario churn --every 20s ${CAPTURE.replace('20s', '40s')}`,
     ...CAPTURED,
     instrument: 'peers',
     markOf: warningMark,

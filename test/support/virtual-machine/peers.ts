@@ -35,6 +35,7 @@ export function runPeers(program: VirtualProcess, network: Network): void {
 
 /** As much of a socket as the server uses. Each side sends one message. */
 class Stream {
+  readonly bytesRead = 0
   readonly received = Promise.withResolvers<Sync>()
   readonly send: (sync: Sync) => void
 
@@ -79,6 +80,7 @@ function jsonFormat(setup: PeersSetup): WireFormat {
 
 class VirtualTransport implements Transport {
   readonly dropped = 0
+  readonly overheadBytes = 0
   readonly #process: VirtualProcess
   readonly #network: Network
   /** The streams that await a reply, by the address of their peer. */

@@ -4,13 +4,15 @@ import type { Address, MemberUpdate } from '../../../../agent/protocol/message.t
 import { FIELD, Fields } from '../../../../analysis/readers/memberlist/fields.ts'
 import { NO_BYTES } from '../../../../analysis/readers/packets/bytes.ts'
 import type { ApplicationBroadcast } from '../script/messages.ts'
-import { pack, typed } from './msgpack.ts'
+import { type Packable, pack, typed } from './msgpack.ts'
 
 export interface Application {
   /** Takes a real member's state. */
   merge(state: Uint8Array): void
   /** Takes a real member's user message. */
   hear?(message: Uint8Array): void
+  /** Whether a user message announces a join or a leave. */
+  isMembership?(message: Uint8Array): boolean
   /** The peers' state, given their entries in the member list. */
   state(peers: readonly MemberUpdate[]): Uint8Array
   announce?(change: 'join' | 'leave', peer: Address): ApplicationBroadcast
@@ -51,6 +53,12 @@ class Serf implements Application {
   #eventClock = 1
   /** The time of each peer's last intent. */
   readonly #intentTimes = new Map<Address, number>()
+  /** A ring, indexed by an event's time. */
+  readonly #recentEvents: Packable[] = Array(SERF_EVENTS).fill(null)
+
+  isMembership([type]: Uint8Array): boolean {
+    return type === SERF.join || type === SERF.leave
+  }
 
   merge(state: Uint8Array): void {
     this.#clock = Math.max(this.#clock, serfClockIn(state) ?? 0)
@@ -60,7 +68,7 @@ class Serf implements Application {
     const times = peers.map(({ member }) => [member, this.#intentTimes.get(member) ?? 1])
     const state = {
       EventLTime: this.#eventClock,
-      Events: Array(SERF_EVENTS).fill(null),
+      Events: this.#recentEvents,
       LTime: this.#clock,
       LeftMembers: peers.filter(({ status }) => status === 'left').map(({ member }) => member),
       QueryLTime: 1,
@@ -72,13 +80,19 @@ class Serf implements Application {
   announce(change: 'join' | 'leave', peer: Address): ApplicationBroadcast {
     this.#intentTimes.set(peer, ++this.#clock)
     const intent = { LTime: this.#clock, Node: peer, ...(change === 'leave' && { Prune: false }) }
-    return { key: `${change} ${peer}`, bytes: typed(SERF[change], pack(intent)) }
+    return {
+      key: `${change} ${peer}`,
+      bytes: typed(SERF[change], pack(intent)),
+      isMembership: true,
+    }
   }
 
   /** Serf's agent logs only the name of an event, so that is the update's id. */
   publish(_peer: Address, payload: string): ApplicationBroadcast {
     const id = payload.slice(0, UPDATE_ID_CHARS)
     const event = { CC: false, LTime: this.#eventClock++, Name: id, Payload: payload }
+    const { LTime, Name, Payload } = event
+    this.#recentEvents[LTime % SERF_EVENTS] = { Events: [{ Name, Payload }], LTime }
     return { key: id, bytes: typed(SERF.event, pack(event)) }
   }
 }

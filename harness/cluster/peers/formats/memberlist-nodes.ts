@@ -1,6 +1,6 @@
 /**
- * Translates between membership updates and memberlist's descriptions of nodes. A peer is named by its address, and has
- * the versions and metadata of the first real member. A real member is described exactly as it described itself, because
+ * Translates between membership updates and memberlist's descriptions of nodes. A peer has the versions, the metadata
+ * and the kind of name of the first real member. A real member is described exactly as it described itself, because
  * it would refute anything else.
  */
 import { createHash } from 'node:crypto'
@@ -11,6 +11,7 @@ import { STATUSES } from '../../../../analysis/readers/memberlist/stream.ts'
 import { hostOf, portOf } from '../../../../analysis/readers/packets/address.ts'
 import { addressBytes, isPeerAddress } from '../../../network/lan.ts'
 import { binaryOf, pack, typed } from './msgpack.ts'
+import { peerName } from './peer-names.ts'
 
 /** The values are binary strings. */
 type Description = {
@@ -23,6 +24,8 @@ type Description = {
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
 export class MemberlistNodes {
+  /** The messages of an application that we model name the peers by their addresses. */
+  mustNameByAddress = false
   readonly #members = new Map<Address, Description & { readonly incarnation: number }>()
   readonly #addressByName = new Map<string, Address>()
   readonly #peers = new Map<Address, Description>()
@@ -32,13 +35,14 @@ export class MemberlistNodes {
     const known = this.#members.get(address) ?? this.#peers.get(address)
     if (known !== undefined) return known
     const description = {
-      name: address,
+      name: peerName(address, this.mustNameByAddress ? '' : (this.#model?.name ?? '')),
       ip: binaryOf(addressBytes(hostOf(address))),
       // Consul refuses a cluster in which two members have the same node id.
       meta: this.#model?.meta?.replace(UUID, (id) => uuidOf(address + id)) ?? null,
       versions: this.#model?.versions ?? null,
     }
     if (this.#model !== undefined) this.#peers.set(address, description)
+    if (description.name !== address) this.#addressByName.set(description.name, address)
     return description
   }
 

@@ -135,7 +135,9 @@ export class MemberlistFormat implements WireFormat {
     if (kind === 'user') {
       const bytes = part.subarray(1)
       this.#application?.hear?.(bytes)
-      return [{ key: '', bytes }]
+      return [
+        { key: '', bytes, ...(this.#application?.isMembership?.(bytes) && { isMembership: true }) },
+      ]
     }
     const update =
       kind === 'alive' ? this.#nodes.readNode(fields) : this.#nodes.readFailure(kind, fields)
@@ -147,7 +149,7 @@ export class MemberlistFormat implements WireFormat {
     const SeqNo = message.sequence
     const source = {
       SourceAddr: this.#nodes.describe(from).ip,
-      SourceNode: from,
+      SourceNode: this.#nodes.describe(from).name,
       SourcePort: portOf(from),
     }
     switch (message.kind) {
@@ -226,6 +228,7 @@ export class MemberlistFormat implements WireFormat {
     const userState = plain.subarray(fields.end).subarray(0, userBytes)
     if (userState.length < userBytes) return undefined
     this.#application ??= applicationOf(userState)
+    this.#nodes.mustNameByAddress = this.#application.announce !== undefined
     this.#application.merge(userState)
     return { kind: 'state', isJoin, updates }
   }

@@ -15,9 +15,16 @@ export type PeersSetup = FormatOptions & {
   readonly isPaced?: boolean | undefined
 }
 
+export type Span = { readonly fromMs: number; readonly toMs: number }
+
 /** What the members were sent and have answered since the previous request. Times are on CLOCK_MONOTONIC. */
 export type Exchanges = {
-  readonly pings: { readonly member: string; readonly sequence: number; readonly atMs: number }[]
+  readonly pings: {
+    readonly member: string
+    readonly from: string
+    readonly sequence: number
+    readonly atMs: number
+  }[]
   readonly acks: { readonly sequence: number; readonly atMs: number }[]
   /** Each transmission of an update that says that a peer has gone. */
   readonly departures: {
@@ -25,6 +32,13 @@ export type Exchanges = {
     readonly peer: string
     readonly status: 'dead' | 'left'
   }[]
+  /** The state syncs that have ended. */
+  readonly syncs: Span[]
+  /** The times in which the peers' process could not run, or could not tell when a packet came. */
+  readonly stalls: Span[]
+  /** The peers that have stopped answering. One that leaves does so some time after the command. */
+  readonly silenced: string[]
+  readonly atMs: number
   /** As in `ScriptStatus`. */
   readonly backlog: number
 }

@@ -23,6 +23,8 @@ const SHORTAGES = ['EMFILE', 'ENFILE', 'EADDRINUSE', 'EADDRNOTAVAIL', 'ENOBUFS',
 
 export class DskitTransport implements Transport {
   dropped = 0
+  /** The headers of a SYN, three segments, a FIN and two ACKs, and the frame with a typical address. */
+  readonly overheadBytes = 60 + 6 * 52 + 16 + DIGEST_BYTES
   readonly #port: number
 
   constructor(port: number) {

@@ -12,6 +12,7 @@ import { type Envelope, isMemberUpdate, type SyncRequest } from '../script/messa
 import { PacedScript } from '../script/paced-script.ts'
 import { PeerScript, type Script, type ScriptInput } from '../script/peer-script.ts'
 import type { Exchanges, PeersSetup } from './control.ts'
+import { TrafficKinds } from './traffic-kinds.ts'
 import type { ReceivedDatagram, Transport } from './transport.ts'
 import { openTransport } from './transports.ts'
 
@@ -19,6 +20,11 @@ import { openTransport } from './transports.ts'
 const TICK_MS_MAX = 50
 /** Keeps the script's random numbers apart from those of the scenario and the members. */
 const RANDOM_STREAM = 2 ** 29
+
+/** A timer that is later than this shows a stall. */
+const STALL_MS_MIN = 20
+
+type Collected = Omit<Exchanges, 'backlog' | 'atMs' | 'silenced'>
 
 export class PeerServer {
   readonly #format: WireFormat
@@ -30,12 +36,21 @@ export class PeerServer {
   #contactedAtNs: number | null = null
   #unreadable: ScriptStatus['unreadable'] = null
   /** Undefined until the harness first asks for them. */
-  #exchanges: Omit<Exchanges, 'backlog'> | undefined
+  #exchanges: Collected | undefined
+  /** The peers that were told to stop, until they have been reported as silent. */
+  readonly #stopping = new Set<string>()
+  /** These count only while the exchanges are collected, which spares the joins. */
+  readonly #ofMembers: TrafficKinds
+  readonly #ofPeers: TrafficKinds
+  readonly #syncs = { periodic: 0, joins: 0 }
+  #lastTurn = { atMs: 0, cpuMs: 0 }
 
   constructor(setup: PeersSetup, open = openTransport) {
     const { count, port, protocol, seed } = setup
     this.#format = FORMATS[setup.format](setup)
     this.#transport = open(this.#format.transport, port)
+    this.#ofMembers = new TrafficKinds(this.#format)
+    this.#ofPeers = new TrafficKinds(this.#format)
     this.#script = new (setup.isPaced ? PacedScript : PeerScript)({
       peers: Array.from({ length: count }, (_, index) => `${peerHost(index)}:${port}`),
       isPeer: isPeerAddress,
@@ -50,7 +65,7 @@ export class PeerServer {
       datagram: (datagram) => this.#receive(datagram),
       stream: (socket, peer) => {
         this.#contactedAtNs ??= nowNs()
-        void this.#converse(socket, peer, (connection) => this.#format.serve?.(connection))
+        void this.#converse(socket, peer, false, (connection) => this.#format.serve?.(connection))
       },
       unreadable: (reason) => this.#countUnreadable(reason),
     })
@@ -58,7 +73,7 @@ export class PeerServer {
 
   status(): ScriptStatus {
     this.handle({ kind: 'tick' })
-    const { counts, isDraining, backlog } = this.#script
+    const { counts, isDraining, backlog, outlook = null } = this.#script
     const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
     const lagS = this.#lagMs / 1000
     this.#lagMs = 0
@@ -66,6 +81,10 @@ export class PeerServer {
       counts,
       isDraining,
       backlog,
+      outlook,
+      sentByKind: this.#ofMembers.bytes,
+      gossipReceivedBytes: this.#ofPeers.bytes.gossip,
+      syncs: this.#syncs,
       lagS,
       cpuS: (userCPUTime + systemCPUTime) / 1e6,
       rssBytes: maxRSS * 1024,
@@ -76,15 +95,23 @@ export class PeerServer {
   }
 
   exchanges(): Exchanges {
-    const none = (): Omit<Exchanges, 'backlog'> => ({ pings: [], acks: [], departures: [] })
+    this.handle({ kind: 'tick' })
+    const none = (): Collected => ({ pings: [], acks: [], departures: [], syncs: [], stalls: [] })
     const exchanges = this.#exchanges ?? none()
     this.#exchanges = none()
-    return { ...exchanges, backlog: this.#script.backlog }
+    const silenced = [...this.#stopping].filter((peer) => !this.#script.statusOf(peer))
+    for (const peer of silenced) this.#stopping.delete(peer)
+    return { ...exchanges, silenced, backlog: this.#script.backlog, atMs: nowNs() / 1e6 }
   }
 
   handle(input: ScriptInput): void {
     const nowMs = performance.now()
     this.#lagMs = Math.max(this.#lagMs, nowMs - this.#dueMs)
+    this.#noteStall(nowMs - this.#dueMs)
+    if (input.kind === 'change') {
+      if (input.change === 'join' || input.change === 'resume') this.#stopping.delete(input.peer)
+      else if (isPeerAddress(input.peer)) this.#stopping.add(input.peer)
+    }
     for (const effect of this.#script.handle(input, nowMs)) {
       if (effect.kind === 'sync') this.#sync(effect)
       else this.#send(effect)
@@ -94,18 +121,37 @@ export class PeerServer {
     this.#timer = setTimeout(() => this.handle({ kind: 'tick' }), Math.ceil(this.#dueMs - nowMs))
   }
 
+  /**
+   * Time that this process spent on its own work, such as a state sync, does not change the kernel's stamps. A time in
+   * which it did not run may have been a stall of the whole machine.
+   */
+  #noteStall(lagMs: number): void {
+    if (this.#exchanges === undefined) return
+    const { user, system } = process.cpuUsage()
+    const [before, now] = [this.#lastTurn, { atMs: nowNs() / 1e6, cpuMs: (user + system) / 1000 }]
+    this.#lastTurn = now
+    const wasBusy = now.cpuMs - before.cpuMs > lagMs / 2
+    if (lagMs > STALL_MS_MIN && !(wasBusy && this.#format.transport === 'udp'))
+      this.#exchanges.stalls.push({ fromMs: before.atMs, toMs: now.atMs })
+  }
+
   #send(envelope: Envelope): void {
     const { from, to: member, message } = envelope
     const onSent =
       message.kind === 'ping'
         ? (atMs: number) =>
-            this.#exchanges?.pings.push({ member, sequence: message.sequence, atMs })
+            this.#exchanges?.pings.push({ member, from, sequence: message.sequence, atMs })
         : undefined
-    for (const [index, bytes] of this.#format.encode(envelope).entries())
-      this.#transport.send({ from, to: member, bytes }, index === 0 ? onSent : undefined)
+    let wireBytes = 0
+    for (const bytes of this.#format.encode(envelope)) {
+      this.#transport.send({ from, to: member, bytes }, wireBytes === 0 ? onSent : undefined)
+      wireBytes += bytes.length + this.#transport.overheadBytes
+    }
+    if (this.#exchanges === undefined) return
+    this.#ofPeers.count(envelope, wireBytes)
     for (const { member: peer, status } of message.broadcasts.filter(isMemberUpdate)) {
       if (status === 'dead' || status === 'left')
-        this.#exchanges?.departures.push({ member, peer, status })
+        this.#exchanges.departures.push({ member, peer, status })
     }
   }
 
@@ -114,31 +160,41 @@ export class PeerServer {
     const message = this.#format.decode(bytes, from)
     if (typeof message === 'string') return void this.#countUnreadable(message)
     if (message.kind === 'ack') this.#exchanges?.acks.push({ sequence: message.sequence, atMs })
+    if (this.#exchanges !== undefined)
+      this.#ofMembers.count({ from, to, message }, bytes.length + this.#transport.overheadBytes)
     this.handle({ kind: 'message', from, to, message })
   }
 
   #sync({ from, to, isJoin }: SyncRequest): void {
-    void this.#converse(this.#transport.openStream(from, to), from, (connection) => {
+    void this.#converse(this.#transport.openStream(from, to), from, isJoin, (connection) => {
       // A joiner knows only itself.
       const state = isJoin ? () => [connection.peer] : connection.state
       return this.#format.sync?.({ ...connection, state }, isJoin)
     })
   }
 
-  /** Lets the format use a connection of this peer, and closes it. A silent peer resets it instead. */
+  /** Lets the format use a connection of this peer, and closes it. One that has just fallen silent resets it. */
   async #converse(
     socket: Socket,
     address: string,
+    isJoin: boolean,
     talk: (connection: Connection) => Promise<string | undefined> | undefined,
   ): Promise<void> {
     const peer = this.#script.statusOf(address)
     if (peer === undefined) return void socket.resetAndDestroy()
+    const fromMs = nowNs() / 1e6
+    const merge: Connection['merge'] = (updates) => {
+      this.#syncs[isJoin ? 'joins' : 'periodic']++
+      this.#ofMembers.bytes.stateSyncs += socket.bytesRead
+      this.#exchanges?.syncs.push({ fromMs, toMs: nowNs() / 1e6 })
+      this.handle({ kind: 'state', updates })
+    }
     try {
       const problem = await talk({
         socket,
         peer,
         state: () => this.#script.state(),
-        merge: (updates) => this.handle({ kind: 'state', updates }),
+        merge,
       })
       if (problem !== undefined) this.#countUnreadable(problem)
       socket.resume().end()

@@ -22,6 +22,8 @@ export type Receiver = {
 export interface Transport {
   /** The datagrams that it could not send, or did not read in time. */
   readonly dropped: number
+  /** The IP bytes that its sender spends on a datagram, beyond the payload. */
+  readonly overheadBytes: number
   listen(receiver: Receiver): Promise<void>
   /** `onSent` gets the time at which it left, unless it never does. */
   send(datagram: Datagram, onSent?: (atMs: number) => void): void

@@ -13,6 +13,8 @@ import {
 const TURN_DATAGRAMS = 64
 
 export class UdpTransport implements Transport {
+  /** The IP and UDP headers. */
+  readonly overheadBytes = 28
   readonly openStream = connectOnTcp
   readonly #port: number
   readonly #socket: SharedSocket

@@ -19,6 +19,16 @@ export class BroadcastQueue {
     return this.#tier(0).size
   }
 
+  /** The bytes of all transmissions that are still due. */
+  dueBytes(transmitsMax: number): number {
+    let bytes = 0
+    for (const [transmits, tier] of this.#tiers.entries()) {
+      for (const { sizeBytes } of tier.values())
+        bytes += sizeBytes * Math.max(1, transmitsMax - transmits)
+    }
+    return bytes
+  }
+
   /** Replaces an earlier broadcast about the same member, or with the same key. */
   add(broadcast: Broadcast, sizeBytes: number): void {
     const key = isMemberUpdate(broadcast) ? broadcast.member : broadcast.key

@@ -8,6 +8,8 @@ export type ApplicationBroadcast = {
   readonly bytes: Uint8Array
   /** Spares the format an attempt to compress it. */
   readonly isIncompressible?: boolean
+  /** It announces a join or a leave, as Serf's intents do. */
+  readonly isMembership?: boolean
 }
 
 export type Broadcast = MemberUpdate | ApplicationBroadcast

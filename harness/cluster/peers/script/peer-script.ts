@@ -17,6 +17,7 @@ import { nackDelayMs } from '../../../../agent/protocol/relaying.ts'
 import { suspicionTimeoutMs } from '../../../../agent/protocol/suspicion-timeout.ts'
 import { Timers } from '../../../../agent/protocol/timers.ts'
 import type { ScriptCounts } from '../../../../analysis/records/peers.ts'
+import type { Outlook } from '../../members/peers.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { MemberTable } from './member-table.ts'
 import {
@@ -57,7 +58,8 @@ export type ScriptInput =
 export type Script = Pick<
   PeerScript,
   'counts' | 'nextMs' | 'isDraining' | 'backlog' | 'statusOf' | 'state' | 'handle'
->
+> &
+  Partial<Pick<PeerScript, 'outlook'>>
 
 type RealMember = {
   readonly address: Address
@@ -94,6 +96,8 @@ export class PeerScript {
   #effects: Effect[] = []
   #nowMs = 0
   #sequence = 0
+  /** All transmissions that were ever queued for a member, including those that a newer broadcast has replaced. */
+  #offeredBytes = 0
 
   constructor({ peers, isPeer, protocol, dialect, random }: ScriptOptions) {
     this.#isPeer = isPeer
@@ -119,6 +123,26 @@ export class PeerScript {
   /** The most broadcasts that gossip has not yet had room to tell one real member. */
   get backlog(): number {
     return Math.max(0, ...this.#activeMembers().map(({ queue }) => queue.unsent))
+  }
+
+  get outlook(): Outlook {
+    const protocol = this.#protocol
+    const { gossipIntervalMs, gossipFanout, probeIntervalMs } = protocol
+    const bytesPerMs =
+      (gossipIntervalMs > 0 ? (gossipFanout * this.#roomBytes('gossip')) / gossipIntervalMs : 0) +
+      (this.#roomBytes('ping') + this.#roomBytes('ack')) / probeIntervalMs
+    const staleBytes = this.#staleBytes()
+    const dueBytes = this.#activeMembers().map(
+      ({ queue, staleUpdates }) => queue.dueBytes(this.#transmitsMax()) + staleUpdates * staleBytes,
+    )
+    const syncIntervalMs = this.#dialect.syncIntervalMs(protocol, this.#table.activeCount)
+    const hasSyncs = !this.#dialect.syncsByDatagram && Number.isFinite(syncIntervalMs)
+    return {
+      queuedS: Math.max(0, ...dueBytes) / bytesPerMs / 1000,
+      offeredS: this.#offeredBytes / bytesPerMs / 1000,
+      // It starts one in each interval, and is chosen for another.
+      syncsPerS: hasSyncs && syncIntervalMs > 0 ? 2000 / syncIntervalMs : 0,
+    }
   }
 
   /** Undefined if the peer is silent. */
@@ -199,7 +223,7 @@ export class PeerScript {
    */
   #introduce(member: RealMember): void {
     const { address, unintroduced } = member
-    const updates = this.#fitting('ping', unintroduced.length, (index) =>
+    const updates = this.#fitting(this.#roomBytes('ping'), unintroduced.length, (index) =>
       unintroduced.at(-1 - index),
     )
     member.introduction = { sequence: ++this.#sequence, count: Math.max(1, updates.length) }
@@ -217,17 +241,21 @@ export class PeerScript {
   #sample(kind: PeerSignal['kind']): MemberUpdate[] {
     const { running } = this.#table
     const first = Math.floor(this.#random() * running.length)
-    return this.#fitting(kind, running.length, (index) => running[(first + index) % running.length])
+    return this.#fitting(
+      this.#roomBytes(kind),
+      running.length,
+      (index) => running[(first + index) % running.length],
+    )
   }
 
-  /** The updates about up to `count` peers or members, for as long as a datagram has room. */
+  /** The updates about up to `count` peers or members, for as long as there is room. */
   #fitting(
-    kind: PeerSignal['kind'],
+    roomBytes: number,
     count: number,
     peerAt: (index: number) => Address | undefined,
   ): MemberUpdate[] {
     const updates: MemberUpdate[] = []
-    let leftBytes = this.#dialect.roomBytes(kind, this.#protocol)
+    let leftBytes = roomBytes
     while (updates.length < count) {
       const update = this.#table.get(peerAt(updates.length) ?? '')
       if (update === undefined) break
@@ -321,18 +349,29 @@ export class PeerScript {
   }
 
   #gossip(member: RealMember): void {
-    const queued = this.#takeQueued(member.address, 'gossip')
-    const broadcasts = queued.length > 0 ? queued : this.#takeStale(member)
+    const broadcasts = this.#takeQueued(member.address, 'gossip')
     if (broadcasts.length === 0) return
     this.#send(this.#randomPeer(), member.address, { kind: 'gossip' }, broadcasts)
   }
 
-  /** A joiner's queue holds the whole cluster, so its datagrams are full. Returns one of them, once it is due. */
-  #takeStale(member: RealMember): MemberUpdate[] {
-    const updates = this.#fitting('gossip', member.staleUpdates, () => this.#randomPeer())
-    if (updates.length === member.staleUpdates) return []
+  /**
+   * A joiner's queue holds the whole cluster, so its datagrams are full. Once enough of its updates are due for one, they
+   * fill the room that the other broadcasts leave.
+   */
+  #takeStale(member: RealMember, roomBytes: number, queued: readonly Broadcast[]): MemberUpdate[] {
+    if (member.staleUpdates === 0) return []
+    const datagramBytes = this.#roomBytes('gossip')
+    if (member.staleUpdates * this.#staleBytes() < datagramBytes) return []
+    const leftBytes = queued.reduce((left, one) => left - this.#dialect.sizeOf(one), roomBytes)
+    const updates = this.#fitting(leftBytes, member.staleUpdates, () => this.#randomPeer())
     member.staleUpdates -= updates.length
     return updates
+  }
+
+  /** The size of an update about a long-known peer. */
+  #staleBytes(): number {
+    const typical = this.#table.get(this.#table.running[0] ?? '')
+    return typical === undefined ? 0 : this.#dialect.sizeOf(typical)
   }
 
   /**
@@ -391,6 +430,8 @@ export class PeerScript {
 
   #join(peer: Address): void {
     this.#broadcast(this.#dialect.announce?.('join', peer))
+    if (this.#dialect.gossipsLearntMembers)
+      this.#offeredBytes += this.#staleBytes() * this.#transmitsMax()
     for (const member of this.#activeMembers()) {
       // The joiner sends each of n updates this often, to n members.
       if (this.#dialect.gossipsLearntMembers) member.staleUpdates += this.#transmitsMax()
@@ -475,8 +516,9 @@ export class PeerScript {
   #broadcast(broadcast: Broadcast | undefined, members = this.#activeMembers()): void {
     if (broadcast === undefined) return
     // One that fits into no datagram would block the queue, so it gets a datagram to itself.
-    const roomBytes = this.#dialect.roomBytes('gossip', this.#protocol)
+    const roomBytes = this.#roomBytes('gossip')
     const sizeBytes = Math.min(roomBytes, this.#dialect.sizeOf(broadcast))
+    this.#offeredBytes += sizeBytes * this.#transmitsMax()
     for (const { queue } of members) queue.add(broadcast, sizeBytes)
   }
 
@@ -493,8 +535,14 @@ export class PeerScript {
   }
 
   #takeQueued(to: Address, kind: PeerSignal['kind']): Broadcast[] {
-    const roomBytes = this.#dialect.roomBytes(kind, this.#protocol)
-    return this.#members.get(to)?.queue.take(roomBytes, this.#transmitsMax()) ?? []
+    const [member, roomBytes] = [this.#members.get(to), this.#roomBytes(kind)]
+    if (member === undefined) return []
+    const queued = member.queue.take(roomBytes, this.#transmitsMax())
+    return [...queued, ...this.#takeStale(member, roomBytes, queued)]
+  }
+
+  #roomBytes(kind: PeerSignal['kind']): number {
+    return this.#dialect.roomBytes(kind, this.#protocol)
   }
 
   #transmitsMax(): number {

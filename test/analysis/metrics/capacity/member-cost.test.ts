@@ -27,6 +27,9 @@ describe("a member's cost", () => {
     assert.deepEqual(memberCost({ peers: peersOf(ROLLOUT) }), {
       rest: { cpuCores: 0.125, rssBytes: 2000, sentBytesPerS: 100, receivedBytesPerS: null },
       restDurationS: 2,
+      rollout: undefined,
+      stateSync: undefined,
+      isUnfinished: false,
       peak: { cpuCores: 0.625, rssBytes: 3000, sentBytesPerS: 700, receivedBytesPerS: null },
       replaced: 4,
       cpuSPerReplaced: 0.125,
@@ -41,6 +44,11 @@ describe("a member's cost", () => {
     assert.equal(memberCost({ peers: peersOf({ ...ROLLOUT, updates: 1 }) }).cpuSPerReplaced, null)
   })
 
+  test('is unknown if it did not last until the measurement', () => {
+    const peers = peersOf(QUIET)
+    assert.equal(memberCost({ peers: { ...peers, samples: peers.samples.slice(0, 3) } }), undefined)
+  })
+
   test('is unknown if it never learnt every peer', () => {
     assert.equal(memberCost({ peers: { ...peersOf(QUIET), known: 99 } }), undefined)
   })
@@ -48,7 +56,13 @@ describe("a member's cost", () => {
 
 describe('growth', () => {
   const over = (sizes, cost, noise = 1.05) =>
-    growthOf(sizes.map((peers) => ({ peers, values: [cost(peers), cost(peers) * noise] })))
+    growthOf(
+      sizes.map((peers) => ({
+        peers,
+        values: [cost(peers), cost(peers) * noise],
+        mean: cost(peers),
+      })),
+    )
 
   for (const [shape, cost] of Object.entries({
     falling: (peers) => 1 / peers,
@@ -87,11 +101,29 @@ describe('the report', () => {
     assert.deepEqual(ids, ['member-cpu', 'member-traffic', 'member-memory'])
   })
 
+  test('of a sweep does not credit the size with the savings of a faster pace', () => {
+    const verdictAt = (changesOf) => {
+      const points = [100, 1000].map((count) => {
+        const run = { ...record, peers: peersOf(changesOf(count), 50 / count, count) }
+        return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
+      })
+      return surveyDocument({ command: 'compare', id: 'sweep', points }).verdict.text
+    }
+    assert.match(
+      verdictAt(() => ROLLOUT),
+      /falls as the cluster grows/,
+    )
+    assert.match(
+      verdictAt((count) => ({ ...ROLLOUT, joins: count, leaves: count })),
+      /does not grow/,
+    )
+  })
+
   test('of a sweep calls a rollout quadratic if each replacement scans the cluster', () => {
     const { verdict, blocks } = sweep((count) => count / 2000)
     assert.equal(verdict.tone, 'attention')
     assert.match(verdict.text, /rollout is quadratic/)
-    assert.deepEqual(blocks[0].rows[0].slice(1), ['12.5 ms', '125 ms'])
+    assert.deepEqual(blocks[0].rows[0].slice(1), ['12.5 ms', '125 ms', '× 10.0'])
     assert.match(sweep(() => 0.5).verdict.text, /rollout is linear/)
   })
 })

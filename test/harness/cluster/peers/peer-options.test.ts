@@ -97,3 +97,18 @@ test("only the built-in dskit member gets dskit's transport and ring", () => {
     ['dskit', 'memberlist'],
   )
 })
+
+test('a scenario among peers runs from rest to rest, unless the user sets its times', async () => {
+  const timesOf = async (...argv) => {
+    const { warmupMs, untilRest } = (await plan('--peers', '100', ...argv)).options
+    return [warmupMs, untilRest]
+  }
+  assert.deepEqual(await timesOf('--scenario', 'churn'), [10_000, true])
+  assert.deepEqual(await timesOf('--scenario', 'churn', '-d', '5s', '--warmup', '1s'), [
+    1000,
+    undefined,
+  ])
+  assert.deepEqual(await timesOf(), [2000, undefined])
+  const { runOptions } = await bisectRequestFrom({ peers: 100, scenario: 'churn' })
+  assert.deepEqual([runOptions.warmupMs, runOptions.untilRest], [10_000, true])
+})

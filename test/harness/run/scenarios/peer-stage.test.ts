@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
+import { DepartedHosts } from '../../../../harness/cluster/peers/departed-hosts.ts'
 import { ScriptedPeers } from '../../../../harness/cluster/peers/scripted-peers.ts'
 import { NEVER } from '../../../../harness/machine/wait.ts'
 import { amongPeers } from '../../../../harness/run/scenarios/peer-stage.ts'
@@ -9,7 +10,11 @@ import { amongPeers } from '../../../../harness/run/scenarios/peer-stage.ts'
 function staged() {
   const [changes, warnings, protocol] = [[], [], configFrom('lan')]
   const send = ({ change, peer }) => change && changes.push([change, peer])
-  const peers = new ScriptedPeers({ send }, { count: 4, port: 9000, protocol })
+  const peers = new ScriptedPeers(
+    { send },
+    { count: 4, port: 9000, protocol },
+    new DepartedHosts({}),
+  )
   const report = (peer, state) => peers.take({ event: 'member', agent: 'member', peer, state })
   for (const peer of peers.running) report(peer, 'alive')
   const cluster = { until: async (condition) => condition() }

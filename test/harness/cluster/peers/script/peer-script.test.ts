@@ -76,7 +76,8 @@ test('gossip saturates, and sends every change once before it repeats any', () =
 test("a joiner's gossip of what it has learnt arrives in full datagrams", () => {
   const { change, pass } = joined({ gossipsLearntMembers: true }, 500)
   for (let index = 0; index < 3; index++) change('join', `pNew${index}`)
-  assert.equal(heard(pass(10_000)).filter(({ member }) => !member.startsWith('pNew')).length, 30)
+  // Of their 36 updates, those that would not fill a datagram wait for the next joiner.
+  assert.equal(heard(pass(10_000)).filter(({ member }) => !member.startsWith('pNew')).length, 28)
 })
 
 test('a running peer answers directly and through a relay, and a crashed one does not', () => {
@@ -223,4 +224,27 @@ test('without streams, a joiner gets a feed and then all peers and other members
 test('without streams, a state sync is an announce', () => {
   const effects = joined({ syncsByDatagram: true }).pass(60_000)
   assert.deepEqual([countOf('announce', effects), countOf('sync', effects)], [2, 0])
+})
+
+test('the outlook gives the time that the queued gossip will take', () => {
+  const { script, change, pass } = joined({ gossipsLearntMembers: true })
+  for (let count = 0; count < 100; count++) change('join', `p${1000 + count}`)
+  // Each join is 16 updates about the joiner and 16 from it, and 17 datagrams a second carry ten each.
+  assert.equal(Math.round(script.outlook.queuedS), 19)
+  pass(22_000)
+  assert.ok(script.outlook.queuedS < 0.1)
+  assert.equal(Math.round(script.outlook.offeredS), 19)
+})
+
+test('joins at a pace that gossip carries leave no growing backlog, although the queue is never empty', () => {
+  const queuedAfter = (everyMs) => {
+    const { script, change, pass } = joined({ gossipsLearntMembers: true })
+    for (let count = 0; count * everyMs < 120_000; count++) {
+      change('join', `p${1000 + count}`)
+      pass(everyMs)
+    }
+    return script.outlook.queuedS
+  }
+  // Gossip carries 5 joins a second.
+  assert.ok(queuedAfter(250) < 1 && queuedAfter(133) > 40)
 })

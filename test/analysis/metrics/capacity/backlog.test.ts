@@ -1,0 +1,203 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { assessRun } from '../../../../analysis/judgement/flaws/assess-run.ts'
+import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
+import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
+import {
+  methodsOf,
+  methodWarnings,
+} from '../../../../analysis/metrics/comparison/measurement-methods.ts'
+import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
+import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
+import { allCharts } from '../../../../analysis/reports/document.ts'
+import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
+import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
+import { FLAWLESS } from '../../../support/flawed-runs.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
+
+/**
+ * 200 peers are replaced in 10 s, and their gossip takes `busyS`. At rest the member spends 1 ms and 100 bytes a second,
+ * while it gossips 10 ms and 1,000 bytes more, and on each state sync 50 ms and 5,000 bytes.
+ */
+function rollout({
+  endS = 60,
+  busyS = 40,
+  syncsAtS = [-11],
+  outdatedUntilS = 15,
+  count = 1000,
+} = {}) {
+  const samples = Array.from({ length: endS + 13 }, (_, index) => {
+    const atS = index - 12
+    const [gossipS, goneS] = [busyS, 10].map((limit) => Math.min(limit, Math.max(0, atS)))
+    const periodic = syncsAtS.filter((syncS) => syncS <= atS).length
+    const volume = { packets: 0, bytes: 100 * index + 1000 * gossipS + 5000 * periodic }
+    return {
+      atS,
+      cpuS: (index + 10 * gossipS + 50 * periodic) / 1000,
+      rssBytes: 1000,
+      sent: volume,
+      received: volume,
+      outdated: atS > 0 && atS < outdatedUntilS ? 5 : 0,
+      changes: {
+        joins: 20 * goneS,
+        leaves: 10 * goneS,
+        crashes: 10 * goneS,
+        pauses: 0,
+        updates: 0,
+      },
+      gossip: { sent: 1000 * gossipS, received: 1000 * gossipS },
+      syncs: { periodic, joins: 0 },
+      queuedS: (goneS * busyS) / 10 - gossipS,
+    }
+  })
+  const { changes } = samples.at(-1)
+  return {
+    count,
+    known: count,
+    join: { durationS: 1, cpuS: 1 },
+    changes,
+    samples,
+    changedAtS: 10,
+    backlogS: backlogOf(samples, 10, 3),
+    changesPerSecondMax: paceMaxOf({ samples, changes }),
+    syncsPerS: 0.01,
+    script: { lagS: 0, dropped: 0, unreadable: 0, backlog: 0, refutations: 0 },
+  }
+}
+
+function recordOf(peers, more = {}) {
+  const record = { ...FLAWLESS, peers, ...more }
+  return { ...record, warnings: peerWarnings(record) }
+}
+
+const rounded = (value) => Number(value.toPrecision(6))
+const flawsOf = (peers) => assessRun(recordOf(peers)).map(({ kind }) => kind)
+
+test('the backlog lasts until gossip is quiet and the member lists the right peers', () => {
+  assert.equal(rollout().backlogS, 30)
+  assert.equal(rollout({ busyS: 10, outdatedUntilS: 25 }).backlogS, 15)
+  assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
+})
+
+test('the pace that gossip carries is known only from saturation, even an unfinished one', () => {
+  const paces = [{}, { endS: 20 }, { busyS: 12 }].map((one) => rollout(one).changesPerSecondMax)
+  assert.deepEqual(paces, [5, 5, null])
+  // A fifth of the transmissions were replaced in the backlog, which a slower rollout cannot count on.
+  const { samples, changes } = rollout()
+  const offered = samples.map((one) => ({ ...one, offeredS: one.changes.joins / 4 }))
+  assert.equal(paceMaxOf({ samples: offered, changes }), 4)
+})
+
+test('no cost depends on whether a state sync fell into the run, or on how long the run went on', () => {
+  for (const variant of [{}, { syncsAtS: [-11, -5, 5, 30] }, { endS: 200 }]) {
+    const {
+      rest,
+      rollout: during,
+      peak,
+      stateSync,
+      cpuSPerReplaced,
+    } = memberCost({ peers: rollout(variant) })
+    assert.deepEqual(
+      [
+        cpuSPerReplaced,
+        rest.cpuCores,
+        rest.sentBytesPerS,
+        during.sentBytesPerS,
+        stateSync.sentBytes,
+      ].map(rounded),
+      [0.002, 0.0015, 150, 1150, 5000],
+    )
+    assert.ok(peak.sentBytesPerS >= 5100 && peak.sentBytesPerS <= 6100)
+  }
+})
+
+test('saturation leads, with the pace, the backlog and what gossip carries', () => {
+  const [{ message }] = recordOf(rollout()).warnings
+  assert.match(message, /replacing 20 peers a second .* backlog of 30 s.* about 5 a second/)
+  assert.deepEqual(flawsOf(rollout()), ['gossip-saturated'])
+  assert.deepEqual(flawsOf(rollout({ busyS: 12 })), [])
+})
+
+test("the member's own warning about a queue is quoted", () => {
+  const errors = ['Intent queue depth: 1113', 'Failed ping'].map((example) => ({
+    level: 'warn',
+    count: 4,
+    example,
+  }))
+  const quoted = recordOf(rollout(), { errors }).warnings.filter(
+    ({ code }) => code === 'member-queue',
+  )
+  assert.deepEqual(
+    quoted.map(({ message }) => message.endsWith('depth: 1113')),
+    [true],
+  )
+})
+
+test('an unfinished cost is a lower bound: a flaw, and no way to meet a threshold', () => {
+  const [whole, cut] = [rollout(), rollout({ endS: 20 })]
+  assert.deepEqual(flawsOf(cut), ['gossip-backlog', 'cost-unfinished'])
+  assert.equal(rounded(memberCost({ peers: cut }).cpuSPerReplaced), 0.001)
+  const { threshold } = parseThreshold('peers.cpuPerReplaced<3ms')
+  const isMet = (peers) => checkThresholds(recordOf(peers), [threshold])[0].isMet
+  assert.deepEqual([isMet(whole), isMet(cut)], [true, false])
+})
+
+test('a late ack is a flaw, and a metric', () => {
+  const acks = { count: 9, p50: 1e-4, p99: null, max: 4, late: 3, timeoutS: 0.5, slowest: [] }
+  const peers = { ...rollout({ busyS: 12 }), acks }
+  const thresholds = ['peers.acks.late<1', 'peers.acks.p50<1ms', 'peers.acks.p99<1s']
+  const results = checkThresholds(
+    recordOf(peers),
+    thresholds.map((text) => parseThreshold(text).threshold),
+  )
+  assert.deepEqual(
+    [flawsOf(peers), results.map(({ isMet }) => isMet)],
+    [['late-acks'], [false, true, false]],
+  )
+})
+
+test('costs of 0.7.0 and of today are not compared without a warning', () => {
+  const { backlogS: _, ...former } = rollout()
+  const sides = [former, rollout()].map((peers) => ({
+    label: '',
+    runs: [{ methods: methodsOf(recordOf(peers)) }],
+  }))
+  assert.deepEqual(
+    methodWarnings(sides).map(({ code }) => code),
+    ['different-method-peers'],
+  )
+})
+
+const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 5 })
+
+test('all charts have one time axis, with the rollout and each state sync', () => {
+  const overTime = [1, 2].map((atS) => ({ atS, durationS: 1e-4 }))
+  const acks = {
+    count: 2,
+    p50: null,
+    p99: null,
+    max: 1e-4,
+    late: 0,
+    timeoutS: 0.5,
+    slowest: [],
+    overTime,
+  }
+  const peers = { ...rollout({ syncsAtS: [-11, 30] }), acks }
+  const frames = allCharts(runDocument({ ...SAMPLE, peers }).blocks).map(({ option }) => {
+    const { markArea, markLine } = option.series.at(-1)
+    return [option.xAxis.max, markArea.data, markLine.data]
+  })
+  assert.deepEqual(frames, Array(4).fill([60, [[{ xAxis: 0 }, { xAxis: 10 }]], [{ xAxis: 30 }]]))
+})
+
+test('a sweep draws no trend from a lower bound, and has three sentences at most', () => {
+  const points = [100, 1000, 10_000].map((count) => {
+    const peers = rollout({ count, endS: count > 1000 ? 20 : 60 })
+    const run = { ...SAMPLE, peers, warnings: recordOf(peers).warnings }
+    return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
+  })
+  const { verdict, blocks } = surveyDocument({ command: 'compare', id: 'sweep', points })
+  assert.deepEqual(blocks[0].rows[0].slice(1), ['2.00 ms', '2.00 ms', '≥ 1.00 ms', '× 1.00'])
+  assert.match(verdict.text, /does not grow with the cluster \(× 1.00 from 100 to 1,000 peers/)
+  assert.deepEqual([verdict.tone, verdict.text.split('. ').length], ['attention', 3])
+})

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  fitSideBySide,
+  formingInTurn,
+} from '../../../../harness/measurements/sweep/side-by-side.ts'
+import { rendezvous } from '../../../../harness/run/rendezvous.ts'
+
+test('only a few light runs among peers share the machine', () => {
+  const light = {
+    peers: 100,
+    nodes: 1,
+    program: { name: 'serf' },
+    protocol: { probeIntervalMs: 1000 },
+  }
+  const fits = (other) => fitSideBySide([light, light, { ...light, ...other }], 2)
+  const others = [
+    {},
+    { peers: undefined },
+    { nodes: 3 },
+    { updates: {} },
+    { program: { name: 'dskit' } },
+  ]
+  assert.deepEqual(others.map(fits), [true, false, false, false, false])
+})
+
+test('clusters form one after the other, even after a failure, and are measured together', async () => {
+  const events = []
+  const executor = formingInTurn({
+    async run({ name, partner }) {
+      events.push(`${name} starts`)
+      await Promise.resolve()
+      if (name === 'b') throw new Error('b did not form')
+      events.push(`${name} formed`)
+      await partner.meet('formed')
+      events.push(`${name} measures`)
+    },
+  })
+  const runs = rendezvous(3).map(async (one, index) => {
+    using partner = one
+    await executor.run({ name: 'abc'[index], partner })
+  })
+  await Promise.allSettled(runs)
+  assert.deepEqual(events.slice(0, 5), ['a starts', 'a formed', 'b starts', 'c starts', 'c formed'])
+  assert.deepEqual(events.slice(5).sort(), ['a measures', 'c measures'])
+})
