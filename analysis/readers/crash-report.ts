@@ -4,9 +4,13 @@ import type { MemberExit } from '../records/member-exit.ts'
 import { type Describing, quoteFrom, reportFrom } from './crashes/describe.ts'
 import { type ExitStatus, ReportSequence } from './crashes/ending.ts'
 import type { Sighting } from './crashes/scanner.ts'
+import type { Level } from './logs/log-record.ts'
+import { levelInFields, levelInHeader } from './logs/member-level.ts'
 import { quotable } from './logs/redact.ts'
+import { unwrap } from './logs/unwrap.ts'
 
 const LINES_MAX = 5
+const SHUTDOWN_LINES_MAX = 30
 /** Matches blank lines and the carets that point into a source line, which are useless once indentation is removed. */
 const NO_TEXT = /^[\s^~]*$/
 const CRASH_SIGNALS: readonly string[] = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
@@ -41,7 +45,22 @@ export function lastLinesIn(output: string, status?: ExitStatus): string[] {
   const ending = endingIn(output, status)
   if (ending !== undefined) return quoteFrom(ending, QUOTING)
   const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))
-  return lines.slice(-LINES_MAX).map(quotable)
+  const last = lines.slice(-LINES_MAX)
+  // A program that gives up may go on logging its shutdown, which would hide its reason.
+  const isShutdown = last.every((line) => (levelOf(line) ?? 'error') !== 'error')
+  const reason = isShutdown ? lines.slice(-SHUTDOWN_LINES_MAX).findLast(isError) : undefined
+  return (reason === undefined ? last : [reason, ...last.slice(-1)]).map(quotable)
+}
+
+/** Go's structured loggers may leave the level out of a line that has an `err` field. */
+function isError(line: string): boolean {
+  const level = levelOf(line)
+  return level === undefined ? /\berr(?:or)?=/.test(line) : level === 'error'
+}
+
+function levelOf(line: string): Level | undefined {
+  const record = unwrap(line)
+  return record.level ?? levelInFields(record) ?? levelInHeader(line)?.level
 }
 
 function endingIn(output: string, status: ExitStatus | undefined): Sighting | undefined {
