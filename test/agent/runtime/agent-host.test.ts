@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { connect } from 'node:net'
 import { describe, type TestContext, test } from 'node:test'
 import type { ProtocolEvent } from '../../../agent/protocol/event.ts'
 import type { Message } from '../../../agent/protocol/message.ts'
@@ -10,8 +11,10 @@ import { AgentHost } from '../../../agent/runtime/agent-host.ts'
 import { chooseDriver } from '../../../agent/runtime/choose-driver.ts'
 import { monotonicClock, nanoseconds } from '../../../agent/runtime/clock.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
+import { SealedStream } from '../../../agent/transport/sealed-stream.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
 import { decodeMessage, encodeMessage, HEADER_BYTES } from '../../../agent/wire/codec.ts'
+import { decodeState, encodeState } from '../../../agent/wire/state-codec.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
 
 const KEY = clusterKeys('test', 'secret').datagrams
@@ -89,6 +92,23 @@ for (const [name, chosen] of Object.entries(drivers)) {
   }
 
   describe(`an agent on ${name}`, { skip }, () => {
+    test('replies to a state sync that takes several slices to decode', async (t) => {
+      const { host } = await alone(t)
+      host.start([])
+      const socket = connect(portOf(host), '127.0.0.1')
+      t.after(() => socket.destroy())
+      const stream = new SealedStream(socket, clusterKeys('test', 'secret').streams, 60_000)
+      const members = Array.from({ length: 2000 }, (_, index) => ({
+        member: `127.0.0.2:${1 + index}`,
+        status: 'left' as const,
+        incarnation: 1,
+      }))
+      await stream.handshakeAsClient()
+      stream.send(encodeState(members, '127.0.0.2:1'))
+      const reply = decodeState(await stream.receive(await stream.receiveSize(), 1000))
+      assert.equal(reply.ok && reply.value.from, host.address)
+    })
+
     test('answers a plain ping with an ack of the same size once no updates are queued, and counts both', async (t) => {
       const { host } = await alone(t)
       host.start([])

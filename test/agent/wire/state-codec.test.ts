@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { parseAddress } from '../../../agent/wire/address.ts'
-import { decodeState, encodeState } from '../../../agent/wire/state-codec.ts'
+import {
+  decodeState,
+  decodeStateInSlices,
+  encodeState,
+  encodeStateInSlices,
+} from '../../../agent/wire/state-codec.ts'
 import { address, member } from '../../support/arbitrary-messages.ts'
 
 const listening = address.filter((one) => parseAddress(one)?.port !== 0)
@@ -39,4 +44,27 @@ test('a state without a sender, or from port 0, is rejected', () => {
     const decoded = decodeState(bytes)
     assert.equal(decoded.ok ? 'ok' : decoded.problem.kind, 'bad-address')
   }
+})
+
+test('a large state is worked on in slices, and a small one at once', () => {
+  const pausesFor = (count: number): number[] => {
+    const members = Array.from({ length: count }, (_, index) => ({
+      member: `10.0.0.1:${1 + index}`,
+      status: 'alive' as const,
+      incarnation: index,
+    }))
+    const bytes = encodeState(members, '10.0.0.2:1')
+    assert.deepEqual(decodeState(bytes), { ok: true, value: { from: '10.0.0.2:1', members } })
+    return [
+      [...encodeStateInSlices(members, '10.0.0.2:1')].length,
+      [...decodeStateInSlices(bytes)].length,
+    ]
+  }
+  assert.deepEqual(
+    [pausesFor(500), pausesFor(2000)],
+    [
+      [0, 0],
+      [6, 3],
+    ],
+  )
 })
