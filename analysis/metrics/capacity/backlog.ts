@@ -5,8 +5,11 @@ type Direction = keyof NonNullable<PeersSample['gossip']>
 
 /** Bursts queue up for a second or two even at a pace that gossip carries. */
 const SATURATED_QUEUE_S = 5
-/** At rest, gossip may be this many times that of the warm-up, which is none unless packets get lost. */
-const REST_FACTOR = 2
+/**
+ * Gossip at rest is none unless packets get lost. Both directions together may then be this many times what the peers sent
+ * in the warm-up. What the member sent is no guide, because it may not have finished gossiping its join.
+ */
+const REST_FACTOR = 4
 /** The highest rate over this time is what gossip carries. */
 const PLATEAU_S = 5
 
@@ -34,9 +37,9 @@ export function backlogOf(
   quietS: number,
 ): number | null {
   const warmUp = samples.filter(({ atS }) => atS <= 0)
-  const restBytesPerS = REST_FACTOR * gossipRate(warmUp[0], warmUp.at(-1), 'sent', 'received')
+  const restBytesPerS = REST_FACTOR * gossipRate(warmUp[0], warmUp.at(-1), 'received')
   const resting = samples.find((first) => {
-    if (first.atS < changedAtS || first.outdated !== 0) return false
+    if (first.atS < changedAtS || first.outdated !== 0 || isSaturated([first])) return false
     const last = samples.find(({ atS }) => atS >= first.atS + quietS)
     return last?.outdated === 0 && gossipRate(first, last, 'sent', 'received') <= restBytesPerS
   })

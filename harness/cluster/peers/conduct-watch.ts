@@ -31,6 +31,8 @@ export type WatchedMember = { readonly address: string; readonly pid: number }
 const STEP_MS = 250
 /** A longer step means that the harness, the peers or the machine stalled. A member may then block on its output. */
 const STEP_MS_MAX = 1.5 * STEP_MS
+/** If the harness has not read a member's output for this long, a full pipe may have held up its acks. */
+const STALL_MS_MIN = 1000
 /** No member gets less time than this for an ack, and for an update. Valgrind makes everything slower. */
 const ANSWER_MS_MIN = { plain: 2000, paced: 5000 }
 const UPDATE_MS_MIN = 5000
@@ -93,7 +95,10 @@ export class ConductWatch {
     }
     // Under a network fault, the time until an ack is not the member's own.
     const timed = pings.filter(({ member }) => conditions.length === 0 && activity.has(member))
-    this.ackLog?.take({ ...exchanges, pings: timed, activity })
+    const { atMs } = exchanges
+    const stalls =
+      elapsedMs > STALL_MS_MIN ? [{ fromMs: atMs - elapsedMs, toMs: atMs }] : exchanges.stalls
+    this.ackLog?.take({ ...exchanges, pings: timed, stalls, activity })
   }
 
   #step(

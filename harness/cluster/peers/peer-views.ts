@@ -38,7 +38,10 @@ export class PeerViews {
   }
 
   isGone(peer: string): boolean {
-    return this.members.every((member) => !this.lists(member, peer))
+    // Each pending leave asks this after every event, so it allocates nothing.
+    for (const { alive, suspect } of this.#views.values())
+      if (alive.has(peer) || suspect.has(peer)) return false
+    return true
   }
 
   /** Whether the member lists the peer as alive or suspect. */

@@ -79,6 +79,14 @@ test('the backlog lasts until gossip is quiet and the member lists the right pee
   assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
 })
 
+test('a member that still gossiped in the warm-up does not make a backlog pass for rest', () => {
+  const samples = rollout().samples.map((one) => ({
+    ...one,
+    gossip: { ...one.gossip, sent: 1000 * Math.min(one.atS + 12, 52) },
+  }))
+  assert.equal(backlogOf(samples, 10, 3), 30)
+})
+
 test('the pace that gossip carries is known only from saturation, even an unfinished one', () => {
   const paces = [{}, { endS: 20 }, { busyS: 12 }].map((one) => rollout(one).changesPerSecondMax)
   assert.deepEqual(paces, [5, 5, null])
