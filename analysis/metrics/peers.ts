@@ -80,7 +80,7 @@ export function lateAcksText({ peers }: Pick<RunRecord, 'peers'>): string | unde
 }
 
 /** Two significant digits, because the pace is an estimate. */
-export function paceText(perS: number): string {
+function paceText(perS: number): string {
   return perS >= 100 ? formatCount(Math.round(perS)) : String(Number(perS.toPrecision(2)))
 }
 
