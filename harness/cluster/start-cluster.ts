@@ -297,6 +297,7 @@ async function startPeers(
     resources.use(await PeersProcess.start(await network.addPeersHost(), setup)),
     setup,
     new DepartedHosts(network),
+    program.adapted?.adapter.poll?.intervalMs,
   )
 }
 

@@ -16,7 +16,7 @@ import { temporaryFolder } from './temporary-folder.ts'
 export const WITH_VALGRIND = { 'valgrind --version': { text: 'valgrind-3.19.0' } }
 export const MEASURED = '10.77.0.1:9000'
 export const HEALTHY = { config: { nodes: 1 }, warnings: [] }
-export const SPOILED = { phases: [], breakdown: 'the member fell behind its copies' }
+export const SPOILED = { phases: [], breakdown: 'the scripted peers dropped a datagram' }
 export const UNDONE = {
   phases: [],
   undone: failureOf('work-undone', 'did not learn every peer', { observed: 'it lacked 200' }),

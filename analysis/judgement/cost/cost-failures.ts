@@ -1,5 +1,7 @@
 /** Decides which failures of cost runs count against the subject. Valgrind is blamed only on proof. */
+
 import { reportOf } from '../../readers/crash-report.ts'
+import type { ComparisonFlaw } from '../../records/comparison.ts'
 import type { Conduct } from '../../records/conduct.ts'
 import type { CostMeasurement, CostRun } from '../../records/cost.ts'
 import type { FailureKind, RunFailure } from '../../records/failures.ts'
@@ -7,7 +9,8 @@ import { fisherP } from '../../statistics/fisher.ts'
 import { breakdownOf, runFailureOf } from '../failures/conduct.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { Failure } from '../failures/failure.ts'
-import { countFailures } from '../failures/run-failures.ts'
+import { countFailures, describeFailure } from '../failures/run-failures.ts'
+import { treatmentOf } from '../flaws/treatments.ts'
 
 type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns'>
 
@@ -52,6 +55,18 @@ export function judgeEnding(
   return isCounted && !isCertain ? { undecided: failure } : { failure }
 }
 
+/** As in any comparison, a member that froze, lost a thread or kept a wrong list has not done the work that its values claim. */
+export function keepsValues({
+  failure,
+  undecided,
+  spoiledBy,
+}: ReturnType<typeof judgeEnding>): boolean {
+  const { shown = [] } = failure ?? undecided ?? {}
+  return (
+    spoiledBy === undefined && shown.every(({ kind }) => treatmentOf(kind, 'compare') !== 'fail')
+  )
+}
+
 /** The runs that explain a change count only if one of them failed, as untimed trials do. */
 export function failureCountsOf({ runs, explainingRuns = [] }: AllRuns): FailureCounts {
   const all = [...runs, ...(explainingRuns.some(({ failure }) => failure) ? explainingRuns : [])]
@@ -78,6 +93,22 @@ export function undecidedRuns(runs: readonly CostRun[]): CostRun[] {
     const counted = { runs: ofSide.length - plain.length, failed: open.length }
     return fisherP(counted, { runs: plain.length, failed: 0 }) <= CHANCE_MAX ? [] : open
   })
+}
+
+/** Even if it takes Valgrind to show a failure, the commit has a part in it unless the base fails in the same way. */
+export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): ComparisonFlaw[] {
+  const all = [...runs, ...explainingRuns]
+  const isOnBase = ({ signature }: RunFailure): boolean =>
+    all.some((run) => run.side === 'base' && run.undecided?.signature === signature)
+  const open = [...undecidedRuns(runs), ...undecidedRuns(explainingRuns)]
+  const ofCandidate = all.filter(({ side }) => side === 'candidate')
+  const own = ofCandidate
+    .filter((run) => !open.includes(run))
+    .flatMap(({ undecided }) => undecided ?? [])
+    .find((failure) => !isOnBase(failure) && !isConfirmed(failure, ofCandidate))
+  if (own === undefined) return []
+  const message = `under Valgrind, but not without it, ${describeFailure(own, 'the candidate')}`
+  return [{ kind: 'cost-undecided', message, advice: null }]
 }
 
 function isConfirmed({ signature }: RunFailure, ofSide: readonly CostRun[]): boolean {

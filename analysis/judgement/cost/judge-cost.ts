@@ -25,7 +25,7 @@ import { studentTQuantile } from '../../statistics/student-t.ts'
 import { describeFailure } from '../failures/run-failures.ts'
 import type { ComparisonEvidence } from '../verdicts/comparison.ts'
 import { usableRun } from '../verdicts/decide.ts'
-import { failureCountsOf, undecidedRuns } from './cost-failures.ts'
+import { failureCountsOf, onlyUnderValgrind, undecidedRuns } from './cost-failures.ts'
 import { judgedRuns, requiredOf } from './required-evidence.ts'
 
 export type Measured = Pick<
@@ -149,7 +149,13 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
     evidence: {
       required: [...values, ...runEvidence(stored)],
       failures: failureCountsOf(stored),
-      flaws: [...lessWork, ...doubts, ...undecidedExplainingRun, ...failedCounting(stored)],
+      flaws: [
+        ...lessWork,
+        ...doubts,
+        ...undecidedExplainingRun,
+        ...onlyUnderValgrind(stored),
+        ...failedCounting(stored),
+      ],
       shortfall: shortfall ?? undecidedText(stored.runs) ?? (stored.isUnfinished && INTERRUPTED),
     },
     isOpen:

@@ -15,6 +15,8 @@ type Question = Runs & Pick<CostMeasurement, 'among' | 'base' | 'candidate'>
 
 /** Only a member that reports them has these. */
 const REPORTED: readonly CostMeasure[] = ['allocations', 'allocatedBytes', 'liveBytes']
+/** A run without Valgrind is made for these, so they are required even if its cluster never got far enough to offer them. */
+const OF_ANY_PLAIN_RUN: readonly CostOffer[] = ['cpuS', 'residentBytes']
 
 /** Once CPU time stands in for instructions, the counted runs keep only their failures. */
 export function judgedRuns({ runs, uncountedBecause }: Runs): readonly CostRun[] {
@@ -28,13 +30,14 @@ export function judgedRuns({ runs, uncountedBecause }: Runs): readonly CostRun[]
 export function listRequired(question: Question, phases: readonly CostPhaseName[]): CostMetric[] {
   const { among, base, candidate } = question
   const offersOf = (side: CostRun['side']): CostOffer[] =>
-    judgedRuns(question).flatMap((run) => (run.side === side ? (run.offers ?? []) : []))
+    judgedRuns(question)
+      .filter((run) => run.side === side)
+      .flatMap(({ offers = [], isCounted }) =>
+        isCounted || offers.length > 0 ? offers : OF_ANY_PLAIN_RUN,
+      )
   const [ofBase, ofCandidate] = [offersOf('base'), offersOf('candidate')]
   const isOneProgram = base.subject === candidate.subject
-  const offers = [
-    ...ofBase.filter((offer) => isOneProgram || ofCandidate.includes(offer)),
-    ...[...ofBase, ...ofCandidate].filter((offer) => offer === 'updates'),
-  ]
+  const offers = ofBase.filter((offer) => isOneProgram || ofCandidate.includes(offer))
   return metricsOf(mainMeasure(question), offers, among, phases)
 }
 

@@ -7,7 +7,7 @@ const COMMON_WORDS: ReadonlySet<string> = new Set(
     ' ',
   ),
 )
-/** What a member can fail to do. The words of one entry mean the same. */
+/** What a member can fail to do, or does instead. The words of one entry mean the same. */
 const OPERATIONS = [
   'send sent transmit write written',
   'receive recv read',
@@ -15,9 +15,10 @@ const OPERATIONS = [
   'encode marshal serialize',
   'connect dial',
   'remove delete',
+  'drop discard ignore',
   ...'encrypt decrypt compress decompress verify accept bind resolve'.split(' '),
 ]
-const OTHER_SYNONYMS = ['packet datagram', 'message msg', 'node member peer', 'drop discard ignore']
+const OTHER_SYNONYMS = ['packet datagram', 'message msg', 'node member peer']
 /** From a word's stem to the stem of the first word that means the same. */
 const MEANINGS: ReadonlyMap<string, string> = new Map(
   [...OPERATIONS, ...OTHER_SYNONYMS].flatMap((entry) => {

@@ -52,7 +52,7 @@ export function settle<T extends Settled>(timings: T, evidence: ComparisonEviden
   if (flaws.some(({ kind }) => kind === SAME_PROGRAM))
     return { ...timings, verdict: 'inconclusive', changes: [], flaws }
   const verdict = isUnmeasured ? 'inconclusive' : timings.verdict
-  const reason = timings.verdict === 'inconclusive' ? shortfall : undefined
+  const reason = verdict === 'inconclusive' ? shortfall : undefined
   const comparison = {
     ...timings,
     verdict,

@@ -17,6 +17,8 @@ export type WatchedPeers = {
   readonly count: number
   readonly isPaced: boolean
   protocol(): ProtocolConfig
+  /** How late we may learn of a change in a member's list, because its adapter polls it. */
+  readonly pollMs: number
   exchanges(): Promise<Exchanges>
   /** Whether the peer runs, and the member knows that. It may ignore the pings of others. */
   isAcquainted(member: string, peer: string): boolean
@@ -132,7 +134,8 @@ export class ConductWatch {
       : Math.max(ANSWER_MS_MIN.plain, protocol.probeTimeoutMs)
     return {
       answerMs: answerMs + delayMs,
-      updateMs: Math.max(UPDATE_MS_MIN, 2 * protocol.probeIntervalMs) + delayMs,
+      updateMs:
+        Math.max(UPDATE_MS_MIN, 2 * protocol.probeIntervalMs) + delayMs + this.#peers.pollMs,
       suspicionMs: suspicionTimeoutMs(protocol, count, 0),
       isPaced,
     }

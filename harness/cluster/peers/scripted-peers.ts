@@ -39,7 +39,7 @@ export class ScriptedPeers implements Peers {
   #protocol: ProtocolConfig
   #addressesTaken = 0
 
-  constructor(script: Script, setup: Setup, hosts: DepartedHosts) {
+  constructor(script: Script, setup: Setup, hosts: DepartedHosts, pollMs = 0) {
     this.#hosts = hosts
     this.#script = script
     this.#setup = setup
@@ -53,6 +53,7 @@ export class ScriptedPeers implements Peers {
       count: setup.count,
       isPaced: setup.isPaced === true,
       protocol: () => this.#protocol,
+      pollMs,
       async exchanges() {
         const exchanges = await script.ask('exchanges')
         hosts.depart(exchanges.silenced)

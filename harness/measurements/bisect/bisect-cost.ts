@@ -2,6 +2,7 @@
  * `bisect --cost`: finds the commit that changed one measure of one phase. Unless the user names them, a whole cost
  * comparison of GOOD and BAD chooses them. Every other commit runs only as far as that phase.
  */
+
 import { basename, join } from 'node:path'
 import { judgeCost, leadingCell } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
@@ -23,7 +24,13 @@ import { requireAvailable } from '../../machine/tools/tool.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { SIDES } from '../blocks/block-set.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
-import { type CostSubjects, type OpenedCost, openCost, refuseCost } from '../cost/cost-setup.ts'
+import {
+  type CostSubjects,
+  describeSetup,
+  type OpenedCost,
+  openCost,
+  refuseCost,
+} from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
 import { type CostSetup, numbersAfter, performRuns } from '../cost/cost-trials.ts'
 import { phasesUpTo } from '../cost/explain-cost.ts'
@@ -99,6 +106,9 @@ async function openSearch(
         ...(followed && { phases: phasesUpTo(followed.phase) }),
       }
       const file = await CostFile.open(folder, setup)
+      // Version 0.7.0 also stored the runs of an interrupted first step, and did not mark them as unfinished.
+      if (!followed && file.measurement.required === undefined)
+        file.measurement = describeSetup(setup)
       return followed
         ? (look) => followMetric(bisection, setup, file, followed, look)
         : () => chooseMetric(bisection, setup, file)

@@ -1,6 +1,6 @@
 /** `swimbench compare --cost`: builds both sides, counts what a member of each spends, and writes the report. */
+
 import { randomUUID } from 'node:crypto'
-import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
@@ -15,6 +15,7 @@ import { decisionOf } from '../../../analysis/reports/comparison/comparison-verd
 import type { Context } from '../../experiment/engine.ts'
 import { pinConditions } from '../../experiment/storage.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { temporaryDirectory } from '../../machine/files/user-cache.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { COST_FILE } from '../../records/store/recorded-folders.ts'
@@ -109,7 +110,7 @@ async function keepResult(
     return { ...(await writeComparison(findings, undefined, folder, destinations)), findings }
   } catch (error) {
     if (!(error instanceof UserError)) throw error
-    const spare = join(tmpdir(), `swimbench-${randomUUID()}`, basename(folder))
+    const spare = join(temporaryDirectory(), `swimbench-${randomUUID()}`, basename(folder))
     const message = `${error.message}; the results were saved in ${spare} instead`
     const { comparison } = findings
     const warning = { code: 'not-saved', message, advice: error.suggestion ?? null }

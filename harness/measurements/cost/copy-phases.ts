@@ -8,7 +8,6 @@ import {
   type CostPhaseName,
   type CostValues,
 } from '../../../analysis/records/cost.ts'
-import { UserError } from '../../machine/errors.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { aboveRest, type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter, Reading } from './meter.ts'
@@ -78,7 +77,8 @@ export class CopyPhases {
     const { own, copy } = window
     if (copy.packets === 0) throw new WorkUndone('stopped probing', 'its members sent nothing')
     const ownShare = own.packets / own.durationMs / (copy.packets / copy.durationMs)
-    if (ownShare < PACKET_SHARE_MIN) throw new UserError('the member fell behind its copies')
+    if (ownShare < PACKET_SHARE_MIN)
+      throw new WorkUndone('fell behind its copies', 'it sent far fewer packets than they did')
     const equivalentMs = own.durationMs * ownShare
     const phase = phaseOf('idle', window, equivalentMs, equivalentMs / protocol.probeIntervalMs)
     const gapsMs = this.#copies([]).flatMap((member) => probeGapMs(member) ?? [])

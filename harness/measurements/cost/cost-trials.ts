@@ -1,7 +1,7 @@
 /** Cost runs as trials of the experiment engine: pairs of one run of each side, and the stored form of each attempt. */
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import { judgeEnding } from '../../../analysis/judgement/cost/cost-failures.ts'
+import { judgeEnding, keepsValues } from '../../../analysis/judgement/cost/cost-failures.ts'
 import { lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { isJudged } from '../../../analysis/metrics/cost/measures.ts'
 import { COST_MEASURES, type CostPhaseName, type CostRun } from '../../../analysis/records/cost.ts'
@@ -153,7 +153,7 @@ async function performAttempt(
       expectBytes,
     })
     const ending = judgeEnding(identity, attempt)
-    const phases = ending.spoiledBy ? [] : inBaseCycles(attempt.phases, setup, side)
+    const phases = keepsValues(ending) ? inBaseCycles(attempt.phases, setup, side) : []
     return { run: { ...identity, offers: attempt.offers, ...valuesOf(phases), ...ending }, phases }
   } catch (error) {
     if (signal.aborted || !(error instanceof UserError)) throw error

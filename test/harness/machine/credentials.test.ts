@@ -204,6 +204,13 @@ test('a gossip key is masked in every form, however and under whatever name a me
       }
 })
 
+test('a class to run and a module to log are no keys, although they have the length of one', () => {
+  const args = ['java', '-cp', 'out', 'GossipNodeServer']
+  rememberSettings({ ...NO_SETTINGS, args, environment: { RUST_LOG: 'memberlist_agent' } })
+  const line = 'at GossipNodeServer.handle, in memberlist_agent::probe'
+  assert.equal(maskLog(line), line)
+})
+
 test('a key that is text is masked as text and encoded, whichever of the two was given', () => {
   const [plain, encoded] = ['sixteen byte key', 'made-up-gossip-key-of-32-bytes!!'].map((text) =>
     Buffer.from(text),

@@ -23,7 +23,11 @@ const WORD = /[\w+/-]{16,}(?:==?(?![\w+/-]))?/g
 const IDENTIFIER = /^-*[a-z]+\d{0,3}(?:[-_/]+(?:[a-z]+\d{0,3}|\d{1,5}))+$/
 /** An option, a file, a class, a host, a URL or a list of settings. */
 const STRUCTURED = /^(?:-|[\w-]+(?:[.:/=,]+[\w-]+)+$)/
-const ID_OPTION = /(?:\b|_)(?:id|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i
+/** Capitalized words, as in the name of a Java class. */
+const CLASS_NAME = /^(?:[A-Z]+[a-z]{2,}\d*)+$/
+/** Their values name modules, which stack traces name too. */
+const LOGGING_VARIABLE = /(?:^|_)(?:LOG|LOGGER|LEVEL|DEBUG)$/
+const ID_OPTION = /(?:\b|_)(?:id|name|cluster|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i
 
 /** The bytes that a key in hexadecimal or base64 stands for, one per character. */
 export function decodeKey(value: string): string | undefined {
@@ -62,9 +66,13 @@ export function keysInCommand(command: string): string[] {
  * only in the environment, because as an argument they are usually a program's name.
  */
 export function keysInSettings({ args, environment, files, ownNames }: MemberSettings): string[] {
-  const variables = Object.values(environment)
+  const variables = Object.entries(environment).flatMap(([name, value]) =>
+    LOGGING_VARIABLE.test(name) ? [] : value,
+  )
   const texts = [...args, ...variables, ...files]
-  const values = [...args.map((arg) => arg.replace(/^[\w.-]+=(?!=?$)/, '')), ...files]
+  // Unless it is the value of an option, such a word is the class to run.
+  const others = args.filter((arg, at) => !CLASS_NAME.test(arg) || args[at - 1]?.startsWith('-'))
+  const values = [...others.map((arg) => arg.replace(/^[\w.-]+=(?!=?$)/, '')), ...files]
   const plain = [
     ...variables,
     ...values.map((value) => value.trim()).filter((value) => !IDENTIFIER.test(value)),

@@ -57,6 +57,7 @@ test('a shared word does not make another error a rewording', () => {
   const logged = (signature) => [{ signature, count: 1 }]
   for (const [one, other, isSame] of [
     ['could not send packet', 'could not decrypt packet', false],
+    ['dropping packet from peer', 'could not decrypt packet from peer', false],
     ['could not send UDP packet to peer #', 'could not decrypt UDP packet from peer #', false],
     ['UDP packet send failed', 'UDP packet decryption failed', false],
     ['failed to install the key: disk full', 'error rotating the key: disk full', false],

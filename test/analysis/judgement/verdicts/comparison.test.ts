@@ -218,3 +218,12 @@ test('without a usable run of a side, every gate exits with 1', () => {
   const { decision } = judged(clean(), { kind: 'instrument-failed', count: BLOCKS, factor: 1 })
   assert.deepEqual([decision.mark, ...Object.values(decision.exitCodes)], ['attention', 0, 1, 1, 1])
 })
+
+test('a primary metric without values is missing evidence', () => {
+  const sides = { base: { runs: [{}] }, candidate: { runs: [{}] } }
+  const metrics = [0.01, null].map((change) => ({ role: 'primary', title: 'RTT', change }))
+  assert.deepEqual(
+    evidenceOfRuns(sides, { metrics, options: {} }).map(({ isPresent }) => isPresent),
+    [true, true, true, false],
+  )
+})

@@ -19,5 +19,6 @@ test('a run needs a probe cycle, unless the subject does not report its probes',
 test('a run in which our instruments failed does not pass a gate, and blames no member', () => {
   assert.deepEqual(answerTo(flawed('instrument-failed')), ['attention', 0, 1])
   assert.deepEqual(answerTo(flawed('instrument-failed', 'exit')).slice(1), [0, 1])
+  assert.deepEqual(answerTo(flawed('short-of-memory')).slice(1), [0, 1])
   assert.deepEqual(answerTo(flawed('exit')), ['bad', 0, 99])
 })

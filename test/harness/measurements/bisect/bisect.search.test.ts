@@ -6,11 +6,8 @@ import { after, before, test } from 'node:test'
 import { bisectionDocument } from '../../../../analysis/reports/bisection-document.ts'
 import { bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import {
-  bisect,
-  bisectionReport,
-  readBisection,
-} from '../../../../harness/measurements/bisect/bisect.ts'
+import { bisect, bisectionReport } from '../../../../harness/measurements/bisect/bisect.ts'
+import { readBisection } from '../../../../harness/measurements/bisect/search-commits.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { mockContext, NOT_CONVERGED, withRtt } from '../../../support/mock-executor.ts'
 import { makeRepository } from '../../../support/stored-history.ts'

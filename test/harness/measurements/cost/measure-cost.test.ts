@@ -278,3 +278,41 @@ test('flags that --cost cannot honour are refused before any build', async () =>
     assert.deepEqual([code, stderr.includes(named)], [2, true], stderr)
   }
 })
+
+describe('a failure that only counted runs of the candidate show', () => {
+  const counted = (fields) => (run) => ({
+    ...cheaper(run),
+    ...(run.side === 'candidate' && run.isCounted && fields),
+  })
+
+  for (const code of ['probes-unanswered', 'wrong-member-list']) {
+    test(`takes the values of those runs away: ${code}`, async () => {
+      const warnings = [{ code, message: code, advice: null }]
+      const { mark, file } = await scriptedCost(counted({ conduct: { ...HEALTHY, warnings } }))
+      const failed = file.measurement.runs.filter(({ undecided }) => undecided)
+      assert.deepEqual([mark, failed.map(({ phases }) => phases)], ['attention', [{}, {}, {}]])
+    })
+  }
+
+  test('denies the ✓ even if it needs Valgrind, unless the base has it too', async () => {
+    const { conduct } = exiting({ signal: 'SIGSEGV', isOnStop: true })
+    const ofBoth = (run) => ({ ...cheaper(run), ...(run.isCounted && { conduct }) })
+    const marks = [await scriptedCost(counted({ conduct })), await scriptedCost(ofBoth)]
+    assert.deepEqual(
+      marks.map(({ mark }) => mark),
+      ['attention', 'good'],
+    )
+  })
+})
+
+test('CPU time is missing evidence if no run without Valgrind got as far as offering it', async () => {
+  const script = ({ isCounted }) => !isCounted && { ...SPOILED, offers: [] }
+  const { mark, missing } = await scriptedCost(script, { isBuiltIn: false })
+  assert.deepEqual([mark, missing.some((name) => name.includes('CPU time'))], ['attention', true])
+})
+
+test('a commit that adds publishing is not asked for updates that its base cannot make', async () => {
+  const offers = ['instructions', 'updates']
+  const { file } = await scriptedCost(({ side }) => side === 'candidate' && { offers })
+  assert.equal(file.measurement.required.includes('cost.updates.instructions'), false)
+})
