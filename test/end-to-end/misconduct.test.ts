@@ -17,7 +17,7 @@ for (const [name, mode] of Object.entries(MODES)) {
       test(`${name}: ${column}`, async () => {
         const { outcome, misdeeds, stdout, stderr } = await table.run(mode, column)
         const message = `${outcome} instead of ${expected}\n${stdout}${stderr}`
-        assert.ok(expected.split('|').includes(outcome), message)
+        assert.equal(outcome, expected, message)
         assert.equal(misdeeds > 0, column !== 'healthy', 'whether the misconduct took place')
       })
     }

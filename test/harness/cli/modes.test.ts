@@ -61,9 +61,7 @@ test('a row has a ✓ when healthy and in no other cell, and explains the cells 
     assert.deepEqual(control, ['healthy', '✓0'], name)
     // A bisection may still name the true culprit. An innocent one has another mark.
     const allowed = mode.markOf === culpritMark ? /^[✓!-]\d+$/ : /^[!✗-]\d+$/
-    for (const [column, outcomes] of others)
-      for (const outcome of outcomes.split('|'))
-        assert.match(outcome, allowed, `${name}: ${column}`)
+    for (const [column, outcome] of others) assert.match(outcome, allowed, `${name}: ${column}`)
     const columns = [...cells.map(([column]) => column), ...Object.keys(mode.omitted ?? {})]
     assert.deepEqual(columns.sort(), [...COLUMNS].sort(), name)
   }
@@ -73,7 +71,6 @@ test('a row has a run with real processes', () => {
   assert.deepEqual(Object.keys(REAL_RUNS), Object.keys(MODES))
   for (const [name, run] of Object.entries(REAL_RUNS)) {
     if ('command' in run) assert.equal(run.command.split(' ')[0], name.split(' ')[0])
-    else if ('closest' in run) assert.ok(!('closest' in (REAL_RUNS[run.closest] ?? run)), name)
     else {
       const source = readFileSync(new URL(`../../${run.file}`, import.meta.url), 'utf8')
       const names = source.split('\n').filter((line) => /^\s*(?:test|it)\(/.test(line))

@@ -34,8 +34,10 @@ export async function openTable(): Promise<Table> {
   return {
     async run(mode, column) {
       const plot = new CellPlot(machine, mode, column)
+      const budget = mode.budgets?.[column]
+      const command = budget ? mode.command.replace(/(?<=--budget )\S+/, budget) : mode.command
       // A folder of its own keeps a cell from reusing the runs of another.
-      const args = mode.command.replace('OUT', sandbox.at(`out-${++cells}`)).split(' ')
+      const args = command.replace('OUT', sandbox.at(`out-${++cells}`)).split(' ')
       const options = {
         cwd: sandbox.at(/\bpeers\b/.test(mode.command) ? 'peered' : 'plain'),
         environment: { XDG_CACHE_HOME: sandbox.at('cache') },

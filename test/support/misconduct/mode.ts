@@ -27,6 +27,8 @@ export type Mode = {
   readonly omitted?: Partial<Record<Column, string>>
   /** `OUT` stands for an empty folder. */
   readonly command: string
+  /** For a column that would otherwise be decided just as the budget ends. It replaces the value of `--budget`. */
+  readonly budgets?: Partial<Record<Column, string>>
   /** The commit whose members misbehave. Default: `tip`, which is also the working tree. */
   readonly misbehaving?: Commit
   /** How `tip` differs from the other commits, also in the healthy cell. */

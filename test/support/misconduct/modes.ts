@@ -2,7 +2,7 @@
  * The rows of the table of misconduct. A row's name is its command, and the flags that switch it into this mode.
  *
  * A cell is the mark and the exit code. Its mark is `-` if the command ends with an error instead of a result. `.` is no
- * cell, and `omitted` says why. `|` separates two right answers, where the budget ends near the point of decision.
+ * cell, and `omitted` says why.
  */
 import type { Member } from '../virtual-machine/member.ts'
 import { GO_PANIC } from './kinds.ts'
@@ -171,8 +171,9 @@ export const MODES: Readonly<Record<string, Mode>> = {
     failedStartMs: 15_000,
   },
   'check --case --against': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      !3|✗99  !3      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     !0      ✗99     !3      -1',
     command: `check --against base ${RANDOM}`,
+    budgets: { 'one in three': '10m' },
     failedStartMs: 15_000,
   },
   'check --schedule': {

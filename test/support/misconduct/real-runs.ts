@@ -14,9 +14,6 @@ type NewRun = {
   readonly needs?: 'valgrind' | 'strace' | 'perf'
 }
 
-/** A mode without a real run of its own names the row whose real run starts its clusters in the same way. */
-type Borrowed = { readonly closest: string }
-
 const SIMULATOR_PANICS: Existing = {
   file: 'harness/cluster/simulation/library/simulator-cluster.test.ts',
   test: "a library's panic is an exit of its members",
@@ -28,7 +25,7 @@ const GATE = '--out OUT --fail-on regression --no-explain'
 const CASE = '--case graceful-leave --out OUT'
 const CAPTURE = '--duration 1s --no-control --out OUT'
 
-export const REAL_RUNS: Readonly<Record<string, Existing | NewRun | Borrowed>> = {
+export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
   run: { command: `run . --nodes 3 ${SHORT} --fail-on exit`, outcome: '✗99' },
   'run --scenario': {
     command: `run ${AGENT} --nodes 3 --scenario crash --crashes 1 --suspicion 500ms`,
@@ -44,30 +41,47 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun | Borrowed>> =
   simulate: SIMULATOR_PANICS,
   'simulate --sweep': SIMULATOR_PANICS,
   compare: { file: 'end-to-end/failing-commits.test.ts', test: 'fails on a panic at start' },
-  'compare --peers': { closest: 'run --peers' },
+  'compare --peers': {
+    command: `compare swimbench swimbench --peers 20 --blocks 2 ${SHORT} --fail-on regression --no-explain`,
+    outcome: '✗1',
+  },
   'compare --explain': {
     file: 'end-to-end/explain-sides.test.ts',
     test: 'in which a member exits are replaced',
   },
-  'compare --all': { closest: 'compare' },
+  'compare --all': { command: `compare base tip --all --nodes 3 ${GATE}`, outcome: '✗99' },
   'compare --cost': {
     command: `compare base tip --cost --nodes 4 ${GATE}`,
     outcome: '✗99',
     needs: 'valgrind',
   },
-  'compare --cost --peers': { closest: 'compare --cost' },
+  'compare --cost --peers': {
+    command: `compare swimbench swimbench --cost --peers 20 --blocks 2 ${GATE}`,
+    outcome: '✗1',
+    needs: 'valgrind',
+  },
   // The commit that panics is the culprit here.
   bisect: { command: `bisect base tip --nodes 3 ${SHORT} --no-explain`, outcome: '✓0' },
-  'bisect --cost': { closest: 'compare --cost' },
-  'bisect --case': { closest: 'check --against' },
+  'bisect --cost': {
+    command: 'bisect base tip --cost --nodes 4 --out OUT --no-explain',
+    outcome: '!3',
+    needs: 'valgrind',
+  },
+  'bisect --case': { command: 'bisect base tip --case short-pause --out OUT', outcome: '✓0' },
   check: { file: 'end-to-end/check-planted-bugs.test.ts', test: ' catches ' },
   'check --against': { command: `check . --against base ${CASE}`, outcome: '✗99' },
   'check --case': { command: 'check . --case random --budget 15s --out OUT', outcome: '✗99' },
-  'check --case --against': { closest: 'check --case' },
+  'check --case --against': {
+    command: 'check . --against base --case random --budget 3m --out OUT',
+    outcome: '✗99',
+  },
   'check --schedule': { file: 'end-to-end/check-random.test.ts', test: 'fails an exit' },
   'check --simulate': SIMULATOR_PANICS,
-  field: { closest: 'run --scenario' },
-  overhead: { closest: 'run' },
+  field: {
+    command: 'field . --rounds 1 --defaults-only --nodes 5 --time-limit 1m --full --out OUT',
+    outcome: '!0',
+  },
+  overhead: { file: 'end-to-end/overhead.test.ts', test: 'runs every arm in every round' },
   doctor: { command: 'doctor swimbench', outcome: '✗1' },
   'trace-syscalls': {
     command: `trace-syscalls . --tool strace --nodes 2 ${CAPTURE}`,
