@@ -22,8 +22,16 @@ const FILES = {
     build: 'cc -O1 -g -o member *.c',
     command: ({ address, seeds }) => ['./member', address, ...seeds],
     defaults: { probeIntervalMs: 100 },
-    guarantees: () => ({ detectionMs: 4000, repairMs: 4000, toleratedOutageMs: 500, retentionMs: 1000 }),
+    guarantees: () => ({ detectionMs: 4000, repairMs: 4000, toleratedOutageMs: 500, retentionMs: 1000,
+      notGuaranteed: { crash: 'It never declares a peer dead.' } }),
   }`,
+  'schedule.json': JSON.stringify({
+    schemaVersion: 1,
+    seed: 1,
+    members: 2,
+    features: {},
+    steps: [],
+  }),
   '.gitignore': 'member\n',
 }
 const PANICKING_C = `#include <stdio.h>

@@ -67,7 +67,10 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
     outcome: '!3',
     needs: 'valgrind',
   },
-  'bisect --case': { command: 'bisect base tip --case short-pause --out OUT', outcome: '✓0' },
+  'bisect --case': {
+    command: 'bisect base tip --case random --schedule schedule.json --out OUT',
+    outcome: '✓0',
+  },
   check: { file: 'end-to-end/check-planted-bugs.test.ts', test: ' catches ' },
   'check --against': { command: `check . --against base ${CASE}`, outcome: '✗99' },
   'check --case': { command: 'check . --case random --budget 15s --out OUT', outcome: '✗99' },
