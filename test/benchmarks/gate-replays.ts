@@ -6,17 +6,18 @@
  * Each folder is the result of `compare --all` on a no-op commit of the same subject. A replay draws blocks without
  * replacement, deals their runs to the sides at random, and applies the real stopping rule and judgement.
  */
+
 import { shuffle } from 'simple-statistics'
 import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf } from '../../analysis/judgement/flaws/assess-sides.ts'
 import {
+  CANNOT_PUBLISH,
   requiredMetrics,
   STAGES,
   type StageName,
 } from '../../analysis/judgement/sections/checks.ts'
 import { STAGE_LOOKS } from '../../analysis/judgement/sections/judge-metrics.ts'
 import {
-  CANNOT_PUBLISH,
   errorShareOf,
   evidenceOf,
   isStageDecided,
