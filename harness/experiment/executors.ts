@@ -81,3 +81,27 @@ export async function simulationExecutor(): Promise<Executor> {
     [Symbol.asyncDispose]: () => threads.disposeAsync(),
   }
 }
+
+/** Among scripted peers, joining is the only busy phase, and it is measured too, so each cluster starts when the one before it has formed. */
+export function formingInTurn(executor: Executor): Executor {
+  let formed: Promise<void> = Promise.resolve()
+  return {
+    width: executor.width,
+    async run(options, observer, rejected) {
+      const [previous, own] = [formed, Promise.withResolvers<void>()]
+      formed = own.promise
+      const { partner: shared } = options
+      const partner: RunOptions['partner'] = shared && {
+        meet(milestone) {
+          own.resolve()
+          return shared.meet(milestone)
+        },
+        [Symbol.dispose]: () => shared[Symbol.dispose](),
+      }
+      await previous
+      return await executor.run({ ...options, partner }, observer, rejected).finally(own.resolve)
+    },
+    // The caller disposes of the executor that it has passed.
+    async [Symbol.asyncDispose]() {},
+  }
+}

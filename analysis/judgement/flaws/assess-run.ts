@@ -176,7 +176,7 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
     return isKnown && `${plural(missed, 'crash', 'crashes')} not detected by every survivor`
   },
   'false-deaths': (record) => times('healthy members declared dead', healthyDeaths(record)),
-  'not-recovered': (record) => recovery(record).failure,
+  'not-recovered': (record) => warned(record, ['not-agreed']) && recovery(record).failure,
   saturated: (record) => ofUpdates(record, 'saturated', 'Compare at a lower --updates rate'),
   'updates-damaged': (record) => !!record.updates?.damaged && ofUpdates(record, 'damaged'),
   'updates-lost': (record) => hasLostUpdates(record) && ofUpdates(record, 'missed'),

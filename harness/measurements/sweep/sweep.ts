@@ -31,7 +31,7 @@ import {
   type PointLoad,
 } from '../../../analysis/searches/update-capacity.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
-import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
+import { clusterExecutor, type Executor, formingInTurn } from '../../experiment/executors.ts'
 import { type Position, type StepView, timeLeft } from '../../experiment/progress.ts'
 import {
   type Conditions,
@@ -74,7 +74,7 @@ import {
 } from '../blocks/block-run-options.ts'
 import { requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
-import { fitSideBySide, formingInTurn } from './side-by-side.ts'
+import { fitSideBySide } from './side-by-side.ts'
 
 export type SweepPoint = {
   readonly side: string

@@ -31,7 +31,7 @@ async function openProject() {
   return { ...project, check }
 }
 
-test('the budget ends the cases, which are then inconclusive and can be resumed', async () => {
+test('cases that the budget ends before any usable run are inconclusive, and can be resumed', async () => {
   await using project = await openProject()
   const { code, result, results } = await project.check(
     ['--case', 'restart,cut-link', '--budget', '50ms'],
@@ -39,7 +39,7 @@ test('the budget ends the cases, which are then inconclusive and can be resumed'
   )
   assert.deepEqual(
     [code, result.interrupted, results],
-    [3, false, ['inconclusive', 'inconclusive']],
+    [1, false, ['inconclusive', 'inconclusive']],
   )
   assert.match(result.cases[0].observed, /--budget/)
   const resumed = await project.check(['--resume', 'latest', '--budget', '1h'], () => PASSES)

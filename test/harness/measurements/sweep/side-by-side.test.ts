@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  fitSideBySide,
-  formingInTurn,
-} from '../../../../harness/measurements/sweep/side-by-side.ts'
+import { formingInTurn } from '../../../../harness/experiment/executors.ts'
+import { fitSideBySide } from '../../../../harness/measurements/sweep/side-by-side.ts'
 import { rendezvous } from '../../../../harness/run/rendezvous.ts'
 
 test('only a few light runs among peers share the machine', () => {
