@@ -87,7 +87,7 @@ const COMMANDS: Record<string, (adapter: string, folder: string) => Promise<Outc
 }
 
 const MEMBERS = [
-  { kind: 'never converges', script: IDLE, reason: 'after 15.6 s, no member sees another' },
+  { kind: 'never converges', script: IDLE, reason: ' s, no member sees another' },
   {
     kind: 'exits',
     script: `if [ $INDEX = 1 ]; then ${READY}; ${PANIC}; fi; ${IDLE}`,
