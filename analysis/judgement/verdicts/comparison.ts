@@ -124,10 +124,12 @@ export function rule(comparison: Comparison, sentence = ''): Omit<Decision, 'lab
   const hasExits = counts.some(({ exited }) => exited > 0)
   // A blamed candidate has no timing verdict either, so it fails every gate.
   const isUndecided = verdict === 'inconclusive' || isBlamed
+  // A commit that repairs a failing base has no timings to compare, and must still be able to pass the gate.
+  const isRepair = failures?.blamed === 'base' && failures.candidate.failed === 0
   const { error, failed, inconclusive } = EXIT_CODES
   const { headline, exitCodeUnder } = decide({
-    // The failures that blame a candidate are all the evidence that there can be.
-    required: isBlamed ? [] : (comparison.evidence ?? formerEvidence(comparison)),
+    // The failures that blame one side are all the evidence that there can be.
+    required: isBlamed || isRepair ? [] : (comparison.evidence ?? formerEvidence(comparison)),
     objections: [
       verdict === 'regression' && {
         mark: 'bad',

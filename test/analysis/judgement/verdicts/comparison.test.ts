@@ -227,3 +227,8 @@ test('a primary metric without values is missing evidence', () => {
     [true, true, true, false],
   )
 })
+
+test('a commit that repairs a base that always exits passes the regression gate, without a ✓', () => {
+  const { decision } = judged({ kind: 'exit', count: BLOCKS, factor: 1 }, clean())
+  assert.deepEqual([decision.mark, decision.exitCodes.regression], ['attention', 0])
+})
