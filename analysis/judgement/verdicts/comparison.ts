@@ -126,16 +126,20 @@ export function rule(comparison: Comparison, sentence = ''): Omit<Decision, 'lab
   const isUndecided = verdict === 'inconclusive' || isBlamed
   // A commit that repairs a failing base has no timings to compare, and must still be able to pass the gate.
   const isRepair = failures?.blamed === 'base' && failures.candidate.failed === 0
+  const areBothBroken = failures?.blamed === 'both'
   const { error, failed, inconclusive } = EXIT_CODES
   const { headline, exitCodeUnder } = decide({
-    // The failures that blame one side are all the evidence that there can be.
-    required: isBlamed || isRepair ? [] : (comparison.evidence ?? formerEvidence(comparison)),
+    // The failures that blame a side are all the evidence that there can be.
+    required:
+      isBlamed || isRepair || areBothBroken
+        ? []
+        : (comparison.evidence ?? formerEvidence(comparison)),
     objections: [
       verdict === 'regression' && {
         mark: 'bad',
         exitCodes: { regression: failed, 'any-regression': failed },
       },
-      (failures?.blamed === 'both' || isVoid) && {
+      (areBothBroken || isVoid) && {
         mark: 'bad',
         exitCodes: hasExits ? { always: error } : { gated: error },
       },
