@@ -130,7 +130,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --cost': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !1      ✗99     ✗99     !0      !0      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      !0      -1',
     command: `compare base tip --cost --nodes 4 ${COMMON} ${GATE}`,
     instrument: 'valgrind',
     ...IMPROVED,
@@ -147,7 +147,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...SLOWED,
   },
   'bisect --cost': {
-    cells:   '✓0      !3     ✓0      ✓0      !3      !3      !3      ✓0      !3      -1',
+    cells:   '✓0      !3     !3      ✓0      !3      !3      !3      ✓0      !3      -1',
     command: `bisect base tip --cost --nodes 4 ${COMMON} --no-explain`,
     instrument: 'valgrind',
     ...SLOWED,
