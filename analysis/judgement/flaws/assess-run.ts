@@ -98,7 +98,7 @@ export function flawOf(record: Conduct, kind: FlawKind): Flaw | undefined {
 /** A few errors are ordinary under faults. This many deny a run its ✓. */
 const MANY_ERROR_LINES = 1000
 
-/** These need no measurement, so they judge every cluster, whoever started it. */
+/** These need no measurement, so they also apply to clusters that leave no run record. */
 const CONDUCT_RULES = {
   'instrument-failed': (record) =>
     warned(record, [

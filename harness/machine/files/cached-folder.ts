@@ -41,7 +41,7 @@ export async function linkFolder(target: string, path: string): Promise<void> {
   await symlink(target, path, 'junction').catch(failedToWrite(path))
 }
 
-/** Makes `path` a symbolic link to a file. Whoever deletes it, or its folder, leaves the file alone. */
+/** Makes `path` a symbolic link to a file. Deleting the link, or its folder, does not delete the file. */
 export async function linkFile(target: string, path: string): Promise<void> {
   await symlink(target, path).catch(failedToWrite(path))
 }

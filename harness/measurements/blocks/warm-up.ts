@@ -78,7 +78,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
   return { records, setupMs, warmUps: hasFailed() ? runs : [] }
 }
 
-/** Whether two clusters failed beside each other, and not in turns. */
+/** Whether two clusters failed when run at the same time, but not when run one after the other. */
 export function hadConflict(warmUps: readonly WarmUpRun[] = []): boolean {
   return warmUps.some(({ isConflict }) => isConflict)
 }

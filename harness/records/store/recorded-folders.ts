@@ -119,7 +119,7 @@ function startedAtMs(folder: string): number {
     const { birthtimeMs, mtimeMs } = statSync(folder)
     return birthtimeMs || mtimeMs
   } catch {
-    // Whoever opens the result reports why it cannot be read.
+    // The command that opens the result reports why it cannot be read.
     return 0
   }
 }
