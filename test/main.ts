@@ -4,7 +4,7 @@ import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
 import { longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
-import { filesOf, type Kind, kindOf, SUITES } from './runner/suites.ts'
+import { filesOf, type Kind, kindOf, outgrownFiles, SUITES } from './runner/suites.ts'
 import { WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
@@ -25,6 +25,7 @@ const chosen = new Set(positionals.flatMap(filesOf).map((file) => relative('.', 
 const files = longestFirst([...chosen], readDurations())
 const results: Result[] = []
 const durations: Record<string, number> = {}
+const testsCpuMs: Record<string, number> = {}
 
 // Workers receive Ctrl-C themselves and clean up.
 let isInterrupted = false
@@ -37,7 +38,7 @@ await runAll(['conformance', 'timed'], 1)
 
 if (values.name === undefined && !isInterrupted) storeDurations(durations)
 if (results.length === 0) console.error('No test has this name.')
-console.log(summary(results))
+console.log(summary(results, outgrownFiles(testsCpuMs)))
 if (isInterrupted || results.length === 0 || results.some(({ outcome }) => outcome === 'failed'))
   process.exitCode = 1
 
@@ -55,11 +56,14 @@ async function work(queue: string[]): Promise<void> {
     if (kind !== 'end-to-end') shared ??= start()
     const worker = (kind !== 'end-to-end' && shared) || start()
     const startMs = performance.now()
-    const cpuMs = await worker.run(file)
+    const cost = await worker.run(file)
     const wallMs = Math.round(performance.now() - startMs)
     durations[file] = wallMs
-    if (cpuMs !== undefined) console.log(`${seconds(wallMs)} ${seconds(cpuMs)} CPU  ${file}`)
-    if (worker === shared && cpuMs === undefined) shared = undefined
+    if (cost !== undefined) {
+      testsCpuMs[file] = cost.cpuMs - cost.loadCpuMs
+      console.log(`${seconds(wallMs)} ${seconds(cost.cpuMs)} CPU  ${file}`)
+    }
+    if (worker === shared && cost === undefined) shared = undefined
     if (worker !== shared) await worker.end()
   }
   await shared?.end()

@@ -9,15 +9,21 @@ export type Result = {
   readonly durationMs: number
 }
 
+export type FileCost = {
+  readonly cpuMs: number
+  /** The part that loading took. The first file that imports a module pays for all later files of its worker. */
+  readonly loadCpuMs: number
+}
+
 /** A test has ended, or the whole file. */
-export type WorkerMessage = { readonly result: Result } | { readonly fileCpuMs: number }
+export type WorkerMessage = { readonly result: Result } | { readonly fileCost: FileCost }
 
 const SLOWEST = 10
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(7)
 export const titleOf = ({ file, name }: Result): string => (name ? `${file} > ${name}` : file)
 
-export function summary(results: readonly Result[]): string {
+export function summary(results: readonly Result[], outgrown: readonly string[] = []): string {
   const having = (wanted: Result['outcome']) => results.filter(({ outcome }) => outcome === wanted)
   const [passed, failed, skipped] = [having('passed'), having('failed'), having('skipped')]
   const slowest = [...passed, ...failed].sort((a, b) => b.durationMs - a.durationMs)
@@ -27,6 +33,10 @@ export function summary(results: readonly Result[]): string {
     ...section(
       'Slowest tests:',
       slowest.slice(0, SLOWEST).map((one) => `${seconds(one.durationMs)}  ${titleOf(one)}`),
+    ),
+    ...section(
+      'Too costly for the quick suite. Make them cheaper, or add them to test/runner/costly-files.ts:',
+      outgrown.map((file) => `  ${file}`),
     ),
     ...section(
       'Skipped:',

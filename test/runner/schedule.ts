@@ -8,7 +8,17 @@ export type Durations = Readonly<Record<string, number>>
 const MEASURED = 'node_modules/.cache/swimbench/test-durations.json'
 /** Estimates for a file that has not run on this machine. The first match decides. */
 const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
-  [/cli-installed|end-to-end\/(hosts|main-commands)|compatibility\/built/, 90_000],
+  [/(end-to-end|compatibility)\/(misconduct|cli-installed|guides|built|git-hooks)\.test/, 400_000],
+  [/end-to-end\/(misconduct\.real|secrets|hosts|bisect-graphs|profile-node-member)\.test/, 200_000],
+  [
+    /(end-to-end|compatibility)\/(tutorial|scenarios|flamegraph|failing-commits|verdicts|clinic|jobs)\.test/,
+    130_000,
+  ],
+  [
+    /end-to-end\/(main-commands|executed-programs|implementations|check-random|rebuild)\.test/,
+    90_000,
+  ],
+  [/\/(compare\.updates|run-blocks\.failures|action|build-agent|measure-blocks)\.test/, 60_000],
   [/^test\/(end-to-end|simulation|compatibility)\//, 20_000],
   [/^test\/harness\/(library|measurements|inspect|run|cli\/commands)\//, 3000],
 ]

@@ -1,6 +1,6 @@
 /**
- * Cheap replacements for what most tests pay for but do not examine. The worker injects them around each process test of
- * the quick suite. They do not reach end-to-end tests, the slow suite, or a command line that runs in its own process.
+ * Cheap replacements for what most tests pay for but do not examine. The worker injects them around each process test,
+ * except those that `suites.ts` lists. They do not reach end-to-end tests, or a command line that runs in its own process.
  */
 import { open } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'

@@ -1,6 +1,7 @@
 /** Assigns every test file to one kind, which decides how it runs, and to either the quick or the slow suite. */
 import { globSync } from 'node:fs'
 import { matchesGlob } from 'node:path'
+import { COSTLY_FILES } from './costly-files.ts'
 
 export type Kind = 'unit' | 'process' | 'end-to-end' | 'conformance' | 'timed'
 
@@ -22,11 +23,20 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['unit', 'test/agent/transport/linux/epoll.test.ts'],
 ]
 
-/** The only end-to-end tests in the quick suite. */
+/** A file whose tests need more CPU time belongs in the slow suite. */
+export const QUICK_CPU_MS_MAX = 2000
+
+/** The only end-to-end tests in the quick suite: one short real run of each main command. */
 const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts']
 
-/** The slow suite has the other end-to-end tests, and these. */
-const SLOW = [
+/** They are quick at any cost. The architecture test is a static check. */
+const ALWAYS_QUICK = [...QUICK_END_TO_END, 'test/architecture.test.ts']
+
+/** They are slow for their cost alone, so they keep the stand-ins. */
+const COSTLY = ['test/**/*.calibration.test.ts', 'test/fuzzing/**', ...COSTLY_FILES]
+
+/** Like the other end-to-end tests, these are in the slow suite and run without stand-ins. */
+const WITHOUT_STAND_INS = [
   // They need Serf.
   'test/harness/cluster/packets/{run-observer.memberlist,unseal}.test.ts',
   // They install packages, pack Node, attach to real processes or fuzz for a fixed time.
@@ -50,10 +60,23 @@ const SLOW = [
   'test/harness/measurements/blocks/measure-blocks.test.ts',
 ]
 
-export const LISTED = [...KINDS.map(([, glob]) => glob), ...QUICK_END_TO_END, ...SLOW]
+/** Like unit tests, they never depend on real time, so they can run at a low priority beside any other work. */
+const ON_VIRTUAL_TIME = [
+  'test/end-to-end/misconduct.test.ts',
+  'test/compatibility/verdicts.test.ts',
+  'test/harness/experiment/storage.test.ts',
+]
+
+export const LISTED = [
+  ...KINDS.map(([, glob]) => glob),
+  ...ALWAYS_QUICK,
+  ...COSTLY,
+  ...WITHOUT_STAND_INS,
+  ...ON_VIRTUAL_TIME,
+]
 
 const matches = (file: string, globs: readonly string[]) =>
-  globs.some((glob) => matchesGlob(file, glob))
+  globs.some((glob) => (/[*{]/.test(glob) ? matchesGlob(file, glob) : file === glob))
 
 export function kindOf(file: string): Kind {
   return KINDS.find(([, glob]) => matchesGlob(file, glob))?.[0] ?? 'process'
@@ -61,17 +84,30 @@ export function kindOf(file: string): Kind {
 
 function isSlow(file: string): boolean {
   if (file.startsWith('test/end-to-end/')) return !matches(file, QUICK_END_TO_END)
-  return matches(file, SLOW)
+  return matches(file, WITHOUT_STAND_INS) || matches(file, COSTLY)
+}
+
+function onlyComputes(file: string): boolean {
+  return kindOf(file) === 'unit' || matches(file, ON_VIRTUAL_TIME)
+}
+
+/** The files of the quick suite that cost too much for it, given each file's CPU time in milliseconds. */
+export function outgrownFiles(cpuMs: Readonly<Record<string, number>>): string[] {
+  return Object.entries(cpuMs)
+    .filter(([file, ms]) => ms > QUICK_CPU_MS_MAX && !isSlow(file) && !matches(file, ALWAYS_QUICK))
+    .map(([file]) => file)
 }
 
 /** See `stand-ins.ts`. */
 export function hasStandIns(file: string): boolean {
-  return kindOf(file) === 'process' && !isSlow(file)
+  return kindOf(file) === 'process' && !matches(file, WITHOUT_STAND_INS)
 }
 
 export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {
   quick: (file) => !isSlow(file),
   slow: isSlow,
+  'slow-real': (file) => isSlow(file) && !onlyComputes(file),
+  'slow-virtual': (file) => isSlow(file) && onlyComputes(file),
   full: () => true,
   unit: (file) => kindOf(file) === 'unit',
   process: (file) => kindOf(file) === 'process',

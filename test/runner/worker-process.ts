@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { setPriority } from 'node:os'
 import { resolve } from 'node:path'
-import type { Result, WorkerMessage } from './results.ts'
+import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
 /** Several times the longest test. A test that hangs fails, and the others still run. */
@@ -34,7 +34,7 @@ export class WorkerProcess {
   readonly #report: (result: Result) => void
   #hasFailed = false
   #output = ''
-  #onFileEnd = (_cpuMs: number) => {}
+  #onFileEnd = (_cost: FileCost) => {}
 
   constructor(kind: Kind, name: string | undefined, report: (result: Result) => void) {
     this.#report = report
@@ -56,21 +56,21 @@ export class WorkerProcess {
       })
     }
     this.#child.on('message', (message: WorkerMessage) => {
-      if ('fileCpuMs' in message) return this.#onFileEnd(message.fileCpuMs)
+      if ('fileCost' in message) return this.#onFileEnd(message.fileCost)
       this.#hasFailed ||= message.result.outcome === 'failed'
       report(message.result)
     })
   }
 
-  /** Returns the file's CPU time in milliseconds, or undefined if the worker ended before the file. */
-  async run(file: string): Promise<number | undefined> {
+  /** Returns undefined if the worker ended before the file. */
+  async run(file: string): Promise<FileCost | undefined> {
     this.#files.push(file)
-    const { promise, resolve } = Promise.withResolvers<number>()
+    const { promise, resolve } = Promise.withResolvers<FileCost>()
     this.#onFileEnd = resolve
     this.#child.send(file, () => {})
-    const cpuMs = await Promise.race([promise, this.#closed.then(() => undefined)])
-    if (cpuMs === undefined) this.#fail(file, 'ended before this file was finished')
-    return cpuMs
+    const cost = await Promise.race([promise, this.#closed.then(() => undefined)])
+    if (cost === undefined) this.#fail(file, 'ended before this file was finished')
+    return cost
   }
 
   async end(): Promise<void> {

@@ -23,8 +23,12 @@ for (;;) {
     standIns ??= await import('./stand-ins.ts')
     injected.use(await standIns.injectStandIns(file))
   }
-  await describe(file, () => import(pathToFileURL(file).href))
-  process.send?.({ fileCpuMs: cpuMs() - beforeMs } satisfies WorkerMessage)
+  let loadCpuMs = 0
+  await describe(file, async () => {
+    await import(pathToFileURL(file).href)
+    loadCpuMs = cpuMs() - beforeMs
+  })
+  process.send?.({ fileCost: { cpuMs: cpuMs() - beforeMs, loadCpuMs } } satisfies WorkerMessage)
 }
 await standIns?.endStandIns()
 

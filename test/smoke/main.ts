@@ -26,6 +26,8 @@ const NODES = 4
 const BUILDS_AT_ONCE = 2
 /** Clusters of four mostly wait. */
 const CLUSTERS_AT_ONCE = 5
+/** These commands also wait, and unlike the crashes they assert nothing that a busy machine could change. */
+const COMMANDS_AT_ONCE = 7
 /** A profile can take dozens of members. */
 const PROFILES_AT_ONCE = 2
 /** A bare name would select an installed copy of these, which `npm run test:full` covers. */
@@ -128,7 +130,7 @@ async function tryMainCommands(subjects: readonly Target[]): Promise<string[][]>
       ]
     })
   const waiting = ['run', 'trace-syscalls', 'perf-stat'] as const
-  await tryEach(waiting.flatMap(attemptsOf), CLUSTERS_AT_ONCE)
+  await tryEach(waiting.flatMap(attemptsOf), COMMANDS_AT_ONCE)
   await tryEach(attemptsOf('flamegraph'), PROFILES_AT_ONCE)
   return subjects
     .map(({ name, argument }) => [

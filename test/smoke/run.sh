@@ -3,6 +3,7 @@
 # Without arguments it also profiles members in four languages, and diagnoses pods through a real Kubernetes API server.
 #   test/smoke/run.sh            all adapters
 #   test/smoke/run.sh foca serf  only these
+#   test/smoke/run.sh --download only fetch the missing conda-forge packages, which no other test can see
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -19,6 +20,7 @@ PACKAGES=(
   "alertmanager||"
   "valkey|valkey-server|"
 )
+KUBERNETES=(kubernetes-server=1.34.3 kubernetes-client etcd)
 TOOLS="${XDG_CACHE_HOME:-$HOME/.cache}/swimbench/smoke-tools"
 NODE=$PWD/node_modules/.bin/node
 INSTALL_TIMEOUT=10m
@@ -53,6 +55,17 @@ if [[ ! -x $NODE ]]; then
   exit 1
 fi
 
+if [[ ${1:-} == --download ]]; then
+  # The test itself tries again, and reports what is still missing.
+  for entry in "${PACKAGES[@]}"; do
+    IFS='|' read -r name conda _ <<<"$entry"
+    # shellcheck disable=SC2086 # This is a list of packages.
+    is_available "$name" || install_from_conda $conda || true
+  done
+  has kube-apiserver || install_from_conda "${KUBERNETES[@]}" || true
+  exit 0
+fi
+
 for entry in "${PACKAGES[@]}"; do
   IFS='|' read -r name conda debian <<<"$entry"
   if [[ $# -gt 0 && " $* " != *" $name "* ]] || is_available "$name"; then continue; fi
@@ -74,7 +87,7 @@ fi
 # The simulations only compute, and the Kubernetes test mostly downloads and waits.
 simulate &
 simulations=$!
-has kube-apiserver || install_from_conda kubernetes-server=1.34.3 kubernetes-client etcd ||
+has kube-apiserver || install_from_conda "${KUBERNETES[@]}" ||
   say "cannot install a Kubernetes API server; continuing without it"
 status=0
 "$NODE" test/smoke/kubernetes.ts || status=$?

@@ -4,13 +4,41 @@ import { globSync } from 'node:fs'
 import { test } from 'node:test'
 import { summary } from '../runner/results.ts'
 import { longestFirst } from '../runner/schedule.ts'
-import { filesOf, LISTED } from '../runner/suites.ts'
+import { filesOf, hasStandIns, LISTED, outgrownFiles } from '../runner/suites.ts'
 
 test('every test file is in exactly one of the quick and slow suites', () => {
   assert.deepEqual(
     [...filesOf('quick'), ...filesOf('slow')].sort(),
     globSync('test/**/*.test.ts').sort(),
   )
+})
+
+test('the two parts that CI runs are the whole slow suite', () => {
+  assert.deepEqual(
+    [...filesOf('slow-real'), ...filesOf('slow-virtual')].sort(),
+    filesOf('slow').sort(),
+  )
+})
+
+test('a quick file over two CPU seconds is named, unless it is a real run of a main command', () => {
+  const outgrown = outgrownFiles({
+    'test/analysis/new.test.ts': 2001,
+    'test/analysis/cheap.test.ts': 2000,
+    'test/analysis/new.calibration.test.ts': 9000,
+    'test/end-to-end/main-commands.test.ts': 40_000,
+    'test/end-to-end/run.test.ts': 40_000,
+  })
+  assert.deepEqual(outgrown, ['test/analysis/new.test.ts'])
+  assert.match(summary([], outgrown), /costly-files\.ts:\n {2}test\/analysis\/new\.test\.ts\n/)
+})
+
+test('a file that is slow only for its cost keeps its stand-ins', () => {
+  const files = ['experiment/storage', 'network/lan'].map((name) => `test/harness/${name}.test.ts`)
+  assert.deepEqual(files.map(hasStandIns), [true, false])
+})
+
+test('the longest file of the slow suite starts first on a new machine', () => {
+  assert.equal(longestFirst(filesOf('slow-virtual'), {})[0], 'test/end-to-end/misconduct.test.ts')
 })
 
 test('every listed pattern still matches a file', () => {
