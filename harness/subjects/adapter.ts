@@ -45,6 +45,11 @@ export interface Adapter extends Traits {
    * with `patterns.update` or `poll.updates`. The default delivery is `each`.
    */
   publish?(member: RunningMember, payload: string): Promise<unknown>
+  /**
+   * Where a Go program serves `/debug/pprof`, for `flamegraph --memory`: a TCP port, or the path of a Unix socket. Port 0
+   * means the member's only TCP port besides that for gossip.
+   */
+  readonly pprof?: number | ((member: Member) => number | string)
   /** How long `ready`, `join`, a poll or the first sight of a peer may take. Default: 30 s for `ready`, otherwise 20 s. */
   readonly timeoutMs?: number
   /** The signal for a graceful leave. With `none`, the default without contract lines, the member gets SIGTERM. */
@@ -158,6 +163,8 @@ export type Member = {
   readonly own?: OwnSettings | undefined
   /** The values drawn from the adapter's `features`. Undefined outside `check --case random`. */
   readonly features?: Features | undefined
+  /** Set if its memory will be profiled, so that the `pprof` endpoint need not run in other measurements. */
+  readonly isProfiled?: boolean | undefined
 }
 
 /** A duration is in milliseconds. */

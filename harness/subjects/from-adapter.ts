@@ -185,7 +185,15 @@ function traitsOf({
 function memberOf(
   options: Pick<
     MemberOptions,
-    'addresses' | 'name' | 'home' | 'join' | 'peers' | 'overrides' | 'protocol' | 'features'
+    | 'addresses'
+    | 'name'
+    | 'home'
+    | 'join'
+    | 'peers'
+    | 'overrides'
+    | 'protocol'
+    | 'features'
+    | 'isProfiled'
   >,
   shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed' | 'own'>,
 ): Member {
@@ -202,5 +210,6 @@ function memberOf(
     key: overrides?.key?.base64,
     protocol,
     ...(features && { features }),
+    ...(options.isProfiled && { isProfiled: true }),
   }
 }

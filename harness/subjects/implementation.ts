@@ -127,6 +127,8 @@ export type MemberOptions = {
   readonly seed: number
   readonly protocol: ProtocolConfig
   readonly features?: Features | undefined
+  /** Its memory will be profiled. */
+  readonly isProfiled?: boolean | undefined
   readonly spans: boolean
   readonly transport: TransportChoice
   /** Runs the protocol thread under SCHED_FIFO. */

@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { basename, extname } from 'node:path'
-import { text as readText } from 'node:stream/consumers'
+import { buffer, text as readText } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { systemCode } from '../../machine/errors.ts'
 import { onAbort } from '../../machine/wait.ts'
@@ -31,10 +31,16 @@ export class MemberAccess implements AsyncDisposable {
     this.member = {
       ...member,
       exec: (command) => this.#exec(command),
-      get: (target, path) => this.#requestVia(target, (socket) => httpGet(socket, path, signal)),
+      get: (target, path) =>
+        this.download(target, path, signal).then((body) => new TextDecoder().decode(body)),
       request: (target, text) =>
         this.#requestVia(target, (socket) => exchange(socket, text, signal)),
     }
+  }
+
+  /** Like the member's `get`, for binary data. */
+  download(target: number | string, path: string, signal: AbortSignal): Promise<Buffer> {
+    return this.#requestVia(target, (socket) => httpGet(socket, path, signal))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -55,10 +61,10 @@ export class MemberAccess implements AsyncDisposable {
     throw new Error(`${basename(command[0] ?? '')} exited with ${code ?? signal}: ${output}`)
   }
 
-  async #requestVia(
+  async #requestVia<Answer>(
     target: number | string,
-    send: (socket: string) => Promise<string>,
-  ): Promise<string> {
+    send: (socket: string) => Promise<Answer>,
+  ): Promise<Answer> {
     if (typeof target === 'string') return send(target)
     const relay = this.#relays.get(target) ?? this.#openRelay(target)
     this.#relays.set(target, relay)
@@ -86,11 +92,11 @@ export class MemberAccess implements AsyncDisposable {
   }
 }
 
-async function httpGet(socketPath: string, path: string, signal: AbortSignal): Promise<string> {
+async function httpGet(socketPath: string, path: string, signal: AbortSignal): Promise<Buffer> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get({ socketPath, path, signal }, resolve).on('error', reject)
   })
-  const body = await readText(response)
+  const body = await buffer(response)
   const { statusCode = 0 } = response
   if (statusCode >= 200 && statusCode < 300) return body
   // A query string may hold a token.

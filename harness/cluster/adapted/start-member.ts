@@ -9,6 +9,9 @@ import type { MemberProcess, Program, StartProgram } from '../members/member-pro
 import { type AdaptedListener, AdaptedMember } from './adapted-member.ts'
 import { MemberAccess } from './member-access.ts'
 
+/** In the environment of members whose memory will be profiled. */
+export const PROFILED_VARIABLE = 'SWIMBENCH_MEMORY_PROFILE'
+
 export type Launch = MemberOptions & {
   readonly program: MemberProgram
   readonly directory: MemberDirectory
@@ -18,7 +21,8 @@ export type Launch = MemberOptions & {
 
 export type StartedMember = {
   readonly command: MemberProcess
-  /** Omitted for our own agent. */
+  /** Both are omitted for our own agent. */
+  readonly access?: MemberAccess
   drive?(listener: AdaptedListener): AdaptedMember
 }
 
@@ -29,7 +33,8 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
     return { command: await run(program.start(launch), launch.environment) }
   }
   const { adapter } = program.adapted
-  const options = { ...launch, home: await directory.enter(launch) }
+  const isProfiled = PROFILED_VARIABLE in launch.environment
+  const options = { ...launch, isProfiled, home: await directory.enter(launch) }
   const member = program.adapted.member(options)
   const files = adapter.files?.(member) ?? {}
   for (const [name, text] of Object.entries(files)) await writeWhole(member.dataDir, name, text)
@@ -47,6 +52,7 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   )
   return {
     command: await start(speaksContract(adapter) ? command : withStderr(command)),
+    access,
     drive: (listener) => new AdaptedMember(adapter, access, directory, listener),
   }
 }

@@ -103,6 +103,8 @@ export class LaunchedProcess {
   readonly program: MemberProgram
   /** Complete once the process has `finished`. */
   readonly crashes: CrashWatch
+  /** Reaches the ports of a member that has an adapter. */
+  readonly access: StartedMember['access']
   readonly #directory: MemberDirectory
   readonly #adapted: AdaptedMember | undefined
   readonly #speaksContract: boolean
@@ -141,7 +143,7 @@ export class LaunchedProcess {
   }
 
   private constructor(
-    { command, drive }: StartedMember,
+    { command, access, drive }: StartedMember,
     options: LaunchOptions & Launch,
     observer: ProcessObserver,
     startedAtNs: number,
@@ -151,6 +153,7 @@ export class LaunchedProcess {
     this.startedAtNs = startedAtNs
     this.program = options.program
     this.crashes = new CrashWatch(options.program.name, options.program.expectedCrashes)
+    this.access = access
     this.pid = command.pid
     this.exited = command.exited
     this.#command = command

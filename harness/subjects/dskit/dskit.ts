@@ -9,6 +9,7 @@ import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { memberlistDeadlines, stateSyncDueMs } from '../memberlist/deadlines.ts'
+import { GO_PROFILES } from '../memberlist/go-member.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { swimDetection } from '../swim-detection.ts'
 import { DSKIT_FEATURES } from './features.ts'
@@ -30,6 +31,7 @@ export const library: Library = {
 
 export const dskit: KnownImplementation = builtIn({
   ...libraryAdapter(library),
+  ...GO_PROFILES,
   command: ({ program, version = '', host, port, advertise, name, seeds, protocol, ...member }) => [
     ...program,
     `-version=${version}`,

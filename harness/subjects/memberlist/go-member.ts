@@ -1,5 +1,5 @@
 /** The parts of an adapter that the members built with contract.go share. */
-import type { Adapter } from '../adapter.ts'
+import type { Adapter, Member } from '../adapter.ts'
 import { swimDetection } from '../swim-detection.ts'
 import {
   CHANGEABLE_SETTINGS,
@@ -12,7 +12,16 @@ import {
 export const JOIN_NOTE =
   'The first join is retried every second until a seed answers. The adapter never joins again.'
 
+const pprofSocket = ({ dataDir }: Member): string => `${dataDir}/pprof.sock`
+
+/** See ../building/pprof-socket.go. */
+export const GO_PROFILES: Pick<Adapter, 'environment' | 'pprof'> = {
+  environment: (member) => (member.isProfiled ? { SWIMBENCH_PPROF: pprofSocket(member) } : {}),
+  pprof: pprofSocket,
+}
+
 export const GO_MEMBER: Omit<Adapter, 'name'> = {
+  ...GO_PROFILES,
   presets: ['lan', 'wan', 'local'],
   settings: CHANGEABLE_SETTINGS,
   fixedSettings: FIXED_SETTINGS,

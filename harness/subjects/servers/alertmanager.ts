@@ -36,6 +36,8 @@ export const alertmanager = builtIn({
     alive: /NotifyJoin\b.* node=(?<id>\S+) addr=(?<address>\S+)/,
     dead: /NotifyLeave\b.* node=(?<id>\S+) addr=(?<address>\S+)/,
   },
+  // Its web server has the endpoint, on a loopback port that the kernel picks.
+  pprof: 0,
   leave: 'SIGTERM',
   decoder: 'memberlist',
   overridable: ['advertise'],

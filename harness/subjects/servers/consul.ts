@@ -41,6 +41,7 @@ export const consul = builtIn({
     left: /serf: EventMemberLeave(?: \(forced\))?: (?<name>\S+) (?<host>\S+)/,
     reaped: /serf: EventMemberReap(?: \(forced\))?: (?<name>\S+)/,
   },
+  pprof: httpSocket,
   leave: 'SIGINT',
   decoder: 'memberlist',
   overridable: ['key', 'name', 'advertise'],
@@ -59,7 +60,12 @@ export const consul = builtIn({
   ],
 })
 
-function configuration({ name, host, port, advertise, dataDir, key, protocol }: Member): object {
+function httpSocket({ dataDir }: Member): string {
+  return `${dataDir}/http.sock`
+}
+
+function configuration(member: Member): object {
+  const { name, host, port, advertise, dataDir, key, protocol, isProfiled } = member
   if (portOf(advertise) !== port) {
     refuse(
       'Consul cannot advertise a port that it does not listen on',
@@ -70,7 +76,9 @@ function configuration({ name, host, port, advertise, dataDir, key, protocol }: 
     node_name: name,
     bind_addr: host,
     advertise_addr: hostOf(advertise),
-    ports: { serf_lan: port, http: -1, dns: -1 },
+    // With a Unix socket as its address, the HTTP port only has to be positive, and is not opened.
+    ports: { serf_lan: port, http: isProfiled ? 8500 : -1, dns: -1 },
+    ...(isProfiled && { addresses: { http: `unix://${httpSocket(member)}` }, enable_debug: true }),
     data_dir: dataDir,
     disable_update_check: true,
     retry_interval: '1s',

@@ -51,6 +51,9 @@ const RESULTS = {
       (files) => Object.keys(files).every((name) => !/^\/|^$|(?:^|\/)\.\.(?:\/|$)/.test(name)),
       'file names must stay inside the data folder',
     ),
+  pprof: z.union([z.number().int().min(0).max(65_535), z.string().startsWith('/')], {
+    error: 'expected a port, or the absolute path of a Unix socket',
+  }),
   configure: protocol,
   decoder: z.object({ datagram: callback }),
   predictDetection: fields({ minMs: duration, maxMs: duration }).refine(

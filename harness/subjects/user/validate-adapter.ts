@@ -127,6 +127,11 @@ const adapter = fields({
   }).optional(),
   join: callback.optional(),
   publish: callback.optional(),
+  pprof: z
+    .union([z.number().int().min(0).max(65_535), callback], {
+      error: 'must be a port, or a function that returns a port or the path of a Unix socket',
+    })
+    .optional(),
   timeoutMs: z.number().positive().max(HOUR_MS).optional(),
   leave: oneOf('signal', ['none', ...Object.keys(constants.signals)]).optional(),
   decoder: z

@@ -12,16 +12,12 @@ import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { Watch } from '../../../cluster/attach-instrument.ts'
 import { messageOf } from '../../../machine/errors.ts'
 import { unavailable } from '../../../machine/tools/tool.ts'
-import { onlyOnce } from '../../../machine/wait.ts'
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { sourceLocator } from '../source-maps.ts'
-import { type InspectedThread, InspectorClient } from './inspector-client.ts'
-import { type InspectorPort, openInspector } from './inspector-port.ts'
+import type { InspectedThread } from './inspector-client.ts'
+import { InspectorSession, threadFileName } from './inspector-session.ts'
 import { requireNode } from './node-process.ts'
-
-/** Node before 22.3 has `require` here, and no `getBuiltinModule`. */
-const CLOSE_EXPRESSION = `(process.getBuiltinModule?.('node:inspector') ?? require('node:inspector')).close()`
 
 export const inspector: Backend = {
   name: 'inspector',
@@ -41,8 +37,8 @@ export const inspector: Backend = {
 
   async watch(target, options) {
     const { signal } = options
-    const port = await openInspector(target.pid, signal)
-    const watch = new InspectorWatch(target, port, options)
+    const session = await InspectorSession.open(target.pid, signal)
+    const watch = new InspectorWatch(target, session, options)
     try {
       await watch.start(signal)
       return watch
@@ -55,41 +51,30 @@ export const inspector: Backend = {
 
 class InspectorWatch implements Watch<Profiled> {
   readonly #target: Target
-  readonly #port: InspectorPort
+  readonly #session: InspectorSession
   readonly #intervalUs: number
-  readonly #threads = new Set<InspectedThread>()
-  #client: InspectorClient | undefined
-  #isSampling = false
-  #isEnding = false
   #lostThreads = 0
-  /** Closes the inspector if we opened it. Only the first call has an effect. */
-  readonly #release = onlyOnce(() => this.#disconnect())
 
-  constructor(target: Target, port: InspectorPort, { frequencyHz }: ProfilerOptions) {
+  constructor(target: Target, session: InspectorSession, { frequencyHz }: ProfilerOptions) {
     this.#target = target
-    this.#port = port
+    this.#session = session
     this.#intervalUs = Math.max(1, Math.round(1e6 / frequencyHz))
   }
 
-  /** Node does not exit while a client is connected to its inspector, so a finished process waits for us. */
   get ended(): 'target' | undefined {
-    return this.#isEnding || this.#client?.isClosed === true ? 'target' : undefined
+    return this.#session.hasEnded ? 'target' : undefined
   }
 
   async start(signal: AbortSignal): Promise<void> {
-    const client = await InspectorClient.open(this.#port, signal, {
-      thread: (thread) => this.#onThreadStarted(thread),
-      threadEnded: (thread) => {
-        if (this.#threads.delete(thread) && this.#isSampling) this.#lostThreads += 1
+    const { threads } = this.#session
+    this.#session.onThread = {
+      // This worker has only just started and may exit before sampling begins, in which case it is dropped.
+      started: (thread) => void this.#startSampling(thread).catch(() => threads.delete(thread)),
+      ended: () => {
+        this.#lostThreads += 1
       },
-      ending: () => {
-        this.#isEnding = true
-      },
-    })
-    this.#client = client
-    this.#threads.add(client.main)
-    await Promise.all([...this.#threads].map((thread) => this.#startSampling(thread)))
-    this.#isSampling = true
+    }
+    await Promise.all([...threads].map((thread) => this.#startSampling(thread)))
     signal.throwIfAborted()
   }
 
@@ -97,13 +82,13 @@ class InspectorWatch implements Watch<Profiled> {
     const raw: RawData[] = []
     const profiles: Profile[] = []
     const warnings: Warning[] = []
-    this.#isSampling = false
+    this.#session.onThread = {}
     const locate = sourceLocator()
-    const fetched = [...this.#threads].map(async (thread) => {
+    const fetched = [...this.#session.threads].map(async (thread) => {
       try {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
         const content = JSON.stringify(profile)
-        raw.push({ name: `${fileName(thread.name)}.cpuprofile`, content })
+        raw.push({ name: `${threadFileName(thread)}.cpuprofile`, content })
         profiles.push(
           evenlyWeighted(
             parseCpuProfile(content, { thread: thread.name, locate, ...this.#tidOf(thread) }),
@@ -122,18 +107,12 @@ class InspectorWatch implements Watch<Profiled> {
       const message = `samples are missing for ${plural(this.#lostThreads, 'thread')} that exited during the capture`
       warnings.push({ code: 'thread-ended', message, advice: null })
     }
-    warnings.push(...(await this.#release()))
+    warnings.push(...(await this.#session.release()))
     return { profiles: mergeProfiles('', profiles), raw, warnings }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#release()
-  }
-
-  #onThreadStarted(thread: InspectedThread): void {
-    this.#threads.add(thread)
-    // This worker has only just started and may exit before sampling begins, in which case it is dropped.
-    if (this.#isSampling) this.#startSampling(thread).catch(() => this.#threads.delete(thread))
+    await this.#session.release()
   }
 
   async #startSampling(thread: InspectedThread): Promise<void> {
@@ -147,45 +126,9 @@ class InspectorWatch implements Watch<Profiled> {
 
   /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
   #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
-    if (thread === this.#client?.main) return { tid: this.#target.pid }
+    if (thread === this.#session.main) return { tid: this.#target.pid }
     const matches = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
     return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
-  }
-
-  async #disconnect(): Promise<readonly Warning[]> {
-    const stillOpenWarning: Warning = {
-      code: 'inspector-open',
-      message: `the inspector of process ${this.#target.pid} is still open`,
-      advice: 'Every user of this machine can debug the process until it is restarted.',
-    }
-    try {
-      const client = this.#client?.isClosed === false ? this.#client : await this.#reconnect()
-      if (client === undefined) return []
-      if (this.#port.wasOpen || this.#isEnding) {
-        const disabled = [...this.#threads].map((thread) => thread.call('Profiler.disable'))
-        await Promise.allSettled(disabled)
-        await client.close()
-        return []
-      }
-      const closing = client.main.call('Runtime.evaluate', {
-        expression: CLOSE_EXPRESSION,
-        includeCommandLineAPI: true,
-      })
-      // The inspector may close the connection before it has answered.
-      await Promise.race([client.closed, closing.catch(() => {})])
-      await client.close()
-      return (await this.#port.closed()) ? [] : [stillOpenWarning]
-    } catch (error) {
-      return this.#target.isAlive()
-        ? [{ ...stillOpenWarning, message: `${stillOpenWarning.message}: ${messageOf(error)}` }]
-        : []
-    }
-  }
-
-  /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
-  async #reconnect(): Promise<InspectorClient | undefined> {
-    if (!this.#target.isAlive() || this.#port.wasOpen) return undefined
-    return InspectorClient.open(this.#port, AbortSignal.timeout(5000))
   }
 }
 
@@ -200,9 +143,4 @@ export function evenlyWeighted(profile: Profile): Profile {
     return { ...thread, tree: { ...tree, self: tree.samples.map((count) => count * interval) } }
   })
   return { ...profile, threads }
-}
-
-/** A thread can have any name, so characters that are unsafe in a file name are replaced. */
-function fileName(thread: string): string {
-  return thread.replace(/[^\w.-]+/g, '_').slice(0, 60) || 'thread'
 }

@@ -1,0 +1,98 @@
+/** Fetches Go's heap and goroutine profiles from the endpoint that a member's adapter names. */
+import { gunzipSync } from 'node:zlib'
+import {
+  presentInBoth,
+  withoutStacks,
+} from '../../../../analysis/metrics/profiles/memory-profiles.ts'
+import { portOf } from '../../../../analysis/readers/packets/address.ts'
+import { parsePprof } from '../../../../analysis/readers/profiles/pprof-reader.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { LaunchedProcess } from '../../../cluster/processes/launched-process.ts'
+import { messageOf, UserError } from '../../../machine/errors.ts'
+import { boundSockets, heldBy } from '../../../machine/port-owner.ts'
+import { pidsOfTree } from '../../../machine/process-tree.ts'
+import { waitFor } from '../../../machine/wait.ts'
+import { isGzip } from '../../../records/syscalls/capture-bytes.ts'
+import type { RawData } from '../backend.ts'
+
+export type Snapshot = { readonly profiles: Profile[]; readonly raw: RawData[] }
+
+const ANSWER_MS_MAX = 30_000
+const RETRY_MS = 250
+const ATTEMPTS_MAX = 12
+const PROFILE_BYTES_MAX = 32 * 1024 ** 2
+/** Writing a profile takes more than a megabyte, which the next one would show. */
+const PROFILER = /^(?:runtime\/pprof\.|net\/http\/pprof\.|main\.serveProfiles$)/
+
+export async function readPprofEndpoint(
+  member: LaunchedProcess,
+  signal: AbortSignal,
+): Promise<Snapshot> {
+  const { access, program } = member
+  const pprof = program.adapted?.adapter.pprof
+  if (access === undefined || pprof === undefined) return { profiles: [], raw: [] }
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
+  try {
+    const named = typeof pprof === 'function' ? pprof(access.member) : pprof
+    const fetch = async (path: string) => {
+      const endpoint = typeof named === 'string' ? named : await listeningPort(member, named)
+      return access.download(endpoint, `/debug/pprof/${path}`, deadline)
+    }
+    const firstHeap = await whenListening(() => fetch('heap?gc=1'), deadline)
+    const heap = await fetch('heap?gc=1')
+    const goroutines = await fetch('goroutine')
+    // One collection spares the contents of a sync.Pool, and whatever is allocated while it runs.
+    const earlier = profilesIn(firstHeap, program.name).find(({ kind }) => kind === 'heap')
+    const profiles = [heap, goroutines]
+      .flatMap((content) => profilesIn(content, program.name))
+      .map((one) => (one.kind === 'heap' ? presentInBoth(earlier, one) : one))
+    const raw = [
+      { name: 'go-heap.pb.gz', content: heap },
+      { name: 'go-goroutine.pb.gz', content: goroutines },
+    ]
+    return { profiles, raw }
+  } catch (error) {
+    signal.throwIfAborted()
+    const reason = deadline.aborted ? `no answer in ${ANSWER_MS_MAX / 1000} s` : messageOf(error)
+    throw new UserError(`cannot read the pprof endpoint of ${program.name}: ${reason}`, {
+      suggestion:
+        "The adapter's pprof must name the port or Unix socket on which the member serves net/http/pprof. See docs/reference/adapters.md.",
+      cause: error,
+    })
+  }
+}
+
+/** A server may open its endpoint some time after it has joined. */
+async function whenListening(fetch: () => Promise<Buffer>, signal: AbortSignal): Promise<Buffer> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await fetch()
+    } catch (error) {
+      if (attempt === ATTEMPTS_MAX || signal.aborted) throw error
+      await waitFor(RETRY_MS, signal)
+    }
+  }
+}
+
+/** With port 0, the member's only TCP port besides that for gossip. A port that the member does not hold is never used. */
+async function listeningPort({ pid, addresses }: LaunchedProcess, port: number): Promise<number> {
+  const sockets = (await boundSockets(pid)).filter(
+    (one) => one.protocol === 'tcp' && one.isListening,
+  )
+  const held = await Promise.all(pidsOfTree(pid).map((one) => heldBy(one, sockets)))
+  const ports = new Set(held.flat().map((one) => one.port))
+  if (ports.has(port)) return port
+  const others = [...ports].filter((one) => !addresses.some((address) => portOf(address) === one))
+  const [first] = others
+  if (port === 0 && first !== undefined && others.length === 1) return first
+  throw new Error(
+    `besides its gossip port, the member listens on ${others.join(' and ') || 'no TCP port'}${port === 0 ? '' : `, not on ${port}`}`,
+  )
+}
+
+function profilesIn(bytes: Buffer, title: string): Profile[] {
+  const plain = isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: PROFILE_BYTES_MAX }) : bytes
+  const parsed = parsePprof(plain, title)
+  if (!parsed.ok) throw new Error('its answer is not a pprof profile')
+  return parsed.profiles.map((one) => withoutStacks(one, ({ name }) => PROFILER.test(name)))
+}
