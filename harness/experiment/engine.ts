@@ -82,6 +82,7 @@ export async function runPlan<T extends Trial>(
     recover: (name) => readAttempt(resultsDir, name),
     stored: ({ name }) => attemptsOf(name),
     areSimultaneous,
+    isOutdated: ({ peers }) => peers !== undefined && peers.backlogS === undefined,
     isCutShort: ({ outcome }) => outcome !== 'complete',
     problemOf: (attempt, trial) =>
       problemOf ? problemOf(attempt, trial, hasAnyFormed) : usualProblem(attempt, 'sweep'),

@@ -55,6 +55,8 @@ export type TrialKind<T extends PlannedTrial, R> = {
   stored(trial: T): Promise<readonly R[]>
   /** Whether stored attempts overlapped in time. Default: they did. */
   areSimultaneous?(records: readonly R[]): boolean
+  /** Whether a stored attempt was measured in a former way, and so cannot share its group with a new one. */
+  isOutdated?(record: R): boolean
   /** Whether an interruption has cut the attempt short. Default: such an attempt throws. */
   isCutShort?(record: R): boolean
   /** Why the attempt must be repeated. An exception ends the experiment. */
@@ -108,7 +110,7 @@ class Scheduler<T extends PlannedTrial, R> {
       const results: TrialResult<T, R>[] = []
       for (const trial of group) results.push(this.#restore(trial, await this.#kind.stored(trial)))
       const records = results.flatMap(({ record }) => (record === undefined ? [] : [record]))
-      const isPaired = !this.#plan.isTogether || (this.#kind.areSimultaneous?.(records) ?? true)
+      const isPaired = this.#belongTogether(records, group.length)
       if (isPaired && results.every(({ isStored }) => isStored)) await this.#report(results)
       else pending.push(isPaired ? results : results.map((one) => ({ ...one, isStored: false })))
     }
@@ -122,6 +124,13 @@ class Scheduler<T extends PlannedTrial, R> {
         throw error
       }
     }).finally(() => this.#observer.busy?.(undefined))
+  }
+
+  /** Otherwise the whole group is measured again. */
+  #belongTogether(stored: readonly R[], groupSize: number): boolean {
+    if (stored.length < groupSize && stored.some((one) => this.#kind.isOutdated?.(one)))
+      return false
+    return !this.#plan.isTogether || (this.#kind.areSimultaneous?.(stored) ?? true)
   }
 
   #restore(trial: T, records: readonly R[]): TrialResult<T, R> {

@@ -31,7 +31,11 @@ import { writeResultPage } from '../../records/write-report.ts'
 import { refuseSetup } from '../../run/scenarios/planned-scenario.ts'
 import { decisiveOptions, storedOptions, withWarmup } from '../blocks/block-run-options.ts'
 import { type BlockSet, holdsBlocks, readBlocks, storedPlan } from '../blocks/block-set.ts'
-import { type MeasureRequest, withStoredWarmup } from '../blocks/measure-blocks.ts'
+import {
+  type MeasureRequest,
+  noteFormerTiming,
+  withStoredTiming,
+} from '../blocks/measure-blocks.ts'
 import { type Pairing, runBlocks } from '../blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
 import { hadConflict } from '../blocks/warm-up.ts'
@@ -159,8 +163,9 @@ async function openSearch(
   const unsizedOptions = sizing
     ? beforeSizing(request.runOptions, sizing, settings)
     : request.runOptions
+  if (stored) noteFormerTiming(unsizedOptions, stored.options, observer)
   const options = stored
-    ? asSizedBefore(withStoredWarmup(unsizedOptions, stored.options), sizing ?? [], stored.options)
+    ? asSizedBefore(withStoredTiming(unsizedOptions, stored.options), sizing ?? [], stored.options)
     : unsizedOptions
   const newBisection: Bisection = {
     ...range,
@@ -232,7 +237,7 @@ async function prepareCommit(
   const stored = holdsBlocks(folder) ? (await storedPlan(folder, dirname(folder))).set : undefined
   // A commit may need a longer warm-up than GOOD. Both sides of its blocks then get that.
   const runOptions = stored
-    ? withStoredWarmup(request.runOptions, stored.options)
+    ? withStoredTiming(request.runOptions, stored.options)
     : withWarmup(request.runOptions, [candidate.program], (text) => observer.note(text))
   await checkContract(candidate, runOptions, signal)
   const set: BlockSet = stored ?? {

@@ -271,8 +271,9 @@ export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: St
       `Repeat the original command and add --resume ${set.id}.`,
     )
   }
+  noteFormerTiming(runOptions, set.options, request.observer)
   if (isParticular === true) {
-    return { ...request, resumed, runOptions: withStoredWarmup(runOptions, set.options) }
+    return { ...request, resumed, runOptions: withStoredTiming(runOptions, set.options) }
   }
   const hasExternalSubjects = set.options['project'] || !set.base.commit || !set.candidate.commit
   if (base === undefined && set.settings === undefined && hasExternalSubjects) {
@@ -290,12 +291,25 @@ export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: St
   }
 }
 
-export function withStoredWarmup(
-  options: BlockRunOptions,
+/** Keeps the default warm-up, and the wait for rest or its absence, as the first call chose them. */
+export function withStoredTiming(
+  { untilRest, ...requested }: BlockRunOptions,
   stored: BlockSet['options'],
 ): BlockRunOptions {
+  const options = { ...requested, ...(stored['untilRest'] === true && untilRest && { untilRest }) }
   if (options.isDefaultWarmup !== true) return options
   return { ...options, warmupMs: Number(stored['warmupMs']), isDefaultWarmup: false }
+}
+
+export function noteFormerTiming(
+  { untilRest }: BlockRunOptions,
+  stored: BlockSet['options'],
+  observer: Context['observer'],
+): void {
+  if (!untilRest || stored['untilRest']) return
+  observer.note(
+    'Warning: an earlier release started this measurement, so its runs end without waiting for the backlog. For the whole cost, start again without --resume.',
+  )
 }
 
 function storedSettings({ options, settings }: BlockSet): SettingsRequest {

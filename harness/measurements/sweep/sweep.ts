@@ -108,6 +108,9 @@ export async function measureSweep(
   request: SweepRequest,
 ): Promise<MeasuredSweep> {
   const { observer, resumed } = request
+  const hasPeers = points.some(({ runOptions }) => runOptions.peers !== undefined)
+  if (hasPeers && resumed && !resumed.plan.isFromRest)
+    return await resumeFormerSweep(points, request, resumed)
   const builds = await buildPoints(points, request)
   const subjects = points.flatMap(({ side }, index) => [
     implementationNamed(side),
@@ -130,7 +133,11 @@ export async function measureSweep(
   const isSideBySide = resumed
     ? resumed.plan.isSideBySide
     : !request.isSerial && fitSideBySide(available)
-  const layout = { points: planned, ...(isSideBySide && { isSideBySide }) }
+  const layout = {
+    points: planned,
+    ...(isSideBySide && { isSideBySide }),
+    ...(hasPeers && { isFromRest: true as const }),
+  }
   const survey = await openSweep({ command: 'compare', ...layout }, request, {
     programs: Object.fromEntries(
       builds.flatMap(({ build }) => (build ? [[build.revision.name, build.fingerprint]] : [])),
@@ -163,9 +170,28 @@ export async function measureSweep(
   return { survey, problems }
 }
 
+/** The costs that 0.7.0 measured among peers cannot share a table with today's. Its folder stays as it is. */
+async function resumeFormerSweep(
+  points: readonly SweepPoint[],
+  request: SweepRequest,
+  survey: StoredSurvey,
+): Promise<MeasuredSweep> {
+  const { plan } = survey
+  const stored = await surveyedPoints(survey)
+  if (stored.points.every(({ records }, point) => records.length >= roundsOf(plan, point)))
+    return { survey, problems: [] }
+  request.observer.note(
+    `An earlier release started ${plan.id}, and measured costs among peers in another way. A new sweep repeats all its runs.`,
+  )
+  return await measureSweep(points, { ...request, seed: plan.seed, resumed: undefined })
+}
+
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
-  planFields: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search' | 'isSideBySide'>,
+  planFields: Pick<
+    SurveyPlan,
+    'command' | 'points' | 'wish' | 'search' | 'isSideBySide' | 'isFromRest'
+  >,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {

@@ -40,6 +40,8 @@ const surveyPlan = z.object({
   rounds: z.number().int().positive(),
   /** The points of a round are measured at the same time. */
   isSideBySide: z.boolean().optional(),
+  /** Set if it has scripted peers, except by 0.7.0, whose runs among them neither settled nor waited for rest. */
+  isFromRest: z.literal(true).optional(),
   /** The goal of `--advise`: the target full detection time, and the limit on healthy members declared dead per day. */
   wish: z
     .object({ withinS: z.number().positive(), deathsPerDay: z.number().positive() })
