@@ -24,6 +24,8 @@ export type Schedule<T extends PlannedTrial, R> = {
   readonly attempted?: (attempts: readonly (Attempt<R> & { readonly trial: T })[]) => void
   /** The caller decides when to stop, so an arm is not given up after repeated failures. */
   readonly neverGivesUp?: boolean
+  /** When an arm is given up, the other trials of its groups are still worth measuring. */
+  readonly areArmsIndependent?: boolean
   /** Stores and judges a finished group, and returns its step for the progress stream. An exception ends the experiment. */
   readonly finished: (
     results: readonly TrialResult<T, R>[],
@@ -158,12 +160,16 @@ class Scheduler<T extends PlannedTrial, R> {
 
   /** Attempts these trials at the same time, until all are usable or out of attempts. Returns no results if interrupted. */
   async #measure(unit: readonly TrialResult<T, R>[]): Promise<readonly TrialResult<T, R>[]> {
-    const cause = unit.flatMap(
-      ({ trial }) => this.#recentLosses(trial)[LOST_IN_A_ROW_MAX - 1] ?? [],
-    )[0]
+    const cause = unit.flatMap(({ trial }) => this.#causeToGiveUp(trial) ?? [])[0]
     if (cause !== undefined && !this.#signal.aborted) {
       const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
-      return unit.map((storedResult) => ({ ...storedResult, problem }))
+      const others = unit.filter(
+        ({ trial }) => this.#plan.areArmsIndependent && !this.#causeToGiveUp(trial),
+      )
+      const skipped = unit
+        .filter((one) => !others.includes(one))
+        .map((one) => ({ ...one, problem }))
+      return [...skipped, ...(others.length > 0 ? await this.#measure(others) : [])]
     }
     const problems: RunProblem[] = []
     for (let results = unit; !this.#signal.aborted; ) {
@@ -185,6 +191,10 @@ class Scheduler<T extends PlannedTrial, R> {
       return results
     }
     return []
+  }
+
+  #causeToGiveUp(trial: T): RunProblem | undefined {
+    return this.#recentLosses(trial)[LOST_IN_A_ROW_MAX - 1]
   }
 
   #recentLosses({ arm }: T): readonly RunProblem[] {

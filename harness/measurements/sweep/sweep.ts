@@ -256,7 +256,7 @@ export async function runSweep(
   const executor = isTogether ? formingInTurn(request.executor) : request.executor
   const folders = { resultsDir: folder, tracesDir: join(request.tracesDir, plan.id) }
   await runPlan(
-    { groups, ...folders, reuses: true, isTogether, finished },
+    { groups, ...folders, reuses: true, isTogether, areArmsIndependent: true, finished },
     { ...request, executor },
   )
   return problems

@@ -260,3 +260,14 @@ test('a plan that never gives up attempts every trial of a failing arm', async (
   )
   assert.equal(ids, 'a1-2 a2-2 a3-2')
 })
+
+test('a failing arm takes its partners with it, unless they are independent', async () => {
+  const lastIds = async (plan) => {
+    await using folder = await temporaryFolder()
+    const context = mockContext(({ name }) => (name.startsWith('a') ? FAILED : {}))
+    const { results } = await run(folder.path, context, ['a1 b1', 'a2 b2', 'a3 b3'], plan)
+    return results.slice(-2).map(({ record }) => record?.id)
+  }
+  assert.deepEqual(await lastIds(DUET), [undefined, undefined])
+  assert.deepEqual(await lastIds({ ...DUET, areArmsIndependent: true }), [undefined, 'b3'])
+})
