@@ -1,5 +1,6 @@
 /** Drives the search's state machine on virtual time, with runs that a list of planted bugs decides. */
 import { seededRandom } from '../../agent/runtime/random.ts'
+import { inconclusive } from '../../analysis/conformance/judge.ts'
 import { reportedSuspects } from '../../harness/check/random/random-case.ts'
 import { next } from '../../harness/check/random/search.ts'
 import { newSearch } from '../../harness/check/random/search-state.ts'
@@ -11,8 +12,8 @@ const KINDS = { exited: 'exit', thread: 'thread-crash', race: 'race', error: 'lo
 
 /**
  * A side is a list of `[signature, condition, rate]`. The signature's label gives its kind, and a crash has a stack if
- * it names a function. `no calls` ignores that load, and `unformed` forms no cluster. `width` runs are made at once,
- * and `runMs` has their mean length by side.
+ * it names a function. `no calls` ignores that load, `unformed` forms no cluster, and `unjudged` is short of CPU.
+ * `width` runs are made at once, and `runMs` has their mean length by side.
  */
 export function virtualSearch(commit, base, options = {}) {
   const { seed = 1, budgetMs = 180_000, width = 8, replay, callNames, lastDamage } = options
@@ -68,7 +69,9 @@ function outcomeOf({ id, schedule }, bugs, random, durationS = RUN_MS / 1000) {
     .filter(([, isMet, rate = 1]) => isMet(schedule) && random() < rate)
     .map(([signature]) => signature)
   const findings = shown
-    .filter((signature) => !signature.startsWith('no ') && signature !== 'unformed')
+    .filter(
+      (signature) => !signature.startsWith('no ') && !['unformed', 'unjudged'].includes(signature),
+    )
     .map((signature) => ({
       signature,
       kind: KINDS[signature.split(':')[0]] ?? 'violation',
@@ -79,6 +82,7 @@ function outcomeOf({ id, schedule }, bugs, random, durationS = RUN_MS / 1000) {
     schedule,
     record: { id: `run${id}`, durationS },
     hasFormed: !shown.includes('unformed'),
+    ...(shown.includes('unjudged') && { doubt: inconclusive('cpu-shortage', 'short of CPU') }),
     findings: new Map(findings.map((one) => [one.signature, one])),
     failures: findings.filter((one) => !isLogged(one)),
     errors: findings

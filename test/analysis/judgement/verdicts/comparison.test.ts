@@ -232,3 +232,20 @@ test('a commit that repairs a base that always exits passes the regression gate,
   const { decision } = judged({ kind: 'exit', count: BLOCKS, factor: 1 }, clean())
   assert.deepEqual([decision.mark, decision.exitCodes.regression], ['attention', 0])
 })
+
+test('without a usable run of the base, only a candidate that never failed passes as a repair', () => {
+  const gateWith = (count: number) => {
+    const { failures, decision } = judged(
+      { kind: 'exit', count: BLOCKS, factor: 1 },
+      { kind: 'exit', count, factor: 1 },
+    )
+    return [failures?.blamed, exitCodeUnder(decision, ['regression'])]
+  }
+  assert.deepEqual(
+    [gateWith(0), gateWith(1)],
+    [
+      ['base', 0],
+      ['base', 1],
+    ],
+  )
+})

@@ -372,3 +372,12 @@ test('a crashed thread hides a failure only if the commit has fixed it', () => {
   assert.deepEqual(statusesOverSeeds([error, thread], [thread], {}), ['new'])
   assert.deepEqual(statusesOverSeeds([panic], [thread], {}), ['inconclusive'])
 })
+
+test('a run of the base that formed but was not judged is not usable, so the base is tried again', () => {
+  const baseOf = (bugs) => {
+    const { runs, formed, usable } = virtualSearch([], bugs).search.tallies.base
+    return [runs, formed, usable]
+  }
+  assert.deepEqual(baseOf([]), [1, 1, 1])
+  assert.deepEqual(baseOf([['unjudged', always]]), [10, 10, 0])
+})

@@ -45,6 +45,14 @@ test('a few ignored pings are tolerated, and many are not', () => {
   assert.deepEqual([judged(60, ignoring(30)), judged(60, ignoring(3))], [[], UNANSWERED])
 })
 
+test('pings that packet loss may have taken do not count as ignored', () => {
+  const lossy = pinged(
+    (sentS) => (sentS % 3 === 1 ? undefined : sentS),
+    () => ({ lossChance: 0.3 }),
+  )
+  assert.deepEqual(judged(60, lossy), [])
+})
+
 test('packet loss excuses silence for as long as chance can explain it', () => {
   const lossy = (lossChance) => pinged(frozen(5, 99), () => ({ lossChance }))
   assert.deepEqual(
