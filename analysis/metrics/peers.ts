@@ -115,7 +115,7 @@ function backlogWarnings(peers: PeersRecord): Warning[] {
     ...when(
       isUnfinished(peers),
       COST_UNFINISHED,
-      'the measurement ended before gossip was at rest again, so it has only part of the cost of replacing the peers',
+      'the measurement ended before gossip was at rest again, so it has only part of the cost of the changes',
       'Without --duration, run and compare wait up to five minutes for the rest. A longer --every leaves less to wait for.',
     ),
   ]

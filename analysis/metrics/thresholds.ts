@@ -118,7 +118,23 @@ function obstacleTo(metric: string, record: Checked): string | undefined {
     return 'no member ever reported a suspicion, and probes may have failed'
   if (metric === 'peers.cpuPerReplaced' && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
+  if (isAmongUnanswered(metric, record))
+    return 'some pings were never answered, so the latency is unknown'
   return record.updates && updateObstacle(record.updates, metric, record)
+}
+
+/** The share of the pings that may be slower than each figure. */
+const ACK_TAILS: Readonly<Record<string, number>> = {
+  'peers.acks.p50': 0.5,
+  'peers.acks.p99': 0.01,
+  'peers.acks.max': 0,
+}
+
+/** A ping without an ack is slower than all that have one. */
+function isAmongUnanswered(metric: string, { peers }: Checked): boolean {
+  const { count = 0, unanswered = 0 } = peers?.acks ?? {}
+  const tail = ACK_TAILS[metric]
+  return tail !== undefined && unanswered > tail * (count + unanswered)
 }
 
 /**

@@ -70,6 +70,8 @@ const acks = z.object({
   max: seconds.nullable(),
   /** The pings that had no ack within the probe timeout. */
   late: count,
+  /** Those of them that never had one, and so are in no percentile. */
+  unanswered: count.exactOptional(),
   timeoutS: seconds,
   slowest: z.array(slowAck),
   /** Every ack, or in a long run the slowest of each stretch of time. */

@@ -5,6 +5,7 @@
  *                       `----- warm-up ----'  `------ measurement -----'
  */
 import { formatDurationShort } from '../../analysis/formatting/format.ts'
+import { BACKLOG_S_MAX } from '../../analysis/metrics/capacity/backlog.ts'
 import type { PeersSample } from '../../analysis/records/peers.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { Peers } from '../cluster/members/peers.ts'
@@ -14,14 +15,13 @@ import type { RunPhases } from './run-phases.ts'
 export type Waiting = {
   readonly cluster: Pick<Cluster, 'wait' | 'nowNs'>
   readonly peers: Pick<Peers, 'sync' | 'misconduct'>
-  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'restart'>
+  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'restart' | 'hasLostMember'>
   readonly phases: Pick<RunPhases, 'enter' | 'describe'>
   readonly signal: AbortSignal
 }
 
 const POLL_MS = 250
 const SETTLE_MS_MAX = 30_000
-const BACKLOG_MS_MAX = 300_000
 /** Settling is judged by two successive windows of this many samples. */
 const WINDOW_SAMPLES = 2
 /** A member that uses more of a core than this, with less traffic than this, is still digesting the cluster. */
@@ -45,9 +45,9 @@ export async function settle({ cluster, peers, log, phases, signal }: Waiting): 
 export async function awaitRest({ cluster, peers, log, phases, signal }: Waiting): Promise<void> {
   if (log.backlog.backlogS !== null) return
   phases.enter('measuring')
-  const endNs = cluster.nowNs() + BACKLOG_MS_MAX * 1e6
+  const endNs = cluster.nowNs() + BACKLOG_S_MAX * 1e9
   const isOver = (): boolean =>
-    cluster.nowNs() >= endNs || signal.aborted || peers.misconduct().length > 0
+    cluster.nowNs() >= endNs || signal.aborted || log.hasLostMember || peers.misconduct().length > 0
   while (log.backlog.backlogS === null && !isOver()) {
     const leftS = Math.round(log.samples.at(-1)?.queuedS ?? 0)
     const estimate = leftS > 1 ? `, about ${formatDurationShort(leftS)} of gossip left` : ''

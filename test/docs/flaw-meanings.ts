@@ -47,7 +47,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   overwhelmed: 'Among scripted peers, its socket overflowed or it suspected healthy ones',
   'gossip-saturated': 'Scripted peers changed faster than gossip carries, until it caught up',
   'gossip-backlog': 'The same, and gossip had not caught up by the end',
-  'cost-unfinished': 'The run ended before the work of replacing peers did',
+  'cost-unfinished':
+    'The run ended before the work of replacing peers did, or gossip was not at rest five minutes after another change',
   'late-acks': "A scripted peer's ping had no ack within the probe timeout",
   'updates-unchecked': 'Only a prefix of each payload was printed',
   'memory-growth': 'A member gained 100 MiB, at 1 MiB/s or more',

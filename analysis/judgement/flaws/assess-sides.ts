@@ -101,7 +101,9 @@ export function flawsOfSides(
     ])
     return [...Map.groupBy(notes, ({ kind }) => kind).values()].flatMap((found) => {
       const { kind, fault, summary, advice } = found[0] as Flaw
-      if (fault !== 'subject' && 2 * found.length <= runs.length) return []
+      // Even one lower bound among the costs can hide a regression.
+      const isDecisive = fault === 'subject' || kind === 'cost-unfinished'
+      if (!isDecisive && 2 * found.length <= runs.length) return []
       const where = `in ${found.length} of the ${side}'s ${plural(runs.length, 'run')}`
       const isUnmeasured = fault === 'swimbench'
       return {
@@ -176,8 +178,10 @@ export function hasAnyMetric(run: RunRecord | undefined, ids: readonly string[])
 function unmeasuredRuns(
   runs: Runs,
   others: Runs,
-  primary: readonly string[],
+  judged: readonly string[],
 ): [RunRecord, RunFailure][] {
+  // Only saturated gossip shows its pace, so a side that lacks it has kept up.
+  const primary = judged.filter((id) => id !== 'peers.changesPerSecondMax')
   const isOurFailure = (run: RunRecord): boolean => primary.some(spoiledIn(run))
   if (runs.some((run) => hasAnyMetric(run, primary) || isOurFailure(run))) return []
   const symptom = `had no ${primary.join(' or ')}`

@@ -6,7 +6,12 @@ import {
   groupComparable,
 } from '../../metrics/comparison/circumstances.ts'
 import { spreadOf } from '../../metrics/comparison/compare-metric.ts'
-import { METRICS, PEER_METRICS, usualMetrics } from '../../metrics/comparison/metrics.ts'
+import {
+  METRICS,
+  PEER_METRICS,
+  ROLLOUT_METRICS,
+  usualMetrics,
+} from '../../metrics/comparison/metrics.ts'
 import type { Side } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -65,8 +70,12 @@ export function buildHistory({
   const allPoints = pointsOf(chosenGroup, line)
   const points = since?.kind === 'last' ? lastCommits(allPoints, since.commits) : allPoints
   const hasPeers = chosenGroup.some(({ values }) => typeof values['peers.joinTime'] === 'number')
+  const areRollouts = chosenGroup.every(
+    ({ values }) => values['peers.backlog'] && values['peers.cpuPerReplaced'],
+  )
+  const peerIds = areRollouts ? ROLLOUT_METRICS : PEER_METRICS
   const defaultIds = hasPeers
-    ? PEER_METRICS
+    ? peerIds
     : usualMetrics(
         chosenGroup.some(({ hasCrashes }) => hasCrashes),
         chosenGroup.some(({ values }) => typeof values['updates.missed'] === 'number'),

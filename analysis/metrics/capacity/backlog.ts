@@ -13,14 +13,27 @@ const REST_FACTOR = 4
 /** The highest rate over this time is what gossip carries. */
 const PLATEAU_S = 5
 
+/** The longest that a run waits for rest. */
+export const BACKLOG_S_MAX = 300
+
 /** The peers that left or crashed, and whose place another took. */
 export function replacedIn({ joins, leaves, crashes }: PeerChanges): number {
   return Math.min(joins, leaves + crashes)
 }
 
-/** Whether the measurement ended before the work of a rollout did. Records up to 0.7.0 do not say. */
-export function isUnfinished({ backlogS, changes }: PeersRecord): boolean {
-  return backlogS === null && replacedIn(changes) > 0
+/** Whether peers were replaced, and no other work shares the cost of that. */
+export function isRolloutAlone(changes: PeerChanges): boolean {
+  return replacedIn(changes) > 0 && changes.updates + changes.pauses === 0
+}
+
+/**
+ * Whether the measurement ended before the work of a rollout did, or gossip did not come to rest in the whole wait after
+ * any other change. Records up to 0.7.0 do not say.
+ */
+export function isUnfinished({ backlogS, changedAtS, changes, samples }: PeersRecord): boolean {
+  if (backlogS !== null) return false
+  const waitedS = (samples.at(-1)?.atS ?? 0) - (changedAtS ?? 0)
+  return replacedIn(changes) > 0 || waitedS >= BACKLOG_S_MAX
 }
 
 export function isSaturated(samples: readonly PeersSample[]): boolean {
@@ -59,7 +72,7 @@ export function paceMaxOf({
 }: Pick<PeersRecord, 'samples' | 'changes'>): number | null {
   const measured = samples.filter(({ atS }) => atS >= 0)
   const [first, last, replaced] = [measured[0], measured.at(-1), replacedIn(changes)]
-  if (!first || !last || !isSaturated(measured) || changes.updates + changes.pauses > 0) return null
+  if (!first || !last || !isSaturated(measured) || !isRolloutAlone(changes)) return null
   const fullRateS = (direction: Direction): number => {
     const rates = measured.map((from) => {
       const to = measured.find(({ atS }) => atS >= from.atS + PLATEAU_S)
@@ -70,7 +83,7 @@ export function paceMaxOf({
   }
   const takenS = Math.max(fullRateS('sent'), fullRateS('received')) + (last.queuedS ?? 0)
   const busyS = Math.max(takenS, (last.offeredS ?? 0) - (first.offeredS ?? 0))
-  return replaced > 0 && Number.isFinite(busyS) && busyS > 0 ? replaced / busyS : null
+  return Number.isFinite(busyS) && busyS > 0 ? replaced / busyS : null
 }
 
 /** The departures per second while they went on. Undefined if they came at once. */

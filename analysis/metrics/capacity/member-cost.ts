@@ -6,7 +6,7 @@
  */
 import type { PeersRecord, PeersSample } from '../../records/peers.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { isUnfinished, replacedIn } from './backlog.ts'
+import { isRolloutAlone, isUnfinished, replacedIn } from './backlog.ts'
 
 /** A member's use of resources over an interval. Memory is the level at its end. */
 export type Usage = {
@@ -90,7 +90,7 @@ export function memberCost({ peers, faults = [] }: PeerRun): MemberCost | undefi
   const working = until((changedAtS ?? Infinity) + (backlogS ?? Infinity))
   const extraCores = (netRates(working)?.cpuS ?? Number.NaN) - (base?.cpuS ?? Number.NaN)
   const replaced = replacedIn(changes)
-  const isAttributable = replaced > 0 && changes.updates + changes.pauses === 0 && extraCores > 0
+  const isAttributable = isRolloutAlone(changes) && extraCores > 0
   return {
     rest,
     restDurationS: total(resting, 'durationS'),

@@ -8,7 +8,7 @@ import type { Values } from '../../records/field.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { Updates } from '../../records/updates.ts'
-import { replacedIn } from '../capacity/backlog.ts'
+import { isRolloutAlone, replacedIn } from '../capacity/backlog.ts'
 import { memberCost, type Usage } from '../capacity/member-cost.ts'
 import { type DetectionStages, detectionStages } from '../detection/detection-stages.ts'
 import { healingsOf } from '../detection/healings.ts'
@@ -328,15 +328,20 @@ export function usualMetrics(hasCrashes: boolean, hasUpdates = false): readonly 
 
 /** The default metrics among scripted peers, in any scenario. */
 export const PEER_METRICS: readonly string[] = ['cpu.perAgent', 'memory.perAgent']
+/** A run that waits for its backlog has a length of its own, which would dilute a rate such as CPU use. */
+export const ROLLOUT_METRICS: readonly string[] = ['peers.cpuPerReplaced', 'memory.perAgent']
 
 /** With fewer, the cost of each is lost in the noise of the resting rate. */
 const REPLACED_MIN = 20
 
 export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readonly string[] {
-  // A run that waits for its backlog has a length of its own, which would dilute a rate.
   const isRollout = (run: RunRecord | undefined): boolean =>
-    !!run?.peers?.backlogS && replacedIn(run.peers.changes) >= REPLACED_MIN
-  if (runs.length > 0 && runs.every(isRollout)) return ['peers.cpuPerReplaced', 'memory.perAgent']
+    !!run?.peers &&
+    isRolloutAlone(run.peers.changes) &&
+    replacedIn(run.peers.changes) >= REPLACED_MIN
+  // A run that waited in vain is the longest of all, so it must not bring the rate back.
+  const hasWaited = runs.some((run) => run?.peers?.backlogS)
+  if (hasWaited && runs.every(isRollout)) return ROLLOUT_METRICS
   if (runs.some((run) => run?.peers)) return PEER_METRICS
   return usualMetrics(
     runs.some((run) => run?.detection.length),

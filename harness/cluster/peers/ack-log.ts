@@ -40,7 +40,8 @@ export class AckLog {
   readonly #open = new Map<number, Ping>()
   #nowMs = 0
   #count = 0
-  #late = 0
+  #lateAcks = 0
+  #givenUp = 0
   #kept: Timed[] = []
   #stride = 1
   #slowest: (Ping & Timed)[] = []
@@ -68,8 +69,13 @@ export class AckLog {
       ping.waitedMs += activity.get(ping.member)?.waitedMs ?? 0
       if (endMs === undefined && nowMs - ping.atMs < OPEN_MS_MAX) continue
       this.#open.delete(sequence)
-      if (this.#isLate(ping, wait.toMs)) this.#late++
-      if (endMs !== undefined) this.#keep({ ...ping, waitMs: Math.max(0, endMs - ping.atMs) })
+      const isLate = this.#isLate(ping, wait.toMs)
+      if (endMs === undefined) {
+        if (isLate) this.#givenUp++
+        continue
+      }
+      if (isLate) this.#lateAcks++
+      this.#keep({ ...ping, waitMs: Math.max(0, endMs - ping.atMs) })
     }
     this.#syncs = [...this.#syncs, ...syncs].filter(
       (sync) => sync.toMs > nowMs - OPEN_MS_MAX || this.#slowest.some((one) => isDuring(sync, one)),
@@ -82,13 +88,15 @@ export class AckLog {
       Float64Array.from(this.#kept, ({ waitMs }) => waitMs / 1000),
     ])
     const overdue = [...this.#open.values()].filter((ping) => this.#isLate(ping, this.#nowMs))
+    const unanswered = this.#givenUp + overdue.length
     const slowest = this.#slowest.map((ack) => ({ ...this.#point(ack), cause: this.#causeOf(ack) }))
     return {
       count: this.#count,
       p50,
       p99,
       max: slowest[0]?.durationS ?? null,
-      late: this.#late + overdue.length,
+      late: this.#lateAcks + unanswered,
+      unanswered,
       timeoutS: this.#timeoutMs / 1000,
       slowest,
       overTime: this.#overTime(),

@@ -42,9 +42,9 @@ const UPDATE_MS_MIN = 5000
 const BACKLOG_MAX = 100
 
 export class ConductWatch {
-  /** The network faults in force. */
-  readonly conditions = new Set<Conditions>()
   ackLog: AckLog | undefined
+  /** The network faults that were in force at any time since the previous step. */
+  readonly #faults = new Set<{ readonly conditions: Conditions; hasEnded: boolean }>()
   readonly #peers: WatchedPeers
   /** By process, because a member that is restarted begins anew. */
   readonly #conducts = new Map<number, MemberConduct>()
@@ -59,12 +59,23 @@ export class ConductWatch {
   async watch(members: () => readonly WatchedMember[]): Promise<void> {
     const { signal } = this.#ended
     for (let lastMs = performance.now(); !signal.aborted; await waitFor(STEP_MS, signal)) {
-      const conditions = [...this.conditions]
+      const ended = [...this.#faults].filter(({ hasEnded }) => hasEnded)
       const exchanges = await this.#peers.exchanges().catch(() => undefined)
       if (exchanges === undefined || signal.aborted) return
       const elapsedMs = performance.now() - lastMs
       lastMs += elapsedMs
+      const conditions = [...this.#faults].map((fault) => fault.conditions)
+      for (const fault of ended) this.#faults.delete(fault)
       this.#stepAll(members(), exchanges, elapsedMs, conditions)
+    }
+  }
+
+  /** Returns the function that ends the fault. It still excuses the pings of the step in which it ends. */
+  allowFor(conditions: Conditions): () => void {
+    const fault = { conditions, hasEnded: false }
+    this.#faults.add(fault)
+    return () => {
+      fault.hasEnded = true
     }
   }
 

@@ -161,9 +161,7 @@ export class ScriptedPeers implements Peers {
   }
 
   allowFor(conditions: Conditions): () => void {
-    const entry = { ...conditions }
-    this.#watch.conditions.add(entry)
-    return () => this.#watch.conditions.delete(entry)
+    return this.#watch.allowFor(conditions)
   }
 
   endWatch(): void {

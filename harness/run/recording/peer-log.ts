@@ -67,6 +67,12 @@ export class PeerLog implements Disposable {
     return { changedAtS, backlogS: backlogOf(this.samples, changedAtS, quietS) }
   }
 
+  /** After a member's exit there are no samples, because the means would no longer be running totals. */
+  get hasLostMember(): boolean {
+    const { pids, addresses } = this.#started.cluster
+    return pids.length < addresses.length
+  }
+
   /** Drops the samples so far, because the members were not yet at rest. */
   restart(): void {
     this.#readings = this.#readings.slice(-1)
@@ -132,12 +138,12 @@ export class PeerLog implements Disposable {
     return status
   }
 
-  /** Takes a sample now, and schedules the next. After a member's exit, the means would no longer be running totals. */
+  /** Takes a sample now, and schedules the next. */
   async #sample(): Promise<Reading | undefined> {
     clearTimeout(this.#timer)
     const { cluster, network } = this.#started
-    const { pids, addresses } = cluster
-    if (pids.length < addresses.length || this.#isDisposed) return undefined
+    const { pids } = cluster
+    if (this.hasLostMember || this.#isDisposed) return undefined
     this.#timer = setTimeout(() => void this.#sample(), this.#intervalMs)
     const { cpuS, rssBytes } = readTreeUsage(pids)
     if (rssBytes === 0) return undefined

@@ -4,7 +4,10 @@ import { NEVER } from '../../../harness/machine/wait.ts'
 import { awaitRest, settle } from '../../../harness/run/rest-to-rest.ts'
 
 /** Runs a wait on virtual time. The member uses a quarter of a core until `busyS`, and gossip rests from `restsS` on. */
-async function waited(wait, { busyS = 0, restsS = 0, failsS = Number.POSITIVE_INFINITY }) {
+async function waited(
+  wait,
+  { busyS = 0, restsS = 0, failsS = Number.POSITIVE_INFINITY, exitsS = Number.POSITIVE_INFINITY },
+) {
   let nowS = 0
   const [details, syncsAtS] = [new Set(), []]
   const log = {
@@ -18,6 +21,9 @@ async function waited(wait, { busyS = 0, restsS = 0, failsS = Number.POSITIVE_IN
     },
     get backlog() {
       return { backlogS: nowS >= restsS ? 1 : null }
+    },
+    get hasLostMember() {
+      return nowS >= exitsS
     },
     restart() {},
   }
@@ -41,12 +47,17 @@ test('the state sync comes once the member has settled, or after half a minute',
   )
 })
 
-test('the wait for rest shows an estimate, and ends with rest, a failure or five minutes', async () => {
-  const cases = [{ restsS: 130 }, { restsS: 999, failsS: 20 }, { restsS: 999 }]
+test('the wait for rest shows an estimate, and ends with rest, a failure, an exit or five minutes', async () => {
+  const cases = [
+    { restsS: 130 },
+    { restsS: 999, failsS: 20 },
+    { restsS: 999, exitsS: 30 },
+    { restsS: 999 },
+  ]
   const runs = await Promise.all(cases.map((one) => waited(awaitRest, one)))
   assert.deepEqual(
     runs.map(({ nowS }) => nowS),
-    [130, 20, 300],
+    [130, 20, 30, 300],
   )
   assert.match(runs[0].details.join(), /about 1m 10s/)
 })

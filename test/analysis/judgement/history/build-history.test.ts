@@ -164,3 +164,15 @@ test('plain samples keep the order in which they were given', () => {
     [1, 2],
   )
 })
+
+test('a history of finished rollouts follows the cost per peer, which the backlog does not dilute', () => {
+  const idsWith = (backlogS: number | null) => {
+    const values = { 'peers.joinTime': 1, 'peers.cpuPerReplaced': 0.002, 'peers.backlog': backlogS }
+    const runs = [0, 1].map((index) => ({ ...run({ sha: shaOf(index) }), values }))
+    return historyOf({ runs, metrics: undefined })
+      .series.map(({ id }) => id)
+      .sort()
+  }
+  assert.deepEqual(idsWith(30), ['memory.perAgent', 'peers.cpuPerReplaced'])
+  assert.deepEqual(idsWith(null), ['cpu.perAgent', 'memory.perAgent'])
+})

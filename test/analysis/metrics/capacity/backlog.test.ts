@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { assessRun } from '../../../../analysis/judgement/flaws/assess-run.ts'
+import {
+  defaultPrimary,
+  flawsOfSides,
+  outcomesOf,
+} from '../../../../analysis/judgement/flaws/assess-sides.ts'
 import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
 import {
@@ -148,6 +153,72 @@ test('an unfinished cost is a lower bound: a flaw, and no way to meet a threshol
   const { threshold } = parseThreshold('peers.cpuPerReplaced<3ms')
   const isMet = (peers) => checkThresholds(recordOf(peers), [threshold])[0].isMet
   assert.deepEqual([isMet(whole), isMet(cut)], [true, false])
+})
+
+test('gossip that is not at rest five minutes after a pause is unfinished too', () => {
+  const changes = { joins: 0, leaves: 0, crashes: 0, pauses: 1, updates: 0 }
+  const endless = (endS) => {
+    const peers = rollout({ endS, busyS: 999 })
+    return { ...peers, changes, samples: peers.samples.map((one) => ({ ...one, queuedS: 0 })) }
+  }
+  assert.deepEqual([flawsOf(endless(20)), flawsOf(endless(310))], [[], ['cost-unfinished']])
+})
+
+const sides = (base, candidate) => ({
+  base: base.map((peers) => recordOf(peers)),
+  candidate: candidate.map((peers) => recordOf(peers)),
+})
+const design = (...primary) => ({ command: 'compare', primary, isPaired: true })
+
+test('one unfinished run denies a comparison its ✓, and does not bring back the diluted CPU use', () => {
+  const whole = Array(8).fill(rollout())
+  const compared = sides(whole, whole.with(0, rollout({ endS: 20 })))
+  assert.deepEqual(defaultPrimary(compared), ['peers.cpuPerReplaced', 'memory.perAgent'])
+  assert.deepEqual(
+    flawsOfSides(compared, design('peers.cpuPerReplaced')).map(({ kind }) => kind),
+    ['cost-unfinished'],
+  )
+})
+
+test('a rollout beside updates has no cost per peer, so its CPU use is judged', () => {
+  const loaded = [{ ...rollout(), changes: { ...rollout().changes, updates: 50 } }]
+  assert.deepEqual(defaultPrimary(sides(loaded, loaded)), ['cpu.perAgent', 'memory.perAgent'])
+})
+
+test('a commit whose gossip keeps up has not failed for lack of a saturated pace', () => {
+  const { base, candidate } = sides([rollout()], [rollout({ busyS: 12 })])
+  const side = (runs) => ({ attempts: runs, compared: runs })
+  assert.deepEqual(
+    outcomesOf(
+      { base: side(base), candidate: side(candidate) },
+      design('peers.changesPerSecondMax'),
+    ),
+    { base: [null], candidate: [null] },
+  )
+})
+
+test('a latency that would fall among unanswered pings misses its threshold', () => {
+  const thresholds = ['p50', 'p99', 'max'].map(
+    (name) => parseThreshold(`peers.acks.${name}<1s`).threshold,
+  )
+  const met = (unanswered) => {
+    const acks = {
+      count: 1000,
+      p50: 1e-4,
+      p99: 1e-3,
+      max: 0.01,
+      late: unanswered,
+      unanswered,
+      timeoutS: 0.5,
+      slowest: [],
+    }
+    return checkThresholds(recordOf({ ...rollout(), acks }), thresholds).map(({ isMet }) => isMet)
+  }
+  assert.deepEqual([0, 1, 20].map(met), [
+    [true, true, true],
+    [true, true, false],
+    [true, false, false],
+  ])
 })
 
 test('a late ack is a flaw, and a metric', () => {

@@ -29,9 +29,9 @@ test('a short stall is the maximum, and a percentile needs enough acks', () => {
 
 test('a ping is late whether its ack comes after the timeout or never', () => {
   const stalled = (second) => (second >= 5 && second < 9 ? 9000 - 1000 * second : undefined)
-  assert.deepEqual([timed(stalled).late, timed(stalled).max], [4, 4])
+  assert.deepEqual([timed(stalled).late, timed(stalled).unanswered, timed(stalled).max], [4, 0, 4])
   const lost = timed(slowFifth(Number.POSITIVE_INFINITY))
-  assert.deepEqual([lost.late, lost.count, lost.max], [1, 19, 0.001])
+  assert.deepEqual([lost.late, lost.unanswered, lost.count, lost.max], [1, 1, 19, 0.001])
 })
 
 test("a time in which the peers stood still too is not the member's", () => {

@@ -109,6 +109,13 @@ test('a scenario among peers runs from rest to rest, unless the user sets its ti
     undefined,
   ])
   assert.deepEqual(await timesOf(), [2000, undefined])
-  const { runOptions } = await bisectRequestFrom({ peers: 100, scenario: 'churn' })
-  assert.deepEqual([runOptions.warmupMs, runOptions.untilRest], [10_000, true])
+})
+
+test('a bisection waits for the backlog unless that would dilute its metric', async () => {
+  const timesOf = async (metric) => {
+    const { runOptions } = await bisectRequestFrom({ peers: 100, scenario: 'churn', metric })
+    return [runOptions.warmupMs, runOptions.untilRest]
+  }
+  assert.deepEqual(await timesOf('peers.cpuPerReplaced'), [10_000, true])
+  assert.deepEqual(await timesOf(undefined), [10_000, undefined])
 })
