@@ -2,18 +2,26 @@
 import type { Evidence } from '../../records/evidence.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { isCrashKind } from '../failures/failure.ts'
+import { type Failure, isCrashKind } from '../failures/failure.ts'
 import { failuresOf } from '../failures/failures-of.ts'
+import type { Flaw } from '../flaws/assess-run.ts'
 import { type FlawKind, treatmentOf } from '../flaws/treatments.ts'
 import { standingFlaws } from '../flaws/use-of-run.ts'
 import { type Objection, type Question, usableRun } from './decide.ts'
 
 const UNUSABLE: readonly FlawKind[] = ['instrument-failed', 'short-of-memory', 'not-formed']
 
+/** With the findings behind its objections, for a report that words them. */
+type RunQuestion = Question & {
+  readonly flaws: readonly Flaw[]
+  readonly crashes: readonly Failure[]
+}
+
 /** `--fail-on exit` tells a member's exit, or the crash of one of its threads, from a run that failed for another reason. */
-export function runQuestion(record: RunRecord): Question {
-  const kinds = standingFlaws(record, 'run').map(({ kind }) => kind)
-  const hasCrash = failuresOf(record, 'run').some(({ kind }) => isCrashKind(kind))
+export function runQuestion(record: RunRecord): RunQuestion {
+  const flaws = standingFlaws(record, 'run')
+  const kinds = flaws.map(({ kind }) => kind)
+  const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
   const exitCodes: Partial<Record<FlawKind, number>> = {
     interrupted: EXIT_CODES.interrupted,
     unfinished: EXIT_CODES.error,
@@ -26,8 +34,10 @@ export function runQuestion(record: RunRecord): Question {
       exitCodes: { always: exitCodes[kind] ?? EXIT_CODES.passed },
     }),
   )
-  const failsExitGate = hasCrash && !kinds.includes('instrument-failed')
+  const failsExitGate = crashes.length > 0 && !kinds.includes('instrument-failed')
   return {
+    flaws,
+    crashes,
     required: [usableRun(!kinds.some((kind) => UNUSABLE.includes(kind))), ...probeEvidence(record)],
     objections: [
       ...ofFlaws,

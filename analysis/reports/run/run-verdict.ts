@@ -1,12 +1,9 @@
 /** Summarizes a run in one sentence: whether its results are usable, and its most important findings. */
 
 import { formatDurationShort, plural } from '../../formatting/format.ts'
-import { isCrashKind } from '../../judgement/failures/failure.ts'
-import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { errorLinesOf } from '../../judgement/failures/reported-failures.ts'
 import { flawOf } from '../../judgement/flaws/assess-run.ts'
 import { treatmentOf } from '../../judgement/flaws/treatments.ts'
-import { standingFlaws } from '../../judgement/flaws/use-of-run.ts'
 import { decide, type Mark } from '../../judgement/verdicts/decide.ts'
 import { runQuestion } from '../../judgement/verdicts/run.ts'
 import { healingsOf } from '../../metrics/detection/healings.ts'
@@ -23,12 +20,10 @@ import { healingSentence, interruptionSentences } from './interruption-text.ts'
 const ERROR_LINES_OF_NOTE = 100
 
 export function runVerdict(record: RunRecord): VerdictBlock {
-  const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
+  const { flaws, crashes, ...question } = runQuestion(record)
   const quote = crashes.length > 0 && {
     quote: [...(crashes.find(({ evidence }) => evidence.quote.length > 0)?.evidence.quote ?? [])],
   }
-  const question = runQuestion(record)
-  const flaws = standingFlaws(record, 'run')
   const notFormedAt = flaws.findIndex(({ kind }) => kind === 'not-formed')
   if (notFormedAt >= 0) {
     const causes = flaws.slice(0, notFormedAt + 1).map(({ summary }) => summary)
