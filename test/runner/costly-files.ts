@@ -53,7 +53,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/inspect/target/own-agent.test.ts',
   'test/harness/inspect/target/target-or-cluster.test.ts',
   'test/harness/library/api.test.ts',
-  'test/harness/library/compare.former-peers.test.ts',
+  'test/harness/library/compare.former.test.ts',
   'test/harness/machine/bystanders.test.ts',
   'test/harness/machine/command.test.ts',
   'test/harness/machine/own-build/current-build.test.ts',
