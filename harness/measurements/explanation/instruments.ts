@@ -11,7 +11,6 @@ import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { attachPerfStat } from '../../inspect/perf-stat/count-events.ts'
 import type { Backend } from '../../inspect/profiling/backend.ts'
 import { chooseProfiler } from '../../inspect/profiling/backends.ts'
-import { NoInspectorError } from '../../inspect/profiling/inspector/inspector-port.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { chooseFrequency } from '../../inspect/profiling/sampling-plan.ts'
@@ -143,14 +142,20 @@ export type Profiling = {
   readonly warn: (warning: Warning) => void
 }
 
-/** Members with the same runtime share a profiler, which is the one that `flamegraph` would choose. */
+/**
+ * Members with the same runtime share a profiler. A JVM gets the one that `flamegraph` would choose. Node gets perf,
+ * because the inspector sees only one process, and samples wall-clock time instead of CPU time.
+ */
 export async function chooseProfilers(
   members: readonly TrialMember[],
   note: (text: string) => void,
 ): Promise<Map<readonly TrialMember[], Backend>> {
-  const groups = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid)).values()]
-  const groupProfilers = groups.map(
-    async (group) => [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)] as const,
+  const groupProfilers = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid))].map(
+    async ([runtime, group]) =>
+      [
+        group,
+        runtime === 'jvm' ? await chooseProfiler(group[0]?.pid ?? 0, perf, note) : perf,
+      ] as const,
   )
   return new Map(await Promise.all(groupProfilers))
 }
@@ -195,13 +200,7 @@ export async function profile(
   }
   await allEnded(
     [...profilers].map(([group, backend]) =>
-      watch(group, backend)
-        .catch((error: unknown) => {
-          // The members were started for perf, which also suits one that handles SIGUSR1 itself.
-          if (!(error instanceof NoInspectorError)) throw error
-          return watch(group, perf)
-        })
-        .catch(unlessExited(group, undefined)),
+      watch(group, backend).catch(unlessExited(group, undefined)),
     ),
   )
   return (member) => {
