@@ -1,4 +1,10 @@
-/** Stacks the cells of each row, with their headings, while a table is too wide for the page. No column is then hidden. */
+/**
+ * On a phone, a table that is too wide shows each row as a list of headings and values, so that no column is hidden. In a
+ * wider window it stays a table, and scrolls sideways.
+ */
+
+/** The same width as the rules for phones in `reports/style.ts`. */
+const phone = matchMedia('(max-width: 34rem)')
 
 export function stackWhenTooWide(frame: HTMLElement): void {
   const table = frame.querySelector('table')
@@ -8,7 +14,7 @@ export function stackWhenTooWide(frame: HTMLElement): void {
     if (frame.offsetWidth === fittedPx) return
     fittedPx = frame.offsetWidth
     frame.classList.remove('stacked')
-    if (frame.scrollWidth <= frame.clientWidth) return
+    if (!phone.matches || frame.scrollWidth <= frame.clientWidth) return
     for (const cell of frame.querySelectorAll('td'))
       cell.dataset['heading'] = headings[cell.cellIndex]
     frame.classList.add('stacked')

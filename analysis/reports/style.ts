@@ -133,38 +133,50 @@ section.folded { padding-block: 0.35rem; margin-bottom: 0.4rem; }
 .folded > .fold[open] { padding-bottom: 0.75rem; }
 
 /* Tables */
-.scroll { overflow-x: auto; max-width: 100%; }
+/* While columns are hidden on the right, a shadow shows at that edge. At the end, the first layer covers it. */
+.scroll {
+  overflow-x: auto; max-width: 100%;
+  background:
+    linear-gradient(var(--background), var(--background)) right / 1rem 100% no-repeat local,
+    linear-gradient(to left, color-mix(in srgb, var(--ink) 25%, transparent), transparent) right / 1rem 100% no-repeat;
+}
 figure .scroll { max-height: 32rem; }
 table {
   border-collapse: collapse; font-size: 0.85rem; font-variant-numeric: tabular-nums; min-width: min(100%, 24rem);
 }
 th, td { padding: 0.32rem 0.55rem; text-align: right; white-space: nowrap; border-bottom: 1px solid var(--grid); }
 th:first-child, td:first-child { padding-left: 0; }
+[data-sortable] tr > :last-child { padding-right: 1em; }
 th.text, td.text { text-align: left; }
 td small { display: block; color: var(--muted); font-size: 0.85em; white-space: normal; overflow-wrap: normal; }
 .long { white-space: normal; min-width: 12rem; }
 thead th {
-  position: sticky; top: 0; background: var(--background); color: var(--muted); font-weight: 500;
+  position: sticky; top: 0; z-index: 1; background: var(--background); color: var(--muted); font-weight: 500;
   vertical-align: bottom; white-space: normal; overflow-wrap: normal;
 }
-tbody th { font-weight: 500; }
+tbody th { position: sticky; left: 0; background: var(--background); font-weight: 500; }
 tbody tr:last-child > * { border-bottom: 0; }
 th button { all: unset; cursor: pointer; }
 th button:focus-visible { outline: 3px solid var(--first); outline-offset: 2px; }
-th button::after { content: ""; display: inline-block; width: 0.9em; text-align: center; }
+th button::after { content: ""; position: absolute; }
 th[aria-sort=descending] button::after { content: "↓"; }
 th[aria-sort=ascending] button::after { content: "↑"; }
 
-/* A table that is too wide: see browser/fit-table.ts */
+/* A table that is too wide for a phone: see browser/fit-table.ts */
+.stacked { background: none; }
 .stacked :is(table, tbody) { display: block; }
 .stacked thead { display: none; }
 .stacked tbody tr {
-  display: flex; flex-wrap: wrap; gap: 0 1rem; padding: 0.4rem 0; border-bottom: 1px solid var(--grid);
+  display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 1.25rem; padding: 0.4rem 0;
+  border-bottom: 1px solid var(--grid);
 }
-.stacked tbody tr > * { padding: 0; border: 0; min-width: 0; text-align: left; white-space: normal; }
-.stacked tbody th { flex-basis: 100%; font-weight: 600; }
+.stacked tbody tr > * { position: static; padding: 0; border: 0; min-width: 0; white-space: normal; }
+.stacked tbody th { grid-column: 1 / -1; font-weight: 600; text-align: left; }
+.stacked td { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 0.5rem; }
+.stacked td.text { grid-column: 1 / -1; }
+.stacked td small { flex-basis: 100%; }
 .stacked td:empty { display: none; }
-.stacked td::before { content: attr(data-heading) " "; color: var(--muted); }
+.stacked td::before { content: attr(data-heading); color: var(--muted); }
 
 /* Facts */
 .facts {
@@ -175,6 +187,7 @@ th[aria-sort=ascending] button::after { content: "↑"; }
   display: grid; grid-template-columns: minmax(7rem, 2fr) 3fr; gap: 0.75rem; padding: 0.28rem 0;
   border-bottom: 1px solid var(--grid);
 }
+:is(.scroll, .numbers) + .facts { margin-top: 1rem; }
 .facts.sentences { grid-template-columns: 1fr; }
 .facts.sentences div { grid-template-columns: 6rem minmax(0, 1fr); overflow-wrap: anywhere; }
 .facts dt { color: var(--muted); }

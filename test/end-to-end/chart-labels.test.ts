@@ -90,7 +90,10 @@ const twoFrames = 'new Promise((done) => requestAnimationFrame(() => requestAnim
 const badlyPlaced = `() => {
   const problems = []
   for (const frame of document.querySelectorAll('.scroll')) {
-    if (frame.scrollWidth > frame.clientWidth) problems.push('table ' + frame.ariaLabel + ' is clipped')
+    // A phone stacks a wide table, and a full window has room for these. Between the two, a table may scroll.
+    const [isPhone, isFull] = [innerWidth <= 544, innerWidth >= 1100]
+    if ((isPhone || isFull) && frame.scrollWidth > frame.clientWidth) problems.push('table ' + frame.ariaLabel + ' is clipped')
+    if (!isPhone && frame.matches('.stacked')) problems.push('table ' + frame.ariaLabel + ' is stacked')
   }
   for (const plot of document.querySelectorAll('[data-chart]')) {
     const frame = plot.getBoundingClientRect()

@@ -39,3 +39,30 @@ test('the page of a capture draws its chart, fits a phone and sorts its calls', 
     await browser.close()
   }
 })
+
+test('a table that is too wide scrolls in a window, and is stacked only on a phone', {
+  skip: CHROMIUM_MISSING,
+}, async () => {
+  await using folder = await temporaryFolder()
+  const capture = sampleCapture()
+  const bySyscall = capture.report.bySyscall.map((row) => ({
+    ...row,
+    name: row.name.padEnd(32, 'W'),
+    errors: { ECONNREFUSED: 1_000_000, EAGAIN: 1_000_000 },
+  }))
+  const document = syscallDocument({ ...capture, report: { ...capture.report, bySyscall } })
+  const file = join(folder.path, 'report.html')
+  await writeFile(file, renderPage(document, readPageAssets()))
+  await using browser = await launchChromium()
+  const layoutAt = async (width: number) => {
+    const page = await browser.newPage({ viewport: { width, height: 800 } })
+    await page.goto(pathToFileURL(file).href)
+    return await page.$eval('#calls .scroll', (frame) => ({
+      row: getComputedStyle(frame.querySelector('tbody tr')).display,
+      scrolls: frame.scrollWidth > frame.clientWidth,
+      pageWidth: frame.ownerDocument.documentElement.scrollWidth,
+    }))
+  }
+  assert.deepEqual(await layoutAt(1280), { row: 'table-row', scrolls: true, pageWidth: 1280 })
+  assert.deepEqual(await layoutAt(390), { row: 'grid', scrolls: false, pageWidth: 390 })
+})

@@ -113,9 +113,10 @@ function numberHtml({ label, value, note, alarming }: HeadlineNumber): Html {
 }
 
 function factsHtml(facts: readonly Fact[]): Html {
-  // Sentences need the full width; short values fit in columns.
+  // Sentences need the full width, where short names leave them most room. Short values fit in columns.
   const length = facts.reduce((sum, [, text]) => sum + text.length, 0)
-  const classes = length > 50 * facts.length ? 'facts sentences' : 'facts'
+  const hasShortNames = facts.every(([name]) => name.length <= 10)
+  const classes = length > (hasShortNames ? 30 : 50) * facts.length ? 'facts sentences' : 'facts'
   return html`<dl class="${classes}">${facts.map(([name, text]) => html`<div><dt>${name}</dt><dd>${unbroken(text)}</dd></div>`)}</dl>`
 }
 
