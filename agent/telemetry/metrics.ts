@@ -54,7 +54,8 @@ export class Metrics {
       description: 'Members that the agent knows, by state',
     })
     const health = meter.createObservableGauge(METRIC_NAMES.localHealth, {
-      unit: '1',
+      // With the unit `1`, a collector would append `_ratio` to the name for Prometheus.
+      unit: '{score}',
       description:
         "Lifeguard's local health score: 0 is healthy, and higher values slow the probes",
     })

@@ -300,7 +300,7 @@ test('metrics report RTT in fine buckets, traffic, members and dropped telemetry
     'swim.messages': '{message}',
     'swim.io': 'By',
     'swim.members': '{member}',
-    'swim.local_health': '1',
+    'swim.local_health': '{score}',
     'swim.dissemination.queue': '{update}',
     'swim.telemetry.dropped': '{item}',
     'swim.telemetry.delay': 's',
