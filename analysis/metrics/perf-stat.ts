@@ -1,6 +1,12 @@
 /** Derives rates, costs per probe cycle and ratios from the counters of `perf stat`. */
 
-import { formatDuration, formatNumber, formatPercent, plural } from '../formatting/format.ts'
+import {
+  firstFew,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
 import type { CounterReport, PerfCounter } from '../records/perf-stat-report.ts'
 import { CYCLE_SOURCE_WORDS } from '../records/probe-cycles.ts'
@@ -79,11 +85,16 @@ export function perfRatios({
 }
 
 /** Lists the counters without a value, by reason: `not supported by this machine: cycles, instructions`. */
-export function missingText({ counters }: CounterReport): string[] {
+export function missingText({ counters }: CounterReport, namesMax = counters.length): string[] {
   return Object.entries(REASONS).flatMap(([status, reason]) => {
     const missing = counters.filter((one) => one.value === null && one.status === status)
     if (missing.length === 0) return []
-    return [`${reason}: ${missing.map(({ event }) => labelOf(event)).join(', ')}`]
+    return [
+      `${reason}: ${firstFew(
+        missing.map(({ event }) => labelOf(event)),
+        namesMax,
+      )}`,
+    ]
   })
 }
 

@@ -223,13 +223,13 @@ function skippedCycles({ probes: { intended, skipped } }: RecordWithoutWarnings)
   )
 }
 
-function longGarbageCollection({ runtime }: RecordWithoutWarnings): Warning[] {
+function longGarbageCollection({ runtime, config }: RecordWithoutWarnings): Warning[] {
   const longestS = runtime?.gc.protocol.measuredMaxS ?? 0
   return when(
     longestS > PROTOCOL_GC_S_MAX,
     'protocol-gc-pause',
     `garbage collection stopped a protocol thread for up to ${formatDuration(longestS)}; RTTs and the send times of probes may be affected`,
-    'Check the slowest probe cycles in the report, or lower --agents-per-process.',
+    `Check the slowest probe cycles in the report${config.agentsPerProcess > 1 ? ', or lower --agents-per-process' : ''}.`,
   )
 }
 
@@ -243,13 +243,13 @@ function bareRttMoved({ bareRtt }: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function delayedTelemetry({ runtime }: RecordWithoutWarnings): Warning[] {
+function delayedTelemetry({ runtime, config }: RecordWithoutWarnings): Warning[] {
   const longestS = runtime?.telemetryDelay.measuredMaxS ?? 0
   return when(
     longestS > TELEMETRY_DELAY_S_MAX,
     'telemetry-delayed',
     `a telemetry thread was up to ${formatDuration(longestS)} late; RTTs are not affected, the protocol thread does not wait for it`,
-    'The machine is busy or span export is slow. Lower --agents-per-process, or use --no-spans.',
+    `The machine is busy or span export is slow. ${config.agentsPerProcess > 1 ? 'Lower --agents-per-process, or use' : 'Use'} --no-spans.`,
   )
 }
 

@@ -75,7 +75,7 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
       asideOf(
         steps.length === 0 || isByRate
           ? ''
-          : 'Changes are relative to GOOD. The intervals are widened so that together they have 95 % confidence.',
+          : 'Changes are relative to GOOD. All intervals together have 95 % confidence.',
       ),
       flameGraphPart(profiles),
     ]),

@@ -59,7 +59,8 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
         reason && `The search stopped at ${reason}.`,
         `${reason ? 'When that is fixed' : 'To continue'}, repeat the command with --resume ${id}`,
       ]
-  if (isOver && bisection.isIdle && !bisection.error && !soughtFailure(bisection.steps))
+  const isUnexplained = isOver && (outcome === 'no-difference' || outcome === 'undecided')
+  if (isUnexplained && bisection.isIdle && !bisection.error && !soughtFailure(bisection.steps))
     sentences.push(`${IDLE_NOTE}.`)
   if (isOnlyProbable(bisection)) sentences.push(NO_STACK_NOTE)
   const sentence = presentOf(sentences).join(' ')

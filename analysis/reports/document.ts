@@ -90,6 +90,8 @@ export type HeadlineNumber = {
   readonly alarming: boolean
   /** It says how the others were measured, so a page folds it away instead of giving it a tile. */
   readonly isMethod?: boolean
+  /** With `isMethod`: the lines that replace it at the end of a summary. Each fits a terminal of 80 columns. */
+  readonly inSummary?: readonly string[]
 }
 
 /** A row in a list of names and values. */
@@ -223,6 +225,14 @@ export function numberOf(label: string, value: string, note = ''): HeadlineNumbe
   return { label, value, note, alarming: false }
 }
 
+/** A list of the facts that have a text. Returns undefined if there are none. */
+export function factsOf(
+  facts: readonly (readonly [name: string, text: string | undefined])[],
+): Block | undefined {
+  const present = facts.flatMap(([name, text]): Fact[] => (text ? [[name, text]] : []))
+  return present.length === 0 ? undefined : { kind: 'facts', facts: present }
+}
+
 export function listOf(items: readonly (string | ListItem)[]): Block | undefined {
   if (items.length === 0) return undefined
   return {
@@ -328,7 +338,7 @@ export function plainText(piece: Piece): string {
 
 /** Capitalizes the text, unless it begins with a name such as `p99`. */
 export function asSentence(text: string): string {
-  return /^[a-z]{2}/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text
+  return /^(?:[a-z]{2}|a )/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text
 }
 
 /** All charts in the blocks, including nested ones. */

@@ -33,6 +33,7 @@ import {
 } from '../metrics/field/standings.ts'
 import type { Entry, Field, Variant } from '../records/field.ts'
 import {
+  asideOf,
   type Block,
   chartsOf,
   type Document,
@@ -128,16 +129,29 @@ export function fieldSummary(field: Field): Document {
       ? undefined
       : part('answer', id, title, [tableOf(title, { columns, rows }, ALL_ROWS)])
   })
-  const legend = textOf(
-    'Median seconds to detect a killed process, a silent host, a hung process and a silent host under loss, and to heal a partition',
-    'False positives (FP) are removals per member-hour',
-    'Check the intervals in the report before relying on a difference',
-  )
+  const legend = [
+    'Times are median seconds. False positives (FP) are removals per member-hour.',
+    'Check the intervals in the report before relying on a difference.',
+  ]
   const warnings = [...coverageWarnings(field), ...invalidRunWarnings(field.invalidRuns)]
   return {
     ...fieldDocument(field),
-    blocks: presentOf<Block>([...tables, legend, warningsOf(warnings)]),
+    blocks: presentOf<Block>([
+      textOf(soonestText(field)),
+      ...tables,
+      warningsOf(warnings),
+      ...legend.map(asideOf),
+    ]),
   }
+}
+
+/** The first row of the first table, if it has a competitor and detected the crash in time. */
+function soonestText(field: Field): string | undefined {
+  const [group] = groupsOf(field, ['defaults'])
+  const measured = group ? standings(field, group, DETECTION).filter((one) => one.estimate) : []
+  const [first, second] = measured
+  if (!first?.estimate || !second || first.estimate.value >= field.design.timeoutS) return undefined
+  return `At default settings, ${first.entry.name} had the shortest median time to detect a killed process: ${formatNumber(first.estimate.value)} s`
 }
 
 /** Warnings about missing or failed runs, an older file format, and tuned settings that missed their target. */

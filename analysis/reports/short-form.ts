@@ -1,10 +1,10 @@
 /** Reduces a document to its main results, so that it fits on one terminal screen. */
-import { type Block, type Document, type Link, linksOf, presentOf } from './document.ts'
+import { asideOf, type Block, type Document, type Link, linksOf, presentOf } from './document.ts'
 
 /** The warnings that keep their advice in a summary, because no run is of use until the command or adapter is fixed. */
 const SET_UP_PROBLEMS = ['partial-views', 'not-converged', 'pattern-unmatched', 'decoder-unmatched']
 
-/** The summary of a document, with a link to the full report. */
+/** The summary of a document: the answer, the figures, the method in a line or two, and a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
   const { blocks, note: _, ...head } = document
   return {
@@ -12,12 +12,19 @@ export function shortForm(document: Document, links: readonly Link[] = []): Docu
     about: [],
     blocks: presentOf<Block>([
       ...blocks.flatMap(shortened),
+      ...blocks.flatMap(methodLines).map(asideOf),
       linksOf(links.filter((link, index) => index === 0 || link.isInSummary)),
     ]),
   }
 }
 
+function methodLines(block: Block): readonly string[] {
+  return block.kind === 'numbers' ? block.numbers.flatMap(({ inSummary = [] }) => inSummary) : []
+}
+
 function shortened(block: Block): Block[] {
+  if (block.kind === 'numbers')
+    return [{ ...block, numbers: block.numbers.filter(({ isMethod }) => !isMethod) }]
   if (block.kind === 'part') return block.weight === 'answer' ? [block] : []
   if (block.kind !== 'warnings') return [block]
   const warnings = block.warnings.map((one) =>

@@ -42,6 +42,7 @@ import {
 import { adviceOf } from './advice.ts'
 import { libraryAdviceReport } from './advice-library.ts'
 import {
+  asideOf,
   asSentence,
   type Block,
   type Cell,
@@ -55,7 +56,6 @@ import {
   tableOf,
   tableOfItems,
   textColumn,
-  textOf,
   unlessChartFails,
   type VerdictBlock,
   warningsOf,
@@ -225,8 +225,9 @@ function metricBlocks(points: readonly MeasuredPoint[], planned: number): (Block
   const [first] = points as [MeasuredPoint, ...MeasuredPoint[]]
   if (planned === 1) return [metricTable(first)]
   if (hasPeers(points)) return growthBlocks(points)
-  const caption = 'False positive rates (suspected, declared dead) are per 1,000 member-hours'
-  return [pointTable(points), textOf(caption)]
+  // Under load, the updates take the room of the false positives in a terminal. The page's footnote gives the unit.
+  const caption = 'False positive rates (suspected, declared dead) are per 1,000 member-hours.'
+  return [pointTable(points), asideOf(points.some(loadOf) ? '' : caption)]
 }
 
 /** Warns about invalid runs, and names the configurations that have no valid run and so appear in no table. */

@@ -108,7 +108,8 @@ function costTable(
   headingOf: (point: MeasuredPoint) => string,
   growths: readonly FigureGrowth[],
 ): Block | undefined {
-  const measured = COST_FIGURES.filter((name) => points.some(({ figures }) => figures[name]))
+  // A row of zeros, such as late acks, says nothing about growth.
+  const measured = COST_FIGURES.filter((name) => points.some(({ figures }) => figures[name]?.mean))
   const cell = (point: MeasuredPoint, name: RunsFigureName): string => {
     const figure = point.figures[name]
     if (figure === undefined) return ABSENT

@@ -17,9 +17,10 @@ import * as run from '../../reports/run/run-verdict.ts'
 import * as slow from '../../reports/run/slow-cycle-text.ts'
 import * as thresholds from '../../reports/run/threshold-table.ts'
 import { diffTable, diffTexts } from '../../reports/syscalls/syscall-diff.ts'
+import { medianText } from '../../reports/syscalls/syscall-facts.ts'
 import * as tables from '../../reports/syscalls/syscall-tables.ts'
-import * as texts from '../../reports/syscalls/syscall-text.ts'
 import { currentRecord, forBothFormats } from './shapes.ts'
+import * as texts from './syscall-texts.ts'
 
 type SegmentChanges = Parameters<typeof segmentChangeBlocks>[0]
 
@@ -70,7 +71,7 @@ export const syscallTexts = {
   cyclesText: texts.cyclesText,
   inferredText: texts.inferredText,
   linesText: texts.linesText,
-  medianText: texts.medianText,
+  medianText,
   wakeUpText: texts.wakeUpText,
 }
 

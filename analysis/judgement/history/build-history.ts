@@ -12,6 +12,8 @@ import {
   ROLLOUT_METRICS,
   usualMetrics,
 } from '../../metrics/comparison/metrics.ts'
+import { roughPercentile } from '../../metrics/latency/missing-percentile.ts'
+import { PERCENTILE_NAMES } from '../../metrics/latency/summarize-latency.ts'
 import type { Side } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -38,9 +40,20 @@ export function historyRun(record: RunRecord): HistoryRun {
     ...runValues(record),
     commit: record.commit,
     hasCrashes: record.detection.length > 0,
+    rough: roughValues(record),
     circumstances: circumstancesOf(record),
     versions: { Node: node, kernel },
   }
+}
+
+function roughValues({ rtt, slowest }: RunRecord): Record<string, number> {
+  if (!rtt?.count) return {}
+  return Object.fromEntries(
+    PERCENTILE_NAMES.flatMap((name) => {
+      const value = rtt[name] === null ? roughPercentile(rtt, name, slowest) : null
+      return value === null ? [] : [[`rtt.${name}`, value]]
+    }),
+  )
 }
 
 /**
@@ -137,7 +150,10 @@ export function sampleHistory(
 function seriesOf(points: readonly PointWithRuns[], quantity: Quantity): HistorySeries {
   const { id, title, unit, better } = quantity
   const spreads = points.map(({ runs }) => spreadOf(runs.flatMap((run) => run.values[id] ?? [])))
-  return { id, title, unit, better, spreads, ...findSteps(points, spreads, quantity) }
+  const series = { id, title, unit, better, spreads, ...findSteps(points, spreads, quantity) }
+  if (spreads.some(({ median }) => median !== null)) return series
+  const rough = spreadOf(points.at(-1)?.runs.flatMap((run) => run.rough?.[id] ?? []) ?? []).median
+  return rough === null ? series : { ...series, rough }
 }
 
 /** The points of the last `count` commits, including those of their runs with uncommitted changes. */

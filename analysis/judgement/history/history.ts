@@ -20,6 +20,8 @@ export type HistoryRun = RunValues & {
   /** Null where there was no checkout, and for plain samples. */
   readonly commit: { readonly sha: string; readonly dirty: boolean } | null
   readonly hasCrashes?: boolean
+  /** By metric id, the observed RTT percentiles that had too few samples for a confidence interval. */
+  readonly rough?: Readonly<Record<string, number>>
   readonly circumstances: Circumstances
   /** Versions that may have changed together with a commit and explain a step, by name: Node, kernel. */
   readonly versions: Readonly<Record<string, string>>
@@ -77,6 +79,8 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
    */
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
+  /** If no point has a value: the median of the rough values of the newest point, for display only. */
+  readonly rough?: number
 }
 
 /** Runs that were left out because they are not comparable with those shown. */

@@ -2,7 +2,7 @@
 import type { RunRecord } from '../../records/run-record.ts'
 
 export const EARLY_ACK_NOTE =
-  'the agent acks plain pings early, and --context-on-wire times its whole path'
+  'The agent acks plain pings early; --context-on-wire times its whole path.'
 
 /** Only the Linux transport does so, and a ping with a trace context is not plain. */
 export function acksEarly({ implementation, measuredUnder, world }: RunRecord): boolean {

@@ -8,9 +8,11 @@ import type { CounterReport, PerfThread } from '../../records/perf-stat-report.t
 import type { Warning } from '../../records/run-record.ts'
 import {
   asideOf,
+  asSentence,
   type Block,
   type Cell,
   type Document,
+  factsOf,
   part,
   presentOf,
   tableOf,
@@ -21,6 +23,8 @@ import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of threads listed in a terminal. */
 const THREADS_SHORT = 12
+/** Most virtual machines lack all six hardware counters. Naming them all would take two lines. */
+const MISSING_NAMED = 2
 /** The columns of the thread table: perf event, heading and column rank. */
 const THREAD_EVENTS = [
   ['task-clock', 'task clock', 0],
@@ -28,6 +32,13 @@ const THREAD_EVENTS = [
   ['cpu-migrations', 'migrations', 3],
   ['page-faults', 'faults', 2],
 ] as const
+
+/** The counters of the first sentence, by the label of their row. */
+const ANSWER_COUNTERS = {
+  'task clock': 'of CPU time',
+  instructions: 'instructions',
+  'context switches': 'context switches',
+}
 
 export function perfStatFileDocument(
   name: string,
@@ -61,16 +72,29 @@ function runTable(runs: readonly PerfStatRun[]): Block | undefined {
 }
 
 export function perfStatBlocks(report: CounterReport, updates?: CaptureRecord['updates']): Block[] {
-  const ratios = perfRatios(report).map(({ label, value }) => `${label}: ${value}`)
+  const method = [
+    updates ? updateLoadText(updates) : cyclesText(report),
+    ...missingText(report, MISSING_NAMED),
+  ]
   return presentOf([
+    textOf(answerText(report, updates?.published)),
     counterTable(report, updates?.published),
-    textOf(
-      ...ratios,
-      ...missingText(report),
-      updates ? updateLoadText(updates) : cyclesText(report),
-    ),
+    factsOf(perfRatios(report).map(({ label, value }) => [label, value])),
+    ...method.map((text) => asideOf(`${asSentence(text)}.`)),
     threadPart(report),
   ])
+}
+
+/** What a probe cycle or an update costs. Undefined if their number is unknown. */
+function answerText(report: CounterReport, updates: number | undefined): string | undefined {
+  const rows = perfRows(report, updates)
+  const costs = Object.entries(ANSWER_COUNTERS).flatMap(([label, noun]) => {
+    const row = rows.find((one) => one.label === label)
+    const amount = row?.perUpdate ?? row?.perCycle
+    return amount ? `${amount} ${noun}` : []
+  })
+  if (costs.length === 0) return undefined
+  return `${updates === undefined ? 'A probe cycle' : 'An update'} takes ${new Intl.ListFormat('en-GB').format(costs)}`
 }
 
 function counterTable(report: CounterReport, updates: number | undefined): Block | undefined {

@@ -24,7 +24,7 @@ import {
   standingText,
   statusMeaning,
 } from './case-text.ts'
-import { commandBlocks, coverageFacts, failureFacts } from './random-text.ts'
+import { commandBlocks, coverageFacts, failureFacts, runFacts } from './random-text.ts'
 
 const WORST_FIRST = ['failed', 'inconclusive', 'not-guaranteed', 'not-simulated', 'passed'] as const
 
@@ -60,6 +60,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     ? 'A seed repeats its simulated run.'
     : 'A seed repeats the choice of victims, but not the whole simulated run.'
   const hasFixedCases = cases.some(({ random }) => random === undefined)
+  const isFixedCaseFailed = cases.some(({ name, random }) => !random && failed.includes(name))
   const passed = casesWith('passed').map(({ name, observed }) => [name, observed] as const)
   return {
     command: 'check',
@@ -92,13 +93,16 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         ...invalidRunWarnings(check.invalidRuns),
         ...approximatePasses(cases),
       ]),
+      textOf(
+        isFixedCaseFailed ? 'If a failure is by design, declare it with --not-guaranteed' : '',
+      ),
       simulation && hasFixedCases ? asideOf(seedText) : undefined,
       part('detail', 'model', 'Simulation model', [
         textOf(simulation?.notes.join(' ').replace(/\.$/, '')),
       ]),
       hasFixedCases
         ? asideOf(
-            `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${failed.length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
+            `Deadlines: ${formatDurationShort(limits.detectionS)} to detect (--detection-time), ${formatDurationShort(limits.repairS)} to repair (--repair-time).`,
           )
         : undefined,
     ]),
@@ -201,5 +205,8 @@ function randomParts(
       known[0] && { kind: 'facts', facts: known },
     ]),
     part('answer', 'random', 'What the random case exercised', [{ kind: 'facts', facts }]),
+    part('detail', 'random-runs', 'Runs of the random case', [
+      { kind: 'facts', facts: runFacts(random) },
+    ]),
   ]
 }

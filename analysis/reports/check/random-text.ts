@@ -61,12 +61,7 @@ export function commandBlocks(failure: RandomFailure): Block[] {
 
 /** A pass claims no more than this. */
 export function coverageFacts(random: RandomResult): Fact[] {
-  const { schedules, judged, exercised, features, checks, spent, skippedSteps, rareErrors } = random
-  const counted = (counts: Readonly<Record<string, number>>): string =>
-    Object.entries(counts)
-      .sort(([, one], [, other]) => other - one)
-      .map(([name, runs]) => `${NAMES[name] ?? name} ${runs}`)
-      .join(', ') || 'none'
+  const { schedules, judged, exercised, checks, rareErrors } = random
   const missing = [
     ...[...STEP_KINDS, 'views']
       .filter((kind) => !exercised[kind])
@@ -76,16 +71,6 @@ export function coverageFacts(random: RandomResult): Fact[] {
   const rest = judged < schedules ? `; ${unjudgedText(random)}` : ''
   return presentOf<Fact>([
     ['Judged', `${judged} of ${plural(schedules, 'schedule')} in full${rest}`],
-    skippedSteps
-      ? ['Skipped', `${plural(skippedSteps, 'step')}, for example because a member was not running`]
-      : undefined,
-    ['Runs with', counted(exercised)],
-    [
-      'Settings',
-      Object.keys(features).length > 0
-        ? Object.keys(features).sort().join(', ')
-        : 'only the defaults',
-    ],
     checks === null ? undefined : ['Checks', checks],
     missing.length === 0 ? undefined : ['Not exercised', missing.join(', ')],
     rareErrors
@@ -93,6 +78,20 @@ export function coverageFacts(random: RandomResult): Fact[] {
           'Not compared',
           `${plural(rareErrors, 'logged error')}, too rare to tell whether the base has the same`,
         ]
+      : undefined,
+  ])
+}
+
+/** How the runs were made and spent, which only the full report shows. */
+export function runFacts({ exercised, features, spent, skippedSteps }: RandomResult): Fact[] {
+  const faults = Object.entries(exercised)
+    .sort(([, one], [, other]) => other - one)
+    .map(([name, runs]) => `${NAMES[name] ?? name} ${runs}`)
+  return presentOf<Fact>([
+    ['Runs with', faults.join(', ') || 'none'],
+    ['Settings', Object.keys(features).sort().join(', ') || 'only the defaults'],
+    skippedSteps
+      ? ['Skipped', `${plural(skippedSteps, 'step')}, for example because a member was not running`]
       : undefined,
     spent && ['Runs spent', spendingText(spent)],
   ])

@@ -8,9 +8,11 @@ import { shiftCharts } from '../../charts/comparison-shift.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { storedMark } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
+import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {
   asideOf,
+  type Block,
   chartsOf,
   type Document,
   linksOf,
@@ -25,12 +27,9 @@ import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonFindings } from './comparison-findings.ts'
 import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
 import { costBlocks } from './cost-blocks.ts'
-import { metricTable } from './metric-table.ts'
+import { metricTable, zerosText } from './metric-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
-
-const EARLY_ACK_NOTE =
-  'The swimbench agent acks plain pings early, before the protocol sees them, so RTT leaves out that code. --context-on-wire times the whole path.'
 
 const COST_NOTE =
   'Both builds got the same work, and each value is per unit of it. Instructions leave out start-up, the kernel and waiting. Any measure that is worse by the margin makes a regression.'
@@ -60,12 +59,13 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
       ...bisectCommands(comparison),
       sections && cost && part('detail', 'member-cost', 'Cost', costBlocks(cost, {})),
       sections ? part('detail', 'judged', 'Judged metrics', [primaryTable]) : primaryTable,
-      asideOf(comparison.isAckedEarly ? EARLY_ACK_NOTE : ''),
       warningsOf(comparison.warnings),
+      asideOf(comparison.isAckedEarly ? EARLY_ACK_NOTE : ''),
       asideOf(noise),
       part('detail', 'metrics', 'Exploratory metrics', [
         unlessChartFails(() => chartsOf([changesChart(comparison)])),
         exploratoryTable,
+        asideOf(zerosText(comparison)),
         asideOf(
           exploratoryTable === undefined
             ? ''
@@ -85,13 +85,16 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
   const { base, candidate } = about
   const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
   const summary = storedComparisonDocument(comparison, noise)
+  // The flame graph explains the verdict, so it comes before the long table of the other metrics.
+  const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
     ...summary,
     title: `${base.label} → ${candidate.label}`,
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
-      ...summary.blocks,
+      ...summary.blocks.filter((block) => !isExploratory(block)),
       flameGraphPart(findings.profiles),
+      ...summary.blocks.filter(isExploratory),
       unlessChartFails(() => runsPart(findings)),
       unlessChartFails(() => distributionsPart(findings)),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),

@@ -22,7 +22,7 @@ export function leadingChange(comparison: Comparison): LeadingChange | undefined
     (one) => one.verdict === 'regression' || one.verdict === 'improvement',
   )
   const worse = ranked.find((change) => change.verdict === 'regression')
-  // Another statistic would only repeat a regression, whereas a function explains it.
+  // Another statistic would only repeat a regression, whereas a function or system call explains it.
   if (verdict === 'regression') return causeAmong(ranked, 'regression')
   if (worse) return { change: worse, isFirst: !hasChanged && !failures?.candidate.failed }
   // A saving is no headline while the candidate may be slower, or may be doing less work.
@@ -52,6 +52,8 @@ function causeAmong(
   changes: readonly Change[],
   verdict: Change['verdict'],
 ): LeadingChange | undefined {
-  const change = changes.find((one) => one.kind === 'function' && one.verdict === verdict)
+  const ofKind = (kind: Change['kind']) =>
+    changes.find((one) => one.kind === kind && one.verdict === verdict)
+  const change = ofKind('function') ?? ofKind('syscall')
   return change && { change, isFirst: false }
 }

@@ -25,7 +25,9 @@ export function metricTable(
   const { metrics, sections } = comparison
   const listedMetrics = metrics.filter(
     (metric) =>
-      metric.role === role && (role === 'primary' || metric.base.runs + metric.candidate.runs > 0),
+      metric.role === role &&
+      (role === 'primary' || metric.base.runs + metric.candidate.runs > 0) &&
+      !isLeftOutAsZero(metric, comparison),
   )
   if (listedMetrics.length === 0) return undefined
   return tableOfItems(role === 'primary' ? 'Primary metrics' : 'Other metrics', listedMetrics, [
@@ -39,6 +41,22 @@ export function metricTable(
     textColumn(role === 'primary' ? 'p-value' : 'q-value', 4, significanceText),
     numberColumn('runs', 5, ({ base, candidate }) => `${base.runs} + ${candidate.runs}`),
   ])
+}
+
+/** Names the metrics that have no row because every run measured zero. Empty if there are none. */
+export function zerosText(comparison: Comparison): string {
+  const titles = comparison.metrics
+    .filter((metric) => isLeftOutAsZero(metric, comparison))
+    .map(({ title }) => title)
+  return titles.length === 0 ? '' : `Zero in every run of both sides: ${titles.join(', ')}.`
+}
+
+/** A primary metric that the user asked about keeps its row. Those of `--all` were not chosen by the user. */
+function isLeftOutAsZero(metric: MetricComparison, { sections }: Comparison): boolean {
+  const isZero = [metric.base, metric.candidate].every(
+    ({ values }) => values.length > 0 && values.every((value) => value === 0),
+  )
+  return isZero && (metric.role !== 'primary' || sections !== undefined)
 }
 
 function significanceText({ role, pAdjusted, q }: MetricComparison): string {

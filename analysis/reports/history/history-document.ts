@@ -76,7 +76,10 @@ export function historyDocument(untrustedHistory: History): Document {
     blocks: presentOf<Block>([
       listOf(steps),
       asideOf(negligibleChangesText(history)),
-      factsBlock(series.filter((one) => !isChartable(one))),
+      factsBlock(
+        history,
+        series.filter((one) => !isChartable(one)),
+      ),
       ...series
         .filter(isChartable)
         .map((one) =>
@@ -174,9 +177,13 @@ function isChartable({ spreads }: HistorySeries): boolean {
   return spreads.filter(({ median }) => median !== null).length > 1
 }
 
-function factsBlock(series: readonly HistorySeries[]): Block | undefined {
+function factsBlock({ points }: History, series: readonly HistorySeries[]): Block | undefined {
   if (series.length === 0) return undefined
-  const facts = series.map(({ title, unit, spreads }): Fact => {
+  const facts = series.map(({ title, unit, spreads, rough }): Fact => {
+    if (rough !== undefined) {
+      const value = `~${metricText(unit, rough)} at ${points.at(-1)?.label}`
+      return [title, `${value}; rough, so a history needs longer runs`]
+    }
     const measuredPoint = spreads.find(({ median }) => median !== null)
     const text = measuredPoint && metricText(unit, measuredPoint.median)
     return [title, text ?? 'no data: too few samples, or not measured']

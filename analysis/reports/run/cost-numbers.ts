@@ -71,9 +71,16 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
   const restNote = cost.stateSync
     ? 'state syncs are spread over their interval'
     : 'a state sync counts only if it fell into that time'
+  const rest = formatDurationShort(cost.restDurationS)
   const methods = [
-    numberOf('Time at rest', formatDurationShort(cost.restDurationS), restNote),
-    numberOf('RTT, detection', 'omitted', 'they would time the scripted peers'),
+    {
+      ...numberOf('Time at rest', rest, restNote),
+      inSummary: [`Rest lasted ${rest}; ${restNote}.`],
+    },
+    {
+      ...numberOf('RTT, detection', 'omitted', 'they would time the scripted peers'),
+      inSummary: ['RTT and detection are omitted, because they would time the scripted peers.'],
+    },
   ]
   return presentOf([
     replacementNumber(cost),

@@ -3,7 +3,7 @@
 import { segmentTable } from '../../charts/segment-table.ts'
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type Block, tableOf, textOf } from '../document.ts'
+import { type Block, factsOf, tableOf, textOf } from '../document.ts'
 import { slowestText } from './slow-cycle-text.ts'
 
 /** The RTT breakdown as a table and text, for formats without charts. */
@@ -23,23 +23,24 @@ export function segmentBlocks({ rtt, slowest }: RunRecord): (Block | undefined)[
   ]
 }
 
-/** Breaks a run's probe cycles down by outcome, written as equations so that the reader can check the totals. */
-export function probeText({ probes, relayed, lag }: RunRecord): Block | undefined {
-  const { intended, skipped, sent, acked, ackedIndirect, timedOut, inFlight, late } = probes
-  const count = formatCount
-  return textOf(
-    intended === null
-      ? undefined
-      : `${plural(intended, 'probe cycle')} intended = ${count(sent)} sent + ${count(skipped)} skipped`,
-    sent === null
-      ? undefined
-      : `${count(sent)} sent = ${count(acked)} acked + ${count(ackedIndirect)} acked indirectly + ${count(timedOut)} timed out + ${count(inFlight)} in flight`,
-    relayed === null || relayed.count === 0
-      ? undefined
-      : `indirect acks arrived ${formatDuration(relayed.mean)} after the ping (mean), ${formatDuration(relayed.max)} at most, and are excluded from RTT`,
-    late === null || late === 0 ? undefined : `${plural(late, 'ack')} arrived after the timeout`,
-    lag === null || lag.count === 0
-      ? undefined
-      : `scheduling lag: probes were sent late by ${formatDuration(lag.p50)} (p50), ${formatDuration(lag.max)} at most`,
-  )
+/** A run's probe cycles by outcome. Those that were sent add up from the four outcomes below them. */
+export function probeFacts({ probes, relayed }: RunRecord): Block | undefined {
+  const count = (value: number | null) => (value === null ? undefined : formatCount(value))
+  const unlessZero = (value: number | null) => count(value || null)
+  return factsOf([
+    ['Probes intended', count(probes.intended)],
+    ['Skipped', unlessZero(probes.skipped)],
+    ['Sent', count(probes.sent)],
+    ['Acked', count(probes.acked)],
+    ['Acked indirectly', unlessZero(probes.ackedIndirect)],
+    ['Timed out', count(probes.timedOut)],
+    ['In flight at the end', unlessZero(probes.inFlight)],
+    ['Acks after the timeout', unlessZero(probes.late)],
+    [
+      'Indirect acks',
+      relayed?.count
+        ? `mean ${formatDuration(relayed.mean)}, max ${formatDuration(relayed.max)}; not part of RTT`
+        : undefined,
+    ],
+  ])
 }

@@ -28,6 +28,13 @@ const SOURCES: Readonly<Record<RttSource, string>> = {
   inferred: 'packets paired by direction, time and size',
 }
 
+const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
+  events: 'RTT is timed by the prober, from send to receive, including its wake-up.',
+  log: "RTT is read from the members' logs, and includes the prober's wake-up.",
+  decoder: "RTT is timed from ping to ack on the network, without the prober's wake-up.",
+  inferred: 'RTT is inferred by pairing packets on the network by direction, time and size.',
+}
+
 /** The interval that a source times. docs/concepts/rtt.md draws both. */
 const BY_PROBER = ['prober', 'from send to receive, including its wake-up'] as const
 const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"] as const
@@ -65,11 +72,15 @@ function packetRttNumbers({ rtt, packetRtt }: RunRecord): HeadlineNumber[] {
 function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
   const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
-  const note = acksEarly(record) ? `${interval}; ${EARLY_ACK_NOTE}` : interval
+  const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
+  const timedAt = {
+    ...method('Timed at', place, [interval, ...earlyAck].join('. ')),
+    inSummary: [SOURCES_IN_SUMMARY[source], ...earlyAck],
+  }
   const isOwnAgent = source === 'events' && record.implementation.name === 'swimbench'
   return [
     ...(isOwnAgent ? [] : [method('RTT source', source, SOURCES[source])]),
-    ...(record.world === 'simulated' ? [] : [method('Timed at', place, note)]),
+    ...(record.world === 'simulated' ? [] : [timedAt]),
   ]
 }
 

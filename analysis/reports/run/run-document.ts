@@ -30,7 +30,7 @@ import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
 import { counterPart, errorsPart, expectedCrashesText } from './member-parts.ts'
 import { answerTimeText, disseminationPart, trafficTable } from './packet-statistics.ts'
-import { probeText, segmentBlocks } from './rtt-blocks.ts'
+import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
@@ -69,6 +69,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   ])
   const headline = headlineNumbers(record)
   const updates = updatesPart(record)
+  const slowest = slowCycles(record)
   const hasCrashes = record.detection.length > 0
   const isSteady = record.faults.length === 0
   const latency = part('detail', 'latency', 'Round-trip time', [
@@ -78,7 +79,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     latencyTable(record),
     textOf(bareRttText(record)),
     textOf(answerTimeText(record)),
-    probeText(record),
+    probeFacts(record),
   ])
   const blocks: (Block | undefined)[] = [
     costTable(record),
@@ -92,6 +93,8 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     Array.isArray(built) ? undefined : built,
     ...mainCharts.map((chart) => chartsOf([chart])),
     updates && { ...updates, isOpen: true },
+    // Without faults, the slowest probes are the first thing to explain. Otherwise they mostly show the faults.
+    isSteady && slowest ? { ...slowest, isOpen: true } : undefined,
     isSteady ? latency : undefined,
     hasCrashes ? detection : undefined,
     part('detail', 'views', 'Membership views', [
@@ -106,7 +109,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     ]),
     hasCrashes ? undefined : detection,
     hostsPart(record, probes),
-    slowCycles(record),
+    isSteady ? undefined : slowest && { ...slowest, isOpen: !hasCrashes },
     slowAcksPart(record),
     part('detail', 'load', 'Message load and resource use', [
       chartsOf(chartsWithId('message-load', 'resources')),

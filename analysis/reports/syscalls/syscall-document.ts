@@ -1,6 +1,12 @@
 /** The report of a system call capture, as a document of its own or as a section of a run's report. */
 import { syscallTimeline } from '../../charts/syscall-timeline.ts'
-import { formatCount, formatDuration, formatPercent, plural } from '../../formatting/format.ts'
+import {
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../../formatting/format.ts'
 import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { hasDurations } from '../../metrics/syscalls/syscall-warnings.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
@@ -10,6 +16,7 @@ import {
   type Block,
   chartsOf,
   type Document,
+  factsOf,
   numberOf,
   type Part,
   part,
@@ -19,6 +26,15 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
+import {
+  lineFacts,
+  medianText,
+  overheadFacts,
+  pingFacts,
+  timingFacts,
+  totalFacts,
+  wakeUpFacts,
+} from './syscall-facts.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 import { syscallNumbers } from './syscall-numbers.ts'
 import {
@@ -32,21 +48,13 @@ import {
   threadTable,
   waitTable,
 } from './syscall-tables.ts'
-import {
-  answersText,
-  boundaryText,
-  callsText,
-  costText,
-  cyclesText,
-  inferredText,
-  linesText,
-  wakeUpText,
-} from './syscall-text.ts'
 
 const ROWS_SHORT = 8
 /** How many of the metrics are shown in the summary. The rest go under "Other metrics". */
 const HEADLINE_NUMBERS = 4
 
+const INFERRED_NOTE =
+  'The datagram format is unknown, so requests and replies are paired by direction, size and time.'
 const SUMMARY_NOTE = 'Times include the tracer’s overhead.'
 
 export function syscallDocument(findings: SyscallFindings): Document {
@@ -68,12 +76,13 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   const numbers = syscallNumbers(findings)
   const otherNumbers = numbers.slice(HEADLINE_NUMBERS)
   return presentOf<Block>([
+    textOf(answerText(findings)),
     { kind: 'numbers', numbers: numbers.slice(0, HEADLINE_NUMBERS) },
     callPart(findings),
     warningsOf(warnings),
     part('detail', 'calls-besides', 'Other metrics', [
-      textOf(callsText(report)),
       otherNumbers.length === 0 ? undefined : { kind: 'numbers', numbers: otherNumbers },
+      totalFacts(report),
     ]),
     protocolPart(report),
     busiestPart(report),
@@ -91,13 +100,34 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
       omittedCallsNote(report.rest.descriptors, 'calls on other descriptors'),
     ]),
     part('detail', 'capture', 'Overhead and coverage', [
-      textOf(costText(findings), linesText(report)),
+      overheadFacts(findings),
+      lineFacts(report),
       unrecognizedPart(report),
     ]),
     part('reference', 'made-with', 'Environment', [
       facts.length === 0 ? undefined : { kind: 'facts', facts },
     ]),
   ])
+}
+
+/** `A probe cycle takes 7.02 system calls; sendto has 79.1 % of the active time`. */
+function answerText({ report, updates }: SyscallFindings): string | undefined {
+  const { calls, callsPerSecond, bySyscall } = report
+  const [top] = bySyscall
+  if (top === undefined) return undefined
+  const cycles = cyclesOf(report).count
+  const [subject, count] = updates
+    ? ['An update takes', calls / updates]
+    : cycles
+      ? ['A probe cycle takes', calls / cycles]
+      : ['Each second has', callsPerSecond]
+  const rate =
+    count === null
+      ? `There are ${plural(calls, 'system call')}`
+      : `${subject} ${formatNumber(count)} system calls`
+  return top.timeShare
+    ? `${rate}; ${top.name} has ${formatPercent(top.timeShare)} of the active time`
+    : rate
 }
 
 /** The report of an `strace -c` table, or of `perf trace -s`. */
@@ -133,7 +163,7 @@ function callPart({ report, updates }: SyscallFindings): Part | undefined {
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
-      `${hasDurations(report) ? 'The calls with the most active time, which excludes waiting, and then the most frequent ones. Shares are of total active time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
+      `${hasDurations(report) ? 'Active time excludes waiting. Shares are of all active time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
     ),
   ])
 }
@@ -143,7 +173,7 @@ function waitPart(report: SyscallReport): Part | undefined {
   if (!hasDurations(report)) return undefined
   return part('detail', 'waits', 'Waiting', [
     shortTable('Waits by duration', waitTable(report), [0, 1], [0, 0, 0, 1, 2, 3]),
-    textOf(wakeUpText(report)),
+    wakeUpFacts(report),
     asideOf(
       'Polls and other waits that return within 50 µs count as active time. Receives, reads and writes that take 1 ms or more count as waiting, and so do receives of 50 µs or more on a thread that often blocks in them.',
     ),
@@ -154,12 +184,14 @@ function protocolPart(report: SyscallReport): Part | undefined {
   const { protocol } = report
   if (protocol === null) {
     return part('detail', 'protocol', 'Inferred RTT', [
-      textOf(inferredText(report)),
+      factsOf([['Inferred RTT', report.inferred ? medianText(report.inferred.rtt) : '']]),
       shortTable('Inferred RTT per peer', inferredTable(report), [0], [0, 1, 0, 2, 1]),
+      asideOf(report.inferred ? INFERRED_NOTE : ''),
     ])
   }
   return part('detail', 'protocol', 'Probe cycles', [
-    textOf(cyclesText(report), boundaryText(report), answersText(report)),
+    pingFacts(protocol),
+    timingFacts(protocol),
     part('detail', 'average-cycle', 'Average probe cycle', [
       shortTable('Calls in an average probe cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
       asideOf(

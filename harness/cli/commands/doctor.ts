@@ -17,6 +17,8 @@ type Diagnosis = {
   readonly hosts?: Readonly<Record<string, readonly DoctorFinding[]>>
 }
 
+const IMPLEMENTATION_HINT = 'To check an implementation, name it: swimbench doctor memberlist'
+
 const options = {
   save: toggle(
     `Save an adapter for COMMAND as ${ADAPTER_FILE}. An existing file is never overwritten.`,
@@ -68,16 +70,17 @@ export default class Doctor extends BaseCommand {
       return { ok, hosts: Object.fromEntries(hosts) }
     }
     const note = (text: string): void => this.logToStderr(text)
-    const findings =
-      command === undefined
-        ? [...(await examine()), ...(await examineImplementations(thisMachine()))]
-        : []
+    const findings = command === undefined ? [...(await examine())] : []
+    // Only the JSON lists every built-in implementation. A person asks about one by its name.
+    if (command === undefined && this.jsonEnabled())
+      findings.push(...(await examineImplementations(thisMachine())))
     const subject = command ?? (canRun(findings) ? nearestFolder('.', hasAdapter) : undefined)
     if (subject !== undefined) {
       if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
       findings.push(...(await examineImplementation(subject, interruption.signal, note, save)))
     }
     this.print(doctorReport(findings, layout))
+    if (subject === undefined) this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
     const ok = canRun(findings)
     if (!ok) process.exitCode = 1
     return { ok, findings }

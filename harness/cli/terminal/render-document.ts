@@ -49,10 +49,22 @@ export function renderDocument(document: Document, layout: Layout): string {
     ...verdictLines(document, layout),
     ...wrap(about.map(printable).join(' · '), columns),
   ].filter((line) => line !== '')
-  return [head, ...blocks.map((block) => blockLines(block, layout))]
+  const paragraphs = [head]
+  for (const [index, block] of blocks.entries()) {
+    const lines = blockLines(block, layout)
+    if (isAside(block) && isAside(blocks[index - 1])) paragraphs.at(-1)?.push(...lines)
+    else paragraphs.push(lines)
+  }
+  return paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')
+}
+
+/** Consecutive notes on the method share a paragraph, in which each starts a line. */
+function isAside(block: Block | undefined): boolean {
+  const text = block?.kind === 'text' ? block.text : undefined
+  return typeof text === 'object' && 'look' in text && text.look === 'quiet'
 }
 
 function verdictLines({ verdict }: Document, { columns, paint }: Layout): string[] {

@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
+import { firstFew } from '../../../analysis/formatting/format.ts'
 import {
   circumstanceName,
   circumstanceText,
@@ -27,6 +28,7 @@ import { refuse } from '../../machine/option.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
 
 const NOISE_FILE = 'noise-floor.json'
+const DIFFERENCES_NAMED = 3
 
 const noiseFloor = z.object({
   /** The conditions of the runs, including the machine. */
@@ -122,7 +124,8 @@ export async function unusedNoiseFloorWarnings(
     const [now, then] = [here, there].map((value) => circumstanceText(key, value ?? ''))
     return `${circumstanceName(key)} was ${then} and is now ${now}`
   })
-  const reason = differenceTexts.join('; ') || `it has no value for ${metrics.join(' or ')}`
+  const reason =
+    firstFew(differenceTexts, DIFFERENCES_NAMED) || `it has no value for ${metrics.join(' or ')}`
   return [
     {
       code: 'noise-floor-unused',

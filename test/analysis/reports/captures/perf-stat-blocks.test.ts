@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { perfStatBlocks } from '../../../../analysis/reports/captures/perf-stat-blocks.ts'
-import { rowsIn, saidIn } from '../../../support/in-document.ts'
+import { factsIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 
 test('perf counters are shown as totals, rates, per probe cycle and by thread', () => {
@@ -19,7 +19,10 @@ test('perf counters are shown as totals, rates, per probe cycle and by thread', 
   ])
   assert.equal(
     saidIn(counted),
-    `Instructions per CPU cycle: 0.750. Clock: 0.800 GHz. Not supported by this machine: cache misses. 5 probe cycles completed during the capture.
+    `A probe cycle takes 1.00 ms of CPU time, 600,000 instructions and 4.40 context switches.
+5 probe cycles completed during the capture.
+Not supported by this machine: cache misses.
 1 thread never ran`,
   )
+  assert.deepEqual(factsIn(counted), { 'instructions per CPU cycle': '0.750', clock: '0.800 GHz' })
 })

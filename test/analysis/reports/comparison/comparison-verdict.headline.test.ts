@@ -61,6 +61,7 @@ describe('a change outside the primary metrics', () => {
     ['leads if RTT is open', 'inconclusive', [call, slow], {}, 'xSlow xRtt', WORSE],
     ['leads if RTT is the same', 'equivalent', [fast, call], {}, 'xCall xRtt', WORSE],
     ['explains a regression', 'regression', [call, slow], {}, 'xRtt xSlow'],
+    ['explains it by a system call, without a function', 'regression', [call], {}, 'xRtt xCall'],
     ['does not excuse a regression', 'regression', [fast], {}, 'xRtt'],
     ['qualifies an improvement', 'improvement', [fast, slow], {}, 'xRtt xSlow'],
     ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { metricTable } from '../../../../analysis/reports/comparison/metric-table.ts'
+import { metricTable, zerosText } from '../../../../analysis/reports/comparison/metric-table.ts'
 import { columnsByRank } from '../../../support/in-document.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 
@@ -21,6 +21,16 @@ describe('the metrics of a comparison', () => {
     assert.deepEqual(verdict, { text: 'regression', tone: 'bad' })
     assert.match(String(chance), /^(?:< 0\.001|0\.\d{3})$/)
     assert.equal(runs, '10 + 10')
+  })
+
+  test('that were zero in every run are named without a row, unless the user asked for them', () => {
+    const zero = { runs: 2, values: [0, 0] }
+    const metrics = comparison.metrics.map((one) => ({ ...one, base: zero, candidate: zero }))
+    const zeros = { ...comparison, metrics }
+    assert.equal(metricTable(zeros, 'exploratory'), undefined)
+    assert.equal(metricTable(zeros, 'primary')?.rows.length, 1)
+    assert.equal(zerosText(zeros), 'Zero in every run of both sides: RTT p50.')
+    assert.equal(zerosText(comparison), '')
   })
 
   test('have a base and a candidate that differ by the change', () => {

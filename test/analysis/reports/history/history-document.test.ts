@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { sampleHistory } from '../../../../analysis/judgement/history/build-history.ts'
+import {
+  buildHistory,
+  historyRun,
+  sampleHistory,
+} from '../../../../analysis/judgement/history/build-history.ts'
 import type { History } from '../../../../analysis/judgement/history/history.ts'
 import { historyDocument } from '../../../../analysis/reports/history/history-document.ts'
 import { HOSTILE } from '../../../support/hostile-record.ts'
@@ -23,6 +27,7 @@ import {
   steppedHistory,
   steppedRuns,
 } from '../../../support/sample-history.ts'
+import { shownRun } from '../../../support/shown-run.ts'
 
 describe('the document of a history', () => {
   const document = historyDocument(steppedHistory())
@@ -69,6 +74,14 @@ describe('the document of a history', () => {
       saidIn(partIn(document, 'others')),
       '3 runs of 1 commit: agents 6 instead of 4\nswimbench history --like c039-3',
     )
+  })
+
+  test('shows the rough p99 that a short run printed, and gives it no point', () => {
+    const record = shownRun()
+    const runs = [historyRun({ ...record, rtt: { ...record.rtt, rough: { p99: 0.0011 } } })]
+    const history = buildHistory({ runs })
+    assert.match(factsIn(historyDocument(history))['RTT p99'], /^~1\.10 ms at 90873ee0\+?; rough/)
+    assert.equal(history.series[1].spreads[0].median, null)
   })
 
   test('says that it is too short, and what is missing', () => {

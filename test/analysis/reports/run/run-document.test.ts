@@ -13,7 +13,6 @@ import {
   partIds,
   partIn,
   rowsIn,
-  saidIn,
 } from '../../../support/in-document.ts'
 import { NO_ASSETS } from '../../../support/no-assets.ts'
 import { sampleCapture } from '../../../support/sample-capture.ts'
@@ -75,10 +74,21 @@ describe('the document of a run', () => {
   })
 
   test('accounts for every probe cycle', () => {
-    assert.equal(
-      saidIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')),
-      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout. Scheduling lag: probes were sent late by 400 µs (p50), 1.32 ms at most.`,
-    )
+    assert.deepEqual(factsIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')), {
+      'Probes intended': '121',
+      Skipped: '1',
+      Sent: '120',
+      Acked: '117',
+      'Acked indirectly': '1',
+      'Timed out': '2',
+      'Acks after the timeout': '1',
+    })
+  })
+
+  test('opens the slowest probes, unless they went to a crashed member', () => {
+    const isOpen = (crashes: number) =>
+      partIn(runDocument(sampleRun({ agents: 4, durationS: 30, crashes }).record), 'slowest').isOpen
+    assert.deepEqual([isOpen(0), isOpen(1)], [true, false])
   })
 
   test('works without probes and views', () => {
@@ -111,9 +121,9 @@ describe('the document of a run', () => {
 
   test('separates indirect acks from RTTs', () => {
     const relayed = { ...shownRun().rtt, count: 3, mean: 0.61, max: 0.75 }
-    assert.match(
-      saidIn(partIn(runDocument(shownRun({ relayed })), 'latency')),
-      /610 ms .* \(mean\), 750 ms at most, and are excluded from RTT\./,
+    assert.equal(
+      factsIn(partIn(runDocument(shownRun({ relayed })), 'latency'))['Indirect acks'],
+      'mean 610 ms, max 750 ms; not part of RTT',
     )
   })
 

@@ -5,6 +5,7 @@ import { allCharts } from '../../../../analysis/reports/document.ts'
 import { syscallDocument } from '../../../../analysis/reports/syscalls/syscall-document.ts'
 import { feed } from '../../../support/fake-syscall.ts'
 import {
+  factsIn,
   numberIn,
   outlineOf,
   partIds,
@@ -18,8 +19,9 @@ import { sampleCapture } from '../../../support/sample-capture.ts'
 const document = syscallDocument(sampleCapture())
 
 describe('the document of captured system calls', () => {
-  test('has the headline numbers first, then warnings, then details', () => {
+  test('has the answer first, then the headline numbers, warnings, then details', () => {
     assert.deepEqual(outlineOf(document), [
+      'text',
       'numbers',
       'calls',
       'warnings',
@@ -33,6 +35,7 @@ describe('the document of captured system calls', () => {
       'capture',
       'made-with',
     ])
+    assert.match(saidIn(document), /^A probe cycle takes 5\.00 system calls; recvfrom has 50\.0 % /)
     assert.match(numberIn(document, 'Calls per probe cycle'), /^5\.00 /)
     assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs \(95 % CI: /)
     assert.match(numberIn(document, 'RTT while traced'), /^3\.00 × \(100 µs without strace/)
@@ -50,9 +53,10 @@ describe('the document of captured system calls', () => {
   })
 
   test("reports the outcomes of probe cycles, and the agent's own RTT for them", () => {
-    const told = saidIn(partIn(document, 'protocol'))
-    assert.match(told, /^40 pings sent: 40 acked, 0 unanswered\. A cycle takes 3\.00 calls/)
-    assert.match(told, /40 cycles .* p50 of 120 µs/)
+    const facts = factsIn(partIn(document, 'protocol'))
+    assert.deepEqual([facts['Pings sent'], facts.Acked, facts.Unanswered], ['40', '40', '0'])
+    assert.match(numberIn(document, 'Calls from ping to ack'), /^3\.00 /)
+    assert.match(facts['Agent’s RTT'], /^p50 120 µs in 40 cycles/)
     assert.deepEqual(rowsIn(document, 'Calls in an average probe cycle')[0], [
       'sendto',
       '1.00',
@@ -69,10 +73,14 @@ describe('the document of captured system calls', () => {
   })
 
   test('accounts for every line, and shows those that it could not read', () => {
-    assert.match(
-      saidIn(partIn(document, 'capture')),
-      /203 lines = 200 calls \+ 1 signal \+ 0 exits \+ 1 notice \+ 0 continuations \+ 1 unrecognized; 2 calls unfinished/,
-    )
+    assert.partialDeepStrictEqual(factsIn(partIn(document, 'capture')), {
+      'Lines of output': '203',
+      Calls: '200',
+      Signals: '1',
+      Notices: '1',
+      Unrecognized: '1',
+      'Unfinished calls': '2',
+    })
     assert.deepEqual(rowsIn(document, 'Unrecognized lines'), [['7', 'what is this?']])
   })
 

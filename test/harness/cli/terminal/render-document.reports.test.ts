@@ -121,9 +121,9 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
                         time, --probe-interval 250ms
   RTT max      1.18 ms
   Jitter       140 µs   standard deviation of RTT
-  Timed at     prober   from send to receive, including its wake-up; the agent
-                        acks plain pings early, and --context-on-wire times its
-                        whole path
+  Timed at     prober   from send to receive, including its wake-up. The agent
+                        acks plain pings early; --context-on-wire times its
+                        whole path.
   Idle CPU     0.26 %   of one core, per member
 
   ! the machine was busy
@@ -145,9 +145,13 @@ Round-trip time
   Baseline RTT p50 (a UDP echo every 50 ms, no protocol): 410 µs before the run,
   431 µs after it. It shows whether the machine changed during the run, and is
   not comparable with the members' RTT.
-  121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1
-  acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout.
-  Scheduling lag: probes were sent late by 400 µs (p50), 1.32 ms at most.
+  Probes intended         121
+  Skipped                 1
+  Sent                    120
+  Acked                   117
+  Acked indirectly        1
+  Timed out               2
+  Acks after the timeout  1
 
 Other metrics
   False suspicions  0

@@ -1,17 +1,15 @@
-/** The sentences of a system call report. */
+/** The sentences of a system call report, which `syscallTexts` exports. Today's report has lists of facts instead. */
 
 import {
   formatCount,
   formatDuration,
-  formatInterval,
   formatNumber,
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
-import type { CaptureCost } from '../../records/capture-record.ts'
-import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
-import type { SyscallFindings } from './syscall-findings.ts'
+import type { SyscallReport } from '../../records/syscall-report.ts'
+import { changeText, medianText } from '../../reports/syscalls/syscall-facts.ts'
+import type { SyscallFindings } from '../../reports/syscalls/syscall-findings.ts'
 
 /** The totals: `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
 export function callsText(report: SyscallReport): string {
@@ -98,15 +96,6 @@ export function inferredText({ inferred }: SyscallReport): string | undefined {
   return `The datagram format is unknown, so requests and replies are paired by direction, size and time. Inferred RTT: ${medianText(inferred.rtt)}`
 }
 
-/** `p50 250 µs (95 % CI: 240 µs … 260 µs), max 1.2 ms, 45 samples`. */
-export function medianText({ count, p50S, maxS, intervals }: CallTiming): string {
-  const median =
-    p50S === null
-      ? `p50 needs ${samplesNeeded(0.5)} samples`
-      : `p50 ${formatDuration(p50S)} (95 % CI: ${formatInterval(intervals.p50)})`
-  return `${median}, max ${formatDuration(maxS)}, ${plural(count, 'sample')}`
-}
-
 /** The tracing overhead, relative to an equally long period without tracing. Returns undefined if it was not measured. */
 export function costText({ cost, tool }: SyscallFindings): string | undefined {
   if (cost === null) return undefined
@@ -118,13 +107,4 @@ export function costText({ cost, tool }: SyscallFindings): string | undefined {
     cpu === undefined ? 'the effect on CPU usage is unknown' : `CPU usage went ${cpu} of a core`,
   ]
   return `Under ${tool ?? 'the tool'}, ${parts.join('; ')}`
-}
-
-function changeText(
-  { control, watched }: CaptureCost['cpuCores'],
-  format: (value: number) => string,
-): string | undefined {
-  if (control === null || watched === null) return undefined
-  const times = control > 0 ? ` (${formatNumber(watched / control)} ×)` : ''
-  return `from ${format(control)} to ${format(watched)}${times}`
 }
