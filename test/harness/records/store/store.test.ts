@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { mkdir, readdir, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { gzipSync } from 'node:zlib'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { Capture } from '../../../../harness/machine/files/capture.ts'
 import { writeWhole } from '../../../../harness/machine/files/write.ts'
@@ -141,10 +142,14 @@ describe('a run is found', () => {
 })
 
 test('gzipped records are read like plain ones', async () => {
-  const { runs, broken } = await listRuns('results/reference-field')
+  await using folder = await temporaryFolder()
+  const plain = await readFile('results/reference-crash/record.json')
+  await mkdir(join(folder.path, 'packed'))
+  await writeFile(join(folder.path, 'packed/record.json.gz'), gzipSync(plain))
+  const { runs, broken } = await listRuns(folder.path)
   assert.deepEqual(broken, [])
   assert.deepEqual(
     runs.map(({ record }) => record.config.nodes),
-    Array(28).fill(32),
+    [5],
   )
 })
