@@ -29,10 +29,12 @@ export function familyOf(signature: string, known: readonly string[]): string | 
     .filter((other) => other.length === words.length)
     .map((other) => ({
       other,
+      /** Where its words differ from the new signature's. */
       positions: [...words.keys()].filter((at) => other[at] !== words[at]),
     }))
     .filter(({ positions }) => positions.length <= Math.min(NAMES_MAX, words.length - 1))
     .sort((a, b) => a.positions.length - b.positions.length)
+  // Try each set of positions as the places of names, fewest first. Its family differs nowhere else.
   for (const { positions } of similar) {
     const family = similar.filter((one) => one.positions.every((at) => positions.includes(at)))
     const isName = (at: number): boolean => {

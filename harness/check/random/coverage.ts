@@ -102,10 +102,7 @@ export function caveatOf(coverage: Coverage, replays: number | undefined): strin
   const { judged, ended, doubts, removals, timesMs, skipped } = coverage
   if (removals.length >= Math.min(REMOVALS_MIN, replays ?? REMOVALS_MIN))
     return `In ${plural(removals.length, 'random run')}, a running member was removed although no fault explains it: ${removals[0]}. Look for a member that freezes or keeps a wrong member list`
-  const usualMs = timesMs.finished.toSorted((a, b) => a - b)[timesMs.finished.length >> 1] ?? 0
-  const stalled = timesMs.cut.filter(
-    (ms) => ms > Math.max(STALLED.ms, STALLED.factor * usualMs),
-  ).length
+  const stalled = stalledRuns(timesMs)
   if (stalled > 0)
     return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`
   const broken = doubts.filter(({ reason }) => reason !== 'cpu-shortage')
@@ -118,4 +115,10 @@ export function caveatOf(coverage: Coverage, replays: number | undefined): strin
   if (hasEnoughRuns) return undefined
   const cause = ended > 0 ? `, because failures ended ${ended} early` : ' within the --budget'
   return `Only ${plural(judged, 'random run')} could be judged in full${cause}`
+}
+
+/** The runs that the end of the search cut short after they had taken far longer than the median run. */
+function stalledRuns({ finished, cut }: Coverage['timesMs']): number {
+  const medianMs = finished.toSorted((a, b) => a - b)[Math.floor(finished.length / 2)] ?? 0
+  return cut.filter((ms) => ms > Math.max(STALLED.ms, STALLED.factor * medianMs)).length
 }

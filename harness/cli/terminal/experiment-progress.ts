@@ -26,6 +26,18 @@ export function experimentProgress(stream: LiveStream): ExperimentObserver & { c
     printedAtMs = performance.now()
     live.note(text)
   }
+  const noteRow = (table: { readonly heading: string; readonly row: Text }): void => {
+    if (heading !== table.heading) note({ text: table.heading, look: 'quiet' })
+    note(table.row)
+    heading = table.heading
+  }
+  const refreshInterim = (figures: () => readonly Block[]): void => {
+    const nowMs = performance.now()
+    if (nowMs < interim.dueMs) return
+    const blocks = figures()
+    const pauseMs = (performance.now() - nowMs) / METRICS_SHARE_MAX
+    interim = { blocks, dueMs: nowMs + Math.max(METRICS_EVERY_MS, pauseMs) }
+  }
   return {
     note,
     close: () => live.close(),
@@ -34,22 +46,13 @@ export function experimentProgress(stream: LiveStream): ExperimentObserver & { c
       live.redraw((_, columns) => truncate(paintText(text, plain), columns))
       if (!live.isRedrawn && text && performance.now() - printedAtMs > SILENCE_MS_MAX) note(text)
     },
-    step({ line, figures, ...position }) {
-      if (typeof line === 'function') {
-        const table = line(columnsOf(stream))
-        if (heading !== table.heading) note({ text: table.heading, look: 'quiet' })
-        note(table.row)
-        heading = table.heading
-      } else if (line !== undefined) note(line)
-      else if (live.isRedrawn) {
-        const nowMs = performance.now()
-        if (figures !== undefined && nowMs >= interim.dueMs) {
-          const blocks = figures()
-          const pauseMs = (performance.now() - nowMs) / METRICS_SHARE_MAX
-          interim = { blocks, dueMs: nowMs + Math.max(METRICS_EVERY_MS, pauseMs) }
-        }
-        drawStatus(live, position, interim.blocks)
-      }
+    // A step leaves a table's row or a note on the screen. If it has neither, it only updates the status.
+    step({ line: lasting, figures, ...position }) {
+      if (typeof lasting === 'function') return noteRow(lasting(columnsOf(stream)))
+      if (lasting !== undefined) return note(lasting)
+      if (!live.isRedrawn) return
+      if (figures !== undefined) refreshInterim(figures)
+      drawStatus(live, position, interim.blocks)
     },
   }
 }
@@ -59,16 +62,16 @@ function drawStatus(live: LiveLine, position: Position, blocks: readonly Block[]
   live.redraw((paint, columns, screenRows) => {
     const count = `${finished} of ${plural(planned, 'run')}`
     const timeLeftText = leftMs > 0 ? `about ${roughly(Math.max(1000, leftMs))} left` : ''
-    const line = joinFitting(
+    const bar = joinFitting(
       [count, timeLeftText, progressBar(finished, planned, paint)],
       '  ',
       columns,
     )
     const document = { command: 'simulate', title: '', about: [], blocks } as const
-    const statusLines = ['', ...renderDocument(document, { columns, paint }).split('\n'), '', line]
+    const statusLines = ['', ...renderDocument(document, { columns, paint }).split('\n'), '', bar]
     // Lines that the terminal wraps could not be erased again.
     const fits =
       statusLines.length < screenRows && statusLines.every((one) => widthOf(one) <= columns)
-    return blocks.length > 0 && fits ? statusLines.join('\n') : line
+    return blocks.length > 0 && fits ? statusLines.join('\n') : bar
   })
 }

@@ -28,7 +28,12 @@ const LINES_MAX = 5000
 /** More lines than any wrapped entry has. It bounds the effect of a quotation mark that is never closed. */
 const CONTINUATIONS_MAX = 20
 
-/** `width` is the longest line. At `columns`, lines break inside words. At `words`, they break when they are full. */
+/**
+ * How a file's lines were broken. `width` is the length of its longest line.
+ * - `columns`: by a terminal, exactly at `width`, even inside a word.
+ * - `words`: by an editor or mail program, before the first word that did not fit.
+ * - `reasons`: by hand, at no fixed width, after a colon or inside a quoted value.
+ */
 type Wrapping = { readonly width: number; readonly at: 'columns' | 'words' | 'reasons' }
 
 /** Returns `framer` itself if the head of the file has no broken line. */
@@ -37,15 +42,18 @@ export function withJoinedLines(head: string, framer: Framer): Framer {
   return wrapping === undefined ? framer : new LineJoiner(wrapping, framer)
 }
 
+/** Tries the three kinds from the most regular to the least. Undefined if no line looks broken. */
 function wrappingOf(lines: readonly string[]): Wrapping | undefined {
   const width = lines.reduce((longest, line) => Math.max(longest, line.length), 0)
   const breaks = breaksIn(lines, width)
   const full = breaks.filter(({ line, next }) => isFull(line, next, width))
-  // Repetitions of one message have the same length wherever they were broken.
-  const atWidth = new Set(full.flatMap(({ line }) => (line.length === width ? line.slice(-8) : [])))
-  const isTerminal = TERMINAL_WIDTHS.includes(width) && atWidth.size > 0
+  // Different lines of exactly one length are a terminal's work. Repetitions of one message prove nothing, so endings are counted.
+  const endingsAtWidth = new Set(
+    full.flatMap(({ line }) => (line.length === width ? line.slice(-8) : [])),
+  )
+  const isTerminal = TERMINAL_WIDTHS.includes(width) && endingsAtWidth.size > 0
   // A copy from a terminal loses a space in the last column.
-  if ((atWidth.size > 1 || isTerminal) && full.every(({ line }) => line.length >= width - 1))
+  if ((endingsAtWidth.size > 1 || isTerminal) && full.every(({ line }) => line.length >= width - 1))
     return { width, at: 'columns' }
   if (full.length > 1) return { width, at: 'words' }
   const isBroken = breaks.some(({ line, next }) => awaitsMore(line, hasOpenQuote(line), next))

@@ -23,10 +23,12 @@ export function maskJsonValues(root: object, { maskText, maskName, fields }: Jso
     const label = labelOf(container)
     for (const field of Object.keys(container)) {
       const value = container[field]
+      // In `{ name: 'TOKEN', value: … }`, the label decides whether the value is secret. The label itself never is.
       const name = field === 'value' && label !== undefined ? label : field
       const isText = typeof value === 'string'
       if (isText || (typeof value === 'object' && value !== null)) {
         const isSecret = !isList && value !== label && isSecretName(name)
+        // A field's masking passes on to everything inside it, unless an inner field has its own.
         const mask = isSecret ? maskWhole : (fields.get(field) ?? next.mask)
         if (isText) container[field] = mask(value)
         else if (mask === maskWhole && isByteList(value)) container[field] = MASK
