@@ -117,5 +117,12 @@ test('the reference results are listed as finished', async () => {
   const { recorded } = await listRecorded({ resultsDir: 'results', tracesDir: 'traces' }, '.')
   const isReference = ({ id }: { id?: string }) => id?.startsWith('reference-')
   assert.equal(recorded.comparisons.find(isReference)?.record.verdict, 'improvement')
-  assert.partialDeepStrictEqual(recorded.surveys.find(isReference), { finished: 28, planned: 28 })
+})
+
+test('a stored sweep is listed with all of its planned runs', async () => {
+  await using folder = await temporaryFolder()
+  unpackStored('9025641', folder.path)
+  const [resultsDir, tracesDir] = ['results', 'traces'].map((name) => join(folder.path, name))
+  const { recorded } = await listRecorded({ resultsDir, tracesDir }, '.')
+  assert.partialDeepStrictEqual(recorded.surveys, [{ finished: 6, planned: 6 }])
 })
