@@ -24,7 +24,7 @@ const KINDS: readonly (readonly [Kind, string])[] = [
 ]
 
 /** A file whose tests need more CPU time belongs in the slow suite. */
-export const QUICK_CPU_MS_MAX = 2000
+const QUICK_CPU_MS_MAX = 2000
 
 /** The only end-to-end tests in the quick suite: one short real run of each main command. */
 const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts']
