@@ -85,7 +85,10 @@ const view = z.object({
 })
 
 export const profileReport = z.object({
+  /** Memory is read at the end of a capture, so its frequency is once per capture. */
   frequencyHz: z.number().positive(),
+  /** Only for memory: the mean number of allocated bytes between two samples, or 1 if every allocation is recorded. */
+  intervalBytes: z.number().positive().optional(),
   /** The mean time that one sample stands for. Missing in older records, like the next two. */
   periodS: z.number().positive().optional(),
   /** How many members were profiled together. */

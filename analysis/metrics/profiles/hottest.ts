@@ -79,9 +79,9 @@ export function summarizeProfile(
 /** The name of the thread in our agents that sends and answers pings. */
 const PROTOCOL_THREAD = 'protocol'
 
-/** Whether reports start with all threads merged. Reports on our agent start with its protocol thread instead. */
-export function showsAllThreads({ frames, threads }: Profile): boolean {
-  return threads.length > 1 && !frames.some(({ layer }) => isAgent(layer))
+/** Whether reports start with all threads merged. Those on our agent's time start with its protocol thread instead. */
+export function showsAllThreads({ frames, threads, unit }: Profile): boolean {
+  return threads.length > 1 && (unit === 'bytes' || !frames.some(({ layer }) => isAgent(layer)))
 }
 
 export function isAgent(layer: Layer | undefined): boolean {

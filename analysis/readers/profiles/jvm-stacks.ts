@@ -42,6 +42,42 @@ export function parseJvmStacks(text: string, frequencyHz: number, durationS: num
   return builder.build({ title: '', unit: 'seconds', counts: 'samples', durationS })
 }
 
+/** The stacks of one dump of allocation samples, with their bytes. Each ends in the class of the object. */
+export type JvmAllocations = {
+  readonly bytes: string
+  /** If the dump is of live objects: the same stacks with their numbers of samples, and the mean distance between two. */
+  readonly live?: { readonly samples: string; readonly intervalBytes: number }
+}
+
+/**
+ * async-profiler scales allocations up itself, but gives a live sample only the size of its own object. An object of s
+ * bytes is sampled with the probability 1 − exp(−s / interval), so dividing by that estimates all objects of its stack.
+ */
+export function parseJvmAllocations({ bytes, live }: JvmAllocations): Profile {
+  const builder = new ProfileBuilder(live ? 'heap' : 'allocations')
+  const samples = numbersByStack(live?.samples ?? '')
+  for (const [stack, total] of numbersByStack(bytes)) {
+    const sizeBytes = total / (samples.get(stack) ?? 1)
+    const probability = live ? -Math.expm1(-sizeBytes / live.intervalBytes) : 1
+    // Without the class, a stack ends in the method that allocates, as in other languages.
+    const texts = stack.split(';')
+    const frames = (texts.length > 1 ? texts.slice(0, -1) : texts).flatMap(
+      (one) => frameOf(one) ?? [],
+    )
+    const thread = builder.thread('')
+    const node = thread.stack(frames.map((frame) => builder.frame(frame)))
+    thread.hit(node, Math.round(total / probability), 1)
+  }
+  return builder.build({ title: '', unit: 'bytes', counts: 'records', durationS: undefined })
+}
+
+function numbersByStack(text: string): Map<string, number> {
+  const numbers = new Map<string, number>()
+  for (const [, stack = '', digits] of text.matchAll(/^(.+) ([1-9]\d{0,14})$/gm))
+    numbers.set(stack, (numbers.get(stack) ?? 0) + Number(digits))
+  return numbers
+}
+
 function frameOf(text: string): NamedFrame | undefined {
   const [, bare = text, mark] = /^(.*)_\[([01jik])\]$/.exec(text) ?? []
   if (mark === 'k')

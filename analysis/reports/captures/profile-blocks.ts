@@ -1,6 +1,6 @@
 /** Reports where a profile's time was spent, by thread, layer and function. */
 
-import { formatCount, plural } from '../../formatting/format.ts'
+import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
@@ -24,6 +24,7 @@ import {
   countNoun,
   distinctName,
   isHandful,
+  isTime,
   NAME_COLUMN,
   placeOf,
   sampledAmount,
@@ -38,6 +39,8 @@ import { updateLoadText } from './target-label.ts'
 /** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
 const OWN_FUNCTIONS_SHORT = 5
+/** A terminal lists further functions only if they have this share of the memory. */
+const MEMORY_SHARE_MIN = 0.02
 /** A handful of samples out of this many possible ones means that the process used under 5 % of a core. */
 const IDLE_TICKS_MIN = 500
 
@@ -48,14 +51,19 @@ export function profileBlocks(
   updates?: CaptureRecord['updates'],
   durationS = 0,
 ): Block[] {
-  // Each of the profiled members handles every update.
-  const handled = (updates?.published ?? 0) * (sampling.members ?? 1)
+  const handled = ({ kind, durationS: viewS }: ProfileView): number => {
+    // Each of the profiled members handles every update.
+    const all = (updates?.published ?? 0) * (sampling.members ?? 1)
+    if (isTime(kind)) return all
+    // Allocations may be sampled for less than the whole capture. The other kinds show one moment.
+    return kind === 'allocations' && viewS && durationS ? (all * viewS) / durationS : 0
+  }
   const problems = views.flatMap((view) => view.problems)
   const isIdle = durationS * (sampling.frequencyHz ?? 0) >= IDLE_TICKS_MIN
   return presentOf<Block>([
     ...views.map((view) => textOf(...headlineOf(view, isIdle))),
     textOf(
-      ...views.map((view) => summary(view, handled)),
+      ...views.map((view) => summary(view, handled(view))),
       ...samplingText(sampling),
       updateLoadText(updates),
     ),
@@ -68,12 +76,16 @@ export function profileBlocks(
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf(views.map((view) => viewPart(view, handled))),
+      inWords: presentOf(views.map((view) => viewPart(view, handled(view)))),
     },
   ])
 }
 
-function samplingText({ frequencyHz, members, probeCycles }: Partial<ProfileReport>): string[] {
+function samplingText(sampling: Partial<ProfileReport>): string[] {
+  const { frequencyHz, intervalBytes, members, probeCycles } = sampling
+  if (intervalBytes === 1) return ['Every allocation was recorded']
+  if (intervalBytes !== undefined)
+    return [`Sizes are estimated from a sample every ${formatBytes(intervalBytes)}`]
   if (frequencyHz === undefined || members === undefined) return []
   const membersNote = members > 1 ? ` in ${members} members together` : ''
   const cycles = probeCycles ? `, over ${plural(probeCycles, 'probe cycle')}` : ''
@@ -85,6 +97,12 @@ function summary(view: ProfileView, updates: number): string {
   const samples = view.busySamples ?? view.samples
   const perUpdate =
     updates > 0 ? `, ${sampledAmount(view, view.busy / updates, samples)} per update` : ''
+  if (view.unit === 'bytes') {
+    const objects = view.counts === 'records' ? '' : ` in ${plural(view.samples, sample)}`
+    const hasPeriod = view.kind === 'allocations' && view.durationS
+    const period = hasPeriod ? ` over ${formatDuration(view.durationS)}` : ''
+    return `${time}: ${formatBytes(view.busy)}${objects}${period}${perUpdate}`
+  }
   const weight = `${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
   if (view.kind === 'goroutines') return weight
   if (view.counts !== 'records') return `${time}: ${plural(view.samples, sample)}, ${weight}`
@@ -142,6 +160,13 @@ function functionColumn<Entry extends Parameters<typeof distinctName>[0]>(all: r
   return { ...textColumn('function', 0, cell), ...NAME_COLUMN }
 }
 
+/** For memory, a column with the size that an entry's share stands for. */
+function sizeColumn<Entry>(view: ProfileView, shareOf: (entry: Entry) => number) {
+  const { busy } = view.threads[view.shown ?? -1] ?? view
+  const cell = (entry: Entry): string => formatBytes(shareOf(entry) * busy)
+  return view.unit === 'bytes' ? [numberColumn('size', 0, cell)] : []
+}
+
 function functionTable(view: ProfileView, updates: number): Block {
   const { functions, threads, shown } = view
   const { busy } = threads[shown ?? -1] ?? view
@@ -156,6 +181,7 @@ function functionTable(view: ProfileView, updates: number): Block {
   const table = tableOfItems('Hottest functions', sampled, [
     functionColumn(sampled),
     numberColumn('self', 0, ({ self }) => sampledShare(self, view, samples)),
+    ...sizeColumn(view, ({ self }: (typeof sampled)[number]) => self),
     ...(updates > 0 ? [numberColumn('per update', 0, perUpdate)] : []),
     numberColumn('total', 2, ({ total }) => sampledShare(total, view, samples)),
     textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
@@ -165,7 +191,9 @@ function functionTable(view: ProfileView, updates: number): Block {
     },
     numberColumn(`${countNoun(view)}s`, 4, (entry) => formatCount(entry.samples)),
   ])
-  const significant = sampled.findLastIndex((one) => !isChance(view, one)) + 1
+  const isMinor = (one: (typeof sampled)[number]): boolean =>
+    view.unit === 'bytes' ? one.self < MEMORY_SHARE_MIN : isChance(view, one)
+  const significant = sampled.findLastIndex((one) => !isMinor(one)) + 1
   const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
   return { ...table, rowsShort }
 }
@@ -179,6 +207,7 @@ function chargedTable(
   const table = tableOfItems(title, functions, [
     functionColumn(functions),
     numberColumn('share', 0, ({ share }) => sampledShare(share, view, shownSamples(view))),
+    ...sizeColumn(view, ({ share }: (typeof functions)[number]) => share),
   ])
   return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }
 }

@@ -36,6 +36,13 @@ export const profileOptions = {
   join,
   keyFile,
   offCpu: toggle('Also record where threads block and for how long (needs --backend perf).'),
+  memory: toggle(
+    'Profile the memory of one member instead of time: live memory, and allocations.',
+    {
+      description:
+        "Uses pprof for Go, V8's sampling heap profiler for Node.js, async-profiler for a JVM, and Valgrind for C, C++ and Rust. A Go program of your own needs an adapter that names its pprof endpoint. Only Node.js can be profiled at an address or --pid.",
+    },
+  ),
   frequency: integer(
     'Samples per second per thread (default: 997, or up to 49,999 for a mostly idle process; always 1000 with 0x). Higher rates add overhead.',
     { min: 1, max: 50_000 },
@@ -66,6 +73,7 @@ export function profileOptionsFrom(
     backend: values.backend,
     frequencyHz: values.frequency,
     isOffCpu: values.offCpu === true,
+    isMemory: values.memory === true,
     hasControl: values.control,
     ...(values.nodes === undefined &&
       !values.updates &&

@@ -165,7 +165,7 @@ async function wholeText(
 /** A thread with V8's idle frame, which only a wall-clock profile has. */
 const IDLE_THREAD = /^[^;\r\n]+-\d+;\(idle\) \d+\s*$/m
 
-const FOLDED_UNITS = {
+export const FOLDED_UNITS = {
   wall: 'unstated',
   'on-cpu': 'unstated',
   'off-cpu': 'microseconds',

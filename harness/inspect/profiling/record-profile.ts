@@ -1,4 +1,4 @@
-/** `swimbench flamegraph`: where a process's time goes, function by function, as a profiler sees it. */
+/** `swimbench flamegraph`: where a process's time or memory goes, function by function, as a profiler sees it. */
 
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
@@ -36,6 +36,7 @@ import { refusePeersOutside, type TargetOrClusterOptions } from '../target/targe
 import type { Backend, BackendName, Profiled } from './backend.ts'
 import { BACKENDS, chooseProfiler, FOR_ANY_PROFILER } from './backends.ts'
 import { NoInspectorError } from './inspector/inspector-port.ts'
+import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import {
   CpuMeter,
@@ -63,6 +64,8 @@ export type ProfileOptions = CaptureOptions &
     /** If set, the capture goes on up to this duration when `durationMs` gives too few samples. */
     readonly durationMsMax?: number
     readonly isOffCpu: boolean
+    /** Profile memory instead of time. */
+    readonly isMemory?: boolean
     /** Measure a short baseline without the profiler first, to report its overhead. */
     readonly hasControl: boolean
   }
@@ -73,8 +76,6 @@ type ProfilingResult = Watched<Profiled> & {
   readonly title: string
   readonly tool: ProfileRecord['tool']
   readonly sampling: Omit<ProfileRecord['profile'], 'views'>
-  /** Advice on how to make the process busy. */
-  readonly load: string
 }
 
 const CONTROL_MS_MAX = 2000
@@ -94,6 +95,9 @@ export async function recordProfile(
   options: ProfileOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ProfileRecord>> {
+  requireLinux('profiling a process')
+  refusePeersOutside(options)
+  if (options.isMemory) return await recordMemory(options, observer)
   try {
     return await recordOnce(options, observer)
   } catch (error) {
@@ -115,43 +119,81 @@ async function recordOnce(
   options: ProfileOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ProfileRecord>> {
-  requireLinux('profiling a process')
-  refusePeersOutside(options)
   const backend = BACKENDS[await chooseBackend(options)]
   requireSupported(backend, options)
   // A user's program may turn out to be Node.js, which needs no perf.
   if (!choosesByRuntime(options) || !isUsersSubject(options.request))
     requireAvailable(await backend.availability(thisMachine()))
   return recordCapture('flamegraph', options, observer, async (capture) => {
-    const {
-      title,
-      seen: result,
-      sampling,
-      load,
-      ...facts
-    } = await profile(capture, backend, options, observer)
-    requireSamples(result.profiles, facts, load)
-    const profiles = result.profiles.map((one) => ({ ...one, title }))
-    await writeProfile(capture.folders.traces, title, { ...result, profiles })
-    const displayedProfiles = profiles.map((one) =>
-      showsAllThreads(one) ? mergeThreadPools(one) : one,
-    )
-    const report = { ...sampling, ...reportProfiles(displayedProfiles, sampling.frequencyHz) }
-    const cpu = report.views.find(({ kind }) => kind === 'on-cpu')
-    // At a high frequency the timer can fire late, and perf then reports the longer period.
-    const periodS =
-      cpu?.samples && cpu.busy ? (cpu.busy + cpu.waiting) / cpu.samples : 1 / sampling.frequencyHz
-    const record: ProfileRecord = {
-      ...capture.head,
-      ...facts,
-      kind: 'flamegraph',
-      files: capture.files(),
-      warnings: [...result.warnings, ...samplingWarnings(report.views, facts, load)],
-      profile: { ...report, periodS },
-    }
-    await renderCapture(record, capture.folders.results, displayedProfiles)
-    return record
+    const { load, ...result } = await profile(capture, backend, options, observer)
+    requireSamples(result.seen.profiles, result, load)
+    return await storeProfiles(capture, result, (views) => {
+      const cpu = views.find(({ kind }) => kind === 'on-cpu')
+      // At a high frequency the timer can fire late, and perf then reports the longer period.
+      const periodS =
+        cpu?.samples && cpu.busy
+          ? (cpu.busy + cpu.waiting) / cpu.samples
+          : 1 / result.sampling.frequencyHz
+      return { periodS, warnings: samplingWarnings(views, result, load) }
+    })
   })
+}
+
+function recordMemory(
+  options: ProfileOptions,
+  observer: CaptureObserver,
+): Promise<Captured<ProfileRecord>> {
+  const { backend, frequencyHz, isOffCpu } = options
+  const timeFlag = backend ? '--backend' : frequencyHz ? '--frequency' : isOffCpu && '--off-cpu'
+  if (timeFlag) {
+    refuse(
+      `${timeFlag} applies to profiles of time, and --memory uses each runtime's own profiler`,
+      `Omit ${timeFlag} or --memory.`,
+    )
+  }
+  return recordCapture('flamegraph', options, observer, async (capture) => {
+    const { profiler, inspected, seen, ...facts } = await profileMemory(capture, options, observer)
+    const profiles = seen.profiles
+      .filter((one) => hasSamples([one]))
+      .map((one) => withSubjectAsOwn(one, inspected.program?.name ?? ''))
+    if (profiles.length === 0) {
+      throw new UserError(`no samples: process ${inspected.pid} allocated too little memory`, {
+        suggestion: 'Use a longer --duration, or add load with --updates or --peers.',
+      })
+    }
+    return await storeProfiles(capture, {
+      ...facts,
+      seen: { ...seen, profiles },
+      title: titleOf(inspected),
+      tool: { name: profiler.name, version: profiler.version, options: ['--memory'] },
+      sampling: { frequencyHz: 1 / facts.durationS, intervalBytes: seen.intervalBytes, members: 1 },
+    })
+  })
+}
+
+/** Writes the raw data and the pages. `assess` adds what follows from the samples of time. */
+async function storeProfiles(
+  capture: Capturing,
+  { title, seen, sampling, ...facts }: ProfilingResult,
+  assess?: (views: readonly ProfileView[]) => { periodS: number; warnings: Warning[] },
+): Promise<ProfileRecord> {
+  const profiles = seen.profiles.map((one) => ({ ...one, title }))
+  await writeProfile(capture.folders.traces, title, { ...seen, profiles })
+  const displayedProfiles = profiles.map((one) =>
+    showsAllThreads(one) ? mergeThreadPools(one) : one,
+  )
+  const report = { ...sampling, ...reportProfiles(displayedProfiles, sampling.frequencyHz) }
+  const { warnings = [], ...period } = assess?.(report.views) ?? {}
+  const record: ProfileRecord = {
+    ...capture.head,
+    ...facts,
+    kind: 'flamegraph',
+    files: capture.files(),
+    warnings: [...seen.warnings, ...warnings],
+    profile: { ...report, ...period },
+  }
+  await renderCapture(record, capture.folders.results, displayedProfiles)
+  return record
 }
 
 async function chooseBackend(options: ProfileOptions): Promise<BackendName> {
@@ -187,13 +229,13 @@ export async function backendFor({ pid, address, subject }: TargetRequest): Prom
   return running === undefined || isNode(running.pid) ? 'inspector' : 'perf'
 }
 
-/** When this returns, the profiler has detached and any started members have stopped. */
+/** When this returns, the profiler has detached and any started members have stopped. `load` is advice on how to make the process busy. */
 async function profile(
   capture: Capturing,
   plannedBackend: Backend,
   options: ProfileOptions,
   observer: CaptureObserver,
-): Promise<ProfilingResult> {
+): Promise<ProfilingResult & { readonly load: string }> {
   const folder = capture.folders.traces
   const note = (text: string) => observer.note(text)
   await plannedBackend.prepare?.(note)

@@ -10,7 +10,7 @@ import { hasSamples, type Profile } from '../../../analysis/readers/profiles/pro
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/store.ts'
-import { readProfileFile } from './profile-file.ts'
+import { FOLDED_UNITS, readProfileFile } from './profile-file.ts'
 import { foldedName } from './write-profile.ts'
 
 export type StoredProfiles = {
@@ -52,7 +52,7 @@ async function readCapture(
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
   const profiles = views.map(async ({ kind, durationS }) => {
     const text = await textOf(join(traces, foldedName(kind)))
-    const counts = kind === 'off-cpu' ? 'microseconds' : 'samples'
+    const counts = kind === 'wall' || kind === 'on-cpu' ? 'samples' : FOLDED_UNITS[kind]
     const options = { title: id, kind, counts, frequencyHz, hasThreads: true } as const
     return { ...parseFolded(text, options), durationS: durationS ?? undefined }
   })

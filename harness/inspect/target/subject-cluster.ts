@@ -166,7 +166,7 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
     reportMs: REPORT_MS,
     // A loopback address that the user chose needs no key, so that their own agents can join it.
     key: keyFile ?? (isLoopback(lastAddress?.host) ? false : undefined),
-    launch: { ...launch, isForLastOnly: program.isOurs || isUnderTool },
+    launch: { ...launch, isForLastOnly: program.isOurs || isUnderTool || 'prefix' in launch },
     // Start-up packets are skipped only with fast probes: with slow ones, inferring cycles needs every packet.
     packets: { skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS },
     keepsCycles: true,

@@ -189,7 +189,8 @@ async function localClusterKey(seeds: readonly string[]): Promise<string | undef
   return undefined
 }
 
-async function subjectOf(
+/** Opens the subject with the settings of a capture. */
+export async function subjectOf(
   {
     request: { subject = swimbench },
     probeIntervalMs,

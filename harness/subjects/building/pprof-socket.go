@@ -20,6 +20,10 @@ func init() {
 		runtime.MemProfileRate = 0
 		return
 	}
+	// Go 1.17 to 1.19 ignore this setting.
+	if at := strings.LastIndex(os.Getenv("GODEBUG"), "memprofilerate="); at >= 0 {
+		fmt.Sscanf(os.Getenv("GODEBUG")[at:], "memprofilerate=%d", &runtime.MemProfileRate)
+	}
 	// A restarted member finds the socket of its earlier life.
 	os.Remove(socket)
 	listener, err := net.Listen("unix", socket)

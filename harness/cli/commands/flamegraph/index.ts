@@ -1,4 +1,4 @@
-/** `swimbench flamegraph`: where a process's time goes, function by function. */
+/** `swimbench flamegraph`: where a process's time or memory goes, function by function. */
 import type { ProfileDiff } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import type { ProfileView } from '../../../../analysis/records/profile-report.ts'
@@ -27,6 +27,10 @@ export default class Flamegraph extends CaptureCommand {
       command: '<%= config.bin %> flamegraph serf --peers 5000 --scenario churn',
     },
     {
+      description: 'Show which code holds the memory of a member in a large cluster',
+      command: '<%= config.bin %> flamegraph memberlist --memory --peers 10000',
+    },
+    {
       description: 'Draw a saved profile',
       command: '<%= config.bin %> flamegraph cpu.pprof',
     },
@@ -46,6 +50,7 @@ export default class Flamegraph extends CaptureCommand {
     'peers',
     'scenario',
     'off-cpu',
+    'memory',
     'open',
   ]
   static override args = targetArgs

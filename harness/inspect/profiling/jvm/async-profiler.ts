@@ -87,7 +87,7 @@ export const asyncProfiler: Backend = {
   },
 }
 
-async function sendCommand(pid: number, options: string): Promise<void> {
+export async function sendCommand(pid: number, options: string): Promise<void> {
   const answer = await askJvm(pid, 'load', [libraryPath(), 'true', `${options},loglevel=error`])
   if (!/^(?:return code: )?0$/m.test(answer)) throw new Error(answer)
 }

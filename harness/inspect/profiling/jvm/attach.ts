@@ -20,8 +20,8 @@ const JVM_OPTIONS = [
 ]
 
 /** Passes the options in JAVA_TOOL_OPTIONS, which every JVM reads, even if it is started by a script. */
-export function jvmEnvironment(): Record<string, string> {
-  const options = [...JVM_OPTIONS, process.env['JAVA_TOOL_OPTIONS'] ?? '']
+export function jvmEnvironment(further: readonly string[] = []): Record<string, string> {
+  const options = [...JVM_OPTIONS, ...further, process.env['JAVA_TOOL_OPTIONS'] ?? '']
   return { JAVA_TOOL_OPTIONS: options.join(' ').trim() }
 }
 

@@ -1,21 +1,119 @@
 /** Reads V8's sampling heap profiler in every thread of a Node.js process. */
+
+import { formatDurationShort } from '../../../../analysis/formatting/format.ts'
 import { mergeProfiles } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { heapProfileOf } from '../../../../analysis/readers/profiles/cpu-profile.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { waitFor } from '../../../machine/wait.ts'
+import type { CaptureOptions } from '../../capture/record-capture.ts'
+import type { Target } from '../../target/target.ts'
+import type { Profiled } from '../backend.ts'
 import type { InspectedThread } from '../inspector/inspector-client.ts'
-import { type InspectorSession, threadFileName } from '../inspector/inspector-session.ts'
+import { InspectorSession, threadFileName } from '../inspector/inspector-session.ts'
 import { sourceLocator } from '../source-maps.ts'
-import type { Snapshot } from './pprof-endpoint.ts'
-import type { MemorySampling } from './sampling-environment.ts'
+import type { MemoryProfiled, MemoryProfiler } from './memory-profiler.ts'
+import { type MemorySampling, samplerOptions, samplingEnvironment } from './sampling-environment.ts'
 
 type HeapNode = { readonly children: readonly object[] }
 
 const BUFFERS = '(Buffers and ArrayBuffers, outside the heap)'
 
+const INTERVAL_BYTES = 8192
+const ALLOCATIONS_MS_MAX = 3000
+
+const STARTED_LATE: Warning = {
+  code: 'sampled-late',
+  message: 'the memory in use includes only objects that were allocated during the capture',
+  advice:
+    'To see all of it, let swimbench start the program, with a command that keeps NODE_OPTIONS.',
+}
+
+export function nodeProfiler(): MemoryProfiler {
+  return {
+    name: 'inspector',
+    version: process.versions.node,
+    launch: {
+      environment: samplingEnvironment({ intervalBytes: INTERVAL_BYTES, nodeView: 'heap' }),
+    },
+    async watch(target, options) {
+      await using resources = new AsyncDisposableStack()
+      const session = resources.use(await InspectorSession.open(target.pid, options.signal))
+      const isSampling = await session.main?.call('HeapProfiler.getSamplingProfile').then(
+        () => true,
+        () => false,
+      )
+      if (isSampling && !target.isOurs) {
+        throw new UserError(`process ${target.pid} already runs V8's only heap sampler`, {
+          suggestion: 'Draw the .heapprofile that it writes: swimbench flamegraph FILE',
+        })
+      }
+      if (!isSampling) {
+        // A worker that starts later may also exit before its sampler runs.
+        session.onThread.started = (thread) => void startSampler(thread, 'heap').catch(() => {})
+        await Promise.all([...session.threads].map((thread) => startSampler(thread, 'heap')))
+      }
+      const owned = resources.move()
+      return {
+        get ended() {
+          return session.hasEnded ? 'target' : undefined
+        },
+        async stop() {
+          const { warnings, ...views } = await readBothViews(session, target, options)
+          const late = isSampling ? [] : [STARTED_LATE]
+          return { ...views, warnings: [...late, ...warnings, ...(await session.release())] }
+        },
+        [Symbol.asyncDispose]: () => owned.disposeAsync(),
+      }
+    },
+  }
+}
+
+function startSampler(
+  thread: InspectedThread,
+  nodeView: MemorySampling['nodeView'],
+): Promise<unknown> {
+  const options = samplerOptions({ intervalBytes: INTERVAL_BYTES, nodeView })
+  return thread.call('HeapProfiler.startSampling', options)
+}
+
+/** V8's one sampler has followed live objects until now, so allocations are sampled afterwards, under the same load. */
+async function readBothViews(
+  session: InspectorSession,
+  target: Target,
+  { durationMs, signal }: Pick<CaptureOptions, 'durationMs' | 'signal'>,
+): Promise<MemoryProfiled> {
+  const nothing = { profiles: [], raw: [], warnings: [], intervalBytes: INTERVAL_BYTES }
+  if (!target.isAlive()) return nothing
+  const heap = await readNodeSamples(session, 'heap')
+  if (signal.aborted || session.hasEnded) return { ...nothing, ...heap }
+  const restart = async (thread: InspectedThread): Promise<void> => {
+    await thread.call('HeapProfiler.stopSampling')
+    await startSampler(thread, 'allocations')
+  }
+  await Promise.all([...session.threads].map(restart))
+  const startedMs = performance.now()
+  await waitFor(Math.min(durationMs, ALLOCATIONS_MS_MAX), signal)
+  const durationS = (performance.now() - startedMs) / 1000
+  const allocations = await readNodeSamples(session, 'allocations')
+  const afterScenario: Warning = {
+    code: 'allocations-after-scenario',
+    message: `the allocations are those of the ${formatDurationShort(Math.round(durationS))} after the scenario, because V8 cannot sample them together with live memory`,
+    advice: null,
+  }
+  return {
+    ...nothing,
+    profiles: [...heap.profiles, ...allocations.profiles.map((one) => ({ ...one, durationS }))],
+    raw: [...heap.raw, ...allocations.raw],
+    warnings: target.faults?.hasScenario ? [afterScenario] : [],
+  }
+}
+
 /** `kind` says how the sampler was started. V8 collects garbage before it answers. */
 export async function readNodeSamples(
   { threads }: InspectorSession,
   kind: MemorySampling['nodeView'],
-): Promise<Snapshot> {
+): Promise<Pick<Profiled, 'profiles' | 'raw'>> {
   const locate = sourceLocator()
   const read = async (thread: InspectedThread) => {
     const { profile } = (await thread.call('HeapProfiler.getSamplingProfile')) as {

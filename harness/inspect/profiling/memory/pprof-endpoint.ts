@@ -1,5 +1,6 @@
 /** Fetches Go's heap and goroutine profiles from the endpoint that a member's adapter names. */
 import { gunzipSync } from 'node:zlib'
+import { Profile as PprofProfile } from 'pprof-format'
 import {
   presentInBoth,
   withoutStacks,
@@ -11,12 +12,13 @@ import type { LaunchedProcess } from '../../../cluster/processes/launched-proces
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { boundSockets, heldBy } from '../../../machine/port-owner.ts'
 import { pidsOfTree } from '../../../machine/process-tree.ts'
-import { waitFor } from '../../../machine/wait.ts'
+import { NEVER, waitFor } from '../../../machine/wait.ts'
 import { isGzip } from '../../../records/syscalls/capture-bytes.ts'
-import type { RawData } from '../backend.ts'
+import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+import { samplingEnvironment } from './sampling-environment.ts'
 
-export type Snapshot = { readonly profiles: Profile[]; readonly raw: RawData[] }
-
+/** It gives a megabyte 256 samples, and costs little CPU time. Go's own default is 512 KiB. */
+const INTERVAL_BYTES = 4096
 const ANSWER_MS_MAX = 30_000
 const RETRY_MS = 250
 const ATTEMPTS_MAX = 12
@@ -24,13 +26,28 @@ const PROFILE_BYTES_MAX = 32 * 1024 ** 2
 /** Writing a profile takes more than a megabyte, which the next one would show. */
 const PROFILER = /^(?:runtime\/pprof\.|net\/http\/pprof\.|main\.serveProfiles$)/
 
+export function goProfiler(): MemoryProfiler {
+  return {
+    name: 'pprof',
+    version: '',
+    launch: {
+      environment: samplingEnvironment({ intervalBytes: INTERVAL_BYTES, nodeView: 'heap' }),
+    },
+    // After Ctrl-C, the last profiles are still fetched.
+    watch: (target, { signal }) =>
+      watchReadings(target, (isLast) =>
+        readPprofEndpoint(target.agent?.process, isLast ? NEVER : signal),
+      ),
+  }
+}
+
 export async function readPprofEndpoint(
-  member: LaunchedProcess,
+  member: LaunchedProcess | undefined,
   signal: AbortSignal,
-): Promise<Snapshot> {
+): Promise<MemoryProfiled> {
+  const pprof = member?.program.adapted?.adapter.pprof
+  if (member?.access === undefined || pprof === undefined) throw new Error('no pprof endpoint')
   const { access, program } = member
-  const pprof = program.adapted?.adapter.pprof
-  if (access === undefined || pprof === undefined) return { profiles: [], raw: [] }
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
   try {
     const named = typeof pprof === 'function' ? pprof(access.member) : pprof
@@ -50,7 +67,9 @@ export async function readPprofEndpoint(
       { name: 'go-heap.pb.gz', content: heap },
       { name: 'go-goroutine.pb.gz', content: goroutines },
     ]
-    return { profiles, raw }
+    // A program may set its own rate, and Go before 1.20 ignores ours.
+    const intervalBytes = Math.max(1, Number(PprofProfile.decode(unzipped(heap)).period))
+    return { profiles, raw, warnings: [], intervalBytes }
   } catch (error) {
     signal.throwIfAborted()
     const reason = deadline.aborted ? `no answer in ${ANSWER_MS_MAX / 1000} s` : messageOf(error)
@@ -90,9 +109,12 @@ async function listeningPort({ pid, addresses }: LaunchedProcess, port: number):
   )
 }
 
+function unzipped(bytes: Buffer): Buffer {
+  return isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: PROFILE_BYTES_MAX }) : bytes
+}
+
 function profilesIn(bytes: Buffer, title: string): Profile[] {
-  const plain = isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: PROFILE_BYTES_MAX }) : bytes
-  const parsed = parsePprof(plain, title)
+  const parsed = parsePprof(unzipped(bytes), title)
   if (!parsed.ok) throw new Error('its answer is not a pprof profile')
   return parsed.profiles.map((one) => withoutStacks(one, ({ name }) => PROFILER.test(name)))
 }

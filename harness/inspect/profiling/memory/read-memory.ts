@@ -18,7 +18,7 @@ export async function readMemoryProfiles(slot: Slot, signal: AbortSignal): Promi
   const { program } = slot.process
   const pid = (await memberPid(slot)) ?? slot.process.pid
   if (program.adapted?.adapter.pprof !== undefined)
-    return (await readPprofEndpoint(slot.process, signal)).profiles
+    return [...(await readPprofEndpoint(slot.process, signal)).profiles]
   if (!isNode(pid)) return []
   await using session = await InspectorSession.open(pid, signal)
   const view = readVariable(pid, PROFILED_VARIABLE) === 'heap' ? 'heap' : 'allocations'

@@ -1,0 +1,87 @@
+/** A JVM's memory, from async-profiler's allocation samples. It follows each sampled object until that is collected. */
+import { join } from 'node:path'
+import { parseJvmAllocations } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
+import { thisMachine } from '../../../machine/doctor/examine.ts'
+import { messageOf, UserError } from '../../../machine/errors.ts'
+import { readText } from '../../../machine/files/read.ts'
+import { requireAvailable } from '../../../machine/tools/tool.ts'
+import { asyncProfiler, sendCommand } from '../jvm/async-profiler.ts'
+import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
+import { libraryPath, VERSION } from '../jvm/download.ts'
+import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+
+const INTERVAL_BYTES = 32 * 1024
+/**
+ * async-profiler follows at most 1,024 objects, and ignores further ones until a collection makes room. So the young
+ * generation is limited to a quarter of that in samples, and live objects may take most of the rest.
+ */
+const SAMPLES = { young: 256, liveMax: 700, liveWanted: 400 } as const
+
+const TOO_MANY: Warning = {
+  code: 'samples-lost',
+  message:
+    'async-profiler could not follow all sampled objects, so recent ones are missing from the memory in use',
+  advice: 'Use a shorter --duration.',
+}
+
+/** `scratch` takes the profiler's files. */
+export async function jvmProfiler(
+  scratch: string,
+  note: (text: string) => void,
+): Promise<MemoryProfiler> {
+  requireAvailable(await asyncProfiler.availability(thisMachine()))
+  await asyncProfiler.prepare?.(note)
+  return samplingEvery(INTERVAL_BYTES, scratch)
+}
+
+function samplingEvery(intervalBytes: number, scratch: string): MemoryProfiler {
+  const options = [
+    `-XX:MaxNewSize=${SAMPLES.young * intervalBytes}`,
+    `"-agentpath:${libraryPath()}=start,alloc=${intervalBytes},live,quiet,loglevel=error"`,
+  ]
+  return {
+    name: 'async-profiler',
+    version: VERSION,
+    launch: { environment: jvmEnvironment(options), leftovers: (pid) => [attachSocket(pid)] },
+    watch: (target) =>
+      watchReadings(target, (isLast) =>
+        readJvm(target.pid, { intervalBytes, scratch, isLast }).catch((cause: unknown) => {
+          throw new UserError(`async-profiler could not be read: ${messageOf(cause)}`, {
+            suggestion:
+              'It needs HotSpot 11 or later, and a start command that keeps JAVA_TOOL_OPTIONS.',
+            cause,
+          })
+        }),
+      ),
+  }
+}
+
+type Reading = { intervalBytes: number; scratch: string; isLast: boolean }
+
+/** While the profiler runs, it reports allocations. Once stopped, it reports the sampled objects that are left. */
+async function readJvm(
+  pid: number,
+  { intervalBytes, scratch, isLast }: Reading,
+): Promise<MemoryProfiled> {
+  const dump = async (action: 'dump' | 'stop', counter: 'total' | 'samples'): Promise<string> => {
+    const path = join(scratch, 'stacks.txt')
+    await sendCommand(pid, `${action},collapsed,${counter},ann,dot,file=${path}`)
+    return await readText(path)
+  }
+  const allocations = parseJvmAllocations({ bytes: await dump('dump', 'total') })
+  const reading = { profiles: [allocations], raw: [], warnings: [], intervalBytes }
+  if (!isLast) return reading
+  // The histogram collects all garbage first, and ends with the bytes that remain.
+  const histogram = await askJvm(pid, 'inspectheap', ['-live'])
+  const bytes = await dump('stop', 'total')
+  const samples = await dump('dump', 'samples')
+  const heap = parseJvmAllocations({ bytes, live: { samples, intervalBytes } })
+  const profiles = [heap, allocations]
+  const followed = samples.match(/\d+$/gm)?.reduce((sum, count) => sum + Number(count), 0) ?? 0
+  if (followed <= SAMPLES.liveMax) return { ...reading, profiles }
+  const heapBytes = Number(/^Total\s+\d+\s+(\d+)/m.exec(histogram)?.[1] ?? 0)
+  const coarserBytes = Math.max(2 * intervalBytes, Math.ceil(heapBytes / SAMPLES.liveWanted))
+  const coarser = samplingEvery(coarserBytes, scratch)
+  return { ...reading, profiles, warnings: [TOO_MANY], coarser }
+}

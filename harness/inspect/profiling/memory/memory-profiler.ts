@@ -1,0 +1,57 @@
+/** The interface of a runtime's memory profiler. `profile-memory.ts` chooses one. */
+import { growthBetween } from '../../../../analysis/metrics/profiles/memory-profiles.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Watch } from '../../../cluster/attach-instrument.ts'
+import type { ToolLaunch } from '../../../cluster/processes/tool-launch.ts'
+import type { CaptureOptions } from '../../capture/record-capture.ts'
+import type { Target } from '../../target/target.ts'
+import type { Profiled } from '../backend.ts'
+
+export interface MemoryProfiler {
+  /** Both are stored in the record. */
+  readonly name: string
+  readonly version: string
+  /** Live memory is complete only if the profiler runs from the member's start. */
+  readonly launch: ToolLaunch
+  /** `stop` gives the memory that is live at that time, and the allocations since this call. */
+  watch(
+    target: Target,
+    options: Pick<CaptureOptions, 'durationMs' | 'signal'>,
+  ): Promise<Watch<MemoryProfiled>>
+  /** What to add to the error if the capture fails, because the profiler may be the cause. */
+  failureAdvice?(): string
+}
+
+export type MemoryProfiled = Profiled & {
+  /** The mean distance between two samples. It is 1 if every allocation is recorded. */
+  readonly intervalBytes: number
+  /** Set if the samples were too many to keep: a profiler that takes fewer, with which to repeat the capture. */
+  readonly coarser?: MemoryProfiler
+}
+
+/**
+ * The watch of a profiler that keeps totals since the member's start. It takes the first reading now. `read` is told
+ * whether its reading is the last.
+ */
+export async function watchReadings(
+  target: Target,
+  read: (isLast: boolean) => Promise<MemoryProfiled>,
+): Promise<Watch<MemoryProfiled>> {
+  const first = await read(false)
+  const startedMs = performance.now()
+  const isAllocations = ({ kind }: Profile): boolean => kind === 'allocations'
+  return {
+    async stop() {
+      const durationS = (performance.now() - startedMs) / 1000
+      if (!target.isAlive()) return { ...first, profiles: [], raw: [] }
+      const last = await read(true)
+      const profiles = last.profiles.map((one) =>
+        isAllocations(one)
+          ? { ...growthBetween(first.profiles.find(isAllocations), one), durationS }
+          : one,
+      )
+      return { ...last, profiles }
+    },
+    async [Symbol.asyncDispose]() {},
+  }
+}

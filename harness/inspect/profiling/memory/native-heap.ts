@@ -1,0 +1,133 @@
+/** The memory of a C, C++ or Rust program. Valgrind's Massif replaces malloc, and records the stack of every call. */
+import { createReadStream, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
+import { objectName } from '../../../../analysis/readers/profiles/frame-name.ts'
+import { layerOf } from '../../../../analysis/readers/profiles/layers.ts'
+import { MemoryTreeParser } from '../../../../analysis/readers/profiles/memory-tree.ts'
+import { hasSamples, type Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
+import { runCommand } from '../../../machine/command.ts'
+import { thisMachine } from '../../../machine/doctor/examine.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { readText } from '../../../machine/process-info.ts'
+import { callgrindAvailability } from '../../../machine/tools/callgrind.ts'
+import { requireAvailable } from '../../../machine/tools/tool.ts'
+import { demangled } from '../symbols/binutils.ts'
+import { ElfFile } from '../symbols/elf-file.ts'
+import { type OriginRule, originRule } from '../symbols/own-code.ts'
+import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+
+type Mapping = { readonly start: number; readonly end: number; readonly path: string }
+
+const COMMAND_MS_MAX = 120_000
+const USE_MALLOC = "Build the program with the system's malloc, linked dynamically."
+/** Text from the error messages of these allocators, which a stripped program has too. */
+const OWN_ALLOCATOR = /<(jemalloc)>: |\b(mimalloc): /
+
+/** `scratch` takes Valgrind's logs, reports and control pipes. */
+export async function valgrindProfiler(scratch: string): Promise<MemoryProfiler> {
+  const version = requireAvailable(await callgrindAvailability(thisMachine()))
+  const prefix = [
+    'valgrind',
+    // A user's .valgrindrc and VALGRIND_OPTS are meant for other tools.
+    '--command-line-only=yes',
+    ...['--tool=massif', '--xtree-memory=full', '--depth=100', '--read-inline-info=yes'],
+    ...['--fullpath-after=', '--trace-children=yes', '--fair-sched=yes', '--quiet'],
+    // Massif's own snapshots and its reports at the exit are not used.
+    ...['--peak-inaccuracy=100', '--detailed-freq=1000000'],
+    ...['--massif-out-file=/dev/null', '--xtree-memory-file=/dev/null'],
+    // Valgrind expands % in this name.
+    `--log-file=${join(scratch.replaceAll('%', '%%'), 'log.%p')}`,
+    `--vgdb-prefix=${join(scratch, 'vgdb')}`,
+  ]
+  return {
+    name: 'valgrind',
+    version,
+    launch: { prefix },
+    watch: (target) => watchReadings(target, (isLast) => readValgrind(target.pid, scratch, isLast)),
+    failureAdvice: () => failureAdvice(scratch),
+  }
+}
+
+async function readValgrind(
+  pid: number,
+  scratch: string,
+  isLast: boolean,
+): Promise<MemoryProfiled> {
+  // The extension selects Massif's format, which has whole stacks.
+  const path = join(scratch, 'memory.ms')
+  const args = [`--vgdb-prefix=${join(scratch, 'vgdb')}`, `--pid=${pid}`, 'xtmemory', path]
+  const { exit, stderr } = await runCommand('vgdb', args, {
+    timeoutMs: COMMAND_MS_MAX,
+    bound: true,
+  })
+  if (exit.code !== 0)
+    throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
+  const mappings = codeMappings(pid)
+  const parser = new MemoryTreeParser(
+    (address) => mappings.find(({ start, end }) => address >= start && address < end)?.path ?? '',
+  )
+  for await (const line of createInterface(createReadStream(path))) parser.take(line)
+  const parsed = parser.end()
+  if (!isLast) return { profiles: parsed, raw: [], warnings: [], intervalBytes: 1 }
+  if (!hasSamples(parsed))
+    throw new UserError('Valgrind saw no call of malloc', { suggestion: USE_MALLOC })
+  const { rules, warnings } = examineExecutables(mappings)
+  const profiles = (await Promise.all(parsed.map(demangled))).map((one) => withOrigins(one, rules))
+  return { profiles, raw: [], warnings, intervalBytes: 1 }
+}
+
+/** The files whose code the process has mapped, except Valgrind's own. */
+function codeMappings(pid: number): Mapping[] {
+  const lines = readText(`/proc/${pid}/maps`).matchAll(/^(\w+)-(\w+) r.x. \S+ \S+ \d+ +(\/.*)$/gm)
+  return [...lines]
+    .map(([, start, end, path = '']) => ({
+      start: Number(`0x${start}`),
+      end: Number(`0x${end}`),
+      path,
+    }))
+    .filter(({ path }) => !/^(?:massif|vgpreload_\w+)-/.test(objectName(path)))
+}
+
+function examineExecutables(mappings: readonly Mapping[]): {
+  readonly rules: ReadonlyMap<string, OriginRule>
+  readonly warnings: Warning[]
+} {
+  const rules = new Map<string, OriginRule>()
+  const warnings: Warning[] = []
+  for (const path of new Set(mappings.map((one) => one.path))) {
+    const file = objectName(path)
+    using elf = layerOf({ name: 'main', file }) === 'own' ? ElfFile.open(path) : undefined
+    if (elf === undefined) continue
+    rules.set(file, originRule(elf))
+    const [, ...names] = OWN_ALLOCATOR.exec(elf.section('.rodata').toString('latin1')) ?? []
+    if (names.length > 0) {
+      const message = `${file} contains ${names.join('')}, whose memory is missing unless it is called as malloc`
+      warnings.push({ code: 'own-allocator', message, advice: USE_MALLOC })
+    }
+    if (!elf.sections.has('.symtab')) {
+      const message = `${file} is stripped, so most of its functions have no names`
+      warnings.push({ code: 'stripped', message, advice: 'Use a build with symbols.' })
+    }
+  }
+  return { rules, warnings }
+}
+
+function withOrigins(profile: Profile, rules: ReadonlyMap<string, OriginRule>): Profile {
+  return regroup(profile.title, profile.kind, [profile], {
+    frame: (frame) => ({ ...frame, layer: rules.get(frame.file)?.(frame) ?? frame.layer }),
+  })
+}
+
+/** With `--quiet`, Valgrind logs only its complaints. */
+function failureAdvice(scratch: string): string {
+  const complaint = readdirSync(scratch)
+    .filter((name) => name.startsWith('log.'))
+    .flatMap((name) => readText(join(scratch, name)).split('\n'))
+    .map((line) => line.replace(/^(?:==|--)\d+(?:==|--)/, '').trim())
+    .find((line) => line !== '')
+  const quote = complaint === undefined ? '' : ` It logged: ${complaint}`
+  return `The member ran under Valgrind, which may be the cause.${quote}`
+}

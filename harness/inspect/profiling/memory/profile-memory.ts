@@ -1,0 +1,137 @@
+/** `flamegraph --memory`: chooses the profiler of a member's runtime, starts the members for it, and lets it watch one. */
+import { basename } from 'node:path'
+import { formatBytes } from '../../../../analysis/formatting/format.ts'
+import { hasSamples } from '../../../../analysis/readers/profiles/profile.ts'
+import { EXIT_CODES } from '../../../../analysis/records/exit-codes.ts'
+import { nodeIndex } from '../../../cluster/processes/tool-launch.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
+import { refuse } from '../../../machine/option.ts'
+import { sampleCommand } from '../../../subjects/sample-command.ts'
+import { library as serfLibrary } from '../../../subjects/serf/library.ts'
+import type { Subject } from '../../../subjects/subject.ts'
+import type { CaptureObserver } from '../../capture/capture-progress.ts'
+import type { CaptureOptions, Capturing, Watched } from '../../capture/record-capture.ts'
+import type { Target } from '../../target/target.ts'
+import {
+  openTargetOrCluster,
+  subjectOf,
+  type TargetOrClusterOptions,
+} from '../../target/target-or-cluster.ts'
+import { type Runtime, runtimeOf } from '../process-runtime.ts'
+import { jvmProfiler } from './jvm-heap.ts'
+import type { MemoryProfiled, MemoryProfiler } from './memory-profiler.ts'
+import { valgrindProfiler } from './native-heap.ts'
+import { nodeProfiler } from './node-heap.ts'
+import { goProfiler } from './pprof-endpoint.ts'
+
+type Options = CaptureOptions & TargetOrClusterOptions
+
+export type MemoryCapture = Watched<MemoryProfiled> & {
+  readonly profiler: MemoryProfiler
+  /** It has stopped, unless it was running before. */
+  readonly inspected: Target
+}
+
+export async function profileMemory(
+  capture: Capturing,
+  given: Options,
+  observer: CaptureObserver,
+): Promise<MemoryCapture> {
+  const note = (text: string): void => observer.note(text)
+  // It is opened only once, because that may build it.
+  const subject = given.request.subject && (await subjectOf({ ...given, note }, 'profiling'))
+  const options = subject ? { ...given, request: { subject } } : given
+  await using scratch = await temporaryFolder()
+  const profiler = subject
+    ? await profilerFor(subject, { ...options, note }, scratch.path)
+    : nodeProfiler()
+  const first = await watchWith(profiler, capture, options)
+  const { coarser, intervalBytes } = first.seen
+  // A second cluster must not hide what went wrong in the first.
+  const { exits, crashes, violations } = capture.head
+  if (!coarser || first.outcome !== 'complete' || exits || crashes || violations) return first
+  note(`The heap is too large for a sample every ${formatBytes(intervalBytes)}. Starting again.`)
+  return await watchWith(coarser, capture, options)
+}
+
+async function watchWith(
+  profiler: MemoryProfiler,
+  capture: Capturing,
+  options: Options,
+): Promise<MemoryCapture> {
+  const launcher = { name: profiler.name, attaches: true, launch: () => profiler.launch }
+  try {
+    await using target = await capture.open(options, launcher)
+    if (!target.isOurs) requireAttachable(target.pid)
+    await capture.warmUp(target)
+    const attach = () => profiler.watch(target, options)
+    const watched = await capture.watch('profiling memory', target, attach, undefined)
+    if (watched.outcome === 'target-ended' && !hasSamples(watched.seen.profiles)) {
+      throw new UserError(`process ${target.pid} exited before its memory could be read`, {
+        suggestion: 'Use a shorter --duration.',
+      })
+    }
+    const warnings = [...target.warnings(), ...watched.seen.warnings]
+    return { ...watched, seen: { ...watched.seen, warnings }, profiler, inspected: target }
+  } catch (error) {
+    const advice = profiler.failureAdvice?.()
+    const isFailure = error instanceof UserError && error.exitCode === EXIT_CODES.error
+    if (!isFailure || !advice || options.signal.aborted) throw error
+    throw new UserError(`${error.message}. ${advice}`, {
+      suggestion: error.suggestion,
+      cause: error,
+    })
+  }
+}
+
+async function profilerFor(
+  subject: Subject,
+  options: Options & { readonly note: (text: string) => void },
+  scratch: string,
+): Promise<MemoryProfiler> {
+  const { name, adapted, isBuiltIn } = subject.program
+  if (adapted?.adapter.pprof !== undefined) return goProfiler()
+  const runtime = await runtimeOfSubject(subject, options.signal)
+  if (runtime === 'node') return nodeProfiler()
+  if (runtime === 'jvm') return await jvmProfiler(scratch, options.note)
+  if (runtime === 'native') return await valgrindProfiler(scratch)
+  if (runtime === 'python') {
+    refuse(
+      `cannot profile the memory of ${name}: Python has no profiler that swimbench can read`,
+      'Use tracemalloc or memray in the program. swimbench run shows how much memory the members use.',
+    )
+  }
+  refuse(
+    `cannot profile the memory of ${name}: it is a Go program without a known pprof endpoint`,
+    isBuiltIn && name === serfLibrary.name
+      ? `The Serf agent has none. Profile the library instead: swimbench flamegraph serf@${serfLibrary.pinned} --memory`
+      : 'Serve net/http/pprof in the program, and name its port in an adapter, as in `pprof: 6060`. See docs/reference/adapters.md.',
+  )
+}
+
+/** A wrapper hides the runtime, so unless the command names it, one member is started to find out. */
+async function runtimeOfSubject(subject: Subject, signal: AbortSignal): Promise<Runtime> {
+  const { file, args } = sampleCommand(subject.program, subject.protocol)
+  if (subject.program.isOurs || nodeIndex([file, ...args]) >= 0) return 'node'
+  if (basename(file) === 'java') return 'jvm'
+  const alone = { request: { subject }, nodes: 1, join: [], probeIntervalMs: undefined, signal }
+  await using member = await openTargetOrCluster(alone)
+  return runtimeOf(member.pid)
+}
+
+const RUNNING_REMEDIES: Readonly<Record<Exclude<Runtime, 'node'>, string>> = {
+  go: 'If it serves pprof: curl -o heap.pprof http://HOST:PORT/debug/pprof/heap && swimbench flamegraph heap.pprof',
+  jvm: 'Let swimbench start it: pass its command or adapter instead of an address or --pid.',
+  native: 'Let swimbench start it: pass its command or adapter instead of an address or --pid.',
+  python: 'Use tracemalloc or memray in the program.',
+}
+
+function requireAttachable(pid: number): void {
+  const runtime = runtimeOf(pid)
+  if (runtime === 'node') return
+  refuse(
+    `cannot profile the memory of process ${pid}: --memory attaches to a running process only if it is Node.js`,
+    RUNNING_REMEDIES[runtime],
+  )
+}
