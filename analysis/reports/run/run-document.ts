@@ -85,7 +85,11 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     costTable(record),
     { kind: 'numbers', numbers: headline },
     // After a crash the slowest probes are those to the dead member, which need no explanation.
-    hasCrashes ? undefined : textOf(causeSummary(record.slowest)),
+    hasCrashes
+      ? undefined
+      : textOf(
+          causeSummary(record.slowest, { nodes: record.config.nodes, peers: record.peers?.count }),
+        ),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
     warningsOf(record.warnings),

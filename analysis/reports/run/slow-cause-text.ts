@@ -1,5 +1,11 @@
 /** Puts the causes of the slowest probes into words: each one, and the member that cost the most time as a line of the summary. */
 import { formatDuration } from '../../formatting/format.ts'
+import {
+  type ClusterSize,
+  type Delayed,
+  delayGroups,
+  lostS,
+} from '../../metrics/latency/causes/delaying-members.ts'
 import { STALL_NS_MIN } from '../../metrics/latency/causes/observations.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
 import type { CauseKind, SlowCause } from '../../records/slow-cause.ts'
@@ -31,22 +37,16 @@ const STATES: Readonly<Partial<Record<CauseKind, string>>> = {
   throttled: 'was throttled by its CPU quota',
 }
 
-type Delayed = SlowCycle & { readonly cause: SlowCause }
-
 /**
- * `7 of the 10 slowest probes went to node-4, which was blocked, and lost 420 ms`. Probes are grouped by member, whatever
- * their cause, and the group that lost the most time is named. Undefined for a record without causes.
+ * `7 of the 10 slowest probes went to node-4, which was blocked, and lost 420 ms`. It names the member that lost the most
+ * time, of those that have a known cause or more slow probes than chance explains. Undefined for a record without causes.
  */
-export function causeSummary(slowest: readonly SlowCycle[]): string | undefined {
+export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): string | undefined {
   if (slowest.every(({ cause }) => cause === undefined)) return undefined
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
-  // The sort is stable, so a tie goes to the target of the slower probe.
-  const [worst] = [...new Set(delayed.flatMap(placesOf))]
-    .map((place) => ({ place, cycles: delayed.filter((cycle) => placesOf(cycle).includes(place)) }))
-    .sort((one, other) => lostS(other.cycles) - lostS(one.cycles))
-  if (worst === undefined)
+  if (delayed.length === 0)
     return `no probe was delayed by ${formatDuration(STALL_NS_MIN / 1e9)} or more`
-  const { place: member, cycles } = worst
+  const [{ member, cycles } = { member: undefined, cycles: delayed }] = delayGroups(delayed, size)
   const probes =
     slowest.length === 1
       ? 'the slowest probe'
@@ -55,6 +55,8 @@ export function causeSummary(slowest: readonly SlowCycle[]): string | undefined 
     lostS(cycles) > 0
       ? ` and lost ${formatDuration(lostS(cycles))}${cycles.length > 1 ? ' in all' : ''}`
       : ''
+  if (member === undefined)
+    return `${probes} ${cycles.length > 1 ? 'were' : 'was'} delayed${lost}; the cause is unknown, and no member stands out`
   if (member === null) return `${probes} waited for the network${lost}`
   const directions = [
     ...(cycles.some(({ target }) => target === member) ? ['went to'] : []),
@@ -67,14 +69,4 @@ export function causeSummary(slowest: readonly SlowCycle[]): string | undefined 
   if (main === undefined) return `${subject}${lost}; the cause is unknown`
   const [state, { length }] = main
   return `${subject}, which ${state}${length < cycles.length ? ` in ${length} of them` : ''}${lost && `,${lost}`}`
-}
-
-/** The members that may have delayed a probe. Null stands for the network. */
-function placesOf({ cause, agent, target }: Delayed): (string | null)[] {
-  if (cause.kind !== 'unknown') return [cause.member]
-  return cause.delayedBy === undefined ? [target, agent] : [cause.delayedBy]
-}
-
-function lostS(cycles: readonly Delayed[]): number {
-  return cycles.reduce((sum, { cause, answerS }) => sum + (cause.delayS ?? answerS ?? 0), 0)
 }

@@ -3,7 +3,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { SlowCycle } from '../../../../analysis/records/run-record.ts'
 import type { CauseKind } from '../../../../analysis/records/slow-cause.ts'
-import { causeSummary } from '../../../../analysis/reports/run/slow-cause-text.ts'
+import { causeSummary as summaryAmong } from '../../../../analysis/reports/run/slow-cause-text.ts'
+
+const causeSummary = (slowest: readonly SlowCycle[]) => summaryAmong(slowest, { nodes: 4 })
 
 const CYCLE: SlowCycle = {
   agent: 'a',
@@ -46,12 +48,65 @@ test('it names the member that lost the most time, not the commonest cause', () 
   )
 })
 
-test('probes of unknown cause count for the member that they share', () => {
-  const slowest = ['b', 'c', 'd'].flatMap((target) => lost(0.05, target, { kind: 'unknown' }))
+/** Probes of unknown cause, such as `ab` from a to b. */
+const between = (pairs: string, delayS = 0.05): SlowCycle[] =>
+  pairs.split(' ').map(([agent = '', target = '']) => ({
+    ...CYCLE,
+    agent,
+    target,
+    cause: { kind: 'unknown', member: null, evidence: '', delayS },
+  }))
+
+test('probes of unknown cause name a member only if it has clearly more than chance gives it', () => {
+  assert.match(causeSummary(between('ab ac ad bc bd cd ba cb dc da')) ?? '', /no member stands out/)
+  assert.match(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /no member stands out/)
   assert.equal(
-    causeSummary(slowest),
-    '3 of the 3 slowest probes came from a and lost 150 ms in all; the cause is unknown',
+    causeSummary(between('ad bd cd ad bd cd ad bc da ab')),
+    '7 of the 10 slowest probes went to d and lost 350 ms in all; the cause is unknown',
   )
+  assert.match(
+    causeSummary([...between('ad bd cd ad'), ...between('ab bc ca ba cb ac', 0.001)]) ?? '',
+    /^4 of the 10 slowest probes went to d and lost 200 ms/,
+  )
+})
+
+test('the only real member among scripted peers is not named for sending every probe', () => {
+  const summary = summaryAmong(between('ab ac ad ae af ag ah ai aj ak'), { nodes: 1, peers: 100 })
+  assert.match(summary ?? '', /no member stands out/)
+})
+
+test('a known cause names its member, without the probes that it took part in by chance', () => {
+  assert.equal(
+    causeSummary([...lost(0.06, 'd', { kind: 'gc', member: 'd' }), ...between('ad da ab bc ca')]),
+    '1 of the 6 slowest probes went to d, which was collecting garbage, and lost 60.0 ms',
+  )
+})
+
+test('random probes name a member in fewer than one run of twenty', () => {
+  let state = 1
+  const below = (count: number): number => {
+    state = (state * 48_271) % 2_147_483_647
+    return state % count
+  }
+  for (const nodes of [2, 3, 4, 8, 20]) {
+    const randomCycle = (): SlowCycle => {
+      const agent = below(nodes)
+      const ends = [agent, (agent + 1 + below(nodes - 1)) % nodes].map(String)
+      const delayedBy = ends[below(4)]
+      const cause = { kind: 'unknown', member: null, evidence: '', delayS: 2 ** below(7) } as const
+      const [from = '', to = ''] = ends
+      return {
+        ...CYCLE,
+        agent: from,
+        target: to,
+        cause: { ...cause, ...(delayedBy && { delayedBy }) },
+      }
+    }
+    const named = Array.from({ length: 500 }, () =>
+      summaryAmong(Array.from({ length: 10 }, randomCycle), { nodes }),
+    ).filter((text) => !text?.endsWith('stands out'))
+    assert.ok(named.length < 25, `${named.length} of 500 runs with ${nodes} members`)
+  }
 })
 
 test("the network's delays count for no member", () => {
@@ -64,7 +119,7 @@ test("the network's delays count for no member", () => {
 test('it says so when no cause is known or no probe was delayed, and nothing for an older record', () => {
   assert.equal(
     causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
-    '2 of the 3 slowest probes went to b and lost 20.0 ms in all; the cause is unknown',
+    '2 of the 3 slowest probes were delayed and lost 20.0 ms in all; the cause is unknown, and no member stands out',
   )
   assert.equal(causeSummary(cycles(3, null)), 'no probe was delayed by 500 µs or more')
   assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])
