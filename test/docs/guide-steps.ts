@@ -124,6 +124,13 @@ export const STEPS: readonly (Step | Unrun)[] = [
     prints: PROFILE,
   },
   {
+    command: /^flamegraph .*--memory/,
+    set: '--peers 50 --duration 1s',
+    swap: { 'memberlist@v0.7.0': 'memberlist' },
+    needs: ['memberlist'],
+    prints: /^Memory in use$/m,
+  },
+  {
     command: /^flamegraph .*--peers/,
     set: ROLLOUT,
     swap: { '.': 'memberlist', '--open': '' },

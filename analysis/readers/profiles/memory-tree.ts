@@ -2,100 +2,85 @@
  * Reads the report of Valgrind's `--xtree-memory` in Massif's format. It has one tree for each measure. A tree starts at
  * the callers of malloc, and each further level of indentation is a caller of the line above it.
  */
-import { nativeName, objectName } from './frame-name.ts'
+import { nativeName } from './frame-name.ts'
 import type { Profile } from './profile.ts'
-import { type FrameInput, ProfileBuilder } from './profile-builder.ts'
+import { ProfileBuilder } from './profile-builder.ts'
 
-type Call = {
-  readonly address: number
-  readonly name: string
-  /** The source file, or the object if it has no debug information. */
-  readonly path: string
-  /** The part of its value that none of its callers has claimed so far. */
-  rest: number
-}
+type Measure = { readonly kind: 'heap' | 'allocations'; readonly isBytes: boolean }
 
-type Measure = readonly ['heap' | 'allocations', 'bytes' | 'blocks']
+export type Call = { readonly address: number; readonly name: string }
+
+/** One measure of one stack. Its calls start with the innermost. */
+export type MeasuredStack = Measure & { readonly value: number; readonly calls: readonly Call[] }
+
+/** What Valgrind leaves out about an address: the name of its object, and the functions inlined there, innermost first. */
+export type CallSite = { readonly file: string; readonly inlined: readonly string[] }
 
 const MEASURES: ReadonlyMap<string, Measure> = new Map([
-  ['curB', ['heap', 'bytes']],
-  ['curBk', ['heap', 'blocks']],
-  ['totB', ['allocations', 'bytes']],
-  ['totBk', ['allocations', 'blocks']],
+  ['curB', { kind: 'heap', isBytes: true }],
+  ['curBk', { kind: 'heap', isBytes: false }],
+  ['totB', { kind: 'allocations', isBytes: true }],
+  ['totBk', { kind: 'allocations', isBytes: false }],
 ])
-const NODE = /^( *)n\d+: (\d+) (.*)$/
-const CALL = /^0x([\dA-F]+): (.*?)(?: \((?:in ([^()]*)|([^()]*):\d+)\))?$/
+const NODE = /^( *)n\d+: (\d+) (.*)$/gm
+const CALL = /^0x([\dA-F]+): (.*?)(?: \((?:in [^()]*|[^()]*:\d+)\))?$/
 /** Rust reaches malloc through these. They would be the top of every stack. */
 const ALLOCATOR =
-  /^<?(?:alloc::(?:raw_vec|alloc)::|std::alloc::|(?:__rustc(?:\[\w+\])?::)?__r(?:ust|dl|g)_(?:re)?alloc)| as core::alloc::/
-const STANDARD_SOURCE = /^\/(?:rustc|rust\/deps|usr\/include|usr\/lib\/gcc)\//
-const CRATE_SOURCE = /\/registry\/src\/[^/]+\/([\w-]+?)-\d+\.\d+\.\d+[^/]*\//
+  /^<?(?:alloc::(?:raw_vec|alloc)::|std::alloc::|(?:__rustc::)?__r(?:ust|dl|g)_(?:re)?alloc)| as core::alloc::/
 
-export class MemoryTreeParser {
-  readonly #objectAt: (address: number) => string
-  readonly #builders = {
+export function parseMemoryTree(text: string): MeasuredStack[] {
+  const stacks: MeasuredStack[] = []
+  // The path to the current line. `rest` is the part of a call's value that none of its callers has claimed so far.
+  const path: (Call & { rest: number })[] = []
+  let measure: Measure | undefined
+  const closeFrom = (depth: number): void => {
+    for (; path.length > depth; path.pop()) {
+      const value = path.at(-1)?.rest ?? 0
+      if (value > 0 && measure !== undefined) stacks.push({ ...measure, value, calls: [...path] })
+    }
+  }
+  for (const [, indent = '', digits, label = ''] of text.matchAll(NODE)) {
+    closeFrom(Math.max(0, indent.length - 1))
+    if (indent === '') {
+      measure = MEASURES.get(label.split(' ', 1).join())
+      continue
+    }
+    const [, address = '0', name = '???'] = CALL.exec(label) ?? []
+    const callee = path.at(-1)
+    if (callee !== undefined) callee.rest -= Number(digits)
+    path.push({ address: Number(`0x${address}`), name, rest: Number(digits) })
+  }
+  closeFrom(0)
+  return stacks
+}
+
+/** Live memory, and all allocations since the start. */
+export function memoryTreeProfiles(
+  stacks: readonly MeasuredStack[],
+  sites: ReadonlyMap<number, CallSite>,
+): Profile[] {
+  const builders = {
     heap: new ProfileBuilder('heap'),
     allocations: new ProfileBuilder('allocations'),
   }
-  #measure: Measure | undefined
-  /** The path to the current line, innermost call first. */
-  readonly #calls: Call[] = []
-
-  /** `objectAt` gives the path of the executable or library that contains an address. */
-  constructor(objectAt: (address: number) => string) {
-    this.#objectAt = objectAt
+  for (const { kind, isBytes, value, calls } of stacks) {
+    const frames = calls.flatMap(({ address, name }) => {
+      const { file = '', inlined = [] } = sites.get(address) ?? {}
+      // An inlined Rust function may be named without its path, but with type arguments that fill lines.
+      const plain = inlined.map((symbol) => symbol.replace(/^([\w{}#]+)<.*/s, '$1'))
+      return [...plain, name].map((symbol) => ({ name: functionName(symbol), file, line: 0 }))
+    })
+    const callers = frames.slice(frames.findLastIndex(({ name }) => ALLOCATOR.test(name)) + 1)
+    const builder = builders[kind]
+    const ids = (callers.length > 0 ? callers : frames).map((frame) => builder.frame(frame))
+    const thread = builder.thread('')
+    thread.hit(thread.stack(ids.reverse()), isBytes ? value : 0, isBytes ? 0 : value)
   }
+  return Object.values(builders).map((builder) =>
+    builder.build({ title: '', unit: 'bytes', counts: 'samples', durationS: undefined }),
+  )
+}
 
-  take(line: string): void {
-    const [, indent, digits, text = ''] = NODE.exec(line) ?? []
-    if (indent === undefined) return
-    this.#closeFrom(Math.max(0, indent.length - 1))
-    if (indent === '') this.#measure = MEASURES.get(text.split(' ', 1).join())
-    if (indent === '' || this.#measure === undefined) return
-    const [, address = '0', name = '???', object, source] = CALL.exec(text) ?? []
-    const callee = this.#calls.at(-1)
-    if (callee !== undefined) callee.rest -= Number(digits)
-    const path = source ?? object ?? ''
-    this.#calls.push({ address: Number(`0x${address}`), name, path, rest: Number(digits) })
-  }
-
-  /** Live memory, and all allocations since the start. */
-  end(): Profile[] {
-    this.#closeFrom(0)
-    return Object.values(this.#builders).map((builder) =>
-      builder.build({ title: '', unit: 'bytes', counts: 'samples', durationS: undefined }),
-    )
-  }
-
-  /** Ends the calls from this depth on. What none of their callers has claimed belongs to a stack that starts with them. */
-  #closeFrom(depth: number): void {
-    for (; this.#calls.length > depth; this.#calls.pop()) {
-      const rest = this.#calls.at(-1)?.rest ?? 0
-      if (rest <= 0 || this.#measure === undefined) continue
-      const [kind, unit] = this.#measure
-      const builder = this.#builders[kind]
-      const thread = builder.thread('')
-      const node = thread.stack(this.#stack().map((frame) => builder.frame(frame)))
-      thread.hit(node, unit === 'bytes' ? rest : 0, unit === 'blocks' ? rest : 0)
-    }
-  }
-
-  /** Outermost first. As in a CPU profile, inlined code of the standard library counts for the function that has it. */
-  #stack(): FrameInput[] {
-    const outside = this.#calls.slice(
-      this.#calls.findLastIndex(({ name }) => ALLOCATOR.test(name)) + 1,
-    )
-    const calls = outside.length > 0 ? outside : this.#calls
-    return calls
-      .flatMap(({ address, name, path }, at) => {
-        const isInlined = calls[at + 1]?.address === address
-        if (isInlined && STANDARD_SOURCE.test(path)) return []
-        // Debug information names an inlined function without its crate.
-        const crate = isInlined ? CRATE_SOURCE.exec(path)?.[1]?.replaceAll('-', '_') : undefined
-        const plain = name === '???' ? '[unknown]' : nativeName(name) || name
-        const file = objectName(this.#objectAt(address))
-        return { name: crate === undefined ? plain : `${crate}::${plain}`, file, line: 0 }
-      })
-      .reverse()
-  }
+function functionName(symbol: string): string {
+  return symbol === '???' ? '[unknown]' : nativeName(symbol) || symbol
 }

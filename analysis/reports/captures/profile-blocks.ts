@@ -152,7 +152,10 @@ function threadTable(view: ProfileView): Block | undefined {
     sampledAmount(view, thread.busy, thread.busySamples ?? thread.samples),
     sampledAmount(view, thread.waiting, thread.samples),
   ])
-  return tableOf('Threads', { columns, rows }, { ranks: [0, 2, 0, 1], rowsShort: 5 })
+  // Memory does not wait.
+  const count = isTime(view.kind) ? columns.length : -1
+  const table = { columns: columns.slice(0, count), rows: rows.map((row) => row.slice(0, count)) }
+  return tableOf('Threads', table, { ranks: [0, 2, 0, 1], rowsShort: 5 })
 }
 
 function functionColumn<Entry extends Parameters<typeof distinctName>[0]>(all: readonly Entry[]) {

@@ -38,10 +38,13 @@ export async function diffStored(
   }
   const title = `${a.name} → ${b.name}`
   const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
-  const measure = options.isPerSecond ? 'second' : 'share'
+  const hasRates = a.profiles.some(({ kind, durationS }) => kind === 'allocations' && durationS)
   const diffs = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
     if (profileAfter === undefined) return []
+    // Beside its allocations, a capture of memory has views of one moment, which have no rate.
+    const isMoment = hasRates && profileBefore.kind !== 'allocations'
+    const measure = options.isPerSecond && !isMoment ? 'second' : 'share'
     const pair = withMatchingThreads(profileBefore, profileAfter)
     const result = diffProfiles(...pair, { title, measure })
     return result.ok ? [result.diff] : refuse(`cannot compare the profiles: ${result.problem}`)

@@ -17,6 +17,10 @@ import { parseCallgrind } from '../../../analysis/readers/callgrind/parse-callgr
 import { parseGoroutineText } from '../../../analysis/readers/profiles/goroutine-text.ts'
 import { parseJsonProfile } from '../../../analysis/readers/profiles/json-profile.ts'
 import { parseJvmStacks } from '../../../analysis/readers/profiles/jvm-stacks.ts'
+import {
+  memoryTreeProfiles,
+  parseMemoryTree,
+} from '../../../analysis/readers/profiles/memory-tree.ts'
 import { parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
 import { perfStatReport } from '../../../analysis/records/perf-stat-report.ts'
 import { PERF_STAT_CSV } from '../../support/sample-perf-stat.ts'
@@ -38,6 +42,17 @@ export const cpuProfile = stacks(
 export const goroutines = stacks(withLines(sample('goroutines.txt')), (text) => [
   parseGoroutineText(text, ''),
 ])
+export const memoryTree = stacks(
+  [
+    ['curB', 'curBk']
+      .map(
+        (measure) =>
+          `n1: 9 ${measure} : all\n n1: 9 0x1A: keep (a.c:7)\n  n0: 5 0x2B: main (in /a)\n`,
+      )
+      .join(''),
+  ],
+  (text) => memoryTreeProfiles(parseMemoryTree(text), new Map()),
+)
 export const profLog = stacks(
   [sample('prof-log.json')],
   (text) => [parseProfLog(text, { title: '', thread: 'main' })],

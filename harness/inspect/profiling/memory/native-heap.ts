@@ -1,12 +1,16 @@
 /** The memory of a C, C++ or Rust program. Valgrind's Massif replaces malloc, and records the stack of every call. */
-import { createReadStream, readdirSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { objectName } from '../../../../analysis/readers/profiles/frame-name.ts'
 import { layerOf } from '../../../../analysis/readers/profiles/layers.ts'
-import { MemoryTreeParser } from '../../../../analysis/readers/profiles/memory-tree.ts'
-import { hasSamples, type Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import {
+  type CallSite,
+  memoryTreeProfiles,
+  parseMemoryTree,
+} from '../../../../analysis/readers/profiles/memory-tree.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { runCommand } from '../../../machine/command.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
@@ -14,12 +18,17 @@ import { UserError } from '../../../machine/errors.ts'
 import { readText } from '../../../machine/process-info.ts'
 import { callgrindAvailability } from '../../../machine/tools/callgrind.ts'
 import { requireAvailable } from '../../../machine/tools/tool.ts'
-import { demangled } from '../symbols/binutils.ts'
+import { demangled, inlinedFunctions } from '../symbols/binutils.ts'
 import { ElfFile } from '../symbols/elf-file.ts'
 import { type OriginRule, originRule } from '../symbols/own-code.ts'
 import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
 
-type Mapping = { readonly start: number; readonly end: number; readonly path: string }
+type Mapping = {
+  readonly start: number
+  readonly end: number
+  readonly offset: number
+  readonly path: string
+}
 
 const COMMAND_MS_MAX = 120_000
 const USE_MALLOC = "Build the program with the system's malloc, linked dynamically."
@@ -33,8 +42,8 @@ export async function valgrindProfiler(scratch: string): Promise<MemoryProfiler>
     'valgrind',
     // A user's .valgrindrc and VALGRIND_OPTS are meant for other tools.
     '--command-line-only=yes',
-    ...['--tool=massif', '--xtree-memory=full', '--depth=100', '--read-inline-info=yes'],
-    ...['--fullpath-after=', '--trace-children=yes', '--fair-sched=yes', '--quiet'],
+    ...['--tool=massif', '--xtree-memory=full', '--depth=100', '--read-inline-info=no'],
+    ...['--trace-children=yes', '--fair-sched=yes', '--quiet'],
     // Massif's own snapshots and its reports at the exit are not used.
     ...['--peak-inaccuracy=100', '--detailed-freq=1000000'],
     ...['--massif-out-file=/dev/null', '--xtree-memory-file=/dev/null'],
@@ -66,26 +75,44 @@ async function readValgrind(
   if (exit.code !== 0)
     throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
   const mappings = codeMappings(pid)
-  const parser = new MemoryTreeParser(
-    (address) => mappings.find(({ start, end }) => address >= start && address < end)?.path ?? '',
-  )
-  for await (const line of createInterface(createReadStream(path))) parser.take(line)
-  const parsed = parser.end()
-  if (!isLast) return { profiles: parsed, raw: [], warnings: [], intervalBytes: 1 }
-  if (!hasSamples(parsed))
+  const stacks = parseMemoryTree(await readFile(path, 'utf8'))
+  if (isLast && stacks.length === 0)
     throw new UserError('Valgrind saw no call of malloc', { suggestion: USE_MALLOC })
+  const addresses = new Set(stacks.flatMap(({ calls }) => calls.map(({ address }) => address)))
+  const parsed = memoryTreeProfiles(stacks, await callSites([...addresses], mappings))
   const { rules, warnings } = examineExecutables(mappings)
   const profiles = (await Promise.all(parsed.map(demangled))).map((one) => withOrigins(one, rules))
   return { profiles, raw: [], warnings, intervalBytes: 1 }
 }
 
+/** Inlined functions are looked up as for perf. Valgrind cannot name those of a program with link-time optimization. */
+async function callSites(
+  addresses: readonly number[],
+  mappings: readonly Mapping[],
+): Promise<Map<number, CallSite>> {
+  const sites = new Map<number, CallSite>()
+  for (const { start, end, offset, path } of mappings) {
+    const file = objectName(path)
+    const inside = addresses.filter((address) => address >= start && address < end)
+    const isSystem = layerOf({ name: 'main', file }) === 'stdlib'
+    using elf = isSystem || inside.length === 0 ? undefined : ElfFile.open(path)
+    const linkedAt = (address: number): number => elf?.addressOf(address - start + offset) ?? 0
+    const hasDebugInfo = elf?.sections.has('.debug_info')
+    const inlined = await inlinedFunctions(path, hasDebugInfo ? inside.map(linkedAt) : [])
+    for (const address of inside)
+      sites.set(address, { file, inlined: inlined.get(linkedAt(address)) ?? [] })
+  }
+  return sites
+}
+
 /** The files whose code the process has mapped, except Valgrind's own. */
 function codeMappings(pid: number): Mapping[] {
-  const lines = readText(`/proc/${pid}/maps`).matchAll(/^(\w+)-(\w+) r.x. \S+ \S+ \d+ +(\/.*)$/gm)
+  const lines = readText(`/proc/${pid}/maps`).matchAll(/^(\w+)-(\w+) r.x. (\w+) \S+ \d+ +(\/.*)$/gm)
   return [...lines]
-    .map(([, start, end, path = '']) => ({
+    .map(([, start, end, offset, path = '']) => ({
       start: Number(`0x${start}`),
       end: Number(`0x${end}`),
+      offset: Number(`0x${offset}`),
       path,
     }))
     .filter(({ path }) => !/^(?:massif|vgpreload_\w+)-/.test(objectName(path)))

@@ -15,11 +15,16 @@ import { sourceLocator } from '../source-maps.ts'
 import type { MemoryProfiled, MemoryProfiler } from './memory-profiler.ts'
 import { type MemorySampling, samplerOptions, samplingEnvironment } from './sampling-environment.ts'
 
-type HeapNode = { readonly children: readonly object[] }
+type HeapNode = {
+  readonly callFrame: { readonly functionName: string; readonly url?: string }
+  readonly id: number
+  readonly selfSize: number
+  readonly children: readonly HeapNode[]
+}
 
 const BUFFERS = '(Buffers and ArrayBuffers, outside the heap)'
 
-const INTERVAL_BYTES = 8192
+const INTERVAL_BYTES = 4096
 const ALLOCATIONS_MS_MAX = 3000
 
 const STARTED_LATE: Warning = {
@@ -120,7 +125,10 @@ export async function readNodeSamples(
       profile: { head: HeapNode }
     }
     const buffers = kind === 'heap' ? [await buffersOf(thread)] : []
-    const head = { ...profile.head, children: [...profile.head.children, ...buffers] }
+    const head = {
+      ...profile.head,
+      children: [...profile.head.children.map(withBuiltInsCharged), ...buffers],
+    }
     const parsed = heapProfileOf({ head }, { thread: thread.name, locate })
     const name = `${threadFileName(thread)}-${kind}.heapprofile`
     return { parsed, raw: { name, content: JSON.stringify(profile) } }
@@ -130,8 +138,22 @@ export async function readNodeSamples(
   return { profiles: mergeProfiles('', profiles), raw: results.map(({ raw }) => raw) }
 }
 
+/** What V8's built-in functions allocate, such as `push` or `JSON.parse`, counts for the script that calls them. */
+export function withBuiltInsCharged(node: HeapNode): HeapNode {
+  const children = node.children.map(withBuiltInsCharged)
+  if (!node.callFrame.url) return { ...node, children }
+  let { selfSize } = node
+  const takeFrom = (child: HeapNode): HeapNode => {
+    if (child.callFrame.url) return child
+    selfSize += child.selfSize
+    return { ...child, selfSize: 0, children: child.children.map(takeFrom) }
+  }
+  const rest = children.map(takeFrom)
+  return { ...node, selfSize, children: rest }
+}
+
 /** The sampler sees only the small objects that refer to this memory, so it gets a node of its own. */
-async function buffersOf(thread: InspectedThread): Promise<object> {
+async function buffersOf(thread: InspectedThread): Promise<HeapNode> {
   const expression = 'process.memoryUsage().arrayBuffers'
   const { result } = (await thread.call('Runtime.evaluate', { expression })) as {
     result: { value?: number }

@@ -14,11 +14,16 @@ import { boundSockets, heldBy } from '../../../machine/port-owner.ts'
 import { pidsOfTree } from '../../../machine/process-tree.ts'
 import { NEVER, waitFor } from '../../../machine/wait.ts'
 import { isGzip } from '../../../records/syscalls/capture-bytes.ts'
+import type { Adapter } from '../../../subjects/adapter.ts'
+import { GO_PROFILES } from '../../../subjects/memberlist/go-member.ts'
 import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
 import { samplingEnvironment } from './sampling-environment.ts'
 
-/** It gives a megabyte 256 samples, and costs little CPU time. Go's own default is 512 KiB. */
-const INTERVAL_BYTES = 4096
+/**
+ * Our own members are built here, and take a sample every 4 KiB. Others record every allocation, because an old Go
+ * applies any other rate only after the first megabytes: Consul 1.7.3 showed a seventh of its heap.
+ */
+const INTERVAL_BYTES = { ours: 4096, others: 1 } as const
 const ANSWER_MS_MAX = 30_000
 const RETRY_MS = 250
 const ATTEMPTS_MAX = 12
@@ -26,12 +31,13 @@ const PROFILE_BYTES_MAX = 32 * 1024 ** 2
 /** Writing a profile takes more than a megabyte, which the next one would show. */
 const PROFILER = /^(?:runtime\/pprof\.|net\/http\/pprof\.|main\.serveProfiles$)/
 
-export function goProfiler(): MemoryProfiler {
+export function goProfiler({ pprof }: Adapter): MemoryProfiler {
+  const intervalBytes = INTERVAL_BYTES[pprof === GO_PROFILES.pprof ? 'ours' : 'others']
   return {
     name: 'pprof',
     version: '',
     launch: {
-      environment: samplingEnvironment({ intervalBytes: INTERVAL_BYTES, nodeView: 'heap' }),
+      environment: samplingEnvironment({ intervalBytes, nodeView: 'heap' }),
     },
     // After Ctrl-C, the last profiles are still fetched.
     watch: (target, { signal }) =>
@@ -67,7 +73,7 @@ export async function readPprofEndpoint(
       { name: 'go-heap.pb.gz', content: heap },
       { name: 'go-goroutine.pb.gz', content: goroutines },
     ]
-    // A program may set its own rate, and Go before 1.20 ignores ours.
+    // A program may set its own rate, and Go 1.17 to 1.19 ignore ours.
     const intervalBytes = Math.max(1, Number(PprofProfile.decode(unzipped(heap)).period))
     return { profiles, raw, warnings: [], intervalBytes }
   } catch (error) {

@@ -91,7 +91,7 @@ async function profilerFor(
   scratch: string,
 ): Promise<MemoryProfiler> {
   const { name, adapted, isBuiltIn } = subject.program
-  if (adapted?.adapter.pprof !== undefined) return goProfiler()
+  if (adapted?.adapter.pprof !== undefined) return goProfiler(adapted.adapter)
   const runtime = await runtimeOfSubject(subject, options.signal)
   if (runtime === 'node') return nodeProfiler()
   if (runtime === 'jvm') return await jvmProfiler(scratch, options.note)

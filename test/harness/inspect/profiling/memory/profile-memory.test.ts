@@ -1,0 +1,65 @@
+/** The parts of `flamegraph --memory` that need no member. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { foldedStacks, parseFolded } from '../../../../../analysis/readers/profiles/folded.ts'
+import { parseJvmAllocations } from '../../../../../analysis/readers/profiles/jvm-stacks.ts'
+import { watchReadings } from '../../../../../harness/inspect/profiling/memory/memory-profiler.ts'
+import { withBuiltInsCharged } from '../../../../../harness/inspect/profiling/memory/node-heap.ts'
+import type { Target } from '../../../../../harness/inspect/target/target.ts'
+import { cliInProcess } from '../../../../support/cli.ts'
+
+function readings(isAlive: boolean) {
+  const target = { isAlive: () => isAlive } as Target
+  return watchReadings(target, async (isLast) => ({
+    profiles: (['heap', 'allocations'] as const).map((kind) =>
+      parseFolded(`;f ${isLast ? 700 : 300}\n`, {
+        title: '',
+        kind,
+        counts: 'bytes',
+        hasThreads: true,
+      }),
+    ),
+    raw: [],
+    warnings: [],
+    intervalBytes: 1,
+  }))
+}
+
+test('live memory is that at the end, and allocations are those during the capture', async () => {
+  const { profiles } = await (await readings(true)).stop()
+  assert.deepEqual(profiles.map(foldedStacks), [';f 700\n', ';f 400\n'])
+})
+
+test('the first reading does not stand in for a member that has exited', async () => {
+  assert.deepEqual((await (await readings(false)).stop()).profiles, [])
+})
+
+test("a JVM's small live samples stand for an interval each, and large ones for themselves", () => {
+  const stacks = (small: number, large: number) =>
+    `M.small_[j];byte[] ${small}\nM.large_[j];long[] ${large}\n`
+  const live = { samples: stacks(100, 2), intervalBytes: 32_768 }
+  const { threads } = parseJvmAllocations({ bytes: stacks(1600, 8_000_000), live })
+  assert.deepEqual(threads[0]?.tree.self, [0, 100 * (32_768 + 8), 8_000_000])
+})
+
+test("what V8's built-in functions allocate counts for their caller, but not what they call back", () => {
+  const node = (functionName: string, url: string, selfSize: number, children = []) => ({
+    id: 0,
+    callFrame: { functionName, url },
+    selfSize,
+    children,
+  })
+  assert.deepEqual(
+    withBuiltInsCharged(
+      node('keep', 'a.js', 1, [node('map', '', 20, [node('each', 'a.js', 300)])]),
+    ),
+    node('keep', 'a.js', 21, [node('map', '', 0, [node('each', 'a.js', 300)])]),
+  )
+})
+
+test('the flags of time profiles are refused', async () => {
+  for (const flags of [['--off-cpu'], ['--backend', 'perf'], ['--frequency', '99']]) {
+    const { code, stderr } = await cliInProcess(['flamegraph', '--memory', ...flags])
+    assert.deepEqual([code, stderr.includes(flags[0] ?? '')], [2, true], stderr)
+  }
+})
