@@ -6,7 +6,7 @@ import { parseJvmAllocations } from '../../../../../analysis/readers/profiles/jv
 import { watchReadings } from '../../../../../harness/inspect/profiling/memory/memory-profiler.ts'
 import { withBuiltInsCharged } from '../../../../../harness/inspect/profiling/memory/node-heap.ts'
 import type { Target } from '../../../../../harness/inspect/target/target.ts'
-import { cliInProcess } from '../../../../support/cli.ts'
+import { cliInProcess } from '../../../../support/cli-in-process.ts'
 
 function readings(isAlive: boolean) {
   const target = { isAlive: () => isAlive } as Target
