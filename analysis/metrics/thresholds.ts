@@ -7,7 +7,12 @@ import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { isUnfinished } from './capacity/backlog.ts'
-import { CATALOGUE, isUnobserved, type MeasuredFigures } from './comparison/metrics.ts'
+import {
+  CATALOGUE,
+  includesBacklog,
+  isUnobserved,
+  type MeasuredFigures,
+} from './comparison/metrics.ts'
 import { mayHideSuspicions } from './detection/reported-states.ts'
 import { hasCuts, prefixText, whyUnknown } from './updates.ts'
 
@@ -116,7 +121,7 @@ function obstacleTo(metric: string, record: Checked): string | undefined {
   if (isUnobserved(metric, record)) return 'the packet observer missed packets'
   if (/suspicions$/i.test(metric) && 'warnings' in record && mayHideSuspicions(record))
     return 'no member ever reported a suspicion, and probes may have failed'
-  if (metric === 'peers.cpuPerReplaced' && record.peers && isUnfinished(record.peers))
+  if (includesBacklog(metric) && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
   if (isAmongUnanswered(metric, record))
     return 'some pings were never answered, so the latency is unknown'

@@ -3,7 +3,11 @@
 import { plural } from '../formatting/format.ts'
 import { changeText, isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
-import { bisectionQuestion, isOnlyProbable } from '../judgement/verdicts/bisection.ts'
+import {
+  bisectionQuestion,
+  hasUnfinishedCosts,
+  isOnlyProbable,
+} from '../judgement/verdicts/bisection.ts'
 import { decide } from '../judgement/verdicts/decide.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
@@ -29,6 +33,9 @@ const FAILURE_VERBS = {
 const SUSPECTS_NAMED = 8
 const NO_STACK_NOTE =
   'The crash has no stack, so it is only probably the same bug in every commit. To be certain, build with stack traces or a sanitizer.'
+
+const UNFINISHED_NOTE =
+  'Some costs are unfinished, so the commits may differ only in when they do the work.'
 
 /** What the search follows, in words. */
 type Finding = {
@@ -63,6 +70,7 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
   if (isUnexplained && bisection.isIdle && !bisection.error && !soughtFailure(bisection.steps))
     sentences.push(`${IDLE_NOTE}.`)
   if (isOnlyProbable(bisection)) sentences.push(NO_STACK_NOTE)
+  if (isOver && hasUnfinishedCosts(bisection)) sentences.push(UNFINISHED_NOTE)
   const sentence = presentOf(sentences).join(' ')
   return {
     ...decide({ ...bisectionQuestion(bisection), sentence }).headline,

@@ -182,10 +182,7 @@ export async function bisectRequestFrom(
     METRICS.find((one) => one.id === id),
   ) as [Metric, Metric?]
   if (hasPeers) refuseScriptedMetrics([metric.id])
-  // Any other metric needs runs of one length: a commit that shortens the backlog would raise the mean CPU use.
-  const { untilRest: _, ...ofFixedLength } = runs.runOptions
-  const timed = metric.id.startsWith('peers.') ? runs.runOptions : ofFixedLength
-  const runOptions = ableToMeasure(timed, [metric.id])
+  const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
   const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
   return {

@@ -82,6 +82,10 @@ export const GROUPS: readonly Group[] = [
         'CPU time above rest until gossip is at rest again, per replaced peer',
         '/proc',
       ],
+      'peers.scenarioCpu': [
+        'Use of one core at rest, plus all CPU time above that, spread over the planned duration',
+        '/proc',
+      ],
       'peers.backlog': ['From the last change until gossip is at rest', 'Peers'],
       'peers.changesPerSecondMax': [
         'The pace of replacements that gossip carries; only if it was saturated',

@@ -81,7 +81,7 @@ const TABLE = {
   'gossip-saturated':       ['user',      'note',  'keep',    'keep',    'keep',    'keep',    'keep'],
   'overwhelmed':            ['subject',   'note',  'count',   'count',   'keep',    'count',   'keep'],
   'gossip-backlog':         ['user',      'note',  'note',    'keep',    'keep',    'keep',    'keep'],
-  'cost-unfinished':        ['user',      'note',  'note',    'keep',    'keep',    'keep',    'keep'],
+  'cost-unfinished':        ['user',      'note',  'note',    'note',    'keep',    'keep',    'keep'],
   'late-acks':              ['subject',   'note',  'note',    'keep',    'keep',    'keep',    'keep'],
   'updates-unchecked':      ['subject',   'note',  'note',    'keep',    'keep',    'keep',    'keep'],
   'memory-growth':          ['subject',   'note',  'keep',    'keep',    'keep',    'keep',    'keep'],

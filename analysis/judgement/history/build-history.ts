@@ -7,6 +7,7 @@ import {
 } from '../../metrics/comparison/circumstances.ts'
 import { spreadOf } from '../../metrics/comparison/compare-metric.ts'
 import {
+  BACKLOG_METRICS,
   METRICS,
   PEER_METRICS,
   ROLLOUT_METRICS,
@@ -86,7 +87,8 @@ export function buildHistory({
   const areRollouts = chosenGroup.every(
     ({ values }) => values['peers.backlog'] && values['peers.cpuPerReplaced'],
   )
-  const peerIds = areRollouts ? ROLLOUT_METRICS : PEER_METRICS
+  const hasWaited = chosenGroup.some(({ values }) => values['peers.backlog'])
+  const peerIds = areRollouts ? ROLLOUT_METRICS : hasWaited ? BACKLOG_METRICS : PEER_METRICS
   const defaultIds = hasPeers
     ? peerIds
     : usualMetrics(

@@ -1,4 +1,5 @@
 /** The question that a bisection answers. Its ✓ means that the culprit is certain. */
+import { COST_UNFINISHED } from '../../metrics/peers.ts'
 import type { Bisection } from '../../records/bisection.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import { isAmbiguous } from '../failures/failure.ts'
@@ -11,7 +12,9 @@ export function bisectionQuestion(bisection: Bisection): Question {
     return { required: [], objections: [{ mark: 'attention', exitCodes: { always } }] }
   return {
     required: [{ name: 'a culprit', isPresent: !!culprit }],
-    objections: [isOnlyProbable(bisection) && { mark: 'attention' }],
+    objections: [
+      (isOnlyProbable(bisection) || hasUnfinishedCosts(bisection)) && { mark: 'attention' },
+    ],
   }
 }
 
@@ -19,4 +22,9 @@ export function bisectionQuestion(bisection: Bisection): Question {
 export function isOnlyProbable({ outcome, reason, suspects, sought }: Bisection): boolean {
   const isOver = reason === undefined && outcome !== 'interrupted'
   return isOver && suspects.length > 0 && sought?.some(isAmbiguous) === true
+}
+
+/** A commit may then only have moved work into the measured time, or out of it. */
+export function hasUnfinishedCosts({ warnings = [] }: Bisection): boolean {
+  return warnings.some(({ code }) => code === COST_UNFINISHED)
 }

@@ -11,8 +11,8 @@ import type {
 import type { Quantity } from '../../records/quantity.ts'
 import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../statistics/effect.ts'
 import { blockWeights } from './block-weights.ts'
-import { rttSourceConflict } from './measurement-methods.ts'
-import { METRICS } from './metrics.ts'
+import { lacksBacklog, rttSourceConflict } from './measurement-methods.ts'
+import { includesBacklog, METRICS } from './metrics.ts'
 import { meanOnScale, type ScaleTransform, scaleTransformOf } from './scale.ts'
 
 /** The default two-sided significance level. */
@@ -33,7 +33,34 @@ export type MetricEffect = {
   readonly blocks: MetricComparison['blocks']
 }
 
+/**
+ * An unfinished cost is a lower bound, so it cannot show that its side is the cheaper one. Those runs are then left out,
+ * unless the other side was cut short as often, as by one `--duration`.
+ */
 export function effectOf(
+  quantity: Quantity,
+  base: Side,
+  candidate: Side,
+  options: CompareOptions,
+): MetricEffect {
+  const ofAll = estimateEffect(quantity, base, candidate, options)
+  if (ofAll.effect === undefined || !includesBacklog(quantity.id)) return ofAll
+  const isBaseCheaper = ofAll.effect.estimate > 0
+  const [cheaper, dearer] = isBaseCheaper ? [base, candidate] : [candidate, base]
+  const unfinishedIn = ({ runs }: Side): number => runs.filter(lacksBacklog).length
+  if (unfinishedIn(cheaper) <= unfinishedIn(dearer)) return ofAll
+
+  const finished = { ...cheaper, runs: cheaper.runs.filter((run) => !lacksBacklog(run)) }
+  if (finished.runs.length === 0) {
+    const conflict = `the ${isBaseCheaper ? 'base' : 'candidate'}'s cost is only a lower bound`
+    return { ...ofAll, conflict, effect: undefined, blocks: [] }
+  }
+  return isBaseCheaper
+    ? estimateEffect(quantity, finished, candidate, options)
+    : estimateEffect(quantity, base, finished, options)
+}
+
+function estimateEffect(
   quantity: Quantity,
   base: Side,
   candidate: Side,

@@ -31,6 +31,8 @@ const METHODS: Readonly<Record<Exclude<RttSource, 'events'>, string>> = {
 }
 const FORMER_INFERENCE = `${METHODS.inferred}, including connection set-up and background requests`
 
+const UNFINISHED = 'from rest, without the whole backlog'
+
 /** Release 0.6.0 already measured by version 4, but stored 3. */
 function methodVersionOf({ measuredUnder, environment }: RunRecord): number {
   const { methodVersion = 2 } = measuredUnder
@@ -61,7 +63,12 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
 
 function peersMethodOf(peers: PeersRecord): string {
   if (peers.backlogS === undefined) return 'as in 0.7.0, without settling and without the backlog'
-  return isUnfinished(peers) ? 'from rest, without the whole backlog' : 'from rest to rest'
+  return isUnfinished(peers) ? UNFINISHED : 'from rest to rest'
+}
+
+/** Whether a run among peers ended before its backlog did. */
+export function lacksBacklog({ methods }: Pick<RunValues, 'methods'>): boolean {
+  return methods?.peers === UNFINISHED
 }
 
 /** The source of a run's RTT samples. It is derived for records that predate the `rttSource` field. */

@@ -23,7 +23,8 @@ export type MeasuredFigures = Pick<
   | ('detection' | 'falsePositives' | 'cpu' | 'memory' | 'messages' | 'traffic')
 > &
   Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates' | 'resources' | 'counters'>> &
-  Partial<Pick<RunRecord, 'network' | 'measuredUnder' | 'implementation' | 'peers'>>
+  Partial<Pick<RunRecord, 'network' | 'measuredUnder' | 'implementation' | 'peers'>> &
+  Partial<Pick<RunRecord, 'durationS' | 'config'>>
 
 export type Metric = Quantity & {
   /** The value of one run. Null if not measured; undefined if the implementation does not report it. */
@@ -253,6 +254,9 @@ export const CATALOGUE = catalogue([
     'seconds',
     (run) => memberCost(run)?.cpuSPerReplaced,
   ),
+  metric('peers.scenarioCpu', 'CPU use with the backlog', 'share', scenarioCpu, {
+    estimator: 'positive-mean',
+  }),
   peerMetric('backlog', 'backlog after the last change', 'seconds', ({ peers }) =>
     typeof peers?.changedAtS === 'number' ? peers.backlogS : null,
   ),
@@ -329,7 +333,13 @@ export function usualMetrics(hasCrashes: boolean, hasUpdates = false): readonly 
 /** The default metrics among scripted peers, in any scenario. */
 export const PEER_METRICS: readonly string[] = ['cpu.perAgent', 'memory.perAgent']
 /** A run that waits for its backlog has a length of its own, which would dilute a rate such as CPU use. */
+export const BACKLOG_METRICS: readonly string[] = ['peers.scenarioCpu', 'memory.perAgent']
 export const ROLLOUT_METRICS: readonly string[] = ['peers.cpuPerReplaced', 'memory.perAgent']
+
+/** Whether the metric includes the work of the backlog, and is only a lower bound in a run that ended before that. */
+export function includesBacklog(id: string): boolean {
+  return id === 'peers.cpuPerReplaced' || id === 'peers.scenarioCpu'
+}
 
 /** With fewer, the cost of each is lost in the noise of the resting rate. */
 const REPLACED_MIN = 20
@@ -341,7 +351,7 @@ export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readon
     replacedIn(run.peers.changes) >= REPLACED_MIN
   // A run that waited in vain is the longest of all, so it must not bring the rate back.
   const hasWaited = runs.some((run) => run?.peers?.backlogS)
-  if (hasWaited && runs.every(isRollout)) return ROLLOUT_METRICS
+  if (hasWaited) return runs.every(isRollout) ? ROLLOUT_METRICS : BACKLOG_METRICS
   if (runs.some((run) => run?.peers)) return PEER_METRICS
   return usualMetrics(
     runs.some((run) => run?.detection.length),
@@ -402,6 +412,18 @@ function peerMetric(
   const sweepKey = key.replace(/\.(.)/, (_, letter: string) => letter.toUpperCase())
   const sweep = { key: sweepKey, heading: title }
   return metric(`peers.${key}`, title, unit, (run) => of(run) ?? null, { sweep, ...details })
+}
+
+/**
+ * The resting rate, plus all CPU time above it, spread over the planned duration. Unlike the mean of the run, it does not
+ * depend on how long the run has waited for rest. Records up to 0.7.0 lack the backlog.
+ */
+function scenarioCpu(run: MeasuredFigures): number | null {
+  const { peers, cpu, durationS, config } = run
+  if (peers?.backlogS === undefined || !cpu.perAgent || !durationS || !config?.requestedDurationS)
+    return null
+  const restCores = Math.min(cpu.perAgent, memberCost(run)?.rest?.cpuCores ?? 0)
+  return restCores + ((cpu.perAgent - restCores) * durationS) / config.requestedDurationS
 }
 
 function restAndPeak(

@@ -7,12 +7,16 @@ import { randomInt } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { blamedSide, failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../../analysis/judgement/failures/run-failures.ts'
+import { flawOf } from '../../../analysis/judgement/flaws/assess-run.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
-import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
+import { includesBacklog, type Metric } from '../../../analysis/metrics/comparison/metrics.ts'
+import { COST_UNFINISHED } from '../../../analysis/metrics/peers.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { bisectionDocument } from '../../../analysis/reports/bisection-document.ts'
 import type { Document } from '../../../analysis/reports/document.ts'
 import { lookSchedule } from '../../../analysis/searches/bisection/decide.ts'
@@ -30,7 +34,14 @@ import {
 import { writeResultPage } from '../../records/write-report.ts'
 import { refuseSetup } from '../../run/scenarios/planned-scenario.ts'
 import { decisiveOptions, storedOptions, withWarmup } from '../blocks/block-run-options.ts'
-import { type BlockSet, holdsBlocks, readBlocks, storedPlan } from '../blocks/block-set.ts'
+import {
+  type BlockSet,
+  comparedRuns,
+  holdsBlocks,
+  type MeasuredBlock,
+  readBlocks,
+  storedPlan,
+} from '../blocks/block-set.ts'
 import {
   type MeasureRequest,
   noteFormerTiming,
@@ -118,7 +129,10 @@ async function explainCulprit(
   if (explanation === undefined) return
   Object.assign(bisection, {
     changes: trialChanges(explanation),
-    warnings: [...((await conditionsIn(folder)).warnings ?? []), ...explanation.warnings],
+    warnings: [
+      ...((await conditionsIn(folder, bisection)).warnings ?? []),
+      ...explanation.warnings,
+    ],
   })
   await writeStored(folder, BISECTION_FILE, bisection)
   const report = await bisectionReport(bisection, folder)
@@ -131,9 +145,10 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
   return bisectionDocument(bisection, explanation && profileDiffOf(explanation))
 }
 
-/** The runs that were discarded, and those that count despite a CPU shortage, over all steps. */
+/** The runs that were discarded, and those that count despite a CPU shortage or an unfinished cost, over all steps. */
 async function conditionsIn(
   folder: string,
+  { metric }: Bisection,
 ): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle'>> {
   const commits = await recordedFolders(folder, holdsBlocks)
   const measured = await Promise.all(
@@ -143,12 +158,23 @@ async function conditionsIn(
     measured.reduce((sum, { invalidRuns }) => sum + invalidRuns[kind], 0)
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
   const blocks = measured.flatMap((one) => one.blocks)
-  const warnings = shortageWarnings({ blocks })
+  const warnings = [...shortageWarnings({ blocks }), ...unfinishedWarnings(blocks, metric)]
   return {
     invalidRuns,
     ...idleMark(blocks.flatMap(({ base }) => base ?? [])),
     ...(warnings.length > 0 && { warnings }),
   }
+}
+
+function unfinishedWarnings(blocks: readonly MeasuredBlock[], metric: string): Warning[] {
+  const runs = Object.values(comparedRuns(blocks)).flat()
+  const flaws = runs.flatMap((record) => flawOf(record, 'cost-unfinished') ?? [])
+  return when(
+    flaws.length > 0 && includesBacklog(metric),
+    COST_UNFINISHED,
+    `${flaws.length} of ${runs.length} runs ended before gossip was at rest again, so their ${metric} is only a lower bound`,
+    'Leave out --duration, or use a longer --every, which leaves less to wait for.',
+  )
 }
 
 /** Checks the plan against the stored one, if any, then builds GOOD and sizes the runs. */
@@ -202,7 +228,7 @@ async function openSearch(
     good: base,
     build: (revision) => buildCommit(search.request, revision),
     prepare: (build, folder) => prepareCommit(search, build, folder),
-    conditions: conditionsIn,
+    conditions: (folder) => conditionsIn(folder, bisection),
   }
   return search
 }

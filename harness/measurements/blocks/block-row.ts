@@ -15,6 +15,8 @@ const COLUMN_TITLES: Readonly<Record<string, string>> = {
   'updates.latency.p50': 'p50',
   'updates.cpuPerUpdate': 'CPU',
   'cpu.perAgent': 'CPU',
+  'peers.scenarioCpu': 'CPU',
+  'peers.cpuPerReplaced': 'CPU/peer',
   'memory.perAgent': 'memory',
   'detection.first': 'detection',
   'detection.all': 'full detection',

@@ -38,13 +38,19 @@ export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean
   return jobs !== 1
 }
 
-/** Only a virtual network counts traffic. */
+/**
+ * Only a virtual network counts traffic. Only the `peers` metrics allow for the wait for rest: a commit that shortens it
+ * would raise any other rate, such as the mean CPU use.
+ */
 export function ableToMeasure(
   options: BlockRunOptions,
   metrics: readonly string[] = [],
 ): BlockRunOptions {
   const needsCounts = metrics.some((id) => id.startsWith('traffic.'))
-  return needsCounts ? { ...options, network: 'virtual' } : options
+  const needsOneLength = metrics.length > 0 && !metrics.some((id) => id.startsWith('peers.'))
+  const { untilRest: _, ...ofOneLength } = options
+  const timed = needsOneLength ? ofOneLength : options
+  return needsCounts ? { ...timed, network: 'virtual' } : timed
 }
 
 /** All sides get the longest warm-up that any of them needs, so that their runs stay comparable. */

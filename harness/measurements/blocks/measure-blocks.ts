@@ -293,10 +293,13 @@ export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: St
 
 /** Keeps the default warm-up, and the wait for rest or its absence, as the first call chose them. */
 export function withStoredTiming(
-  { untilRest, ...requested }: BlockRunOptions,
+  { untilRest: _, ...requested }: BlockRunOptions,
   stored: BlockSet['options'],
 ): BlockRunOptions {
-  const options = { ...requested, ...(stored['untilRest'] === true && untilRest && { untilRest }) }
+  const options = {
+    ...requested,
+    ...(stored['untilRest'] === true && { untilRest: true as const }),
+  }
   if (options.isDefaultWarmup !== true) return options
   return { ...options, warmupMs: Number(stored['warmupMs']), isDefaultWarmup: false }
 }

@@ -166,13 +166,14 @@ test('plain samples keep the order in which they were given', () => {
 })
 
 test('a history of finished rollouts follows the cost per peer, which the backlog does not dilute', () => {
-  const idsWith = (backlogS: number | null) => {
-    const values = { 'peers.joinTime': 1, 'peers.cpuPerReplaced': 0.002, 'peers.backlog': backlogS }
+  const idsWith = (backlogS: number | null, cpuS: number | null = 0.002) => {
+    const values = { 'peers.joinTime': 1, 'peers.cpuPerReplaced': cpuS, 'peers.backlog': backlogS }
     const runs = [0, 1].map((index) => ({ ...run({ sha: shaOf(index) }), values }))
     return historyOf({ runs, metrics: undefined })
       .series.map(({ id }) => id)
       .sort()
   }
   assert.deepEqual(idsWith(30), ['memory.perAgent', 'peers.cpuPerReplaced'])
+  assert.deepEqual(idsWith(30, null), ['memory.perAgent', 'peers.scenarioCpu'])
   assert.deepEqual(idsWith(null), ['cpu.perAgent', 'memory.perAgent'])
 })

@@ -6,8 +6,10 @@ import {
   flawsOfSides,
   outcomesOf,
 } from '../../../../analysis/judgement/flaws/assess-sides.ts'
+import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
 import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
+import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import {
   methodsOf,
   methodWarnings,
@@ -180,10 +182,65 @@ test('one unfinished run denies a comparison its ✓, and does not bring back th
   )
 })
 
-test('a rollout beside updates has no cost per peer, so its CPU use is judged', () => {
-  const loaded = [{ ...rollout(), changes: { ...rollout().changes, updates: 50 } }]
-  assert.deepEqual(defaultPrimary(sides(loaded, loaded)), ['cpu.perAgent', 'memory.perAgent'])
+for (const [name, changes] of Object.entries({
+  'a rollout beside updates': { updates: 50 },
+  'a rollout of 19 peers': { joins: 19 },
+  'a partition': { joins: 0, leaves: 0, crashes: 0, pauses: 400 },
+})) {
+  test(`${name} is judged by a CPU use that the wait for rest does not dilute`, () => {
+    const runs = [{ ...rollout(), changes: { ...rollout().changes, ...changes } }]
+    assert.deepEqual(defaultPrimary(sides(runs, runs)), ['peers.scenarioCpu', 'memory.perAgent'])
+  })
+}
+
+test('the same work in a shorter run has the same CPU use with the backlog, and more work has more', () => {
+  // The member spends 1.5 ms a second at rest, with its state syncs. The scenario is planned for 10 s.
+  const milliCoresOf = (durationS, workS, peers = rollout()) => {
+    const cpu = { perAgent: 0.0015 + workS / durationS }
+    const config = { ...FLAWLESS.config, requestedDurationS: 10 }
+    const cores = runValues(recordOf(peers, { cpu, durationS, config })).values['peers.scenarioCpu']
+    return cores && Number((1000 * cores).toFixed(3))
+  }
+  assert.deepEqual(
+    [milliCoresOf(60, 0.4), milliCoresOf(20, 0.4), milliCoresOf(60, 0.8), milliCoresOf(60, -0.03)],
+    [41.5, 41.5, 81.5, 1],
+  )
+  assert.equal(milliCoresOf(60, 0.4, { ...rollout(), backlogS: undefined }), null)
 })
+
+/** A letter is a run: `w` has the whole cost, `c` is cut short at half of it, and a capital costs three times as much. */
+function verdictOn(base, candidate) {
+  const valuesOf = (letter, block) => {
+    const run = runValues(recordOf(rollout(/c/i.test(letter) ? { endS: 20 } : {})), { block })
+    const factor =
+      (/[A-Z]/.test(letter) ? 3 : 1) * (1 + Math.sin(block + letter.charCodeAt(0)) / 100)
+    const id = 'peers.cpuPerReplaced'
+    return { ...run, values: { [id]: factor * run.values[id] } }
+  }
+  const sideOf = (letters) => ({ label: letters, runs: [...letters].map(valuesOf) })
+  const options = {
+    margin: 0.05,
+    primary: ['peers.cpuPerReplaced'],
+    design: 'interleaved',
+    seed: 1,
+  }
+  return compareSides(sideOf(base), sideOf(candidate), options).verdict
+}
+
+for (const [base, candidate, verdict] of [
+  ['cccccccc', 'wwwwwwww', 'inconclusive'],
+  ['wwwwwwww', 'cccccccc', 'inconclusive'],
+  ['cccccccw', 'wwwwwwww', 'inconclusive'],
+  ['ccwwwwww', 'wwwwwwww', 'equivalent'],
+  ['cwwwwwww', 'WWWWWWWW', 'regression'],
+  ['WWWWWWWW', 'cwwwwwww', 'improvement'],
+  ['wwwwwwww', 'CCCCCCCC', 'regression'],
+  ['cccccccc', 'CCCCCCCC', 'regression'],
+]) {
+  test(`a lower bound cannot be the cheaper side: ${base} against ${candidate} is ${verdict}`, () => {
+    assert.equal(verdictOn(base, candidate), verdict)
+  })
+}
 
 test('a commit whose gossip keeps up has not failed for lack of a saturated pace', () => {
   const { base, candidate } = sides([rollout()], [rollout({ busyS: 12 })])

@@ -106,6 +106,33 @@ test('ends after the first step if BAD is within the margin, and counts invalid 
   assert.deepEqual(await bisectionReport(result, folder.path), bisectionDocument(result, undefined))
 })
 
+test('says that the costs of a rollout are unfinished, and then gives no ✓', async () => {
+  const outcomeWith = async (id: string, warnings: object[]) => {
+    const metric = { id, marginAbsolute: null, of: ({ rtt }) => rtt.p50 }
+    const run = (commit: number) => ({
+      ...withRtt(commit < 4 ? 1 : 2),
+      ...(commit === 0 && { warnings }),
+    })
+    const { result } = await bisected(run, { metric })
+    const { tone, text } = bisectionDocument(result, undefined).verdict
+    return [result.outcome, tone, /unfinished/.test(text), result.warnings?.map(({ code }) => code)]
+  }
+  const cut = [{ code: 'cost-unfinished', message: 'cut short', advice: null }]
+  assert.deepEqual(await outcomeWith('peers.cpuPerReplaced', cut), [
+    'found',
+    'attention',
+    true,
+    ['cost-unfinished'],
+  ])
+  assert.deepEqual(await outcomeWith('peers.cpuPerReplaced', []), [
+    'found',
+    'good',
+    false,
+    undefined,
+  ])
+  assert.deepEqual(await outcomeWith('peers.peakMemory', cut), ['found', 'good', false, undefined])
+})
+
 test('takes every look before it calls noisy ends undecided', async () => {
   const { result, steps } = await bisected((commit, block) =>
     commit === 0 ? 1 : [0.5, 2][block % 2],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { differences } from '../../../../harness/experiment/storage.ts'
 import {
+  ableToMeasure,
   storedOptions,
   upgradedOptions,
 } from '../../../../harness/measurements/blocks/block-run-options.ts'
@@ -36,4 +37,17 @@ describe('the stored options of a measurement', () => {
     const older = { ...rest, floor: bareRtt }
     assert.deepEqual(differences(upgradedOptions(older), storedOptions(tinyRuns('/a'))), [])
   })
+})
+
+test('runs wait for rest only if no metric is named, or one that allows for the wait', () => {
+  const named = [
+    undefined,
+    ['cpu.perAgent'],
+    ['traffic.bytesPerMember'],
+    ['memory.perAgent', 'peers.backlog'],
+  ]
+  assert.deepEqual(
+    named.map((metrics) => ableToMeasure({ untilRest: true } as never, metrics).untilRest),
+    [true, undefined, undefined, true],
+  )
 })
