@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   breakdownOf,
+  droppedIn,
   failuresOfConduct,
   runFailureOf,
 } from '../../../../analysis/judgement/failures/conduct.ts'
 import { failureOf } from '../../../../analysis/judgement/failures/failure.ts'
 import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { MEMBERS_DROPPED } from '../../../../analysis/metrics/record-warnings.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 
 function conductOf(...kinds) {
@@ -65,4 +67,21 @@ test('a failure that only the caller saw gets a signature, and ranks below a cra
     shown.map(({ kind }) => kind),
     ['thread-crash', 'missed-expectation'],
   )
+})
+
+test('a shortage of memory and peers that fell behind are breakdowns, and blame no member', () => {
+  for (const kind of ['short-of-memory', 'peers-behind']) {
+    const conduct = conductOf(kind, 'probes-unanswered')
+    assert.deepEqual([typeof breakdownOf(conduct), kindsOf(conduct)], ['string', []], kind)
+  }
+})
+
+test('a dropped member is found among the warnings, and is neither a failure nor a breakdown', () => {
+  const warnings = ['other', MEMBERS_DROPPED].map((code) => ({ code, message: code }))
+  const conduct = { ...conductOf(), warnings }
+  assert.deepEqual(
+    [droppedIn(conduct), kindsOf(conduct), breakdownOf(conduct)],
+    [warnings[1], [], undefined],
+  )
+  assert.equal(droppedIn({ warnings: warnings.slice(0, 1) }), undefined)
 })

@@ -77,3 +77,27 @@ test('a fixed case that has lost a member to an excused exit is inconclusive', (
   const script = new CaseScript().expect(0, 2, 'formed').start(3, 'd', 'd1').stop(4, 'd', 'died', 1)
   assert.equal(script.judge({ exits: [GAVE_UP], faults: [CUT_OFF] }).result, 'inconclusive')
 })
+
+test('a member may give up if it is paused, or if its seeds are paused or off the network', () => {
+  const faults = [
+    fault('pause', null, ['d']),
+    fault('pause', null, ['b']),
+    fault('interface-down', null, ['b']),
+  ]
+  assert.deepEqual(
+    faults.map((one) => isExcused([one])),
+    [true, true, true],
+  )
+  assert.equal(isExcused([fault('pause', null, ['a'])], { life: { seeds: [] } }), false)
+})
+
+test("only the member's own report in this life shows that it had reached a peer", () => {
+  const after = (atS, agent) =>
+    isExcused([CUT_OFF], { script: new CaseScript().report(atS, agent, 'b', 'alive') })
+  assert.deepEqual([after(2, 'd'), after(5, 'd'), after(3.5, 'a')], [true, true, true])
+})
+
+test('every death of a member needs an excuse', () => {
+  const script = new CaseScript().start(0.5, 'd', 'd0').stop(1, 'd', 'died', 1)
+  assert.equal(isExcused([CUT_OFF], { script }), false)
+})

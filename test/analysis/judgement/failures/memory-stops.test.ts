@@ -47,3 +47,11 @@ test('a kill for lack of memory counts against the subject only if a member caus
     ['exited: memory exhausted'],
   ])
 })
+
+test('steep growth begins at 1 MiB a second and 100 MiB', () => {
+  const uses = [use('a', 1, 100), use('a', 0.99, 200), use('a', 2, 49)]
+  assert.deepEqual(
+    uses.map((one) => steepGrowth([one]).length),
+    [1, 0, 0],
+  )
+})

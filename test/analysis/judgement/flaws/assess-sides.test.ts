@@ -223,3 +223,62 @@ test('small differences are judged at their limits', () => {
 test('runs without updates are not compared with runs that miss some', () => {
   assert.deepEqual(failed(runs().slice(4), missing(0.05, 0.06, 0.05, 0.04), RTT), [0, 0])
 })
+
+test("one run has a flaw of the subject or an unfinished cost, and most runs must have one of the user's", () => {
+  const found = (count: number, kind: Kind) =>
+    [flaws(runs(count, kind), runs()), flaws(runs(), runs(count, kind))].map(({ length }) => length)
+  assert.deepEqual(
+    [
+      found(1, 'late-acks'),
+      found(1, 'cost-unfinished'),
+      found(4, 'gossip-backlog'),
+      found(5, 'gossip-backlog'),
+    ],
+    [
+      [1, 1],
+      [1, 1],
+      [0, 0],
+      [1, 1],
+    ],
+  )
+})
+
+test('a flaw that the candidate has far less often is shared, until it is gone', () => {
+  const judged = (count: number) => failed(loaded(8, 'backlog'), loaded(count, 'backlog'), LOADED)
+  assert.deepEqual(
+    [judged(1), judged(0)],
+    [
+      [0, 0],
+      [8, 0],
+    ],
+  )
+})
+
+test('wrong deliveries are shared up to ten times those of the base', () => {
+  const having = (changes: object) => runs(0, 'exit', { updates: { ...DELIVERED, ...changes } })
+  for (const field of ['repeated', 'damaged']) {
+    const judged = (count: number) =>
+      failed(having({ [field]: 2 }), having({ [field]: count }), LOADED)
+    assert.deepEqual(
+      [judged(20), judged(21)],
+      [
+        [0, 0],
+        [0, 8],
+      ],
+      field,
+    )
+  }
+})
+
+test('one missed crash leaves only detection times unmeasured', () => {
+  const found = (primary: string[]) =>
+    flaws(runs(), runs(1, 'crashes-missed'), { ...RTT, primary }).map(
+      ({ isUnmeasured }) => isUnmeasured,
+    )
+  assert.deepEqual([found(['rtt.p50', 'detection.all']), found(['rtt.p50'])], [[true], []])
+})
+
+test('an attempt that ended early without a failure is no evidence', () => {
+  const side = { attempts: [FLAWLESS, flawed('interrupted'), flawed('unfinished')], compared: [] }
+  assert.deepEqual(outcomesOf({ base: side, candidate: side } as never, RTT).candidate, [null])
+})

@@ -8,7 +8,11 @@ import {
   faultOf,
   treatmentOf,
 } from '../../../../analysis/judgement/flaws/treatments.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import {
+  FULL_RUN_FAILURES,
+  standingFlaws,
+  useOfRun,
+} from '../../../../analysis/judgement/flaws/use-of-run.ts'
 import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { runExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
@@ -109,4 +113,33 @@ test('an exit at the start has another signature than a later one', () => {
     useOfRun(flawed(...kinds), 'bisect').failure?.signature
   assert.notEqual(signature('exit', 'not-formed'), signature('exit'))
   assert.equal(signature('not-formed'), 'not-formed')
+})
+
+test('only failures of updates and of recovery need a run of full length', () => {
+  assert.equal(
+    FULL_RUN_FAILURES.join(' '),
+    'crashes-missed not-recovered saturated updates-damaged updates-unknown updates-repeated backlog',
+  )
+})
+
+test('a flaw that voids the run is the last that stands', () => {
+  const record = flawed('exit', 'peers-behind', 'hung', 'late-acks')
+  assert.deepEqual(
+    ['compare', 'run'].map((command) => standingFlaws(record, command).map(({ kind }) => kind)),
+    [
+      ['exit', 'peers-behind'],
+      ['exit', 'peers-behind', 'hung', 'late-acks'],
+    ],
+  )
+})
+
+test('a note is kept beside the values, and what is only weighed fails no run', () => {
+  const { problem, failure, notes } = useOfRun(
+    flawed('late-acks', 'false-deaths', 'many-errors'),
+    'compare',
+  )
+  assert.deepEqual(
+    [problem, failure, notes.map(({ kind }) => kind)],
+    [undefined, undefined, ['late-acks']],
+  )
 })

@@ -31,3 +31,12 @@ test('a history without a change gets no ✓ if its newest runs failed or have n
   )
   assert.deepEqual(tones, ['good', 'attention', 'attention'])
 })
+
+test('a failure with uncommitted changes, or of another subject, is not that of the commit', () => {
+  const [failed, newest] = [at(1, 'b', flawed('exit')), at(2, 'b')]
+  const dirty = { commit: { sha: 'b', dirty: true } }
+  assert.equal(hasFailure({ ...failed, ...dirty }, newest), false)
+  assert.equal(hasFailure(failed, { ...newest, ...dirty }), false)
+  assert.equal(hasFailure({ ...failed, implementation: { name: 'other' } }, newest), false)
+  assert.equal(hasFailure({ ...failed, commit: null }), true)
+})

@@ -38,3 +38,30 @@ test('an error that is rare in every stage is new in all of them together', () =
     27,
   ])
 })
+
+test('an error that the base logs as often is known, and one that it logs more often is never new', () => {
+  assert.deepEqual(
+    [
+      [9, 9],
+      [9, 1],
+      [1, 9],
+    ].map((steady) => weighed({ steady })[0]),
+    ['known', 'fixed', 'new'],
+  )
+})
+
+test('a rewording needs an error that has vanished, and excuses only one new error', () => {
+  const statusesOf = (before, after) => {
+    const side = (signatures) =>
+      Array(9).fill({
+        ...FLAWLESS,
+        errors: signatures.map((signature) => ({ ...ERROR, signature })),
+      })
+    return weighFailures(new Map([['steady', { base: side(before), candidate: side(after) }]]))
+      .map(({ status }) => status)
+      .sort()
+  }
+  assert.deepEqual(statusesOf(['timeout'], ['ack timeout']), ['known'])
+  assert.deepEqual(statusesOf(['timeout'], ['timeout', 'ack timeout']), ['known', 'new'])
+  assert.deepEqual(statusesOf(['timeout'], ['ack timeout', 'lock timeout']), ['known', 'new'])
+})

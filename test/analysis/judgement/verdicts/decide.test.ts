@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { decide, usableRun } from '../../../../analysis/judgement/verdicts/decide.ts'
+import {
+  decide,
+  objectionOf,
+  storedMark,
+  symbolOf,
+  usableRun,
+} from '../../../../analysis/judgement/verdicts/decide.ts'
 
 const present = { name: 'instructions', isPresent: true }
 const missing = { name: 'allocations', isPresent: false }
@@ -73,4 +79,37 @@ test('a ✓ needs all evidence and no objection, and passes every gate', () => {
     },
   )
   fc.assert(property, { seed: 1, numRuns: 500 })
+})
+
+test('the worst objection gives the mark, and the highest code wins', () => {
+  const objections = [
+    { mark: 'attention', exitCodes: { always: 3 } },
+    { mark: 'bad', exitCodes: { always: 1, exit: 99 } },
+  ]
+  const { headline, exitCodeUnder } = decide({ required: [present], objections })
+  assert.deepEqual(
+    [headline.tone, exitCodeUnder([]), exitCodeUnder(['other', 'exit'])],
+    ['bad', 3, 99],
+  )
+})
+
+test('only a missing run fails the gates, and one of two is enough for that', () => {
+  const codeOf = (...required) => decide({ required }).exitCodeUnder(['exit'])
+  assert.deepEqual(
+    [
+      codeOf(usableRun(true), missing),
+      codeOf(usableRun(true), usableRun(false)),
+      codeOf(missing, usableRun(false)),
+    ],
+    [0, 1, 1],
+  )
+})
+
+test('a part keeps its mark as an objection, when it is stored, and as a symbol', () => {
+  const marks = ['good', 'attention', 'bad']
+  assert.deepEqual(
+    marks.map((mark) => toneOf({ required: [present], objections: [objectionOf(mark)] })),
+    marks,
+  )
+  assert.deepEqual(marks.map(storedMark).map(symbolOf), ['✓', '!', '✗'])
 })

@@ -18,3 +18,31 @@ test('--fail-on exit fails a sweep for an exit or the crash of a thread, and not
     ['bad', 0],
   ])
 })
+
+const HUNG = { runs: 2, failed: 1, exited: 0, shown: [{ kind: 'hung' }] }
+
+// The codes are those without --fail-on, and with `exit`.
+for (const [facts, ...answer] of [
+  [{}, 'good', 0, 0],
+  [{ hasUsableRun: false }, 'attention', 0, 1],
+  [{ unmeasured: ['serf'] }, 'attention', 0, 0],
+  [{ hasLostTrial: true }, 'attention', 1, 1],
+  [{ isInterrupted: true }, 'attention', 130, 130],
+  [{ hasMissedThreshold: true }, 'bad', 99, 99],
+  [{ hasMissedThreshold: true, hasLostTrial: true }, 'bad', 1, 1],
+  [{ failures: [HUNG] }, 'bad', 0, 0],
+  [{ failures: [HUNG, { runs: 2, failed: 1, exited: 1 }] }, 'bad', 0, 99],
+  [
+    { failures: [{ ...HUNG, shown: [{ kind: 'hung' }, { kind: 'thread-crash-on-stop' }] }] },
+    'bad',
+    0,
+    99,
+  ],
+]) {
+  test(`a sweep with ${JSON.stringify(facts)} gives ${answer.join(', ')}`, () => {
+    const { headline, exitCodeUnder } = decide(
+      sweepQuestion({ hasUsableRun: true, failures: [], ...facts }),
+    )
+    assert.deepEqual([headline.tone, exitCodeUnder([]), exitCodeUnder(['exit'])], answer)
+  })
+}
