@@ -13,6 +13,8 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['timed', 'test/fuzzing/{growth,search}.test.ts'],
   ['end-to-end', 'test/end-to-end/**'],
   ['end-to-end', 'test/compatibility/built.test.ts'],
+  // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.
+  ['end-to-end', 'test/harness/**/*.virtual.test.ts'],
   ['unit', 'test/architecture.test.ts'],
   ['unit', 'test/compatibility/surface.test.ts'],
   ['unit', 'test/{analysis,simulation}/**'],

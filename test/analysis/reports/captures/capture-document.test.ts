@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { MEMBERS_DROPPED } from '../../../../analysis/metrics/record-warnings.ts'
 import { captureDocument } from '../../../../analysis/reports/captures/capture-document.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 import { outlineOf, partIds, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
@@ -78,4 +79,19 @@ describe('the document of a capture', () => {
     assert.equal(document.title, 'clinic doctor for 127.0.0.1:9000')
     assert.deepEqual(outlineOf(document), ['cost'])
   })
+})
+
+test('the headline of a capture follows its worst trouble', () => {
+  const dropped = { warnings: [{ code: MEMBERS_DROPPED, message: 'a froze', advice: null }] }
+  const troubles = [
+    { exits: flawed('exit').exits, outcome: 'target-ended' },
+    { exits: flawed('exit-on-stop').exits },
+    { violations: flawed('race').violations, ...dropped },
+    dropped,
+    { outcome: 'interrupted' },
+  ]
+  assert.deepEqual(
+    troubles.map((one) => captureDocument({ ...samplePerfStat(), ...one }).verdict?.tone),
+    ['bad', 'bad', 'bad', 'attention', 'attention'],
+  )
 })

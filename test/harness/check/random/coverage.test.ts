@@ -78,3 +78,22 @@ test('removals without a fault deny a pass once they repeat, or in the only run 
   )
   assert.match(caveatOf(coverageOf([1, removed]), 1), /a removed b/)
 })
+
+test('a run that a failure has ended counts for a replay and against doubt, and a cut one against both', () => {
+  const crashed = { ...JUDGED, failures: [{ kind: 'exit' }] }
+  const coverage = coverageOf([1, JUDGED], [2, crashed])
+  assert.deepEqual(
+    [3, 4].map((replays) => caveatOf(coverage, replays) !== undefined),
+    [false, true],
+  )
+  const isDoubted = (...groups) => doubtAbout(coverageOf(...groups)) !== undefined
+  assert.deepEqual(
+    [isDoubted(), isDoubted([1, crashed], [3, undefined]), isDoubted([1, crashed], [4, undefined])],
+    [true, false, true],
+  )
+})
+
+test('among quick runs, one is overdue only after 30 s', () => {
+  const withCut = (ms) => hasCaveat([40, JUDGED, 100], [1, undefined, ms])
+  assert.deepEqual([withCut(30_000), withCut(30_001)], [false, true])
+})

@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { pairsWanted, statusOf, weigh } from '../../../../harness/check/random/suspect.ts'
+import { reportedSuspects } from '../../../../harness/check/random/random-case.ts'
+import {
+  hides,
+  pairsWanted,
+  standsOut,
+  statusOf,
+  weigh,
+} from '../../../../harness/check/random/suspect.ts'
 
 const failure = { kind: 'exit', signature: 'exited: panic in merge', hasStack: true }
 const runWith = (...failures) => ({
@@ -97,4 +104,111 @@ test('the pairs that were made for other failures count, unlike their screens', 
       ...matchesOf(18, runWith(), isFresh),
     ])
   assert.deepEqual([after(true), after(false)], ['new', 'inconclusive'])
+})
+
+const ERROR = { kind: 'logged-error', signature: 'error: bad checksum' }
+const talliesOf = (one, [failed, runs], [baseFailed, baseRuns]) => ({
+  commit: { runs, shown: new Map([[one.signature, failed]]) },
+  base: { runs: baseRuns, shown: new Map(baseFailed > 0 ? [[one.signature, baseFailed]] : []) },
+})
+
+test('a failure is frequent from a quarter of the runs and two more', () => {
+  assert.deepEqual(
+    [statusOfCounts([6, 20], 0), statusOfCounts([7, 20], 0)],
+    ['flaky', 'inconclusive'],
+  )
+})
+
+test('an error needs one pair more than a crash', () => {
+  const statusOfError = (count) => {
+    const pairs = Array(count).fill({
+      commit: { ...runWith(ERROR), failures: [] },
+      base: runWith(),
+    })
+    const tallies = talliesOf(ERROR, [count, 60], [0, count])
+    return statusOf({ weight: weigh({ failure: ERROR, test: { pairs, rank: 1 } }, tallies, 1) })
+  }
+  assert.deepEqual([4, 5].map(statusOfError), ['flaky', 'new'])
+})
+
+test('pairs in which the base ended early blame nobody, and five of them keep the verdict open', () => {
+  const cutShort = { ...runWith(), doubt: { reason: 'incomplete' } }
+  const statusWith = (count) => {
+    const pairs = Array(count).fill({ commit: runWith(failure), base: cutShort })
+    return statusOf({
+      weight: weigh({ failure, test: { pairs } }, talliesOf(failure, [count, 60], [0, count]), 1),
+    })
+  }
+  assert.deepEqual([4, 5, 9].map(statusWith), ['flaky', 'inconclusive', 'inconclusive'])
+})
+
+test('a crash of the base hides the failure only if the commit does not have that crash', () => {
+  for (const kind of ['exit', 'thread-crash']) {
+    const other = { kind, signature: 'exited: SIGABRT' }
+    const isHiddenIf = (ofCommit) =>
+      hides(runWith(other), failure, talliesOf(ofCommit, [1, 1], [0, 1]))
+    assert.deepEqual([isHiddenIf(failure), isHiddenIf(other)], [true, false], kind)
+  }
+})
+
+test('a failure of both sides is certainly known only with a stack', () => {
+  const statusWith = (hasStack) =>
+    statusOf({
+      weight: weigh({ failure: { ...failure, hasStack } }, talliesOf(failure, [9, 9], [9, 9]), 1),
+    })
+  assert.deepEqual([true, false].map(statusWith), ['known', 'flaky'])
+})
+
+test('an error stands out by a lead of two pairs, or by six runs that chance does not explain', () => {
+  const isOfNote = (failed, baseRuns, lead) =>
+    standsOut({ failure: ERROR, weight: { lead } }, talliesOf(ERROR, [failed, 10], [0, baseRuns]))
+  assert.deepEqual(
+    [
+      isOfNote(1, 9, 1),
+      isOfNote(1, 9, 2),
+      isOfNote(5, 40, 0),
+      isOfNote(6, 5, 0),
+      isOfNote(6, 4, 0),
+    ],
+    [false, true, false, true, false],
+  )
+})
+
+test('an error is reported if it is new, or frequent and not known', () => {
+  const isReported = (status, failed, lead = 2) =>
+    reportedSuspects({
+      suspects: new Map([['', { failure: ERROR, weight: { status, lead } }]]),
+      tallies: talliesOf(ERROR, [failed, 60], [0, 1]),
+    }).length > 0
+  assert.deepEqual(
+    [
+      isReported('new', 1),
+      isReported('undecided', 6),
+      isReported('undecided', 5),
+      isReported('undecided', 6, 0),
+      isReported('known', 9),
+    ],
+    [true, true, false, false, false],
+  )
+})
+
+test('the report begins with the failure that decides the check', () => {
+  const weights = [
+    { status: 'known' },
+    { status: 'undecided' },
+    { status: 'undecided', isSuspicious: true },
+    { status: 'new' },
+  ]
+  const suspects = new Map(
+    weights.map((weight, at) => [
+      at,
+      { failure: { ...failure, kind: at === 3 ? 'race' : 'exit' }, weight },
+    ]),
+  )
+  assert.deepEqual(reportedSuspects({ suspects }).map(statusOf), [
+    'new',
+    'inconclusive',
+    'flaky',
+    'known',
+  ])
 })

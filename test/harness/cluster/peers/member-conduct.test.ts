@@ -104,3 +104,76 @@ test('a peer that it has dropped must be back soon, unless the network has lost 
     [[], MISLISTED, []],
   )
 })
+
+test('the limit of each deadline', () => {
+  const never = () => Number.POSITIVE_INFINITY
+  const missing = (hasDropped) => () => ({ unlisted: ['peer'], hasDropped: () => hasDropped })
+  const lastBehind = (peer) => (peer === 0 ? 99 : 3 * peer)
+  const paced = (atS) => (atS === 0 ? { pings: [{ sequence: 1, atMs: 0 }] } : {})
+  // The first column is the last number of steps without a warning.
+  for (const [seconds, stepAt, codes, limits] of [
+    [3, paced, UNANSWERED, { isPaced: true }],
+    [4, pinged(never), UNANSWERED],
+    [6, removing('left', never), MISLISTED],
+    [26, removing('dead', never), MISLISTED],
+    [61, removing('left', lastBehind), MISLISTED],
+    [6, missing(true), MISLISTED],
+    [61, missing(false), MISLISTED],
+  ])
+    assert.deepEqual(
+      [judged(seconds, stepAt, limits), judged(seconds + 1, stepAt, limits)],
+      [[], codes],
+      `${seconds}`,
+    )
+})
+
+test('a late ack counts, unless packets may have been lost', () => {
+  const oneLate = (delayS, lossChance = 0) =>
+    pinged(
+      (sentS) => (sentS === 1 ? 1 + delayS : sentS),
+      () => ({ lossChance }),
+    )
+  assert.deepEqual(
+    [oneLate(3), oneLate(4), oneLate(4, 0.1)].map((one) => judged(20, one)),
+    [[], UNANSWERED, []],
+  )
+})
+
+test('a member may ignore three pings, or one in twenty', () => {
+  const ignoring = (count, seconds) =>
+    judged(
+      seconds,
+      pinged((sentS) => (sentS % 2 === 1 && sentS < 2 * count ? undefined : sentS)),
+    )
+  assert.deepEqual(
+    [ignoring(3, 30), ignoring(4, 30), ignoring(5, 100), ignoring(6, 100)],
+    [[], UNANSWERED, [], UNANSWERED],
+  )
+})
+
+test('packet loss excuses a wrong list until a departure cannot have been lost every time', () => {
+  const told = (times) => (atS) => ({
+    departures: atS < times ? [{ peer: 'peer', status: 'left' }] : [],
+    listsGone: () => true,
+    lossChance: 0.02,
+  })
+  assert.deepEqual([judged(30, told(3)), judged(30, told(4))], [[], MISLISTED])
+  assert.deepEqual(
+    judged(90, () => ({ unlisted: ['peer'], lossChance: 0.02 })),
+    [],
+  )
+})
+
+test('a list that was wrong for too long stays a failure after its repair', () => {
+  const dropped = (atS) => ({ unlisted: atS < 10 ? ['peer'] : [], hasDropped: () => true })
+  assert.deepEqual(
+    [
+      judged(
+        20,
+        removing('left', () => 10),
+      ),
+      judged(20, dropped),
+    ],
+    [MISLISTED, MISLISTED],
+  )
+})

@@ -38,3 +38,19 @@ test('a suspicion counts only if it is refuted late', () => {
     [true, false, false],
   )
 })
+
+test('a suspicion may stand for 5 s, or for five probe intervals', () => {
+  const refutedAfter = (seconds, probeIntervalMs) =>
+    warns({ 1: 'suspect', [1 + seconds]: 'alive' }, { probeIntervalMs })
+  assert.deepEqual(
+    [refutedAfter(5, 100), refutedAfter(6, 100), refutedAfter(10, 2000), refutedAfter(11, 2000)],
+    [false, true, false, true],
+  )
+  assert.equal(warns({ 1: 'suspect', 9: 'left' }), false)
+})
+
+test('a member that declares itself dead has dropped nobody', () => {
+  const dropped = new DroppedMembers(1000)
+  dropped.take({ agent: 'a', peer: 'a', state: 'dead' }, { slots: [slotOf('a')] })
+  assert.deepEqual(dropped.warnings(), [])
+})

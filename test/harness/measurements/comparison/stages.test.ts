@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { CANNOT_PUBLISH } from '../../../../analysis/judgement/sections/checks.ts'
 import { countersUnderLoad } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import { earlyAckMark } from '../../../../harness/measurements/comparison/sides.ts'
-import { toExplain } from '../../../../harness/measurements/comparison/stages.ts'
+import { toExplain, whySkipped } from '../../../../harness/measurements/comparison/stages.ts'
 import { type Behaviour, stagedRuns } from '../../../support/staged-runs.ts'
 
 function blocksOf(stage: string, candidate: Behaviour = {}) {
@@ -45,4 +46,25 @@ test("the early ack is mentioned only for the RTT of our agent's plain pings", (
   assert.equal(isMarked('swimbench', true, 'rtt.p50'), false)
   assert.equal(isMarked('swimbench', false, 'detection.all'), false)
   assert.equal(isMarked('serf', false, 'rtt.p50'), false)
+})
+
+test('only a subject that cannot publish has no updates to miss, and a broken candidate skips every stage', () => {
+  const runOf = stagedRuns(1)
+  const [able, unable] = [runOf('steady', {}), runOf('steady', { cannotPublish: true })]
+  const count = (failed: number) => ({ runs: 6, failed, exited: failed })
+  const skipsOf = (base: unknown, candidate: unknown, failed = 0) => {
+    const steady = {
+      blocks: [{ base, candidate }],
+      failures: { base: count(0), candidate: count(failed) },
+    }
+    return (['crash', 'updates'] as const).map((stage) => {
+      const reason = whySkipped(stage, steady as never)
+      return reason === CANNOT_PUBLISH ? 'no updates' : reason && 'skipped'
+    })
+  }
+  assert.deepEqual(skipsOf(able, able, 1), [undefined, undefined])
+  assert.deepEqual(skipsOf(unable, able), [undefined, 'no updates'])
+  assert.deepEqual(skipsOf(able, unable), [undefined, 'no updates'])
+  assert.deepEqual(skipsOf(able, able, 6), ['skipped', 'skipped'])
+  assert.deepEqual(skipsOf(able, undefined), ['skipped', 'skipped'])
 })
