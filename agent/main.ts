@@ -8,6 +8,7 @@ import { setFlagsFromString } from 'node:v8'
 import { parseCommandLine } from './process/command-line.ts'
 import { LineWriter } from './process/line-writer.ts'
 import { TelemetryThread } from './process/telemetry-thread.ts'
+import { compilerOf } from './runtime/tiering.ts'
 
 /** Keeps a generated seed short enough to type when repeating a run. */
 const RANDOM_SEED_MAX = 2 ** 32
@@ -34,7 +35,7 @@ if (commandLine.ok) {
   const seed = options.seed ?? randomInt(RANDOM_SEED_MAX)
   const lines = new LineWriter(process.stdout)
   const telemetryThread = new TelemetryThread(
-    { ...options, seed },
+    { ...options, seed, compiler: compilerOf(process.versions.node, process.execArgv) },
     {
       environment: process.env,
       processId: process.pid,

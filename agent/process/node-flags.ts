@@ -7,6 +7,10 @@
 const SMALL_FOOTPRINT = [
   // Start-up would otherwise grow the young generation of both threads for good.
   '--max-semi-space-size=1',
+  // A collection of so little would only wait for its helper thread, which may not get a CPU for milliseconds.
+  '--no-parallel-scavenge',
+  // A collection that decides to pretenure discards compiled code.
+  '--no-allocation-site-pretenuring',
   // Each compiler thread keeps its own malloc arena.
   '--v8-pool-size=1',
   // Avoids a second mapping of V8's built-in code.

@@ -20,7 +20,7 @@ import {
 import { type RunningProtocol, startProtocol } from '../runtime/start-protocol.ts'
 import type { EventBatch, FromProtocolThread, ThreadOptions } from '../runtime/thread-messages.ts'
 import { type Environment, isTelemetryWanted } from '../telemetry/environment.ts'
-import { NO_TELEMETRY, Telemetry } from '../telemetry/telemetry.ts'
+import { NO_TELEMETRY, preloadSdk, Telemetry } from '../telemetry/telemetry.ts'
 import { formatAddress } from '../wire/address.ts'
 import { parseCommand } from './commands.ts'
 import { Continuations } from './continuations.ts'
@@ -89,7 +89,12 @@ export class TelemetryThread {
       (message) => this.#receive(message),
       (error) => this.#onCrash(error),
     )
+    if (this.#wantsTelemetry) preloadSdk()
     observeGarbageCollection((pause) => this.#recordGcPause('telemetry', pause))
+  }
+
+  get #wantsTelemetry(): boolean {
+    return this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)
   }
 
   /** Leaves the cluster gracefully, then exits. Other members see this agent as left. */
@@ -203,7 +208,7 @@ export class TelemetryThread {
       const advice = `the fast transport does not work here (${message.fallback}); falling back to node:dgram, which is several times slower`
       this.#reportProblem('transport-fallback', advice)
     }
-    if (this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)) {
+    if (this.#wantsTelemetry) {
       this.#telemetry = new Telemetry({
         environment: this.#context.environment,
         clock: this.#clock,

@@ -142,11 +142,13 @@ export class Swim {
     if (this.#phase === 'stopped') return []
     this.#dispatch(input, nowMs)
     this.#gossiping.arm(nowMs)
-    for (const limit of this.#core.refusals.takeNew()) {
-      this.#core.report({ kind: 'limit-reached', atMs: nowMs, limit })
+    const limits = this.#core.refusals.takeNew()
+    // Most inputs have neither limits nor updates, and even an empty loop allocates its iterator.
+    if (limits.length > 0) {
+      for (const limit of limits) this.#core.report({ kind: 'limit-reached', atMs: nowMs, limit })
     }
     const effects = this.#core.takeEffects()
-    for (const { kind } of effects) if (kind === 'stop') this.#stop()
+    if (effects.some(isStop)) this.#stop()
     return effects
   }
 
@@ -258,7 +260,10 @@ export class Swim {
 
   #receive({ from, message, arrival, isAnswered }: DatagramInput, nowMs: number): void {
     const isFirstMessage = this.#membership.markVerified(from)
-    for (const update of message.updates) this.#updateFilter.receive(update, 'gossip', from, nowMs)
+    if (message.updates.length > 0) {
+      for (const update of message.updates)
+        this.#updateFilter.receive(update, 'gossip', from, nowMs)
+    }
     switch (message.kind) {
       case 'ping':
         this.#updateFilter.pingedBy(from, nowMs)
@@ -299,4 +304,8 @@ export class Swim {
           this.#queries.answered(from, sequence)
     return isAnswer || this.#witnessing.answered(from, kind, sequence, nowMs)
   }
+}
+
+function isStop({ kind }: Effect): boolean {
+  return kind === 'stop'
 }

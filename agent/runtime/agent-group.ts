@@ -15,7 +15,10 @@ import type {
   ToProtocolThread,
 } from './thread-messages.ts'
 
-export type GroupOptions = Omit<ThreadOptions, 'taken' | 'transport' | 'isRealtime' | 'isCold'>
+export type GroupOptions = Omit<
+  ThreadOptions,
+  'taken' | 'transport' | 'isRealtime' | 'isCold' | 'compiler'
+>
 
 export type GroupParts = {
   readonly driver: Driver

@@ -22,12 +22,14 @@ type Ping = {
   readonly awakeMs: number
 }
 
+type Answer = { readonly ping: Ping; readonly sentMs: number }
+
 export class AnswerLog {
   /** The ping that was received last, until the state machine has answered it. */
   #unansweredPing: Ping | undefined
   /** Pings whose acks were given to the transport and have not left yet. */
   #awaitingSend: Ping[] = []
-  #answers: (Ping & { readonly sentMs: number })[] = []
+  #answers: Answer[] = []
   /** When the last send call began. */
   #sentMs = Number.NaN
 
@@ -49,21 +51,22 @@ export class AnswerLog {
   sent(sentMs: number): void {
     this.#sentMs = sentMs
     if (this.#awaitingSend.length === 0) return
-    for (const ping of this.#awaitingSend) this.#answers.push({ ...ping, sentMs })
+    for (const ping of this.#awaitingSend) this.#answers.push({ ping, sentMs })
     this.#awaitingSend = []
   }
 
   #record(ping: Ping, state: 'sent' | 'held'): void {
     if (this.#answers.length + this.#awaitingSend.length >= ROWS_MAX) return
     if (state === 'held') this.#awaitingSend.push(ping)
-    else this.#answers.push({ ...ping, sentMs: this.#sentMs })
+    else this.#answers.push({ ping, sentMs: this.#sentMs })
   }
 
   /** The answers since the last call; undefined when there were none. */
   take(): Answers | undefined {
     if (this.#answers.length === 0) return undefined
     const peers = new AddressList()
-    const rows = this.#answers.map(({ peer, sequence, kernelMs, awakeMs, sentMs }): AnswerRow => {
+    const rows = this.#answers.map(({ ping, sentMs }): AnswerRow => {
+      const { peer, sequence, kernelMs, awakeMs } = ping
       const index = peers.indexOf(peer)
       return [index, sequence, nanoseconds(kernelMs), nanoseconds(awakeMs), nanoseconds(sentMs)]
     })

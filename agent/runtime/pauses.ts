@@ -18,7 +18,9 @@ const GC_TYPES = new Map<number, GcType>([
 ])
 
 /** Node's types leave out the `detail` of garbage collections. */
-type GcEntry = PerformanceEntry & { readonly detail: { readonly kind: number } }
+type GcEntry = PerformanceEntry & {
+  readonly detail: { readonly kind: number; readonly flags: number }
+}
 
 /** Count, sum and maximum of durations. */
 export class Pauses {
@@ -43,14 +45,15 @@ export class Pauses {
 
 /**
  * Calls `onPause` for every garbage collection of the calling thread, some turns of its event loop later. `startTimeMs`
- * is on the clock of `performance.now`.
+ * is on the clock of `performance.now`. `wasRequested` is false if V8 began the collection by itself.
  */
 export function observeGarbageCollection(
-  onPause: (pause: GcPause, startTimeMs: number) => void,
+  onPause: (pause: GcPause, startTimeMs: number, wasRequested: boolean) => void,
 ): void {
   const observer = new PerformanceObserver((list) => {
     for (const { detail, duration, startTime } of list.getEntries() as GcEntry[]) {
-      onPause([GC_TYPES.get(detail.kind) ?? 'other', duration], startTime)
+      const wasRequested = (detail.flags & constants.NODE_PERFORMANCE_GC_FLAGS_FORCED) !== 0
+      onPause([GC_TYPES.get(detail.kind) ?? 'other', duration], startTime, wasRequested)
     }
   })
   observer.observe({ entryTypes: ['gc'] })

@@ -7,9 +7,11 @@ import { BindError } from '../transport/transport.ts'
 import { AgentGroup } from './agent-group.ts'
 import { type ChosenDriver, chooseDriver } from './choose-driver.ts'
 import { measureOffsetMs, monotonicClock } from './clock.ts'
+import { collectBetweenProbes, ownHeap } from './collector.ts'
 import { type GcPause, observeGarbageCollection } from './pauses.ts'
 import { StallReports } from './stall-reports.ts'
 import type { FromProtocolThread, ThreadOptions, ToProtocolThread } from './thread-messages.ts'
+import { suspendCompiling } from './tiering.ts'
 import { warmUp } from './warm-up.ts'
 
 /**
@@ -33,17 +35,29 @@ export async function runProtocol(
     return
   }
   const { driver, transport, fallback } = chosen
+  let stopCollecting: (() => void) | undefined
+  let resumeCompiling: (() => void) | undefined
   try {
     const taken = new Int32Array(options.taken)
     const pauses: GcPause[] = []
     const stalls = chosen.stalls && new StallReports(chosen.stalls)
     const offsetMs = measureOffsetMs()
+    let warmSinceMs = Number.POSITIVE_INFINITY
     // Before the warm-up: the first entry changes a hidden class that messages share, and V8 then discards their code.
-    observeGarbageCollection((pause, startTimeMs) => {
+    observeGarbageCollection((pause, startTimeMs, wasRequested) => {
       pauses.push(pause)
       stalls?.collected(startTimeMs + offsetMs, pause[1])
+      // Only a busy agent allocates faster than `collectBetweenProbes` checks.
+      if (!wasRequested && startTimeMs + offsetMs > warmSinceMs) resumeCompiling?.()
     })
-    if (transport === 'ffi' && !options.isCold) await warmUp(options, driver)
+    const heap = ownHeap()
+    // Loading the code has made a full collection due. It takes several milliseconds, and discards compiled code.
+    heap.collect('major')
+    const warmsUp = transport === 'ffi' && !options.isCold
+    if (warmsUp) await warmUp(options, driver, options.compiler !== undefined)
+    if (warmsUp && options.compiler === 'in-thread') resumeCompiling = suspendCompiling(driver)
+    stopCollecting = collectBetweenProbes(heap, driver, Math.random)
+    warmSinceMs = driver.clock.nowMs()
     const group = await AgentGroup.open(options, {
       driver,
       taken: () => Atomics.load(taken, 0),
@@ -56,11 +70,15 @@ export async function runProtocol(
     const { addresses } = group
     post({ kind: 'ready', atMs: driver.clock.nowMs(), transport, fallback, addresses })
     port.on('message', (command: ToProtocolThread) => group.execute(command))
-    void group.ended.then(() => port.close())
     group.start()
+    await group.ended
+    port.close()
   } catch (error) {
     if (!(error instanceof BindError)) throw error
     post({ kind: 'failed', code: error.code, message: error.message })
+  } finally {
+    stopCollecting?.()
+    resumeCompiling?.()
   }
 }
 

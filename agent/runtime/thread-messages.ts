@@ -2,6 +2,7 @@
  * The messages between the protocol thread and the telemetry thread: plain data, with events in batches. An agent is
  * identified by its index in `ThreadOptions.agents`.
  */
+
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import type { TransportChoice } from '../transport/transport.ts'
@@ -10,6 +11,7 @@ import type { Answers } from './answer-log.ts'
 import type { MemberChanges } from './member-log.ts'
 import type { GcPause } from './pauses.ts'
 import type { StallReport } from './stall-reports.ts'
+import type { Compiler } from './tiering.ts'
 
 export type AgentBinding = Pick<HostOptions, 'host' | 'port' | 'advertise'>
 
@@ -24,6 +26,8 @@ export type ThreadOptions = Pick<HostOptions, 'cluster' | 'secret' | 'config' | 
   readonly isRealtime: boolean
   /** No warm-up: the agents are ready sooner, and their first round trips are slower. */
   readonly isCold: boolean
+  /** Undefined leaves it to V8 when code is compiled. */
+  readonly compiler?: Compiler | undefined
   /** How often agents report their non-urgent data: probe cycles and counters. */
   readonly reportMs: number
   /** One 32-bit counter that wraps around: events that the telemetry thread has processed so far. */

@@ -54,7 +54,9 @@ function count(counts: Map<string, number>, reason: string): void {
 }
 
 function snapshot(traffic: Map<string, MutableTraffic>): Record<string, MutableTraffic> {
-  return Object.fromEntries(
-    Array.from(traffic, ([kind, { count, bytes }]) => [kind, { count, bytes }]),
-  )
+  const totals: Record<string, MutableTraffic> = {}
+  traffic.forEach(({ count, bytes }, kind) => {
+    totals[kind] = { count, bytes }
+  })
+  return totals
 }

@@ -1,10 +1,11 @@
 /**
- * Runs a few thousand round trips before the agents start, in a private cluster on loopback, so that the first real
+ * Runs a few hundred round trips before the agents start, in a private cluster on loopback, so that the first real
  * probe finds compiled code. None of it reaches the network, a counter or a report.
  *
- * Each round has fresh agents, because V8 discards code that it specialized for the first objects of a kind.
- * To check: put `return` first in `warmUp`, then `swimbench compare HEAD --probe-interval 1s`. Node's `--trace-opt` and
- * `--trace-deopt` show what is still compiled or discarded after an agent is ready.
+ * V8 discards compiled code that meets a path or a type for the first time. So it first observes the rare paths, and only
+ * then compiles those of a healthy cluster. Each round has fresh agents, because V8 also specializes code for the first
+ * objects of a kind.
+ * To check: put `return` first in `warmUp`, then `swimbench compare HEAD --probe-interval 1s`.
  */
 
 import { randomUUID } from 'node:crypto'
@@ -14,78 +15,101 @@ import { BindError } from '../transport/transport.ts'
 import { AgentGroup, type GroupOptions } from './agent-group.ts'
 import type { Driver } from './driver.ts'
 import type { AgentBinding } from './thread-messages.ts'
+import { setTiering } from './tiering.ts'
 
 type Round = {
+  readonly agents: number
   readonly settings: Partial<ProtocolConfig>
   /** How often the agents report their counters, and the round checks them. */
   readonly reportMs: number
-  /** A round ends after this long, or after `ROUND_TRIPS`. */
-  readonly durationMsMax: number
+  /** Counts instead of a duration end a round, so that a busy machine does not cut it short. */
+  isOver(
+    progress: { readonly cycles: number; readonly checks: number },
+    compilesEarly: boolean,
+  ): boolean
 }
 
-/** The number of round trips after which a round ends. Only steady rounds reach this number. */
-const ROUND_TRIPS = 1500
+/** Ends a round whose agents hardly get to probe. */
+const ROUND_MS_MAX = 800
 const LOOPBACK: AgentBinding = { host: '127.0.0.1', port: 0, advertise: undefined }
-const PROBES_ONLY = { gossipIntervalMs: 0, antiEntropyMs: 0, leaveMs: 0 }
-/** Slow enough that the thread sleeps between probes, as it will later. That is a separate code path. */
-const SLOW: Round = {
-  settings: { ...PROBES_ONLY, probeIntervalMs: 20, probeTimeoutMs: 10 },
-  reportMs: 50,
-  durationMsMax: 100,
-}
-/**
- * Exercises timeouts, gossip and state syncs. V8 must have seen these paths before it compiles, or it discards the
- * compiled code when they first occur in the real cluster.
- */
+/** Exercises joins, timeouts, gossip and state syncs. */
 const MIXED: Round = {
-  settings: {
-    probeIntervalMs: 0.2,
-    probeTimeoutMs: 0.15,
-    gossipIntervalMs: 2,
-    antiEntropyMs: 20,
-    leaveMs: 0,
-  },
+  agents: 3,
+  settings: { probeIntervalMs: 1, probeTimeoutMs: 0.15, gossipIntervalMs: 2, antiEntropyMs: 40 },
   reportMs: 5,
-  durationMsMax: 100,
+  isOver: ({ cycles }) => cycles >= 30,
+}
+/** The thread sleeps long enough to need a timer, as it will between probes. That is a separate code path. */
+const ASLEEP: Round = {
+  agents: 1,
+  settings: { probeIntervalMs: 1000 },
+  reportMs: 8,
+  isOver: ({ checks }) => checks >= 3,
 }
 /**
- * The path of a healthy cluster, until all of it is compiled. V8 compiles a function after several hundred calls, and
- * whatever remains would be compiled during a real round trip, which then takes milliseconds. No probe may time out:
- * that would slow the agents down and exercise other code.
+ * The path of a healthy cluster. No probe may time out: that would slow the agents down and exercise other code. State
+ * syncs are only scheduled, so that their timers wait behind those of the probes, as they will later.
  */
 const STEADY: Round = {
-  settings: { ...PROBES_ONLY, probeIntervalMs: 0.1, probeTimeoutMs: 1000 },
+  agents: 3,
+  settings: {
+    probeIntervalMs: 0.1,
+    probeTimeoutMs: 1000,
+    gossipIntervalMs: 0,
+    antiEntropyMs: 3_600_000,
+  },
   reportMs: 0.5,
-  durationMsMax: 600,
+  isOver: ({ cycles }, compilesEarly) => cycles >= (compilesEarly ? 250 : 1500),
 }
-/** V8 records types only in functions that have run for a while, so the rare paths come again after a steady round. */
-const ROUNDS = [MIXED, STEADY, MIXED, SLOW, STEADY]
+/** By this cycle of a steady round, the joins are over, whose code is not worth compiling. */
+const COMPILE_FROM_CYCLE = 30
+/** The second steady round compiles again what V8 discards when it meets fresh agents. */
+const ROUNDS = [MIXED, ASLEEP, STEADY, STEADY]
 
-export async function warmUp(options: GroupOptions, driver: Driver): Promise<void> {
+/** `compilesEarly`: V8 can be told when to compile, which shortens the warm-up. */
+export async function warmUp(
+  options: GroupOptions,
+  driver: Driver,
+  compilesEarly: boolean,
+): Promise<void> {
   try {
-    for (const round of ROUNDS) await runRound(options, driver, round)
+    for (const round of ROUNDS) await runRound(options, driver, round, compilesEarly)
   } catch (error) {
     // This machine has no 127.0.0.1, or no free port there: the agents start without a warm-up.
     if (!(error instanceof BindError)) throw error
+  } finally {
+    if (compilesEarly) setTiering('usual')
   }
   // glibc would keep the compiler's working memory for the life of the process.
   const loaded = loadLibc()
   if (loaded.ok) loaded.libc.mallocTrim?.(0)
 }
 
-async function runRound(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
-  const { settings, reportMs, durationMsMax } = round
-  let roundTrips = 0
+async function runRound(
+  options: GroupOptions,
+  driver: Driver,
+  round: Round,
+  compilesEarly: boolean,
+): Promise<void> {
+  const { agents, settings, reportMs } = round
+  const progress = { cycles: 0, checks: 0 }
+  let isWaitingToCompile = compilesEarly && round === STEADY
   let taken = 0
+  if (compilesEarly) setTiering('observing')
   const group = await AgentGroup.open(
     {
       ...options,
-      agents: [LOOPBACK, LOOPBACK, LOOPBACK],
+      agents: Array.from({ length: agents }, () => LOOPBACK),
       seeds: [],
       reportMs,
       cluster: `warm-up ${randomUUID()}`,
-      // At these intervals many probes time out, and each would open a connection.
-      config: { ...options.config, ...settings, ...(options.config.tcpPing && { tcpPing: false }) },
+      config: {
+        ...options.config,
+        ...settings,
+        leaveMs: 0,
+        // At these intervals many probes time out, and each would open a connection.
+        ...(options.config.tcpPing && { tcpPing: false }),
+      },
     },
     {
       driver,
@@ -95,20 +119,24 @@ async function runRound(options: GroupOptions, driver: Driver, round: Round): Pr
       post: (message) => {
         if (message.kind !== 'batch') return
         taken = (taken + message.reports.length) | 0
-        roundTrips = (message.totals ?? []).reduce(
-          (sum, [, { counters }]) => sum + counters.probesAcked,
-          0,
-        )
+        progress.cycles =
+          message.totals?.reduce((sum, [, { counters }]) => sum + counters.probesSent, 0) ??
+          progress.cycles
       },
     },
   )
-  const endMs = driver.clock.nowMs() + durationMsMax
+  const endMs = driver.clock.nowMs() + ROUND_MS_MAX
   const alarm = driver.alarm(() => {
+    progress.checks++
     if (round === MIXED)
-      group.execute({ kind: 'set-metadata', agent: 0, metadata: `${roundTrips}` })
+      group.execute({ kind: 'set-metadata', agent: 0, metadata: `${progress.checks}` })
+    if (isWaitingToCompile && progress.cycles >= COMPILE_FROM_CYCLE) {
+      isWaitingToCompile = false
+      setTiering('early')
+    }
     const nowMs = driver.clock.nowMs()
-    if (roundTrips < ROUND_TRIPS && nowMs < endMs) alarm.set(nowMs + reportMs)
-    else void group.close()
+    if (round.isOver(progress, compilesEarly) || nowMs >= endMs) void group.close()
+    else alarm.set(nowMs + reportMs)
   })
   alarm.set(driver.clock.nowMs() + reportMs)
   group.start()

@@ -1,9 +1,13 @@
 /** Serves `/metrics`, and on loopback refuses host names that a web page could use for DNS rebinding. */
 import { once } from 'node:events'
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { createRequire } from 'node:module'
 import { type AddressInfo, isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { type ExporterConfig, PrometheusExporter } from '@opentelemetry/exporter-prometheus'
+
+// An import would evaluate the module's lazy `WebSocket` export, whose HTTP client takes as long to load as the whole SDK.
+const { createServer }: typeof import('node:http') = createRequire(import.meta.url)('node:http')
 
 const LOOPBACK = /^(?:(?:::ffff:)?127\.|::1$)/
 /** These domains cannot be registered. Containers reach their host under names such as `host.docker.internal`. */

@@ -1,6 +1,6 @@
 /**
  * Sets up the OpenTelemetry SDK for an agent. The SDK is slow to load, so this file is imported only when an
- * exporter is configured, and after the agents have started.
+ * exporter is configured.
  */
 
 import { format } from 'node:util'

@@ -20,6 +20,12 @@ export type TelemetryOptions = Omit<SdkOptions, 'totals' | 'settled'>
 /** The totals when telemetry is disabled. */
 export const NO_TELEMETRY = { spansStarted: 0, spansExported: 0, spansDropped: 0, eventsDropped: 0 }
 
+/** Loads the SDK while the protocol thread starts, so that the first probes do not compete with that for a CPU. */
+export function preloadSdk(): void {
+  // `Telemetry` reports a failure.
+  import('./sdk.ts').catch(() => {})
+}
+
 /** Accepts events at once, and loads the SDK in the background. */
 export class Telemetry {
   readonly #queue: [Address, ProtocolEvent][] = []

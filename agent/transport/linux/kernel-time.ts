@@ -34,7 +34,8 @@ export class KernelTime {
     if (beforeMs - this.#measuredMs < OFFSET_VALID_MS) return
     this.#libc.clockGettime(CLOCK_REALTIME, this.#scratch.address)
     const afterMs = this.#nowMs()
-    if (afterMs - beforeMs > READING_MS_MAX && !Number.isNaN(this.#baseMs)) return
+    // The rare condition comes last, because V8 discards compiled code that reaches an operation for the first time.
+    if (!Number.isNaN(this.#baseMs) && afterMs - beforeMs > READING_MS_MAX) return
     this.#measuredMs = afterMs
     this.#baseS = this.#seconds(this.#scratch, 0)
     this.#baseMs = (beforeMs + afterMs) / 2 - this.#scratch.getU32(8) / 1e6

@@ -28,11 +28,11 @@ describe('durations', () => {
   })
 })
 
-test('garbage collections are reported with their type and duration', async () => {
+test('requested garbage collections are reported as such, with their type and duration', async () => {
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc') as NodeJS.GCFunction
   const told: GcPause[] = []
-  observeGarbageCollection((pause) => told.push(pause))
+  observeGarbageCollection((pause, _, wasRequested) => wasRequested && told.push(pause))
   gc({ type: 'minor', execution: 'sync' })
   gc({ type: 'major', execution: 'sync' })
   const has = (wanted: string) => told.some(([type]) => type === wanted)

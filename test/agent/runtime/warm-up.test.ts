@@ -47,14 +47,14 @@ for (const [name, chosen] of Object.entries(drivers)) {
       skip: platform() !== 'linux' && 'open sockets are counted in /proc, which only Linux has',
     }, async () => {
       // The first warm-up opens the descriptors that the thread keeps.
-      await warmUp(OPTIONS, driver())
+      await warmUp(OPTIONS, driver(), true)
       const before = openSockets()
-      await warmUp(OPTIONS, driver())
+      await warmUp(OPTIONS, driver(), true)
       assert.equal(openSockets(), before)
     })
 
     test('does not affect the counters of the real agents', async () => {
-      await warmUp(OPTIONS, driver())
+      await warmUp(OPTIONS, driver(), true)
       const said: FromProtocolThread[] = []
       const post = (message: FromProtocolThread) => said.push(message)
       const group = await AgentGroup.open(OPTIONS, {
