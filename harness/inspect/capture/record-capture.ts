@@ -200,9 +200,9 @@ export class Capturing {
   }
 
   /** Waits for a newly started member to warm up, so that its start-up work is not measured. */
-  async warmUp(target: Target): Promise<void> {
+  async warmUp(target: Target, msMin = WARM_UP_MS): Promise<void> {
     if (!target.isOurs) return
-    const neededMs = Math.max(WARM_UP_MS, target.warmupMs ?? 0)
+    const neededMs = Math.max(msMin, target.warmupMs ?? 0)
     await this.waitPhase('warming up', Math.min(neededMs, this.#options.durationMs), target)
     if (target.probes !== undefined) target.probes.isWarm = true
   }

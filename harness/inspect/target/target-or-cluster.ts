@@ -50,6 +50,8 @@ export type TargetOrClusterOptions = {
 export type Load = {
   readonly nodes?: number
   readonly probeIntervalMs?: number
+  /** Raises the subject's default interval. */
+  readonly probeIntervalMsMin?: number
   readonly settings?: Partial<ProtocolConfig>
 }
 
@@ -136,6 +138,9 @@ export async function openTargetOrCluster(
       'Omit the address.',
     )
   }
+  if (address !== undefined && address.port !== 0) {
+    note?.(`Nothing is listening on ${request.address}, so swimbench starts a cluster there.`)
+  }
   const target = await startSubjectCluster(subject, {
     faults,
     peers,
@@ -208,6 +213,7 @@ export async function subjectOf(
   const { delayMs = 0, jitterMs = 0 } = faults?.weather ?? {}
   const defaultIntervalMs = Math.max(
     INTERVAL_MS[purpose][kind],
+    load?.probeIntervalMsMin ?? 0,
     Math.ceil(DELAYS_PER_INTERVAL * (delayMs + jitterMs)),
   )
   const busyDefaults = busySettings(

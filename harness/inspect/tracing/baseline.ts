@@ -22,6 +22,23 @@ export type Control = {
 }
 
 const CONTROL_NAME = 'control.txt'
+/** CPU time is read in nanoseconds, so two cycles of a member that probes once a second are enough for it. */
+const CPU_MS = 2000
+/** The median RTT of this many cycles is within about a tenth. */
+const CYCLES = 30
+/** A median's interval needs six samples, which takes a member with the usual interval this long. */
+const RTT_MS_MAX = 6000
+
+/** How long the baseline takes at most. `timesCalls`: a tracer reads the RTTs of a process that reports none. */
+export function baselineMs(
+  { probes, cluster }: Pick<Target, 'probes' | 'cluster'>,
+  timesCalls: boolean,
+): number {
+  const hasRtts = timesCalls || (probes !== undefined && cluster?.peers === undefined)
+  if (!hasRtts) return CPU_MS
+  const rttMs = CYCLES * (cluster?.probeIntervalMs ?? Number.POSITIVE_INFINITY)
+  return Math.max(CPU_MS, Math.min(RTT_MS_MAX, rttMs))
+}
 
 export async function measureControl(
   capture: Capturing,
@@ -37,7 +54,7 @@ export async function measureControl(
     needsBpftrace && (await bpftrace.availability(thisMachine())).ok
       ? await bpftrace.attach(options).catch(() => undefined)
       : undefined
-  const usage = await capture.measureBaseline(target)
+  const usage = await capture.measureBaseline(target, baselineMs(target, attachment !== undefined))
   if (attachment === undefined) return { usage }
   await attachment.stop()
   const { report } = await analyzeFiles([capturePath])

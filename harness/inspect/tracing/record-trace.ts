@@ -26,7 +26,7 @@ import {
   type Watched,
 } from '../capture/record-capture.ts'
 import { orCyclesOfPeers } from '../target/capture-peers.ts'
-import type { TargetOrClusterOptions } from '../target/target-or-cluster.ts'
+import type { Load, TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { type Control, measureControl, withRoundTrips } from './baseline.ts'
 import { attachFirst, type ChosenTool, chooseTool, type ToolChoice } from './choose-tool.ts'
 
@@ -34,7 +34,7 @@ export type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' 
 
 export type TraceOptions = CaptureOptions &
   TargetOrClusterOptions & {
-    /** Measure an equal period without the tool first, to report its overhead. */
+    /** Measure without the tool first, to report its overhead. */
     readonly hasControl: boolean
     readonly tool: ToolChoice
     readonly calls: CallFilter
@@ -44,6 +44,10 @@ export type TraceOptions = CaptureOptions &
 
 /** No tracer takes this long to start or stop, so timestamps further outside the window must be from another clock. */
 const MARGIN_NS_MAX = 60e9
+/** strace can hold a member for longer than our agents' usual 10 ms between probes, and its peers would then suspect it. */
+const UNDER_STRACE: Load = { probeIntervalMsMin: 50 }
+/** Our agents compile their code before they join. This outlasts the gossip about the joins. */
+const OWN_WARM_UP_MS = 500
 
 export async function recordTrace(
   options: TraceOptions,
@@ -113,9 +117,12 @@ async function trace(
   capture: Capturing,
 ): Promise<TracingResult> {
   const { calls, hasControl, signal } = options
-  await using target = await capture.open(options)
+  await using target = await capture.open({
+    ...options,
+    ...(preferredTool.tool.name === 'strace' && { load: UNDER_STRACE }),
+  })
   const { address, probes } = target
-  await capture.warmUp(target)
+  await capture.warmUp(target, target.program?.isOurs === false ? undefined : OWN_WARM_UP_MS)
   const control =
     hasControl && !target.faults?.hasScenario
       ? await measureControl(capture, target, preferredTool.tool.name, signal)

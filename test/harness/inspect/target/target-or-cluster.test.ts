@@ -30,9 +30,18 @@ async function getsAcks({ agent }: Target): Promise<boolean> {
   return false
 }
 
-test('a free address gets an agent with peers', async () => {
+test('a free address gets an agent with peers, and a note that nothing was listening', async () => {
   const address = await freeAddress()
-  await using target = await openTargetOrCluster({ ...OPTIONS, request: { address } })
+  const notes: string[] = []
+  await using target = await openTargetOrCluster({
+    ...OPTIONS,
+    request: { address },
+    probeIntervalMs: undefined,
+    load: { probeIntervalMsMin: 50 },
+    note: (text) => notes.push(text),
+  })
+  assert.ok(notes[0]?.startsWith(`Nothing is listening on ${address},`), notes.join())
+  assert.equal(target.cluster?.probeIntervalMs, 50)
   assert.equal(target.address, `127.0.0.1${address}`)
   assert.ok(await getsAcks(target))
 })
