@@ -1,22 +1,39 @@
 /**
- * Start-up time, RTT and agent memory, interleaved with release 0.5.0 or another built checkout. All rows together take
- * about five minutes on an idle machine:
- * `npm run build && node test/benchmarks/start-up.ts [OTHER_CHECKOUT] [--only run,rtt,explain,compare] [--rounds N]`.
+ * Waiting time, RTT and idle cost, interleaved with release 0.7.0 or another built checkout. It needs an idle machine:
+ * `npm run bench -- start-up [OTHER_CHECKOUT] [--only ROW,…] [--rounds N] [--quick]`.
+ *
+ *     run       `run -d 5s`; 1 minute
+ *     trace     `trace-syscalls`; 1 minute
+ *     probes    as many probes as in 20 default runs, from 20 agents, beside the C echo; 5 minutes
+ *     early     the first five seconds after the shortest warm-up, in this checkout; 40 seconds
+ *     explain   `explain` on ten lines
+ *     compare   a first comparison
+ *     defaults  20 default runs of this checkout, one after the other; 12 minutes, and only if it is named
+ *
+ * `--quick` only shows that the rows work.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { median } from 'simple-statistics'
+import { median, quantile, sampleStandardDeviation, sum } from 'simple-statistics'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { compileCProgram, probeInC } from './rtt/c-program.ts'
+import { run, timed } from './start-up/timed-command.ts'
 
-const RELEASE = 'bbf65de'
-const ROWS = ['run', 'rtt', 'explain', 'compare']
+const RELEASE = '9025641'
+const USUAL_ROWS = ['run', 'trace', 'probes', 'early', 'explain', 'compare']
+const ROWS = [...USUAL_ROWS, 'defaults']
 const root = resolve(import.meta.dirname, '../..')
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { only: { type: 'string', default: ROWS.join() }, rounds: { type: 'string' } },
+  options: {
+    only: { type: 'string', default: USUAL_ROWS.join() },
+    rounds: { type: 'string' },
+    quick: { type: 'boolean', default: false },
+  },
 })
 const rows = values.only.split(',')
 if (rows.some((row) => !ROWS.includes(row))) throw new Error(`--only takes ${ROWS.join(', ')}`)
@@ -44,72 +61,136 @@ function buildRelease(): string {
   return cwd
 }
 
-function timed(...args: string[]) {
-  const startMs = performance.now()
-  const stdout = execFileSync(process.execPath, args, { cwd: folder.path, encoding: 'utf8' })
-  return { seconds: (performance.now() - startMs) / 1000, stdout }
-}
-
-function run(cli: string, ...args: string[]) {
-  const { seconds, stdout } = timed(cli, 'run', '--json', '--quiet', ...args)
-  const record = JSON.parse(stdout)
-  // A run that left out a baseline or its report would be quicker for the wrong reason.
-  const isWhole =
-    record.bareRtt?.after && !record.warnings.some(({ code }) => code === 'part-missing')
-  if (!isWhole) throw new Error(`${cli} did not do all the work of a run`)
-  return { seconds, ...record }
-}
-
 type Figures = Record<string, number>
+type Measure = { rounds: number; isAlone?: true; of(cli: string): Promise<Figures> }
 
-const MEASURES: Record<string, { rounds: number; of(cli: string): Figures }> = {
+const PROBES = values.quick ? { nodes: 4, seconds: 6 } : { nodes: 20, seconds: 120 }
+const EARLY_S = 5
+/** The C probers start when the agents have, and end before they stop. */
+const C_MARGIN_S = values.quick ? 1 : 20
+
+function rttFigures(name: string, rttS: number[]): Figures {
+  return {
+    [`${name}: samples`]: rttS.length,
+    [`${name}: p50 in µs`]: median(rttS) * 1e6,
+    [`${name}: p99 in µs`]: quantile(rttS, 0.99) * 1e6,
+    [`${name}: jitter in µs`]: sampleStandardDeviation(rttS) * 1e6,
+  }
+}
+
+async function echoInC(): Promise<number[]> {
+  const program = await compileCProgram(folder.path)
+  const probers = Array.from({ length: PROBES.nodes }, async () => {
+    await sleep((C_MARGIN_S + Math.random()) * 1000)
+    return await probeInC(program, 1000, PROBES.seconds - C_MARGIN_S)
+  })
+  return (await Promise.all(probers)).flat()
+}
+
+const MEASURES: Record<string, Measure> = {
   run: {
     rounds: 3,
-    of(cli) {
-      const { seconds, rtt, memory } = run(cli, '--duration', '5s')
+    async of(cli) {
+      const { summaryS, exitS } = await run(cli, '--duration', '5s')
       return {
-        'run -d 5s, seconds beyond the 5 s': seconds - 5,
-        'run -d 5s, RTT p50 in µs': rtt.p50 * 1e6,
-        'resident MiB per agent, spans on': memory.rssBytesPerAgent / 2 ** 20,
+        'run -d 5s: seconds beyond the 5 s until the summary': summaryS - 5,
+        'run -d 5s: until the exit': exitS - 5,
       }
     },
   },
-  // The highest probe rate at which a run starts as the default one does, for long enough to have a p99.
-  rtt: {
+  trace: {
     rounds: 1,
-    of(cli) {
-      const { rtt } = run(cli, '--nodes', '5', '--probe-interval', '500ms', '--duration', '39s')
-      return { 'RTT p50 in µs': rtt.p50 * 1e6, 'RTT p99 in µs': (rtt.p99 ?? Number.NaN) * 1e6 }
+    async of(cli) {
+      const { exitS } = await timed(folder.path, cli, 'trace-syscalls', '--quiet')
+      return { 'trace-syscalls: seconds beyond the 10 s until the exit': exitS - 10 }
+    },
+  },
+  // Each agent probes and is probed once a second, as in a default run.
+  probes: {
+    rounds: 1,
+    async of(cli) {
+      const [{ record, probes, collections, probesInCollections }, inC] = await Promise.all([
+        run(cli, '--nodes', `${PROBES.nodes}`, '--duration', `${PROBES.seconds}s`),
+        echoInC(),
+      ])
+      return {
+        ...rttFigures(
+          'agents',
+          probes.map(({ rttS }) => rttS),
+        ),
+        ...rttFigures('C echo meanwhile', inC),
+        'garbage collections': collections,
+        'probes that met one': probesInCollections,
+        'idle CPU in % of a core': (record.cpu?.perAgent ?? Number.NaN) * 100,
+        'resident MiB per agent': (record.memory?.rssBytesPerAgent ?? Number.NaN) / 2 ** 20,
+      }
+    },
+  },
+  // A longer run would have a longer warm-up, and a baseline that extends it.
+  early: {
+    rounds: 2,
+    isAlone: true,
+    async of(cli) {
+      const { probes } = await run(cli, '--duration', '15s', '--warmup', '500ms', '--no-bare-rtt')
+      const p50Of = (isEarly: boolean) =>
+        median(
+          probes.filter(({ sentAtS }) => sentAtS < EARLY_S === isEarly).map(({ rttS }) => rttS),
+        )
+      return { 'p50 of the first five seconds / p50 of the rest': p50Of(true) / p50Of(false) }
     },
   },
   // The median leaves out the first round, which fills the code caches.
   explain: {
     rounds: 11,
-    of: (cli) => ({
-      'explain on ten lines / node -e 0':
-        timed(cli, 'explain', log).seconds / timed('-e', '0').seconds,
-    }),
+    async of(cli) {
+      const explaining = await timed(folder.path, cli, 'explain', log)
+      const bare = await timed(folder.path, '-e', '0')
+      return { 'explain on ten lines / node -e 0': explaining.exitS / bare.exitS }
+    },
+  },
+  defaults: {
+    rounds: 1,
+    isAlone: true,
+    async of(cli) {
+      const runs = []
+      while (runs.length < (values.quick ? 1 : 20)) runs.push(await run(cli))
+      return {
+        ...rttFigures(
+          'default runs',
+          runs.flatMap(({ probes }) => probes.map(({ rttS }) => rttS)),
+        ),
+        'default runs: probes that met a collection': sum(
+          runs.map((one) => one.probesInCollections),
+        ),
+      }
+    },
   },
 }
 
-const table = rows.flatMap((row) => {
-  if (!(row in MEASURES)) return []
-  const measure = (checkout: string) => MEASURES[row].of(join(checkout, 'dist/harness/cli/main.js'))
-  const results = Array.from(
-    { length: Number(values.rounds ?? MEASURES[row].rounds) },
-    (_, round) =>
-      round % 2 === 0
-        ? { here: measure(root), there: measure(other) }
-        : { there: measure(other), here: measure(root) },
-  )
-  return Object.keys(results[0].here).map((metric) => ({
+const cliOf = (checkout: string) => join(checkout, 'dist/harness/cli/main.js')
+
+for (const measure of rows.flatMap((row) => MEASURES[row] ?? [])) {
+  const here: Figures[] = []
+  const there: Figures[] = []
+  const sides = [[root, here] as const, ...(measure.isAlone ? [] : [[other, there] as const])]
+  for (
+    let round = 0;
+    round < Number(values.rounds ?? (values.quick ? 1 : measure.rounds));
+    round++
+  ) {
+    for (const [checkout, results] of sides) results.push(await measure.of(cliOf(checkout)))
+    sides.reverse()
+  }
+  const table = Object.keys(here[0]).map((metric) => ({
     metric,
-    here: median(results.map(({ here }) => here[metric])).toFixed(2),
-    other: median(results.map(({ there }) => there[metric])).toFixed(2),
-    ratio: median(results.map(({ here, there }) => here[metric] / there[metric])).toFixed(2),
+    here: median(here.map((one) => one[metric])).toFixed(2),
+    ...(there.length > 0 && {
+      other: median(there.map((one) => one[metric])).toFixed(2),
+      ratio: median(here.map((one, round) => one[metric] / there[round][metric])).toFixed(2),
+    }),
   }))
-})
-if (table.length > 0) console.table(table)
+  console.table(table)
+}
 if (rows.includes('compare')) {
   const args = [join(import.meta.dirname, 'cold-compare.ts'), other, values.rounds ?? '1']
   execFileSync(process.execPath, args, { stdio: 'inherit' })
