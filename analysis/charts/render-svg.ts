@@ -25,7 +25,7 @@ export async function renderSvg(chart: Chart, { palette, widthPx }: Picture): Pr
 }
 
 /** Loads the single-file build, because the main entry's hundreds of modules take a second to load. */
-async function loadEcharts(): Promise<typeof import('echarts')> {
+export async function loadEcharts(): Promise<typeof import('echarts')> {
   // @ts-expect-error echarts has types only for its main entry.
   return await import('echarts/dist/echarts.esm.min.mjs')
 }

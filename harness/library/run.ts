@@ -17,6 +17,7 @@ import {
   text,
   withDefaults,
 } from '../machine/option.ts'
+import { neededWarmUpMs } from '../run/quiet-warm-up.ts'
 import { directOptions, type RunOptions, TRACES_BYTES_MAX } from '../run/run-options.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
 import {
@@ -46,7 +47,10 @@ export const runOptions = {
     char: 'd',
     default: '30s',
   }),
-  warmup,
+  warmup: {
+    ...warmup,
+    description: 'The default is shorter for a short, steady run of a few built-in agents.',
+  },
   ...scenarioOptions,
   ...directOptions,
   threshold,
@@ -73,7 +77,14 @@ export async function performRun(
   // The programs that describe the machine answer while the code is loaded.
   void readEnvironment()
   const { recordRun } = await import('../run/run.ts')
-  const result = await recordRun(options, await session.runObserver())
+  const result = await recordRun(options, {
+    ...(await session.runObserver()),
+    async stored(record) {
+      // These end in an error instead of an outcome.
+      if (flawOf(record, 'not-formed') ?? flawOf(record, 'adapter-failed')) return
+      await session.onStored?.({ result: record, folders: options })
+    },
+  })
   const failure = flawOf(result, 'adapter-failed')
   if (failure === undefined) return { result, folders: options }
   const output = join(options.tracesDir, result.id, 'events.jsonl')
@@ -125,8 +136,11 @@ export async function planRun(
     spansOfPackets: values.spans && !isOurs && values.peers === undefined,
   }
   const { extendedForThresholds } = await import('../run/refuse-undecidable.ts')
+  const planned =
+    given.duration === undefined ? await extendedForThresholds(options, session) : options
   return {
-    ...(given.duration === undefined ? await extendedForThresholds(options, session) : options),
+    ...planned,
+    warmupMs: given.warmup ?? neededWarmUpMs(planned),
     network: options.network ?? (await impliedNetwork(options, session)),
   }
 }

@@ -15,6 +15,8 @@ export interface Session {
   note(text: string): void
   runObserver(): Promise<RunObserver>
   experimentContext(): Promise<Context>
+  /** Gets the outcome of a run as soon as it is stored, before its report and charts are rendered. */
+  readonly onStored?: ((outcome: RunOutcome) => Promise<void>) | undefined
 }
 
 /** In each outcome, `result` is the value of `--json`. The rest serves the terminal report. */

@@ -5,8 +5,7 @@
  */
 import { createInterface } from 'node:readline'
 import { LIGHT } from '../../analysis/charts/palette.ts'
-import { renderSvg } from '../../analysis/charts/render-svg.ts'
-import { switchOffMemoryReducer } from '../machine/collect-garbage.ts'
+import { loadEcharts, renderSvg } from '../../analysis/charts/render-svg.ts'
 import { pngOf } from './png.ts'
 
 const WIDTH_PX = 960
@@ -16,10 +15,10 @@ process.on('uncaughtException', (error) => {
   process.stderr.write(`${String(error).split('\n')[0]}\n`, () => process.exit(1))
 })
 
-// It may wait through a measurement, which an idle collection would disturb.
-switchOffMemoryReducer()
-
 const print = (line: string) => new Promise((done) => process.stdout.write(`${line}\n`, done))
+
+// The process may have been started before there is a chart.
+await loadEcharts()
 
 for await (const line of createInterface({ input: process.stdin })) {
   const svg = await renderSvg(JSON.parse(line), { palette: LIGHT, widthPx: WIDTH_PX })

@@ -3,13 +3,12 @@ import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Chart } from '../../analysis/charts/chart.ts'
-import { clusterSizeChart } from '../../analysis/charts/cluster-size.ts'
 import { type RunningCommand, startCommand } from '../machine/command.ts'
 import { RENDER_MS_MAX } from './rendering.ts'
 
 const PROCESSES_MAX = 2
-/** A run waits no longer than this for renderers that it starts in advance. */
-const PREPARE_MS_MAX = 5000
+
+type ChartProcess = { child: RunningCommand; lines: AsyncGenerator<string, void> }
 
 export class ChartRenderers implements AsyncDisposable {
   readonly all: readonly ChartRenderer[]
@@ -20,18 +19,9 @@ export class ChartRenderers implements AsyncDisposable {
     this.all = Array.from({ length }, () => new ChartRenderer(timeoutMs))
   }
 
-  /** Starts the processes, and has each draw a chart, which takes much longer the first time. They are idle afterwards. */
-  async prepare(): Promise<void> {
-    const members = ['a', 'b']
-    const sizes = [1, 2].map((size) => ({ atS: size, least: size, median: size, most: size }))
-    const sample = clusterSizeChart(sizes, { members, durationS: 2, faults: [] }) as Chart
-    using _deadline = setTimeout(() => this[Symbol.asyncDispose](), PREPARE_MS_MAX)
-    // A failure is reported if it happens again with a real chart.
-    await Promise.allSettled(
-      this.all.map(async (renderer) => {
-        for await (const _ of renderer.draw(sample));
-      }),
-    )
+  /** Starts the processes before there is a chart to draw. */
+  prepare(): void {
+    for (const renderer of this.all) renderer.prepare()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -42,7 +32,7 @@ export class ChartRenderers implements AsyncDisposable {
 /** A process of `chart-process.ts`. It is started on first use, and again after it has been disposed of. */
 export class ChartRenderer implements AsyncDisposable {
   readonly #timeoutMs: number
-  #running: { child: RunningCommand; lines: AsyncGenerator<string, void> } | undefined
+  #running: Promise<ChartProcess> | undefined
   /** The format that has hung. Waiting for it again with every chart would take minutes. */
   #hung: 'svg' | 'png' | undefined
 
@@ -50,20 +40,20 @@ export class ChartRenderer implements AsyncDisposable {
     this.#timeoutMs = timeoutMs
   }
 
+  prepare(): void {
+    // `draw` reports a failure.
+    this.#start().catch(() => {})
+  }
+
   /** Yields the SVG, and then the PNG if this machine can produce it. */
   async *draw({ table: _, ...chart }: Chart): AsyncGenerator<string | Uint8Array> {
-    if (this.#running === undefined && this.#hung !== 'svg') {
-      const entry = new URL(`./chart-process${extname(import.meta.url)}`, import.meta.url)
-      // Bound, because the charts are still drawn after Ctrl-C.
-      const options = { stdin: 'pipe', bound: true } as const
-      const child = await startCommand(process.execPath, [fileURLToPath(entry)], options)
-      this.#running = { child, lines: child.lines() }
-    }
+    if (this.#hung === 'svg') throw this.#timeoutError()
     let isComplete = false
     try {
-      this.#running?.child.write(`${JSON.stringify(chart)}\n`)
-      yield JSON.parse(await this.#read('svg'))
-      const png = await this.#read('png')
+      const running = await this.#start()
+      running.child.write(`${JSON.stringify(chart)}\n`)
+      yield JSON.parse(await this.#read(running, 'svg'))
+      const png = await this.#read(running, 'png')
       if (png !== '') yield Buffer.from(png, 'base64')
       isComplete = true
     } finally {
@@ -72,16 +62,23 @@ export class ChartRenderer implements AsyncDisposable {
     }
   }
 
-  async #read(format: 'svg' | 'png'): Promise<string> {
-    const timeout = `the renderer did not finish within ${this.#timeoutMs / 1000} s`
-    if (this.#running === undefined || this.#hung === format) throw new Error(timeout)
-    const { child, lines } = this.#running
+  #start(): Promise<ChartProcess> {
+    this.#running ??= startChartProcess()
+    return this.#running
+  }
+
+  #timeoutError(): Error {
+    return new Error(`the renderer did not finish within ${this.#timeoutMs / 1000} s`)
+  }
+
+  async #read({ child, lines }: ChartProcess, format: 'svg' | 'png'): Promise<string> {
+    if (this.#hung === format) throw this.#timeoutError()
     using _deadline = setTimeout(() => {
       this.#hung = format
       child.signal('SIGKILL')
     }, this.#timeoutMs)
     const { value } = await lines.next()
-    if (this.#hung === format) throw new Error(timeout)
+    if (this.#hung === format) throw this.#timeoutError()
     if (value !== undefined) return value
     const { signal } = await child.exited
     const lastLine = (await child.lastWords()).trim().split('\n').at(-1)
@@ -89,9 +86,18 @@ export class ChartRenderer implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const child = this.#running?.child
+    const starting = this.#running
     this.#running = undefined
+    const child = (await starting?.catch(() => undefined))?.child
     await child?.stop(0)
     child?.stdout.destroy()
   }
+}
+
+async function startChartProcess(): Promise<ChartProcess> {
+  const entry = new URL(`./chart-process${extname(import.meta.url)}`, import.meta.url)
+  // Bound, because the charts are still drawn after Ctrl-C.
+  const options = { stdin: 'pipe', bound: true } as const
+  const child = await startCommand(process.execPath, [fileURLToPath(entry)], options)
+  return { child, lines: child.lines() }
 }

@@ -261,8 +261,9 @@ export class MeasuredRun {
     const waiting = this.#waiting(cluster, parts, this.stop)
     if (waiting && options.warmupMs > 0) await settle(waiting)
     phases.enter('warming-up', options.warmupMs)
+    const warmUp = [cluster.wait(options.warmupMs, this.stop), parts.duringWarmUp?.()]
     if (!this.monitor?.isParallel) collectGarbage()
-    await Promise.all([cluster.wait(options.warmupMs, this.stop), parts.duringWarmUp?.()])
+    await Promise.all(warmUp)
     await using tracer = await this.#attachTracer(cluster, parts)
     if (this.convergenceS !== null) this.monitor?.reset()
 

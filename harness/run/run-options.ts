@@ -201,6 +201,8 @@ export interface RunObserver {
   progress(progress: RunProgress): void
   /** An event to show at once, such as a crash. */
   note(text: string): void
+  /** The record is on disk, and its report and charts are about to be rendered. No progress follows. */
+  stored?(record: RunRecord): Promise<void>
   /** The live page, if there is one. */
   readonly spectator?: Spectator | undefined
 }

@@ -26,6 +26,7 @@ import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { Journal } from './journal/journal.ts'
 import { MeasuredRun, type MeasuredRunParts } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
+import { hasQuietWarmUp } from './quiet-warm-up.ts'
 import { budgetNote, CaptureBudget } from './recording/capture-budget.ts'
 import { concludeSource } from './recording/cycle-source.ts'
 import { keepRun } from './recording/keep-run.ts'
@@ -41,10 +42,6 @@ const LONG_MS = 10 * 60_000
 const PARALLEL_SAMPLE_MS = 5000
 /** Enough reports to follow a run's progress. A report of many cycles would be a burst of work. */
 const REPORTS = { perRun: 20, intervalMsMin: 5000, intervalMsMax: 15_000, cyclesMax: 15 }
-/** Agents load their telemetry in the first second of the warm-up. After it, so few probes do not disturb a baseline. */
-const QUIET = { warmupMsMin: 2000, probesPerSecondMax: 10 }
-/** A longer run would hold the renderers' memory for little gain. */
-const RENDERERS_WAIT_MS_MAX = 60_000
 
 /** Runs `options.scenario` and leaves the record and its report on disk, even if it throws because no cluster formed. */
 export async function recordRun(
@@ -86,7 +83,7 @@ async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunReco
   const { measurement, monitor } = run
   const isParallel = monitor?.isParallel === true
   const state = () => run.state(options.nodes)
-  const isQuiet = hasQuietWarmUp(plan)
+  const isQuiet = plan.scenario.world !== 'simulated' && hasQuietWarmUp(options)
   const firstPhase = options.bareRtt && !isQuiet ? 'bare-rtt' : 'starting'
   using phases = new RunPhases(plan.observer, state, firstPhase)
   const [machine, ticksPerSecond] = await (isParallel ? readMachineOnce() : readMachine())
@@ -108,30 +105,28 @@ async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunReco
     (text) => plan.observer.note(text),
     hosts?.ends,
   )
-  await using renderers = new ChartRenderers()
-  const duringWarmUp = async () => {
-    const drawsSoon = options.report !== false && options.durationMs <= RENDERERS_WAIT_MS_MAX
-    const prepared = drawsSoon ? renderers.prepare() : Promise.resolve()
-    await Promise.all([runBareRtt.measureInWarmUp(prepared), prepared])
-  }
   const environment = hosts?.all[0]?.introduction.environment ?? machine
   const outcome = await withLowPriority(isParallel || options.updates !== undefined, async () => {
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     await using _journal = monitor
       ? undefined
       : new Journal(run, sampler, { ...plan, environment, commit })
-    if (!isQuiet) await runBareRtt.measureBefore()
+    if (isQuiet) runBareRtt.prepare()
+    else await runBareRtt.measureBefore()
     phases.enter('starting')
     const measured = await measure(run, plan, {
       phases,
       sampler,
       hosts,
-      ...(isQuiet && { duringWarmUp }),
+      ...(isQuiet && { duringWarmUp: () => runBareRtt.measureInWarmUp() }),
     })
     await runBareRtt.measureAfter()
     return measured
   })
   phases.enter('recording')
+  await using renderers = new ChartRenderers()
+  // They load their libraries while the record is built.
+  if (options.report !== false) renderers.prepare()
   const { warnings, unaccounted } = run
   return await keepRun(folders, {
     id: folders.id,
@@ -151,19 +146,11 @@ async function measureAndStore(run: MeasuredRun, plan: RunPlan): Promise<RunReco
     forwarding: run.forwarding,
     pooled: monitor?.finish(),
     renderers,
+    async onStored(record) {
+      phases[Symbol.dispose]()
+      await plan.observer.stored?.(record)
+    },
   })
-}
-
-/** Whether the members leave this machine idle during their warm-up, so that other work can be done meanwhile. */
-function hasQuietWarmUp({ options, scenario }: RunPlan): boolean {
-  const { program, nodes, protocol, warmupMs, hosts, updates, partner, weather } = options
-  return (
-    program.isOurs &&
-    scenario.world !== 'simulated' &&
-    [hosts, updates, partner, weather].every((option) => option === undefined) &&
-    warmupMs >= QUIET.warmupMsMin &&
-    (nodes * 1000) / protocol.probeIntervalMs <= QUIET.probesPerSecondMax
-  )
 }
 
 /** Undefined if the members run on this machine. */

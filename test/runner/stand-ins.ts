@@ -67,9 +67,14 @@ export async function injectStandIns(file: string): Promise<Disposable> {
 
 /** Each report would start two processes, which load echarts and rasterize every chart. */
 function emptyCharts(): Disposable {
-  return replaceProperty(ChartRenderer.prototype, 'draw', async function* () {
-    yield '<svg xmlns="http://www.w3.org/2000/svg"/>'
-  })
+  const replaced = new DisposableStack()
+  replaced.use(replaceProperty(ChartRenderer.prototype, 'prepare', () => {}))
+  replaced.use(
+    replaceProperty(ChartRenderer.prototype, 'draw', async function* () {
+      yield '<svg xmlns="http://www.w3.org/2000/svg"/>'
+    }),
+  )
+  return replaced
 }
 
 /** The simulation is the real one. A new thread would spend longer loading and optimizing its code than running it. */

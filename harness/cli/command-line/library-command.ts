@@ -9,6 +9,9 @@ import { ScenarioCommand } from './scenario-command.ts'
 type Outcome = RunOutcome | SweepOutcome | ComparisonOutcome
 type Report = Pick<SweepOutcome, 'document' | 'files' | 'page' | 'output'>
 
+/** A run's summary is printed before these are rendered. */
+const PAGES = ['report.html', 'report.md']
+
 export abstract class LibraryCommand extends ScenarioCommand {
   /** Calls a library function that has no live page. The caller prints the report. */
   protected async measure<Result>(
@@ -31,10 +34,28 @@ export abstract class LibraryCommand extends ScenarioCommand {
       this.id ?? '',
       readOptions(terminalOptions, { ui, uiAt, quiet }),
     )
+    const print = async ({ document, files, output }: Report): Promise<void> => {
+      if (output === undefined) await this.show(document, files)
+      else this.log(output.trimEnd())
+    }
+    let early: { readonly report: Report; readonly warningCount: number } | undefined
+    const printEarly = async (stored: RunOutcome): Promise<void> => {
+      session.closeDisplay()
+      const report = await runReport(stored, PAGES)
+      await print(report)
+      early = { report, warningCount: stored.result.warnings.length }
+    }
+    // A failure must not cost the run its pages. It recurs below.
+    session.onStored = (stored) => printEarly(stored).catch(() => {})
     const outcome = await libraryFunction(input, session).finally(() => session.closeDisplay())
-    const report = 'folders' in outcome ? await runReport(outcome) : outcome
-    if (report.output === undefined) await this.show(report.document, report.files)
-    else this.log(report.output.trimEnd())
+    const report = early?.report ?? ('folders' in outcome ? await runReport(outcome) : outcome)
+    if (early === undefined) await print(report)
+    else if ('folders' in outcome) {
+      // Rendering may have failed since.
+      for (const { message, advice } of outcome.result.warnings.slice(early.warningCount)) {
+        this.logToStderr(`Warning: ${message}. ${advice ?? ''}`)
+      }
+    }
     process.exitCode = exitCodeOf(outcome, session.signal, failOn)
     await session.page?.end(report.page)
     if (open) await this.openPage(report.page)
@@ -42,13 +63,17 @@ export abstract class LibraryCommand extends ScenarioCommand {
   }
 }
 
-async function runReport({ result, folders }: RunOutcome): Promise<Report> {
+/** `coming`: the names of files that are listed although they are still to be written. */
+async function runReport(
+  { result, folders }: RunOutcome,
+  coming: readonly string[] = [],
+): Promise<Report> {
   const { runSummary } = await import('../../inspect/explain/run-summary.ts')
   const { recordedFiles } = await import('../terminal/recorded-files.ts')
   const results = join(folders.resultsDir, result.id)
   return {
     document: await runSummary(result, folders.resultsDir),
-    files: recordedFiles({ results, traces: join(folders.tracesDir, result.id) }),
+    files: recordedFiles({ results, traces: join(folders.tracesDir, result.id), coming }),
     page: join(results, 'report.html'),
     output: undefined,
   }

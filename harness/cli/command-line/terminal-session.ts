@@ -22,6 +22,7 @@ type Display = { note(text: Text): void; close(): void }
 
 export class TerminalSession implements Session, AsyncDisposable {
   page: LivePage | undefined
+  onStored: Session['onStored']
   readonly isLive: boolean
   readonly #command: string
   readonly #options: TerminalOptions

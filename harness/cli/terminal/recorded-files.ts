@@ -6,12 +6,16 @@ import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Link } from '../../../analysis/reports/document.ts'
 import { UserError } from '../../machine/errors.ts'
 
-/** Returns the files that exist in these folders. `page` is a report that an external tool wrote. */
+/** Returns the files that exist in these folders, or whose names are in `coming`. `page` is a report that an external tool wrote. */
 export function recordedFiles(
-  folders: { readonly results: string; readonly traces: string },
+  folders: {
+    readonly results: string
+    readonly traces: string
+    readonly coming?: readonly string[]
+  },
   page?: string,
 ): Link[] {
-  const { results, traces } = folders
+  const { results, traces, coming = [] } = folders
   const files: Link[] = [
     { label: 'page', path: page === undefined ? '' : join(traces, page) },
     { label: 'report', path: join(results, 'report.html') },
@@ -31,7 +35,8 @@ export function recordedFiles(
     { label: 'captures', path: traces },
   ]
   return files.filter(
-    ({ path, viewer }) => existsSync(path) && (!viewer || statSync(path).size > 0),
+    ({ path, viewer }) =>
+      coming.includes(basename(path)) || (existsSync(path) && (!viewer || statSync(path).size > 0)),
   )
 }
 

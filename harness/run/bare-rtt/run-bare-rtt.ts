@@ -14,7 +14,7 @@ import { type BareRttPair, type BareRttPlan, startBareRtt } from './measure-bare
 const GAP_MS = 50
 /** Each baseline takes a twentieth of the run, within these bounds. A median's interval needs six samples. */
 const SHARE_OF_RUN = 1 / 20
-const ROUNDS_MIN = 10
+const ROUNDS_MIN = 6
 const ROUNDS_MAX = 30
 
 export class RunBareRtt implements AsyncDisposable {
@@ -22,7 +22,7 @@ export class RunBareRtt implements AsyncDisposable {
   readonly #phases: RunPhases
   readonly #note: (text: string) => void
   readonly #ends: BareRttPlan['ends']
-  #pair: BareRttPair | undefined
+  #pair: Promise<BareRttPair> | undefined
   #before: Distribution | null = null
   #after: Distribution | null = null
 
@@ -54,15 +54,18 @@ export class RunBareRtt implements AsyncDisposable {
     this.#options.signal.throwIfAborted()
   }
 
-  /**
-   * Instead of `measureBefore`: measures in the last part of a quiet warm-up, and after `otherWork` has ended. The two
-   * processes stay for `measureAfter`.
-   */
-  async measureInWarmUp(otherWork: Promise<unknown>): Promise<void> {
+  /** Starts the two processes, so that they get ready while the members do. */
+  prepare(): void {
+    // The measurement reports a failure.
+    if (this.#options.bareRtt) this.#start().catch(() => {})
+  }
+
+  /** Instead of `measureBefore`: measures in the last part of a quiet warm-up. The two processes stay for `measureAfter`. */
+  async measureInWarmUp(): Promise<void> {
     const { bareRtt, warmupMs, signal } = this.#options
     if (!bareRtt) return
-    const due = waitFor(Math.max(0, warmupMs - GAP_MS * (this.#count + 1)), signal)
-    this.#before = await this.#measure(Promise.all([otherWork, due]))
+    await waitFor(Math.max(0, warmupMs - GAP_MS * this.#count), signal)
+    this.#before = await this.#measure()
   }
 
   /** Skipped after an interruption, so that the user does not have to wait for it. */
@@ -74,8 +77,10 @@ export class RunBareRtt implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const pair = this.#pair
+    const starting = this.#pair
     this.#pair = undefined
+    // A pair that failed to start has left no process.
+    const pair = await starting?.catch(() => undefined)
     await pair?.[Symbol.asyncDispose]()
   }
 
@@ -84,13 +89,18 @@ export class RunBareRtt implements AsyncDisposable {
     return Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, roundsInBudget))
   }
 
-  async #measure(quiet?: Promise<unknown>): Promise<Distribution | null> {
+  #start(): Promise<BareRttPair> {
     const { realtime, signal } = this.#options
+    const plan = { gapMs: GAP_MS, count: this.#count, realtime, ends: this.#ends, signal }
+    this.#pair ??= startBareRtt(plan)
+    return this.#pair
+  }
+
+  async #measure(): Promise<Distribution | null> {
+    const { signal } = this.#options
     try {
-      const plan = { gapMs: GAP_MS, count: this.#count, realtime, ends: this.#ends, signal }
-      this.#pair ??= await startBareRtt(plan)
-      await quiet
-      return summarizeLatency([(await this.#pair.measure()).rttS])
+      const pair = await this.#start()
+      return summarizeLatency([(await pair.measure()).rttS])
     } catch (error) {
       if (!(error instanceof UserError)) throw error
       if (!signal.aborted) this.#note(`Continuing without a baseline RTT: ${error.message}`)

@@ -41,6 +41,9 @@ const RECOVERED: Warning = {
   advice: null,
 }
 
+/** The harness collects its garbage before it measures. A shorter run leaves too little to be worth another collection. */
+const GARBAGE_S_MIN = 60
+
 export type MeasuredFacts = RunFacts & {
   /** Undefined when no spans were received. */
   readonly spansPath?: string | undefined
@@ -54,6 +57,8 @@ export type MeasuredFacts = RunFacts & {
   /** Undefined for a run outside a pool. */
   readonly pooled?: Pick<RunRecord, 'cpuDelay' | 'parallel'> | undefined
   readonly renderers?: ChartRenderers
+  /** Called between saving the record and rendering its report. */
+  readonly onStored?: (record: RunRecord) => Promise<void>
 }
 
 export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promise<RunRecord> {
@@ -67,8 +72,9 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
   await removeLeftovers([join(folders.traces, JOURNAL_FILE)])
   if (facts.options.report === false) return record
 
+  await facts.onStored?.(record)
   // Rendering briefly needs a lot of memory, so the run's garbage is collected first.
-  collectGarbage()
+  if (record.durationS >= GARBAGE_S_MIN) collectGarbage()
   const { results, traces, id } = folders
   const problems = await writeReport(
     results,

@@ -101,3 +101,27 @@ test('doctor exits with 1 for a program that exits at once', async () => {
   const { code, stdout } = await cliInProcess(['doctor', 'false {address} {seeds}', '--json'])
   assert.deepEqual([code, JSON.parse(stdout).ok], [1, false], stdout)
 })
+
+test("a run's summary is printed once, before its pages exist, and a later warning follows it", async () => {
+  await using folder = await temporaryFolder()
+  const { record } = sampleRun({ agents: 2, durationS: 1 })
+  const outcome = { result: record, folders: { resultsDir: folder.path, tracesDir: folder.path } }
+  const steps: string[] = []
+  const command = Object.create(LibraryCommand.prototype, {
+    show: { value: (_, files) => steps.push(`summary with ${files[0].path}`) },
+    logToStderr: { value: (text: string) => steps.push(text) },
+  })
+  const exitCode = process.exitCode
+  await command.performAndReport({ quiet: true }, async (_, session) => {
+    await session.onStored(outcome)
+    steps.push('rendering')
+    record.warnings.push({ code: 'part-missing', message: 'no charts', advice: 'Try again.' })
+    return outcome
+  })
+  process.exitCode = exitCode
+  assert.deepEqual(steps, [
+    `summary with ${join(folder.path, record.id, 'report.html')}`,
+    'rendering',
+    'Warning: no charts. Try again.',
+  ])
+})

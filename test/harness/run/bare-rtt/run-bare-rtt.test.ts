@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { NEVER, waitFor } from '../../../../harness/machine/wait.ts'
 import { RunBareRtt } from '../../../../harness/run/bare-rtt/run-bare-rtt.ts'
 import type { RunOptions, RunProgress } from '../../../../harness/run/run-options.ts'
 import { RunPhases } from '../../../../harness/run/run-phases.ts'
@@ -37,20 +36,27 @@ describe('the baseline RTT of a run', () => {
     assert.deepEqual(run.notes, [])
   })
 
-  test('in a warm-up, waits for the other work, and keeps its processes for the second measurement', {
+  test('in a warm-up, uses the processes that it has prepared, for both measurements', {
     skip: FFI_MISSING,
   }, async () => {
     using run = bareRttOf({ warmupMs: 0 })
     await using bareRtt = run.bareRtt
-    const otherWork = Promise.withResolvers<void>()
-    const measured = bareRtt.measureInWarmUp(otherWork.promise)
-    assert.equal(await Promise.race([measured, waitFor(1200, NEVER).then(() => 'waits')]), 'waits')
-    otherWork.resolve()
-    await measured
+    bareRtt.prepare()
+    await bareRtt.measureInWarmUp()
     // A new process could not measure.
     process.env['NODE_OPTIONS'] = OTHER_PLATFORM
     await bareRtt.measureAfter().finally(() => delete process.env['NODE_OPTIONS'])
-    assert.deepEqual([bareRtt.record?.before.count, bareRtt.record?.after?.count], [10, 10])
+    assert.deepEqual([bareRtt.record?.before.count, bareRtt.record?.after?.count], [6, 6])
+  })
+
+  test('gives one note if the prepared processes cannot measure', async () => {
+    using run = bareRttOf({ warmupMs: 0 })
+    await using bareRtt = run.bareRtt
+    process.env['NODE_OPTIONS'] = OTHER_PLATFORM
+    bareRtt.prepare()
+    await bareRtt.measureInWarmUp().finally(() => delete process.env['NODE_OPTIONS'])
+    await bareRtt.measureAfter()
+    assert.deepEqual([bareRtt.record, run.notes.length], [null, 1])
   })
 
   test('is absent if it is turned off', async () => {
