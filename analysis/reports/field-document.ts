@@ -74,6 +74,7 @@ export function fieldDocument(field: Field, isBrief = false): Document {
   const count = new Set(entries.map(({ name }) => name.replace(NAME_SUFFIX, ''))).size
   const configurations = count < entries.length ? ` in ${entries.length} configurations` : ''
   const adapters = entries.flatMap((entry) => adapterBlocks(field, entry))
+  const versions = entries.map((entry) => `${entry.name} ${versionOf(field, entry)}`)
   const appendices = [
     predictionsPart(field),
     unrankedPart(field),
@@ -94,7 +95,8 @@ export function fieldDocument(field: Field, isBrief = false): Document {
       textOf(
         'Lower is better for every metric',
         INTERVALS,
-        `Versions: ${entries.map((entry) => `${entry.name} ${versionOf(field, entry)}`).join(', ')}`,
+        // The whole report has them in an appendix.
+        isBrief ? `Versions: ${versions.join(', ')}` : undefined,
       ),
       // The reader of a report is not the one who can quieten the machine.
       warningsOf([

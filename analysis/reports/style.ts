@@ -100,6 +100,7 @@ section {
 .warnings .advice { color: var(--muted); font-size: 0.92rem; }
 .plain { display: grid; gap: 0.75rem; list-style: none; margin: 0; padding: 0; }
 .plain p { margin: 0; }
+.plain + p { margin-top: 1.25rem; }
 
 /* Charts */
 figure { margin: 0; position: relative; }
