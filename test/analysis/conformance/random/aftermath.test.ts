@@ -159,3 +159,37 @@ test('a member that keeps a CPU busy is a finding, unless its traffic explains i
     'calm',
   )
 })
+
+test('the limits of traffic: three times the usual rate, and an allowance', () => {
+  // The usual rate is 10 datagrams with 1,000 bytes, and 100 bytes over TCP.
+  for (const [calm, storm] of [
+    [sending(60, 100), sending(61, 100)],
+    [sending(10, 900), sending(10, 901)],
+    [sending(10, 100, 100_300), sending(10, 100, 100_301)],
+  ])
+    assert.deepEqual([stateAt(45, calm), stateAt(45, storm)], ['calm', STORM])
+})
+
+test('the limits of memory: twice the size and 32 MiB, at more than 1 MiB a second', () => {
+  const growing = (fromMib, mibPerS, endS) =>
+    withUsage(
+      endS,
+      usage((atS) => fromMib + mibPerS * Math.max(0, atS - 10)),
+    )
+  assert.deepEqual(
+    [growing(48, 10, 18), growing(47, 10, 18), growing(1, 1, 55), growing(1, 1.1, 55)],
+    ['watching', 'leak: memory', 'calm', 'leak: memory'],
+  )
+})
+
+test('the limit of CPU use: three times the usual, and 15 % of a core', () => {
+  assert.deepEqual(
+    [0.18, 0.19].map((cores) =>
+      withUsage(
+        18,
+        usage(() => 20, cores),
+      ),
+    ),
+    ['calm', 'leak: CPU'],
+  )
+})

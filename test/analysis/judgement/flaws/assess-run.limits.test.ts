@@ -108,3 +108,12 @@ test('each failure of our instruments spoils its own metrics', () => {
     [ids.slice(0, 4), ids.slice(5), ids.slice(5)],
   )
 })
+
+test('a cluster has fallen apart only with false deaths, no fault, and an incomplete last view', () => {
+  const sizes = (...leasts) => ({ sizes: leasts.map((least) => ({ least })) })
+  const changes = [sizes(3, 2), sizes(2, 3), FLAWS.misconfigured, { falsePositives: { deaths: 0 } }]
+  assert.deepEqual(
+    changes.map((one) => assessRun({ ...flawed('fell-apart'), ...one }, ['fell-apart']).length),
+    [1, 0, 0, 0],
+  )
+})

@@ -6,6 +6,7 @@ import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
 import {
   blockDifferences,
   isGoodBroken,
+  isSettled,
   judgeBlocks,
 } from '../../../../harness/measurements/bisect/judge-blocks.ts'
 import { UnmeasurableError } from '../../../../harness/measurements/building/build-checkout.ts'
@@ -130,5 +131,43 @@ test('a missing value skips the commit only if GOOD has it', () => {
       [0, 1],
     ].map(isSkipped),
     [true, false, true, false],
+  )
+})
+
+test('the first step follows the metric that changed, and its metrics share the error rate', () => {
+  const measured = measuredOf('.', 'sm')
+  const steady = { ...RTT, id: 'steady', of: () => 1 }
+  const chosen = (metrics, level, steps = []) => {
+    const bisection = { metric: metrics[0].id, margin: 0.05, looks: [8], steps }
+    const { metric, step } = judgeBlocks(
+      measured,
+      { blocks: 8, level, share: 1 },
+      bisection,
+      metrics,
+    )
+    return `${metric} ${step.verdict}`
+  }
+  assert.deepEqual(
+    [
+      chosen([steady, RTT], 0.1),
+      chosen([RTT], 0.015),
+      chosen([steady, RTT], 0.015),
+      chosen([steady, RTT], 0.1, [{ change: 1 }]),
+    ],
+    ['rtt.p50 bad', 'rtt.p50 bad', 'rtt.p50 undecided', 'steady good'],
+  )
+})
+
+test('failures settle a step before its look only at high odds, or if GOOD is broken', () => {
+  const isSettledAt = ([good, commit, count]) =>
+    isSettled(measuredOf(good, commit, count), { metric: 'rtt.p50', steps: [] })
+  assert.deepEqual(
+    [
+      ['.', 'x', 4],
+      ['.', 'x', 8],
+      ['.', 's', 8],
+      ['x', 'x', 8],
+    ].map(isSettledAt),
+    [false, true, false, true],
   )
 })

@@ -113,3 +113,16 @@ for (const [name, sides, untimed, ...expected] of [
     assert.deepEqual(await decided(sides, untimed), expected)
   })
 }
+
+test('with --all, the sections decide, and a failure of a later stage counts', async () => {
+  const stageOf = (failed) => ({
+    base: [FLAWLESS],
+    candidate: [FLAWLESS],
+    failures: { base: count(0), candidate: count(failed) },
+    flags: [],
+  })
+  const withCrashStage = (crash) =>
+    decided({ ...FAILURES, all: { stages: { steady: stageOf(0), crash } } })
+  assert.deepEqual(await withCrashStage('interrupted'), ['attention', 0])
+  assert.deepEqual(await withCrashStage(stageOf(6)), ['bad', 99])
+})

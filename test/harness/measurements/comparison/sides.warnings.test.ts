@@ -63,3 +63,19 @@ test('plain samples are no A/A test, and beside runs they are refused by name', 
   ])
     assert.throws(() => recordedSides(base as never, candidate as never), /\(S\) with runs \(R\)/)
 })
+
+test('measured sides carry their failures, and one program on both is a flaw unless it is an A/A test', () => {
+  const ran = (code: string) => ({
+    code,
+    files: [{ path: 'member', digest: '1', origin: 'prebuilt' }],
+  })
+  const more = {
+    executed: { base: ran('a'), candidate: ran('b') },
+    failures: { base: { failed: 1 }, candidate: { failed: 2 } },
+  }
+  const [commits, self] = [measured(more), measured({ ...more, candidate: revision('a') })]
+  assert.deepEqual(
+    [commits.flaws?.map(({ kind }) => kind), self.flaws, commits.failures],
+    [['shared-file'], [], more.failures],
+  )
+})
