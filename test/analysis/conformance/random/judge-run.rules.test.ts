@@ -110,3 +110,26 @@ test('an early end hides every failure, and a shortage of CPU only deadlines', (
   )
   assert.equal(couldShow(runWith(undefined, 'cpu-shortage'), 'exit'), true)
 })
+
+test('growing memory is a failure, and explains the shortage of CPU and the split that come with it', () => {
+  const levels = Array.from({ length: 20 }, (_, at) => ({
+    atS: 10 + at,
+    member: 'a',
+    values: {},
+    usage: { rssBytes: at * 2 ** 24, cpuS: 0 },
+  }))
+  const record = { ...SPLIT, ...FLAWS['short-of-cpu'], timeline: { ...SPLIT.timeline, levels } }
+  const { failures, doubt } = judgeRun(record, scheduleOf(), LIMITS)
+  assert.deepEqual([failures.map(({ kind }) => kind), doubt], [['growth'], undefined])
+})
+
+test('a member that never becomes ready has hung only if it started after healing', () => {
+  const kindsAfterStartAt = (atS) => {
+    const record = {
+      ...recordOf(begun().start(atS, 'd', 'd1', null), ['finished']),
+      outcome: 'failed',
+    }
+    return judgeRun(record, scheduleOf(), LIMITS).failures.map(({ kind }) => kind)
+  }
+  assert.deepEqual([9, 11].map(kindsAfterStartAt), [[], ['missed-expectation']])
+})

@@ -212,3 +212,43 @@ test('the report begins with the failure that decides the check', () => {
     'known',
   ])
 })
+
+test("a crash is not the commit's own if the base has shown it under its former name", () => {
+  const cleared = matchesOf(8, runWith(failure), false)
+  const renamed = matchesOf(
+    1,
+    runWith(failure),
+    false,
+    runWith({ ...failure, signature: 'exited: panic in join' }),
+  )
+  assert.deepEqual(
+    [statusOfCounts([66, 70], 9, cleared), statusOfCounts([66, 70], 9, [...cleared, ...renamed])],
+    ['new', 'flaky'],
+  )
+})
+
+test('a rewording is known only if the commit no longer logs the earlier error', () => {
+  const [added, earlier] = ['ack timeout', 'timeout'].map((text) => ({
+    kind: 'logged-error',
+    signature: `error: ${text}`,
+    text,
+  }))
+  const logging = (one) => ({
+    ...runWith(one),
+    failures: [],
+    errors: [{ signature: one.text, count: 1 }],
+  })
+  const statusWith = (...ofCommit) => {
+    const pairs = Array(8).fill({ commit: logging(added), base: logging(earlier) })
+    const tallyOf = (errors) => ({
+      runs: 8,
+      shown: new Map(errors.map(({ signature }) => [signature, 8])),
+    })
+    return weigh(
+      { failure: added, test: { pairs } },
+      { commit: tallyOf(ofCommit), base: tallyOf([earlier]) },
+      1,
+    ).status
+  }
+  assert.deepEqual([statusWith(added), statusWith(added, earlier)], ['known', 'new'])
+})

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
 import { SAME_PROGRAM } from '../../../../analysis/records/comparison.ts'
 import { judgeSides } from '../../../../harness/measurements/comparison/judge-sides.ts'
+import { keepNoiseFloor } from '../../../../harness/measurements/comparison/noise-floor.ts'
 import { FLAWLESS, FLAWS, flawed } from '../../../support/flawed-runs.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -125,4 +126,27 @@ test('with --all, the sections decide, and a failure of a later stage counts', a
     decided({ ...FAILURES, all: { stages: { steady: stageOf(0), crash } } })
   assert.deepEqual(await withCrashStage('interrupted'), ['attention', 0])
   assert.deepEqual(await withCrashStage(stageOf(6)), ['bad', 99])
+})
+
+test('a noise floor above the margin denies the ✓', async () => {
+  await using folder = await temporaryFolder()
+  const base = sideOf('base', FLAWLESS)
+  const sides = { base, candidate: base, design: 'interleaved', facts: [], warnings: [], plan: {} }
+  const options = {
+    margin: 0.05,
+    primary: ['rtt.p50'],
+    normalizeBy: 'none',
+    seed: 1,
+    resultsDir: folder.path,
+    tracesDir: folder.path,
+  }
+  const judged = async () => (await judgeSides(sides, folder.path, options)).comparison
+  const quiet = await judged()
+  const metrics = quiet.metrics.map((one) => ({ ...one, interval: [-0.1, 0.1] }))
+  await keepNoiseFloor(folder.path, { ...quiet, metrics }, base.side, new Date())
+  const noisy = await judged()
+  assert.deepEqual(
+    [quiet.decision.mark, noisy.decision.mark, noisy.flaws.map(({ kind }) => kind)],
+    ['good', 'attention', ['below-noise-floor']],
+  )
 })
