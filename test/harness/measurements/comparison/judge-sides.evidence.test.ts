@@ -146,7 +146,7 @@ test('a noise floor above the margin denies the ✓', async () => {
   await keepNoiseFloor(folder.path, { ...quiet, metrics }, base.side, new Date())
   const noisy = await judged()
   assert.deepEqual(
-    [quiet.decision.mark, noisy.decision.mark, noisy.flaws.map(({ kind }) => kind)],
+    [quiet.decision.mark, noisy.decision.mark, noisy.flaws?.map(({ kind }) => kind)],
     ['good', 'attention', ['below-noise-floor']],
   )
 })
