@@ -1,10 +1,9 @@
 /** `flamegraph --memory` finds a planted leak of known size, and `flamegraph diff` compares two captures. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { findProgram } from '../../harness/machine/command.ts'
+import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { callgrindAvailability } from '../../harness/machine/tools/callgrind.ts'
 import { cli } from '../support/cli.ts'
@@ -66,7 +65,9 @@ describe('a planted leak is the widest frame', { skip: await networkMissing() },
   }, async () => {
     await using folder = await temporaryFolder()
     const cwd = folder.path
-    execFileSync('gcc', ['-o', 'member', '-xc', '-'], { cwd, input: C_MEMBER })
+    writeFileSync(join(cwd, 'member.c'), C_MEMBER)
+    const built = await runCommand('gcc', ['-o', 'member', 'member.c'], { cwd, timeoutMs: 180_000 })
+    assert.equal(built.exit.code, 0, built.stderr)
     await assertLeakIsFound('./member', cwd)
     const { stdout, stderr } = await cli(
       ['flamegraph', 'diff', 'latest', 'latest', '--per-second', '--json'],

@@ -18,7 +18,7 @@ export interface MemoryProfiler {
     target: Target,
     options: Pick<CaptureOptions, 'durationMs' | 'signal'>,
   ): Promise<Watch<MemoryProfiled>>
-  /** What to add to the error if the capture fails, because the profiler may be the cause. */
+  /** A clause to add to the error if the capture fails, because the profiler may be the cause. */
   failureAdvice?(): string
 }
 

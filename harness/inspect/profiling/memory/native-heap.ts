@@ -155,6 +155,6 @@ function failureAdvice(scratch: string): string {
     .flatMap((name) => readText(join(scratch, name)).split('\n'))
     .map((line) => line.replace(/^(?:==|--)\d+(?:==|--)/, '').trim())
     .find((line) => line !== '')
-  const quote = complaint === undefined ? '' : ` It logged: ${complaint}`
-  return `The member ran under Valgrind, which may be the cause.${quote}`
+  const quote = complaint === undefined ? '' : ` (it logged: ${complaint})`
+  return `the member ran under Valgrind, which may be the cause${quote}`
 }

@@ -78,7 +78,7 @@ async function watchWith(
     const advice = profiler.failureAdvice?.()
     const isFailure = error instanceof UserError && error.exitCode === EXIT_CODES.error
     if (!isFailure || !advice || options.signal.aborted) throw error
-    throw new UserError(`${error.message}. ${advice}`, {
+    throw new UserError(`${error.message}; ${advice}`, {
       suggestion: error.suggestion,
       cause: error,
     })
