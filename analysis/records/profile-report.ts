@@ -47,7 +47,16 @@ const view = z.object({
   /** The kind of time or memory that samples measure. */
   kind: z.enum(PROFILE_KINDS),
   /** The unit of `busy` and `waiting`. */
-  unit: z.enum(['seconds', 'samples', 'bytes', 'cycles', 'events', 'goroutines', 'unknown']),
+  unit: z.enum([
+    'seconds',
+    'samples',
+    'bytes',
+    'cycles',
+    'events',
+    'instructions',
+    'goroutines',
+    'unknown',
+  ]),
   /** With `records`, the number of samples is unknown, and every `samples` field counts the file's records instead. */
   counts: z.enum(['samples', 'records']).optional(),
   durationS: weight.nullable(),

@@ -67,8 +67,8 @@ export type DiffTree = {
 export type ProfileDiff = {
   readonly title: string
   readonly kind: ProfileKind
-  /** Whether weights are shares of busy time, or seconds (or samples) per second of capture. */
-  readonly measure: Exposure['per']
+  /** Whether weights are shares of busy time, or seconds (or samples) per second of capture, or the totals of the same work or moment. */
+  readonly measure: Exposure['per'] | 'work'
   readonly before: DiffSide
   readonly after: DiffSide
   /** Set if a side has no samples of the kernel. */
@@ -80,7 +80,7 @@ export type ProfileDiff = {
   readonly functions: readonly FunctionChange[]
 }
 
-export type DiffOptions = { readonly title: string; readonly measure?: Exposure['per'] }
+export type DiffOptions = { readonly title: string; readonly measure?: ProfileDiff['measure'] }
 
 export type DiffResult = Parsed<{ diff: ProfileDiff }>
 
@@ -100,7 +100,8 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   const files = commonFiles(a, b)
   const before = sideOf(mustCount ? countSamples(a) : a, measure, files)
   const after = sideOf(mustCount ? countSamples(b) : b, measure, files)
-  const exposure = { per: measure, before: before.exposure, after: after.exposure }
+  const per: Exposure['per'] = measure === 'share' ? measure : 'second'
+  const exposure = { per, before: before.exposure, after: after.exposure }
   // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
   const judge = (counts: readonly Counts[]) =>
     [a, b].every(isSampled) ? beyondChance(counts, exposure) : counts.map(() => undefined)
@@ -176,7 +177,7 @@ function commonFiles(before: Profile, after: Profile): ReadonlyMap<string, strin
 
 function sideOf(
   original: Profile,
-  measure: Exposure['per'],
+  measure: ProfileDiff['measure'],
   files: ReadonlyMap<string, string>,
 ): Side {
   const { title, kind, durationS, unit, counts = 'samples' } = original
@@ -193,7 +194,7 @@ function sideOf(
     ? withEffectiveSamples(regrouped)
     : { profile: regrouped, sampleWeight: 1 }
   const summary = summarizeProfile(profile)
-  const divisor = measure === 'share' ? busy : (durationS ?? 0)
+  const divisor = { share: busy, second: durationS ?? 0, work: 1 }[measure]
   return {
     about: { title, durationS, unit, counts, samples: busySamples, busy },
     profile,

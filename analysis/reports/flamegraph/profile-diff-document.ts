@@ -112,6 +112,7 @@ function sideText(kind: ProfileKind, { samples, busy, durationS, unit, counts }:
 function measureText({ measure, before }: ProfileDiff): string {
   const totalName =
     before.unit === 'bytes' || before.unit === 'goroutines' ? `all ${before.unit}` : 'busy time'
+  if (measure === 'work') return 'in absolute amounts'
   return measure === 'share'
     ? `as a share of ${totalName}, so when one function shrinks, the shares of the others grow`
     : 'per second of capture'

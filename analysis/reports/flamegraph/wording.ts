@@ -148,6 +148,7 @@ const UNIT_NOUNS = {
   samples: 'sample',
   cycles: 'CPU cycle',
   events: 'event',
+  instructions: 'instruction',
   goroutines: 'goroutine',
 } as const
 
@@ -165,6 +166,8 @@ export type Measure = Pick<ProfileDiff, 'measure'> & { readonly before: Pick<Dif
 /** Formats a weight in a diff: `1.53 %`, `12.1 ms/s`. */
 export function measured({ measure, before }: Measure, value: number): string {
   if (measure === 'share') return formatPercent(value)
+  if (measure === 'work')
+    return amount(before, value >= 100 ? Math.round(value) : Number(value.toPrecision(3)))
   if (before.unit === 'bytes') return `${formatBytes(value)}/s`
   return before.unit === 'seconds' ? `${formatDuration(value)}/s` : `${formatNumber(value)}/s`
 }

@@ -42,9 +42,9 @@ export async function diffStored(
   const diffs = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
     if (profileAfter === undefined) return []
-    // Beside its allocations, a capture of memory has views of one moment, which have no rate.
+    // Beside its allocations, a capture of memory has views of one moment, which are compared by size.
     const isMoment = hasRates && profileBefore.kind !== 'allocations'
-    const measure = options.isPerSecond && !isMoment ? 'second' : 'share'
+    const measure = isMoment ? 'work' : options.isPerSecond ? 'second' : 'share'
     const pair = withMatchingThreads(profileBefore, profileAfter)
     const result = diffProfiles(...pair, { title, measure })
     return result.ok ? [result.diff] : refuse(`cannot compare the profiles: ${result.problem}`)
