@@ -58,7 +58,8 @@ var (
 // Buffered, because memberlist holds its member lock during callbacks.
 var events = make(chan interface{}, 1<<14)
 
-// The settings that `check --case random` drew for this run. Nil in all other runs.
+// The settings that `check --case random` drew for this run, or those of the second profile of `compare --cost`. Nil in
+// all other runs.
 var features map[string]interface{}
 
 // What `exercise` chooses from. A member sets it before writeEvents.
@@ -275,6 +276,7 @@ func joinOnce(join func(seeds []string) (int, error)) {
 		}
 		time.Sleep(time.Second)
 	}
+	dropBroadcasts()
 	events <- event{"event": "joined"}
 }
 
@@ -290,6 +292,9 @@ func readCommands(leave func() error, updates publisher) {
 	in := bufio.NewScanner(os.Stdin)
 	in.Buffer(nil, 16<<20)
 	for in.Scan() {
+		if fireTimers(in.Bytes()) {
+			continue
+		}
 		var line commandLine
 		if json.Unmarshal(in.Bytes(), &line) != nil {
 			continue

@@ -116,6 +116,13 @@ pub enum Command {
     Release,
     /// Lets the time pass for which the library remembers members that have gone.
     Expire,
+    /// These three are for a member that reports the gauge `canStep`. This one fires the timer of gossip.
+    Gossip,
+    /// Fires the timers up to the next probe.
+    Cycle,
+    /// Sends a probe, and fires its timeouts at once.
+    #[serde(rename = "time-out")]
+    TimeOut,
     Leave,
     Shutdown,
 }
@@ -177,6 +184,12 @@ unsafe impl GlobalAlloc for CountingAllocator {
 
 pub fn is_cost_run() -> bool {
     env::var_os("SWIMBENCH_COST").is_some()
+}
+
+/// Whether the member's timers are to fire only on command.
+#[allow(dead_code)]
+pub fn is_lock_step() -> bool {
+    env::var_os("SWIMBENCH_LOCK_STEP").is_some()
 }
 
 pub fn report_counters(mut gauges: Value) {

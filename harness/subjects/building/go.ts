@@ -47,7 +47,7 @@ export const go: Toolchain = {
       return `it needs a C compiler (${compiler}) and the C library's headers`
     },
   },
-  sharedFiles: ['contract.go', 'held-reports.go', 'pprof-socket.go'],
+  sharedFiles: ['contract.go', 'held-reports.go', 'lock-step.go', 'pprof-socket.go'],
   // In the user's folder, Go would try to download the toolchain that its go.mod names.
   findVersion: async (machine) =>
     versionIn((await machine.run('go', ['version'], '/'))?.text ?? ''),

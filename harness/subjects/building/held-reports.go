@@ -58,6 +58,7 @@ func holdBack(report heldReport) bool {
 
 // Begins a phase.
 func hold() {
+	setProbeLimits(patientLimits)
 	if held.reports == nil {
 		polling.Lock()
 		held.Lock()
@@ -101,17 +102,26 @@ func reportCost() {
 	for len(events) > 0 {
 		time.Sleep(time.Millisecond)
 	}
+	gauges := event{"liveBytes": liveBytes(), "goroutines": runtime.NumGoroutine(), "canHold": 1}
+	if stopped != nil {
+		gauges["canStep"] = 1
+	}
 	events <- event{
 		"event":  "counters",
 		"values": event{"allocations": held.allocations, "allocatedBytes": held.allocatedBytes},
-		"gauges": event{"liveBytes": liveBytes(), "canHold": 1},
+		"gauges": gauges,
 	}
 }
 
 // The least of three readings: a sync.Pool keeps its objects through one collection, and a probe can allocate during one.
 func liveBytes() uint64 {
 	least := uint64(math.MaxUint64)
-	for round := 0; round < 3; round++ {
+	rounds := 3
+	// The collector is off only under Valgrind, where each round is slow, and live memory is not judged.
+	if os.Getenv("GOGC") == "off" {
+		rounds = 1
+	}
+	for round := 0; round < rounds; round++ {
 		// Unlike runtime.GC, it leaves the scavenger nothing to do in the next phase.
 		debug.FreeOSMemory()
 		var memory runtime.MemStats

@@ -84,6 +84,7 @@ async fn obey_commands(server: &ChitchatHandle) {
             Command::Exercise { seed } => exercise.call(seed, server).await,
             Command::Report => contract::report_counters(json!({})),
             Command::Hold | Command::Release | Command::Expire => {}
+            Command::Gossip | Command::Cycle | Command::TimeOut => {}
             Command::Leave | Command::Shutdown => return,
         }
     }

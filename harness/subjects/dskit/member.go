@@ -146,9 +146,10 @@ func main() {
 	if used := privateField[*memberlist.Config](list, "config"); used != nil {
 		liveConfig = *used
 	}
+	stopTimers(list)
 	store, err := gossip.NewClient(kv, ring.GetCodec())
 	check(err)
-	if features != nil {
+	if features != nil && !isCostRun {
 		calls = startUser(kv, store, service)
 	}
 	go writeEvents("dskit", "latest", settings(config))

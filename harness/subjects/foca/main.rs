@@ -59,12 +59,18 @@ fn main() -> Result<()> {
                 if contract::is_cost_run() {
                     gauges["canHold"] = 1.into();
                 }
+                if contract::is_lock_step() {
+                    gauges["canStep"] = 1.into();
+                }
                 contract::report_counters(gauges);
                 continue;
             }
             Input::Command(Command::Hold) => Ok(runtime.hold()),
             Input::Command(Command::Release) => Ok(runtime.release()),
             Input::Command(Command::Expire) => Ok(runtime.expire()),
+            Input::Command(Command::Gossip) => Ok(runtime.gossip_now()),
+            Input::Command(Command::Cycle) => Ok(runtime.advance(1)),
+            Input::Command(Command::TimeOut) => Ok(runtime.advance(2)),
             Input::Command(Command::Leave) => return member.leave(&mut runtime),
             Input::Command(Command::Shutdown) => return Ok(()),
         };

@@ -24,6 +24,10 @@ pub struct Runtime {
     tasks: VecDeque<(Instant, Task)>,
     /// The reports that wait for the end of a phase. None between phases.
     held: Option<Vec<Report>>,
+    /// In lock step, the time of a clock that moves only on command.
+    stopped_at: Option<Instant>,
+    /// That clock moves on until this many more probes have begun.
+    probes_due: u32,
 }
 
 impl Runtime {
@@ -32,6 +36,8 @@ impl Runtime {
             socket,
             tasks: VecDeque::new(),
             held: None,
+            stopped_at: contract::is_lock_step().then(Instant::now),
+            probes_due: 0,
         }
     }
 
@@ -50,7 +56,7 @@ impl Runtime {
 
     /// Makes the timers due at which foca forgets members that are down.
     pub fn expire(&mut self) {
-        let now = Instant::now();
+        let now = self.now();
         for (deadline, task) in &mut self.tasks {
             if matches!(task, Task::Foca(Timer::RemoveDown(_))) {
                 *deadline = now;
@@ -59,6 +65,22 @@ impl Runtime {
         self.tasks
             .make_contiguous()
             .sort_by_key(|(deadline, _)| *deadline);
+    }
+
+    pub fn gossip_now(&mut self) {
+        let is_gossip = |task: &Task| matches!(task, Task::Foca(Timer::PeriodicGossip(_)));
+        let index = self.tasks.iter().position(|(_, task)| is_gossip(task));
+        if let Some((_, task)) = index.and_then(|index| self.tasks.remove(index)) {
+            self.tasks.push_front((self.now(), task));
+        }
+    }
+
+    pub fn advance(&mut self, probes: u32) {
+        self.probes_due += probes;
+    }
+
+    fn now(&self) -> Instant {
+        self.stopped_at.unwrap_or_else(Instant::now)
     }
 
     fn print_or_hold(&mut self, report: Report) {
@@ -71,16 +93,23 @@ impl Runtime {
 
     pub fn until_next_task(&self) -> Duration {
         match self.tasks.front() {
-            Some((deadline, _)) => deadline.saturating_duration_since(Instant::now()),
-            None => Duration::MAX,
+            Some((deadline, _)) if self.stopped_at.is_none() => {
+                deadline.saturating_duration_since(Instant::now())
+            }
+            _ => Duration::MAX,
         }
     }
 
     pub fn take_due_task(&mut self) -> Option<Task> {
-        if !self.until_next_task().is_zero() {
+        if self.tasks.front()?.0 > self.now() && self.probes_due == 0 {
             return None;
         }
-        self.tasks.pop_front().map(|(_, task)| task)
+        let (deadline, task) = self.tasks.pop_front()?;
+        self.stopped_at = self.stopped_at.map(|time| time.max(deadline));
+        if matches!(task, Task::Foca(Timer::ProbeRandomMember(_))) {
+            self.probes_due = self.probes_due.saturating_sub(1);
+        }
+        Some(task)
     }
 }
 
@@ -98,7 +127,7 @@ impl Host for Runtime {
     }
 
     fn schedule(&mut self, task: Task, delay: Duration) {
-        let deadline = Instant::now() + delay;
+        let deadline = self.now() + delay;
         let index = self.tasks.partition_point(|(other, _)| *other <= deadline);
         self.tasks.insert(index, (deadline, task));
     }

@@ -39,7 +39,9 @@ func create(config *memberlist.Config, updates *broadcaster, violation func(stri
 	if features != nil {
 		a.peers, a.roomBytes = map[string]memberlist.Node{}, broadcastBytesMax(config)
 		a.setMeta(nil, feature("metaBytes"))
-		updates.hasRoom = a.hasRoom
+		if !isCostRun {
+			updates.hasRoom = a.hasRoom
+		}
 		config.Delegate, config.Events = a, a
 		if features["delegates"] == true {
 			config.Alive, config.Conflict, config.Merge, config.Ping = a, a, a, a
@@ -91,9 +93,10 @@ func checksum(data []byte, owner string) uint32 {
 	return crc32.Update(crc32.ChecksumIEEE([]byte(owner)), crc32.IEEETable, data[sealBytes:])
 }
 
-// Damage can change data that is not encrypted, so the check ignores the violations of runs with damage.
+// Damage can change data that is not encrypted, so the check ignores the violations of runs with damage. Scripted peers
+// seal nothing.
 func (a *application) checkSeal(data []byte, owner, what string) {
-	if len(data) == 0 {
+	if len(data) == 0 || isCostRun {
 		return
 	}
 	if len(data) < sealBytes || data[0] != sealMark || binary.BigEndian.Uint32(data[1:]) != checksum(data, owner) {

@@ -1,5 +1,5 @@
 /** The parts of an adapter that the members built with contract.go share. */
-import type { Adapter, Member } from '../adapter.ts'
+import type { Adapter, Features, Member } from '../adapter.ts'
 import { swimDetection } from '../swim-detection.ts'
 import {
   CHANGEABLE_SETTINGS,
@@ -42,11 +42,12 @@ export const GO_MEMBER: Omit<Adapter, 'name'> = {
     protocol,
     changed,
     own = {},
+    features,
   }) => [
     ...program,
     ...['--version', version, '--preset', preset],
     ...['--bind', address, '--advertise', advertise, '--name', name],
-    ...(key === undefined ? [] : ['--key', key]),
+    ...keyFlag(key, features),
     ...[
       '--config',
       JSON.stringify({ ...configOverrides(preset, protocol, changed), ...ownFields(own) }),
@@ -54,4 +55,10 @@ export const GO_MEMBER: Omit<Adapter, 'name'> = {
     ...['--leave', `${protocol.leaveMs}ms`],
     ...seeds,
   ],
+}
+
+/** contract.go makes the same key from the feature. On the command line, scripted peers can find it. */
+function keyFlag(key: string | undefined, { keyBytes }: Features = {}): string[] {
+  const chosen = key ?? (keyBytes && Buffer.alloc(Number(keyBytes), 'k').toString('base64'))
+  return chosen ? ['--key', chosen] : []
 }

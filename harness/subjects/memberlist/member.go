@@ -25,6 +25,7 @@ func main() {
 	config.Events = delegate{updates}
 	app, err := create(config, updates, violation)
 	check(err)
+	stopTimers(app.list)
 	calls = app.calls()
 
 	go writeEvents("memberlist", "each", config)

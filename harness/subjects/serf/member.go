@@ -101,9 +101,14 @@ func main() {
 	if features != nil {
 		applyFeatures(config)
 	}
+	if isLockStep {
+		// These would fall into a different phase in each run.
+		setFields(config, event{"ReapInterval": 3600000.0, "ReconnectInterval": 3600000.0, "QueueCheckInterval": 3600000.0})
+	}
 	api := &user{config: *config, packetBytesMax: broadcastBytesMax(config.MemberlistConfig)}
 	cluster, err := serf.Create(config)
 	check(err)
+	stopTimers(cluster.Memberlist())
 	api.Serf = cluster
 
 	leave, queues, reportMember := cluster.Leave, allQueues[:1], reportChange
