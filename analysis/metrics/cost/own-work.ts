@@ -20,7 +20,7 @@ const GO_SCHEDULER = new RegExp(
   ].join('|')})(?:\\.abi0|\\.func\\d+)?$`,
 )
 const WAITING =
-  /futex|sched_yield|\.EpollWait$|pthread_cond_|(?:^|_)(?:take|drop)_gil$|^<?std::(?:sync::mpmc|thread::.*park|sys::.*(?:park|mutex))/
+  /futex|sched_yield|\.EpollWait$|pthread_cond_|(?:^|_)(?:take|drop)_gil$|^<?std::(?:sync::mpmc.*(?:recv|[Ww]aker|[Cc]ontext|[Ss]elect|Backoff)|thread::.*park|sys::.*(?:park|mutex))/
 /** These are no system calls without Valgrind, which hides the kernel's vDSO from the program. */
 const CLOCKS = /clock_gettime|gettimeofday|^time$/
 

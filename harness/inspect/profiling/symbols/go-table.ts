@@ -3,7 +3,9 @@
  * Stripped binaries keep that table, and binutils cannot read the inlining in recent Go's debug information.
  * The layouts are those of Go 1.18 and later (runtime/symtab.go).
  */
-import { type ElfFile, stringAt, word } from './elf-file.ts'
+import type { Symbols } from '../../../../analysis/readers/callgrind/parse-callgrind.ts'
+import { getOrInsert } from '../../../../analysis/records/get-or-insert.ts'
+import { ElfFile, stringAt, word } from './elf-file.ts'
 
 type Layout = {
   /** The size of the fixed part of a function's entry. */
@@ -24,6 +26,8 @@ const LAYOUTS: ReadonlyMap<number, Layout> = new Map([
   ],
   [0xfffffff1, { functionBytes: 44, callBytes: 16, nameAt: 4, parentAt: 8, functionDataWord: 40 }],
 ])
+/** Where a function's entry has its tables of files and lines, and the index of its first file. */
+const ENTRY = { files: 20, lines: 24, unit: 32 }
 const TEXT_WORD = 22
 const INLINE_INDEX_TABLE = 2
 const INLINE_TREE_DATA = 3
@@ -36,11 +40,26 @@ export function isGoBinary({ sections }: ElfFile): boolean {
   return ['.go.buildinfo', '.gopclntab', '.note.go.buildid'].some((name) => sections.has(name))
 }
 
+/** Looks addresses up in Go programs. Each program is read once, and each address looked up once. */
+export function goSymbols(): Symbols {
+  const read = (path: string) => {
+    using elf = ElfFile.open(path)
+    return { table: elf && GoTable.read(elf), places: new Map<number, ReturnType<Symbols>>() }
+  }
+  const programs = new Map<string, ReturnType<typeof read>>()
+  return (path, address) => {
+    const { table, places } = getOrInsert(programs, path, () => read(path))
+    return table && getOrInsert(places, address, () => table.placeAt(address))
+  }
+}
+
 export class GoTable {
   readonly #elf: ElfFile
   readonly #layout: Layout
   readonly #count: number
   readonly #names: Buffer
+  readonly #units: Buffer
+  readonly #files: Buffer
   readonly #values: Buffer
   readonly #functions: Buffer
   readonly #text: number
@@ -59,6 +78,8 @@ export class GoTable {
     this.#layout = layout
     this.#count = word(table, 8)
     this.#names = table.subarray(word(table, 32))
+    this.#units = table.subarray(word(table, 40))
+    this.#files = table.subarray(word(table, 48))
     this.#values = table.subarray(word(table, 56))
     this.#functions = table.subarray(word(table, 64))
     // The module data starts with the addresses of the table and of its names.
@@ -80,6 +101,22 @@ export class GoTable {
     if (goFunction === undefined) return []
     const name = stringAt(this.#names, goFunction.entry.readInt32LE(4))
     return [...this.#inlinedAt(goFunction.entry, address - goFunction.start), name]
+  }
+
+  /** The function whose machine code has this address, and the source line, which may be that of an inlined function. */
+  placeAt(address: number): ReturnType<Symbols> {
+    const found = this.#functionAt(address)
+    if (found === undefined) return undefined
+    const { start, entry } = found
+    const valueIn = (table: number): number =>
+      this.#valueAt(entry.readUInt32LE(table), address - start)
+    const fileIndex = entry.readUInt32LE(ENTRY.unit) + Math.max(0, valueIn(ENTRY.files))
+    return {
+      name: stringAt(this.#names, entry.readInt32LE(4)),
+      isEntry: address === start,
+      file: stringAt(this.#files, this.#units.readUInt32LE(4 * fileIndex)),
+      line: Math.max(0, valueIn(ENTRY.lines)),
+    }
   }
 
   /**

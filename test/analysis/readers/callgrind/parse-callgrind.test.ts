@@ -44,3 +44,53 @@ test('a dump that is cut off, or has no instruction counts, is not read', () => 
   assert.equal(parseCallgrind(DUMP.slice(0, 300)), undefined)
   assert.equal(parseCallgrind(DUMP.replace('events: Ir', 'events: Dr')), undefined)
 })
+
+test('a function that follows inlined code is in its own file again', () => {
+  const dump =
+    'events: Ir\nfl=(1) a.go\nfn=(1) first\n10 5\nfi=(2) b.go\n400 1\nfn=(2) second\n128 9\ntotals: 15'
+  assert.deepEqual(
+    [named('second', dump).file, [...named('first', dump).lines]],
+    [
+      'a.go',
+      [
+        ['a.go', [10]],
+        ['b.go', [400]],
+      ],
+    ],
+  )
+})
+
+test("with symbols, addresses decide a cost's function, and a return is not a call", () => {
+  const symbols = (_, address) => ({
+    name: address < 0x200 ? 'one' : 'other',
+    isEntry: address % 0x100 === 0,
+    file: '/a.go',
+    line: address % 0x100,
+  })
+  const lines = [
+    '0x104 1 5',
+    'cfn=x',
+    'calls=2 +252 1',
+    '* * 40',
+    '+256 * 7',
+    'cfn=x',
+    'calls=9 0x108 1',
+    '* * 99',
+  ]
+  const dump = ['positions: instr line', 'events: Ir', 'fn=wrong', ...lines, 'totals: 12'].join(
+    '\n',
+  )
+  const functions = parseCallgrind(dump, symbols).map(
+    ({ name, instructions, line, callers, inclusive }) => [
+      name,
+      instructions,
+      line,
+      [...callers],
+      [...inclusive],
+    ],
+  )
+  assert.deepEqual(functions, [
+    ['one', 5, 4, [], []],
+    ['other', 7, 4, [['one', 2]], [['one', 40]]],
+  ])
+})

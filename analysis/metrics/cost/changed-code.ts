@@ -1,0 +1,173 @@
+/** Which functions a commit has changed, and whether the counted runs executed them. */
+
+import { type CountedFunction, DEPENDENCY_FILE } from '../../readers/callgrind/parse-callgrind.ts'
+import { isOutlined, outline, type SourceFunction } from '../../readers/source/outline.ts'
+import type { ChangedFunction } from '../../records/cost.ts'
+import { getOrInsert } from '../../records/get-or-insert.ts'
+
+/** A file that differs between the sides, by its path in the repository. A side that lacks it has an empty text. */
+export type ChangedFile = {
+  readonly path: string
+  readonly base: string
+  readonly candidate: string
+}
+
+/** A function whose code, without comments and spaces, is not on the other side. */
+export type Edit = SourceFunction & {
+  readonly path: string
+  /** The numbers of its lines that the other side lacks. */
+  readonly editedLines: readonly number[]
+}
+
+/** One side of a commit. */
+export type SideSource = {
+  /** All files of the repository. */
+  readonly paths: ReadonlySet<string>
+  readonly edits: readonly Edit[]
+}
+
+const TEST_FILE =
+  /(?:^|\/)(?:tests?|testdata|testing|benches|fuzz)\/|(?:^|\/)test_[^/]*$|(?:^|[/_.-])tests?\.\w+$/
+/** A line with a call or an assignment nearly always has instructions of its own. */
+const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
+
+export function isCompiledSource(path: string): boolean {
+  return isOutlined(path) && !TEST_FILE.test(path)
+}
+
+export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candidate', Edit[]> {
+  const functionsOf = (side: 'base' | 'candidate') =>
+    files.flatMap(({ path, [side]: text }) => outline(path, text).map((one) => ({ ...one, path })))
+  const [base, candidate] = [functionsOf('base'), functionsOf('candidate')]
+  const editsIn = (own: typeof base, other: typeof base): Edit[] => {
+    // A function may have moved to another file.
+    const byName = Map.groupBy(other, ({ name }) => name)
+    return own.flatMap((one) => {
+      const namesakes = byName.get(one.name) ?? []
+      if (namesakes.some(({ lines }) => lines.join('') === one.lines.join(''))) return []
+      const { lines = [] } = namesakes.find(({ path }) => path === one.path) ?? namesakes[0] ?? {}
+      return [{ ...one, editedLines: addedLines(one, lines) }]
+    })
+  }
+  return { base: editsIn(base, candidate), candidate: editsIn(candidate, base) }
+}
+
+function addedLines({ firstLine, lines }: SourceFunction, earlier: readonly string[]): number[] {
+  const unmatched = Map.groupBy(earlier, (line) => line)
+  return lines.flatMap((line, index) =>
+    line === '' || unmatched.get(line)?.pop() !== undefined ? [] : [firstLine + index],
+  )
+}
+
+/** Relates the functions that one side has executed to its source. */
+export class ExecutedSource {
+  readonly #source: SideSource
+  readonly #names: ReadonlySet<string>
+  /** The folder in which the repository was built, with a final slash. Undefined without line numbers. */
+  readonly #root: string | undefined
+  /** By path in the repository. */
+  readonly #lines = new Map<string, Set<number>>()
+
+  constructor(source: SideSource, functions: readonly CountedFunction[]) {
+    const executed = functions.filter(({ instructions }) => instructions > 0)
+    this.#source = source
+    this.#names = new Set(executed.map(({ name }) => bareName(name)))
+    this.#root = rootOf(source.paths, executed)
+    for (const counted of executed) {
+      for (const [path, lines] of this.#linesOf(counted)) {
+        const all = getOrInsert(this.#lines, path, () => new Set())
+        for (const line of lines) all.add(line)
+      }
+    }
+  }
+
+  get hasLines(): boolean {
+    return this.#root !== undefined
+  }
+
+  /** Whether it has code from the repository, even if only by inlining. */
+  isOwn(counted: CountedFunction): boolean {
+    return this.#linesOf(counted).length > 0
+  }
+
+  /** The changed function whose code this is. It may have been inlined. */
+  editIn(counted: CountedFunction): Edit | undefined {
+    const { edits } = this.#source
+    const isNamed = (edit: Edit): boolean => isNamedAs(counted.name, edit)
+    if (!this.hasLines) return edits.find(isNamed)
+    const lines = this.#linesOf(counted)
+    const contained = edits.filter((edit) =>
+      lines.some(([path, all]) => path === edit.path && all.some((line) => spans(edit, line))),
+    )
+    return contained.find(isNamed) ?? contained[0]
+  }
+
+  /** Without line numbers, a function that is missing may have been inlined. So it is undefined unless all of them ran. */
+  changed(): ChangedFunction[] | undefined {
+    const changed = this.#source.edits.map((edit) => {
+      const { name, path: file, firstLine, lines, editedLines } = edit
+      const line = editedLines[0] ?? firstLine
+      if (!this.hasLines) return { name, file, line, ran: this.#names.has(bareName(name)) }
+      const executed = this.#lines.get(file) ?? new Set()
+      const ran = lines.some((_, index) => executed.has(firstLine + index))
+      const unreachedLines = editedLines.filter(
+        (one) =>
+          one > firstLine && !executed.has(one) && STATEMENT.test(lines[one - firstLine] ?? ''),
+      )
+      return { name, file, line, ran, ...(ran && unreachedLines.length > 0 && { unreachedLines }) }
+    })
+    return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined
+  }
+
+  #linesOf({ lines = new Map() }: CountedFunction): (readonly [string, readonly number[]])[] {
+    const root = this.#root
+    if (root === undefined) return []
+    return [...lines].flatMap(([file, numbers]) => {
+      const path = normalized(file).slice(root.length)
+      const isOwn = normalized(file).startsWith(root) && this.#source.paths.has(path)
+      return isOwn ? [[path, numbers] as const] : []
+    })
+  }
+}
+
+/** Whether a function of the program, or the one around a closure, has this name and type. */
+export function isNamedAs(name: string, edit: Edit): boolean {
+  const [type] = /\w+(?=\)?(?:\.|::)[\w~]+$)/.exec(edit.name) ?? []
+  return bareName(name) === bareName(edit.name) && (type === undefined || name.includes(type))
+}
+
+function spans({ firstLine, lines }: Edit, line: number): boolean {
+  return line >= firstLine && line < firstLine + lines.length
+}
+
+/** The folder under which most of the executed files have the path of a file in the repository. */
+function rootOf(
+  paths: ReadonlySet<string>,
+  functions: readonly CountedFunction[],
+): string | undefined {
+  const files = new Set(functions.flatMap(({ lines }) => [...(lines?.keys() ?? [])]))
+  const votes = new Map<string, number>()
+  for (const file of [...files].map(normalized).filter((one) => !DEPENDENCY_FILE.test(one))) {
+    const starts = [0, ...[...file.matchAll(/\//g)].map(({ index }) => index + 1)]
+    for (const start of starts.filter((at) => paths.has(file.slice(at)))) {
+      const root = file.slice(0, start)
+      // swimbench checks each commit out into a folder of this name.
+      votes.set(root, (votes.get(root) ?? 0) + (root.endsWith('/tree/') ? files.size : 1))
+    }
+  }
+  return [...votes].sort(([, a], [, b]) => b - a)[0]?.[0]
+}
+
+/** A compiler that runs in a build folder records paths such as `build/../src/a.c`. */
+function normalized(path: string): string {
+  const shorter = path.replace(/\/\.(?=\/)|\/(?!\.\.\/)[^/]+\/\.\.(?=\/)/, '')
+  return shorter === path ? path : normalized(shorter)
+}
+
+/** Without its package, type, type arguments and parameters, and the suffixes of closures and of the compiler's copies. */
+function bareName(name: string): string {
+  const plain = name
+    .replace(/\[.*\]|(?<=\w)\(.*|::<.*>$|::\{\{?closure.*/g, '')
+    .replace(/(?:\.(?:func|part|isra|constprop|cold|lto_priv)[\d.]*)+$/, '')
+  return /[\w~]+$/.exec(plain)?.[0] ?? name
+}

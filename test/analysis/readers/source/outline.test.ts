@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { outline } from '../../../../analysis/readers/source/outline.ts'
+
+const spans = (path, source) =>
+  outline(path, source).map(
+    ({ name, firstLine, lines }) => `${name} ${firstLine}-${firstLine + lines.length - 1}`,
+  )
+
+test('Go: methods have their receivers, and types and literals hide no function', () => {
+  const source = `package p
+
+type T struct {
+	f func() { // }
+	}
+}
+
+var table = map[string]func(){"a": func() {}}
+
+func (k *Keyring) UseKey(key []byte,
+	other struct{ a int }) interface{} {
+	s := "}" + \`{
+func inside() {\` + '}'
+	go func() {
+	}()
+}
+
+func (b list[T]) Len() int { return 1 }
+func Map[T any](one T) {
+}`
+  assert.deepEqual(spans('a.go', source), [
+    '(*Keyring).UseKey 10-16',
+    'list.Len 18-18',
+    'Map 19-20',
+  ])
+})
+
+test('Rust: methods have their types, and tests are left out', () => {
+  const source = `impl<'a, T: Into<Vec<u8>>> Runtime<T> for Glue<'a, T>
+where T: Fn() -> u8 {
+    pub fn notify(&'a self, bytes: [u8; 4]) -> Result<()> {
+        let open = '{'; let raw = r#"}"#;
+        fn inner() {}
+    }
+}
+trait Host { fn send(&self); fn report(&self) { } }
+mod wire { fn read() {} }
+#[cfg(test)]
+mod tests {
+    fn helper() {}
+}
+#[test]
+fn alone() {}`
+  assert.deepEqual(spans('src/lib.rs', source), [
+    'Glue::notify 3-6',
+    'Host::report 8-8',
+    'read 9-9',
+  ])
+})
+
+test('C and C++: macros, initializers and attributes are not functions', () => {
+  const source = `#define EACH(x) for (;;) { \\
+  x }
+static struct peer peers[MAX(1, 2)] = { {0} };
+__attribute__((noinline)) static int
+waste(int n)
+{
+  if (n) { return '}'; }
+}
+namespace swim { class Table : public Base<int> {
+  int size() const { return 0; }
+}; }
+void Table::merge(Peer p = {}) { }`
+  assert.deepEqual(spans('member.cpp', source), [
+    'waste 5-8',
+    'Table::size 10-10',
+    'Table::merge 12-12',
+  ])
+})
+
+test('lines lose their comments and spaces, also with CRLF, and keep their strings', () => {
+  const [{ lines }] = outline('a.c', 'int f() {\r\n  /* a\r\n b */ g( "//x" ); // c\r\n}\r\n')
+  assert.deepEqual(lines, ['intf(){', '', 'g("//x");', '}'])
+})
+
+test('another language has no functions', () => {
+  assert.deepEqual(outline('a.py', 'def f(): {}'), [])
+})
