@@ -6,7 +6,15 @@ import { warning } from './run-record.ts'
 import { readonlyObject } from './schemas.ts'
 
 /** In the order in which they are measured. */
-export const COST_PHASES = ['join', 'idle', 'sync', 'updates', 'turnover', 'retained'] as const
+export const COST_PHASES = [
+  'join',
+  'idle',
+  'sync',
+  'updates',
+  'suspicion',
+  'turnover',
+  'retained',
+] as const
 
 export const COST_MEASURES = [
   'instructions',
@@ -17,6 +25,10 @@ export const COST_MEASURES = [
   'residentBytes',
   'syscalls',
   'sentBytes',
+  'blockedS',
+  'goroutines',
+  'threads',
+  'descriptors',
 ] as const
 
 const phaseName = z.enum(COST_PHASES)
@@ -37,24 +49,36 @@ const costRun = readonlyObject({
     .optional(),
   /** Each value is per unit of work. A measure that the run could not take is absent. */
   phases: z.partialRecord(phaseName, z.partialRecord(measure, z.number())),
-  /** Where a member may rightly do less than was planned: the share of the updates or probe cycles that it did. */
+  /** The units of work of each phase. Absent in files of 0.7.0. */
+  work: z.partialRecord(phaseName, z.number()).optional(),
+  /** Whether the member's protocol timers fired only on command. */
+  hasStoppedTimers: z.boolean().optional(),
+  /** Where a member may rightly do less than was planned: the share of the updates, probe cycles or answers that it did. */
   done: z.partialRecord(phaseName, z.number()).optional(),
   /** What counts against the subject. */
   failure: runFailure.optional(),
   /** A failure that Valgrind may have caused. Only runs without it can tell. */
   undecided: runFailure.optional(),
+  /** The phase in which the member left work undone. The run keeps the values of those before it. */
+  undoneIn: phaseName.optional(),
+  /** A failure in a phase that the base does not achieve either. It counts against neither side. */
+  excused: runFailure.optional(),
+  /** What Valgrind wrote about a problem in a run that failed. */
+  valgrindSaid: z.string().optional(),
   /** Why the run has no values, if that does not count against the subject. */
   spoiledBy: z.string().optional(),
 })
 
-/** One measure of one phase. Levels are geometric means over runs, per unit of work. */
+/** One measure of one phase. Levels are per unit of work: geometric means over runs, and for waiting and leaks the least. */
 const costChange = readonlyObject({
   base: z.number(),
   candidate: z.number(),
   /** Candidate ÷ base − 1. */
   change: z.number(),
-  /** The confidence interval of the change, at 99.9 %. */
+  /** The confidence interval of the change, at 99.9 %. For waiting and leaks, the range of the runs. */
   interval: z.tuple([z.number(), z.number()]).readonly(),
+  /** The interval at 90 %, which decides equivalence. Absent for waiting and leaks, and in files of 0.7.0. */
+  equivalenceInterval: z.tuple([z.number(), z.number()]).readonly().optional(),
   margin: z.number(),
   verdict,
   /** The number of runs on the side that has fewer. */
@@ -66,17 +90,35 @@ const costPhase = z.object({ name: phaseName }).and(z.partialRecord(measure, cos
 const costFunction = readonlyObject({
   name: z.string(),
   phase: phaseName,
-  /** Per unit of work: its own instructions, without its callees'. */
+  /** Per unit of work: its instructions, with those of the runtime and libraries that it calls. A changed function has all its callees'. */
   base: z.number(),
   candidate: z.number(),
-  /** Set for other values: its CPU time with that of the libraries that it calls, or the calls to an allocator or the kernel. */
-  unit: z.enum(['seconds', 'calls']).optional(),
-  /** Its most expensive line, if the program has debug information. */
+  /** Set for other values: CPU time, calls to an allocator or the kernel, memory, or goroutines. */
+  unit: z.enum(['seconds', 'calls', 'bytes', 'goroutines']).optional(),
+  /** Its first changed line, or else its most expensive one, if the program has debug information. */
   file: z.string().optional(),
   line: z.number().optional(),
-  /** For a function of the runtime: the program's function whose calls lead to the change. */
+  isChanged: z.literal(true).optional(),
+  /** Set if it was found in the second profile. */
+  hasFeatures: z.literal(true).optional(),
+  /** The function into which it was inlined. In 0.7.0: the program's function that calls this one of the runtime. */
   caller: z.string().optional(),
 })
+
+/** A function outside tests whose code the commit has changed or added. */
+const changedFunction = readonlyObject({
+  name: z.string(),
+  /** Its path in the repository. */
+  file: z.string(),
+  /** Its first changed line. */
+  line: z.number(),
+  /** Whether a counted phase executed any of it. */
+  ran: z.boolean(),
+  /** In a function that ran: the changed statements in which no instruction was counted. */
+  unreachedLines: z.array(z.number()).readonly().optional(),
+})
+
+const features = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
 
 const findings = {
   /** The size of the cluster. */
@@ -87,16 +129,26 @@ const findings = {
   uncountedBecause: z.string().optional(),
   /** The largest changes first. */
   functions: z.array(costFunction).readonly(),
+  /** Absent if it cannot be known, as without two commits, counted instructions or line numbers. */
+  changed: z.array(changedFunction).readonly().optional(),
+  /** The first phase that the base does not achieve. It and all later ones are not compared. */
+  unachieved: readonlyObject({ phase: phaseName, symptom: z.string() }).optional(),
   /** The change that the headline names, in a smaller cluster. */
   growth: readonlyObject({
     phase: phaseName,
     measure,
+    hasFeatures: z.literal(true).optional(),
     members: z.number(),
     change: z.number(),
   }).optional(),
 }
 
-export const cost = readonlyObject({ ...findings, phases: z.array(costPhase).readonly() })
+export const cost = readonlyObject({
+  ...findings,
+  phases: z.array(costPhase).readonly(),
+  /** The same phases with the subject's optional features, if they were run. */
+  secondProfile: readonlyObject({ features, phases: z.array(costPhase).readonly() }).optional(),
+})
 
 const side = readonlyObject({
   label: z.string(),
@@ -125,6 +177,17 @@ const costMeasurement = readonlyObject({
   ...findings,
   /** The metrics that a ✓ needs, such as `cost.join.instructions`. Absent in files of 0.7.0. */
   required: z.array(z.string()).readonly().optional(),
+  /** Version 0.7.0 gave members other work, and has no such field. Its values cannot be compared with later ones. */
+  workload: z.literal(2).optional(),
+  /** Set if only one side can stop its timers, so that those of both run. */
+  keepsTimers: z.literal(true).optional(),
+  secondProfile: readonlyObject({
+    features,
+    required: z.array(z.string()).readonly().optional(),
+    runs: z.array(costRun).readonly(),
+    /** Set if the base did not run with these features. Then no run counts. */
+    abandonedBecause: z.string().optional(),
+  }).optional(),
   /** Set until the last round has ended. */
   isUnfinished: z.literal(true).optional(),
   runs: z.array(costRun).readonly(),
@@ -146,4 +209,5 @@ export type CostOffer = NonNullable<CostRun['offers']>[number]
 export type CostValues = Partial<Record<CostMeasure, number>>
 export type CostChange = z.infer<typeof costChange>
 export type CostFunction = z.infer<typeof costFunction>
+export type ChangedFunction = z.infer<typeof changedFunction>
 export type Cost = z.infer<typeof cost>

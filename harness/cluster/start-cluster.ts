@@ -281,6 +281,7 @@ async function startPeers(
     ...shared,
     addresses,
     keyFile,
+    features: spec.features,
     join: [],
     spans: false,
     transport: 'auto',

@@ -72,11 +72,23 @@ test('counts are refused once the member has started another process', {
   const script = '(:); echo ready; read line; (:); echo forked; read line'
   using shell = spawn(file, [...args, 'sh', '-c', script])
   await once(shell.stdout, 'data')
-  await callgrind.instrument([shell.pid], true)
+  await callgrind.instrument([shell.pid])
   await callgrind.dump([shell.pid])
   shell.stdin.write('\n')
   await once(shell.stdout, 'data')
   await assert.rejects(callgrind.dump([shell.pid]), /starts further processes/)
+  shell.stdin.end()
+  await once(shell, 'exit')
+})
+
+test('vgdb reaches a member that has its own HOST', { skip: noValgrind }, async () => {
+  await using folder = await temporaryFolder()
+  const callgrind = new Callgrind(folder.path)
+  const [file, ...args] = callgrind.command()
+  const env = { ...process.env, HOST: '10.77.0.2', LOGNAME: 'member' }
+  using shell = spawn(file, [...args, 'sh', '-c', 'echo ready; read line'], { env })
+  await once(shell.stdout, 'data')
+  assert.ok((await callgrind.dump([shell.pid])).functions.length > 0)
   shell.stdin.end()
   await once(shell, 'exit')
 })
@@ -91,7 +103,8 @@ test('memberlist does the work of every phase under Valgrind', {
     protocol,
     members: 100,
     peerWork: peerWork('memberlist', 100),
-    phases: COST_PHASES.filter((name) => name !== 'idle'),
+    phases: COST_PHASES.filter((name) => name !== 'retained'),
+    stopsTimers: true,
     isCounted: true,
     seed: 1,
     tracesDir: folder.path,
@@ -102,7 +115,6 @@ test('memberlist does the work of every phase under Valgrind', {
     'allocatedBytes',
     'allocations',
     'instructions',
-    'liveBytes',
     'sentBytes',
     'syscalls',
     'updates',
@@ -111,18 +123,22 @@ test('memberlist does the work of every phase under Valgrind', {
   assert.deepEqual(
     measured.map(({ name, work }) => [name, work]),
     [
-      ['join', 40],
+      ['join', 25],
+      ['idle', 16],
       ['sync', 3],
       ['updates', 128],
-      ['turnover', 20],
-      ['retained', 1],
+      ['suspicion', 52],
+      ['turnover', 10],
     ],
   )
+  assert.deepEqual([attempt.hasStoppedTimers, measured[1].done, measured[4].done], [true, 1, 1])
   const [join] = measured
   const names = join.functions
     .filter(({ instructions }) => instructions > 0)
     .map(({ name }) => name)
   assert.ok(names.some((name) => name.endsWith('(*Memberlist).aliveNode')))
   assert.ok(!names.includes('main.printPeer'), "the member program's reports are left out")
-  assert.ok(join.totals.allocations > 40 && measured.at(-1).totals.liveBytes > 0)
+  assert.ok(join.totals.allocations > 25)
+  const { lines } = measured[4].functions.find(({ name }) => name.endsWith('(*Memberlist).refute'))
+  assert.ok([...lines.keys()].some((file) => file.endsWith('/state.go')))
 })

@@ -42,39 +42,46 @@ export async function scriptedCost(script, options = {}) {
   const { folder = scratch.path, isSerial, explains, context = mockContext() } = options
   const revision = { name: 'member', commit: null, checkout: 'member', subject: '' }
   const start = () => ({ file: program, args: [] })
-  const build = { revision, program: { name: 'member', isBuiltIn, start } }
+  const build = { revision, program: { name: 'member', isBuiltIn, start, ...options.program } }
   const attempts = []
   let [running, peak] = [0, 0]
-  const attempt = async ({ tracesDir, isCounted, signal }) => {
+  const attempt = async ({ tracesDir, isCounted, signal, phases: wanted, stopsTimers }) => {
     const name = basename(tracesDir)
     const [, label, side, digits] = /^(.+)-(base|candidate)-(\d+)/.exec(name)
     attempts.push(name)
     peak = Math.max(peak, ++running)
     const number = Number(digits)
     const { factors, noise, lacks, ...fields } =
-      (await script({ side, isCounted, number, name, label })) ?? {}
+      (await script({ side, isCounted, number, name, label, stopsTimers })) ?? {}
     await setImmediate()
     running--
     signal.throwIfAborted()
     const [{ phases: values }] = costRuns(side, { seed: number, isCounted, factors, noise })
-    const phases = Object.entries({ ...values, sync: values.idle }).map(([phase, totals]) => ({
-      name: phase,
-      work: 1,
-      totals: { ...totals, [lacks]: undefined },
-      functions: [
-        {
-          name: 'main.f',
-          instructions: totals.instructions,
-          syscalls: 0,
-          callers: new Map([['main.main', 1]]),
-          file: '',
-          line: 0,
-          object: 'member',
-        },
-      ],
-    }))
+    const { undoneIn } = fields
+    const isUndone = wanted.includes(undoneIn)
+    const finished = isUndone ? wanted.slice(0, wanted.indexOf(undoneIn)) : wanted
+    const phases = Object.entries({ ...values, sync: values.idle })
+      .filter(([phase]) => finished.includes(phase))
+      .map(([phase, totals]) => ({
+        name: phase,
+        work: 1,
+        totals: { ...totals, [lacks]: undefined },
+        functions: isCounted && [
+          {
+            name: 'main.f',
+            instructions: totals.instructions,
+            syscalls: 0,
+            callers: new Map([['main.main', 1]]),
+            file: '',
+            line: 0,
+            object: 'member',
+            lines: new Map([['/tree/f.go', label.startsWith('features') ? [1, 2] : [1]]]),
+          },
+        ],
+      }))
     const offers = [isCounted ? 'instructions' : 'cpuS', 'allocations', 'liveBytes', 'sentBytes']
-    return { phases, offers, conduct: HEALTHY, measured: MEASURED, ...fields }
+    const ending = isUndone ? { undone: UNDONE.undone } : { undoneIn: undefined }
+    return { phases, offers, conduct: HEALTHY, measured: MEASURED, ...fields, ...ending }
   }
   const setup = {
     ...context,
@@ -89,6 +96,7 @@ export async function scriptedCost(script, options = {}) {
     tracesDir: join(options.tracesDir ?? folder, 'traces'),
     machine: fakeMachine({ programs }),
     attempt,
+    ...options.setup,
   }
   const criteria = { margin: 0.05 }
   const file = await CostFile.open(folder, setup)

@@ -3,7 +3,12 @@
 import { reportOf } from '../../readers/crash-report.ts'
 import type { ComparisonFlaw } from '../../records/comparison.ts'
 import type { Conduct } from '../../records/conduct.ts'
-import type { CostMeasurement, CostRun } from '../../records/cost.ts'
+import {
+  COST_PHASES,
+  type CostMeasurement,
+  type CostPhaseName,
+  type CostRun,
+} from '../../records/cost.ts'
 import type { FailureKind, RunFailure } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 import { breakdownOf, runFailureOf } from '../failures/conduct.ts'
@@ -53,6 +58,12 @@ export function judgeEnding(
     exits.some((exit) => reportOf(exit)?.isFatal) ||
     exits[0]?.members.includes(measured) === false
   return isCounted && !isCertain ? { undecided: failure } : { failure }
+}
+
+/** Whether the member only left work undone. It has then neither exited nor reported a fault of its own. */
+export function hasOnlyLeftWork({ failure, undecided }: ReturnType<typeof judgeEnding>): boolean {
+  const { exits, shown = [] } = failure ?? undecided ?? {}
+  return exits?.length === 0 && !shown.some(({ kind }) => SELF_REPORTED.includes(kind))
 }
 
 /** As in any comparison, a member that froze, lost a thread or kept a wrong list has not done the work that its values claim. */
@@ -109,6 +120,33 @@ export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): Compa
   if (own === undefined) return []
   const message = `under Valgrind, but not without it, ${describeFailure(own, 'the candidate')}`
   return [{ kind: 'cost-undecided', message, advice: null }]
+}
+
+/** With Valgrind's own words, if it had any. */
+export function describeUndecided({ side, undecided, valgrindSaid }: CostRun): string | undefined {
+  const quote = valgrindSaid === undefined ? '' : ` (Valgrind said: ${valgrindSaid})`
+  return undecided && `${describeFailure(undecided, `the ${side}`)}${quote}`
+}
+
+/** The first phase that most of the base's runs without Valgrind do not get beyond, unless it is the first of all. */
+export function unachievedByBase(runs: readonly CostRun[]): CostMeasurement['unachieved'] {
+  const ofBase = runs.filter(
+    (run) => run.side === 'base' && !run.isCounted && run.spoiledBy === undefined,
+  )
+  const undone = ofBase.filter(({ undoneIn }) => undoneIn !== undefined)
+  const phase = COST_PHASES.find((name) => undone.some(({ undoneIn }) => undoneIn === name))
+  if (phase === undefined || phase === COST_PHASES[0] || 2 * undone.length <= ofBase.length)
+    return undefined
+  const { symptom = 'failed' } = undone.find(({ undoneIn }) => undoneIn === phase)?.failure ?? {}
+  return { phase, symptom }
+}
+
+/** Work that the base does not achieve is not asked of either side. */
+export function excusedFrom(phase: CostPhaseName, run: CostRun): CostRun {
+  const { failure, undecided, ...rest } = run
+  const isExcused =
+    run.undoneIn !== undefined && COST_PHASES.indexOf(run.undoneIn) >= COST_PHASES.indexOf(phase)
+  return isExcused ? { ...rest, excused: failure ?? undecided } : run
 }
 
 function isConfirmed({ signature }: RunFailure, ofSide: readonly CostRun[]): boolean {

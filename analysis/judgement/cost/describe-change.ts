@@ -1,35 +1,78 @@
 /** A change of cost in words, for headlines and for the section of `compare --all`. */
-import { formatCount } from '../../formatting/format.ts'
+import { formatBytes, formatCount, formatDuration, formatNumber } from '../../formatting/format.ts'
 import { sizeText } from '../../formatting/metric-text.ts'
-import { MEASURES, PHASES } from '../../metrics/cost/measures.ts'
-import type { Cost, CostFunction } from '../../records/cost.ts'
-import type { CostCell } from './judge-cost.ts'
+import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
+import { isUsuallyZero, MEASURES, PHASES } from '../../metrics/cost/measures.ts'
+import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
+import type { CostCell } from './cost-cells.ts'
+
+/** A function with a smaller part of a change is listed, but not named in the headline. */
+const CULPRIT_SHARE_MIN = 0.2
+/** The measures in which each kind of function value is a part of the whole. */
+const UNIT_MEASURES: Readonly<
+  Record<NonNullable<CostFunction['unit']> | 'instructions', readonly CostMeasure[]>
+> = {
+  instructions: ['instructions'],
+  seconds: ['cpuS'],
+  calls: ['allocations', 'syscalls'],
+  bytes: ['allocatedBytes', 'liveBytes'],
+  goroutines: ['goroutines'],
+}
 
 /** `replacing a peer takes 2.1 times the instructions`. */
-export function costClause({ phase, measure, change }: CostCell): string {
+export function costClause(
+  cell: CostTarget & Pick<CostCell, 'change'> & Partial<CostCell>,
+): string {
+  const { phase, measure, change, base, candidate, hasFeatures } = cell
   const { verb, noun, less } = MEASURES[measure]
+  const subject = `${hasFeatures ? 'with optional features, ' : ''}${PHASES[phase].subject}`
+  if (isUsuallyZero(measure) && base !== undefined && candidate !== undefined) {
+    const [before, after] = [valueText(measure, base), valueText(measure, candidate)]
+    const unit = measure === 'blockedS' ? '' : ` ${after === '1' ? noun.slice(0, -1) : noun}`
+    return `${subject} ${verb} ${after}${unit} instead of ${before}`
+  }
   const factor = Number((1 + change).toPrecision(2))
   const amount =
     change >= 1
       ? `${factor >= 10 ? formatCount(factor) : factor} times the`
       : `${sizeText(change)} ${change > 0 ? 'more' : less}`
-  return `${PHASES[phase].subject} ${verb} ${amount} ${noun}`
+  return `${subject} ${verb} ${amount} ${noun}`
 }
 
-/** The function of the program under which most of the phase's change is. */
-export function culpritOf({ functions }: Cost, { phase, change }: CostCell): string | undefined {
+export function valueText(measure: CostMeasure, value: number): string {
+  const { unit } = MEASURES[measure]
+  if (unit === 'seconds') return value === 0 ? '0' : formatDuration(value)
+  if (unit === 'bytes') return formatBytes(Math.round(value))
+  if (value >= 999_500) return `${formatNumber(value / 1e6)} M`
+  if (value >= 999.5) return `${formatNumber(value / 1e3)} k`
+  return Number.isInteger(value) && value < 10 ? String(value) : formatNumber(value)
+}
+
+/**
+ * The function under which the largest part of the cell's change lies. `hasMost` is set if it is known to have more than
+ * half. Files of 0.7.0 list functions of the runtime, each with the program's function that calls it.
+ */
+export function culpritOf(
+  { functions }: Cost,
+  cell: CostCell,
+): { readonly name: string; readonly hasMost: boolean } | undefined {
   const changed = functions.filter(
-    (one) => one.phase === phase && (one.candidate - one.base) * change > 0,
+    (one) =>
+      one.phase === cell.phase &&
+      one.hasFeatures === cell.hasFeatures &&
+      (one.candidate - one.base) * cell.change > 0,
   )
   // Those of the headline's own measure come first, and values of different units cannot be added.
-  const byOwner = Map.groupBy(
-    changed.filter(({ unit }) => unit === changed[0]?.unit),
-    ({ name, caller }) => caller ?? name,
-  )
-  const size = (group: readonly CostFunction[]): number =>
-    Math.abs(group.reduce((total, { base, candidate }) => total + candidate - base, 0))
-  const [owner] = [...byOwner].toSorted(([, a], [, b]) => size(b) - size(a))[0] ?? []
-  return owner === undefined ? undefined : shortName(owner)
+  const [first] = changed
+  if (first === undefined) return undefined
+  const ownerOf = ({ name, caller, isChanged }: CostFunction): string =>
+    isChanged ? name : (caller ?? name)
+  const owned = changed.filter((one) => one.unit === first.unit && ownerOf(one) === ownerOf(first))
+  const size = owned.reduce((total, { base, candidate }) => total + candidate - base, 0)
+  const isPart = UNIT_MEASURES[first.unit ?? 'instructions'].includes(cell.measure)
+  const share = isPart ? size / (cell.candidate - cell.base) : undefined
+  if (share !== undefined && share < CULPRIT_SHARE_MIN) return undefined
+  return { name: shortName(ownerOf(first)), hasMost: share !== undefined && share > 0.5 }
 }
 
 /** Without the path of a Go package, Go's type arguments, or the trait of a Rust method. */

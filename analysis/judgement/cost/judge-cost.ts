@@ -1,32 +1,33 @@
 /**
  * Judges the runs of `compare --cost`. Each measure of each phase is compared by itself, and any regression decides:
  * a phase that gets cheaper does not pay for one that gets dearer.
- *
- * There are some thirty such cells, and runs are added while one is open. A change therefore needs a confidence of
- * 99.9 % that it exceeds `LISTED_CHANGE`, and an estimate beyond the margin. Equivalence is two one-sided tests at 5 %.
  */
-import { mean, sampleVariance } from 'simple-statistics'
-import { formatPercent } from '../../formatting/format.ts'
+import { mean } from 'simple-statistics'
+import { formatCount, formatPercent } from '../../formatting/format.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
-import { isJudged, MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
+import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
 import type { ComparisonFlaw, Verdict } from '../../records/comparison.ts'
 import {
   COST_MEASURES,
   COST_PHASES,
   type Cost,
-  type CostChange,
-  type CostMeasure,
   type CostMeasurement,
   type CostPhaseName,
   type CostRun,
 } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
-import { studentTQuantile } from '../../statistics/student-t.ts'
-import { describeFailure } from '../failures/run-failures.ts'
+import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { ComparisonEvidence } from '../verdicts/comparison.ts'
 import { usableRun } from '../verdicts/decide.ts'
-import { failureCountsOf, onlyUnderValgrind, undecidedRuns } from './cost-failures.ts'
-import { judgedRuns, requiredOf } from './required-evidence.ts'
+import { type CostCriteria, type JudgedCell, judgeCell, RUNS_MIN, valuesOf } from './cost-cells.ts'
+import {
+  describeUndecided,
+  failureCountsOf,
+  onlyUnderValgrind,
+  undecidedRuns,
+} from './cost-failures.ts'
+import { costClause } from './describe-change.ts'
+import { achievedPhases, judgedRuns, requiredOf, secondProfileOf } from './required-evidence.ts'
 
 export type Measured = Pick<
   CostMeasurement,
@@ -35,19 +36,14 @@ export type Measured = Pick<
   | 'uncountedBecause'
   | 'functions'
   | 'growth'
+  | 'changed'
+  | 'unachieved'
+  | 'secondProfile'
   | 'required'
   | 'isUnfinished'
   | 'runs'
   | 'explainingRuns'
 >
-
-/** `isGate` raises each margin to that of `compare --all`. */
-export type CostCriteria = { readonly margin: number; readonly isGate?: boolean }
-
-export type CostCell = CostChange & {
-  readonly phase: CostPhaseName
-  readonly measure: CostMeasure
-}
 
 export type CostJudgement = {
   readonly cost: Cost
@@ -60,63 +56,38 @@ export type CostJudgement = {
   readonly deviation: number
 }
 
-/** A smaller change is not listed, and a regression must exceed it with confidence. */
-export const LISTED_CHANGE = 0.02
 export const COUNTING_FAILED = 'counting-failed'
-const CONFIDENCE = { change: 0.999, suspicion: 0.99, anotherLook: 0.95, equivalence: 0.9 }
-const RUNS_MIN = 2
+export const OPPOSITE_CHANGE = 'cost-opposite'
+/** Begins the names of the runs in a smaller cluster. */
+export const SMALLER_RUNS = 'smaller'
 const INTERRUPTED = 'the measurement was interrupted'
-/** With this many degrees of freedom, Student's t is the normal distribution. */
-const KNOWN_DEVIATION_DEGREES = 1000
-/** Real copies start and leave at times that the machine decides. */
-const COPY_CHANGES_DEVIATION_MIN = 0.05
-/** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
-const ROUGH_MARGIN = 0.25
-/** Among copies, the CPU time of one round can be off by a fifth in all runs of a side, so it needs a second round. */
-const COPY_CPU_RUNS_MIN = 4
 /** A candidate that does less than this part of the base's work is not cheaper. */
 const WORK_SHARE_MIN = 0.9
 /** A smaller loss counts too, if the gap between the sides' runs exceeds this part and the range within each side. */
 const WORK_GAP_MIN = 0.01
 
-type Cell = CostCell & {
-  /** The verdict is `equivalent` only if this cell is. */
-  readonly mustBePrecise: boolean
-  readonly deviation: number
-  /** The interval of the logarithm of candidate ÷ base. */
-  boundsAt(confidence: number): readonly [number, number]
-}
-
 export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgement {
-  const measured = { ...stored, runs: judgedRuns(stored) }
-  const { runs, members, among, uncountedBecause, functions, growth } = measured
-  const cells = COST_PHASES.flatMap((phase) =>
-    COST_MEASURES.flatMap((measure) => cellOf(measured, phase, measure, criteria) ?? []),
-  )
+  const { members, among, uncountedBecause, functions, growth, changed, unachieved } = stored
+  const second = secondProfileOf(stored)
+  const profiles = [
+    judgeProfile(stored, criteria),
+    ...(second ? [judgeProfile(second, criteria, true)] : []),
+  ]
+  const cells = profiles.flatMap((one) => one.cells)
+  const values = profiles.flatMap((one) => one.values)
+  const lessWork = profiles.flatMap((one) => one.lessWork)
   const undecided = cells.filter(({ verdict }) => verdict === 'inconclusive')
-  const isWorse = (cell: Cell, confidence: number): boolean =>
-    cell.change >= cell.margin && cell.boundsAt(confidence)[0] > 0
-  const isBetter = (cell: Cell, confidence: number): boolean =>
-    1 / (1 + cell.change) >= 1 + cell.margin && cell.boundsAt(confidence)[1] < 0
-  const mayBeWorse = undecided.filter((cell) =>
-    cell.mustBePrecise
-      ? cell.boundsAt(CONFIDENCE.equivalence)[1] >= Math.log1p(cell.margin)
-      : isWorse(cell, CONFIDENCE.suspicion),
-  )
-  const hidden = hiddenByRestOfBase(measured, cells)
-  const excused = hidden.flatMap(({ phase }) =>
-    COST_MEASURES.map((measure) => ({ phase, measure })),
-  )
-  const values = valueEvidence(measured, [...cells, ...excused])
-  const shortfall = shortfallOf(runs, values)
-  const lessWork = lessWorkFlaws(runs)
+  const mayBeWorse = undecided.filter(({ worse }) => worse === 'suspicion')
+  const shortfall = shortfallOf([...judgedRuns(stored), ...(second?.runs ?? [])], values)
   const has = (verdict: Verdict): boolean => cells.some((cell) => cell.verdict === verdict)
   const isUndecided =
     mayBeWorse.length > 0 ||
-    undecided.some((cell) => cell.mustBePrecise || isBetter(cell, CONFIDENCE.suspicion))
+    undecided.some(({ mustBePrecise, better }) => mustBePrecise || better === 'suspicion')
+  const opposite =
+    has('improvement') && !has('regression') ? oppositeFlaws(stored, cells, criteria) : []
   const verdict = has('regression')
     ? 'regression'
-    : shortfall !== undefined || lessWork.length > 0
+    : shortfall !== undefined || lessWork.length > 0 || opposite.length > 0
       ? 'inconclusive'
       : has('improvement')
         ? 'improvement'
@@ -124,10 +95,9 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
           ? 'inconclusive'
           : 'equivalent'
   const isPromising = undecided.some(
-    (cell) =>
-      isWorse(cell, CONFIDENCE.anotherLook) ||
-      (verdict !== 'improvement' && isBetter(cell, CONFIDENCE.anotherLook)),
+    ({ worse, better }) => worse ?? (verdict !== 'improvement' && better),
   )
+  const hidden = profiles.flatMap((one) => one.hidden)
   const doubted = [...(verdict === 'improvement' ? mayBeWorse : []), ...hidden]
   const doubts = verdict === 'regression' ? [] : doubted.slice(0, 1).map(doubtAbout)
   const undecidedExplainingRun = [undecidedText(stored.explainingRuns ?? []) ?? []]
@@ -136,32 +106,104 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
   const deviations = cells
     .filter(({ mustBePrecise }) => mustBePrecise)
     .map((cell) => cell.deviation)
+  const [first, ofSecond] = profiles.map((one) => phasesOf(one.cells))
+  const features = stored.secondProfile?.features
   return {
     cost: {
       members,
       among,
       ...(uncountedBecause !== undefined && { uncountedBecause }),
-      phases: phasesOf(cells),
+      phases: first ?? [],
       functions,
       ...(growth && { growth }),
+      ...(changed && { changed }),
+      ...(unachieved && { unachieved }),
+      ...(features && ofSecond && { secondProfile: { features, phases: ofSecond } }),
     },
     verdict,
     evidence: {
-      required: [...values, ...runEvidence(stored)],
-      failures: failureCountsOf(stored),
+      required: [...values, ...runEvidence(stored, second)],
+      failures: failureCountsOfBoth(stored, second),
       flaws: [
         ...lessWork,
+        ...opposite,
+        ...unachievedFlaws(stored),
         ...doubts,
         ...undecidedExplainingRun,
         ...onlyUnderValgrind(stored),
+        ...(second ? onlyUnderValgrind(second) : []),
         ...failedCounting(stored),
       ],
-      shortfall: shortfall ?? undecidedText(stored.runs) ?? (stored.isUnfinished && INTERRUPTED),
+      shortfall:
+        shortfall ??
+        undecidedText(stored.runs) ??
+        undecidedText(second?.runs ?? []) ??
+        (stored.isUnfinished && INTERRUPTED),
     },
     isOpen:
       verdict !== 'regression' && (verdict === 'inconclusive' || doubts.length > 0 || isPromising),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
   }
+}
+
+function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: true) {
+  const measured = { ...stored, runs: judgedRuns(stored) }
+  const cells = cellsIn(measured, criteria, hasFeatures)
+  const hidden = hiddenByRestOfBase(measured, cells)
+  const excused = hidden.flatMap(({ phase }) =>
+    COST_MEASURES.map((measure) => ({ phase, measure })),
+  )
+  const values = valueEvidence(measured, [...cells, ...excused]).map((one) =>
+    hasFeatures ? { name: `${one.name} with optional features`, isPresent: one.isPresent } : one,
+  )
+  return { cells, hidden, values, lessWork: lessWorkFlaws(measured.runs) }
+}
+
+function cellsIn(measured: Measured, criteria: CostCriteria, hasFeatures?: true): JudgedCell[] {
+  const { unachieved } = measured
+  return achievedPhases(COST_PHASES, unachieved).flatMap((phase) =>
+    COST_MEASURES.flatMap(
+      (measure) =>
+        judgeCell(measured, { phase, measure, ...(hasFeatures && { hasFeatures }) }, criteria) ??
+        [],
+    ),
+  )
+}
+
+/** The profiles are different experiments, so their runs are not pooled. The one in which the candidate fails more counts. */
+function failureCountsOfBoth(stored: Measured, second: Measured | undefined): FailureCounts {
+  const [first, other] = [failureCountsOf(stored), second && failureCountsOf(second)]
+  return other && other.candidate.failed > first.candidate.failed ? other : first
+}
+
+/** An improvement must not turn into a regression in the smaller cluster. */
+function oppositeFlaws(
+  stored: Measured,
+  cells: readonly JudgedCell[],
+  criteria: CostCriteria,
+): ComparisonFlaw[] {
+  const { growth, explainingRuns = [] } = stored
+  if (growth === undefined) return []
+  const { phase, measure, hasFeatures, members } = growth
+  const runs = explainingRuns.filter(({ name }) => name.includes(SMALLER_RUNS))
+  const headline = cells.find(
+    (cell) => cell.phase === phase && cell.measure === measure && cell.hasFeatures === hasFeatures,
+  )
+  const worse =
+    headline && growth.change >= Math.max(criteria.margin, headline.margin)
+      ? growth
+      : cellsIn({ ...stored, runs }, criteria, hasFeatures).find(
+          ({ verdict }) => verdict === 'regression',
+        )
+  if (worse === undefined) return []
+  const message = `the change depends on the size: at ${formatCount(members)} members, ${costClause(worse)}`
+  return [{ kind: OPPOSITE_CHANGE, message, advice: null }]
+}
+
+function unachievedFlaws({ unachieved }: Measured): ComparisonFlaw[] {
+  if (unachieved === undefined) return []
+  const message = `the base ${unachieved.symptom} in the ${unachieved.phase} phase, so only the phases before it are compared`
+  return [{ kind: 'cost-unachieved', message, advice: null }]
 }
 
 /**
@@ -174,121 +216,13 @@ export function failedCounting({ uncountedBecause, runs }: Measured): Comparison
   return [{ kind: COUNTING_FAILED, message, advice: null }]
 }
 
-export function cellsOf({ phases }: Pick<Cost, 'phases'>): CostCell[] {
-  return phases.flatMap((phase) =>
-    COST_MEASURES.flatMap((measure) => {
-      const change = phase[measure]
-      return change === undefined ? [] : [{ ...change, phase: phase.name, measure }]
-    }),
-  )
-}
-
-/** Whether the change is large enough to mention, and outside the spread of the repeats. */
-export function isListed({ change, interval: [low, high], verdict }: CostChange): boolean {
-  if (verdict === 'regression' || verdict === 'improvement') return true
-  return Math.abs(change) >= LISTED_CHANGE && (low > 0 || high < 0)
-}
-
-/**
- * The largest change with this verdict. Instructions come first unless another measure has changed far more, because
- * only they lead to a function.
- */
-export function leadingCell(cost: Pick<Cost, 'phases'>, verdict: Verdict): CostCell | undefined {
-  const weight = ({ change, measure }: CostCell): number =>
-    Math.abs(Math.log1p(change)) * (measure === 'instructions' ? 3 : 1)
-  return cellsOf(cost)
-    .filter((cell) => cell.verdict === verdict)
-    .toSorted((a, b) => weight(b) - weight(a))[0]
-}
-
-/** The values of one measure in the runs of one side. Those of counted runs repeat best, so they exclude the others. */
-export function valuesOf(
-  runs: readonly CostRun[],
-  side: CostRun['side'],
-  phase: CostPhaseName,
-  measure: CostMeasure,
-): number[] {
-  const having = runs.filter((run) => run.phases[phase]?.[measure] !== undefined)
-  const isCounted = having.some((run) => run.isCounted)
-  return having
-    .filter((run) => run.side === side && run.isCounted === isCounted)
-    .map((run) => Math.max(MEASURES[measure].negligible, run.phases[phase]?.[measure] ?? 0))
-}
-
-function cellOf(
-  measured: Measured,
-  phase: CostPhaseName,
-  measure: CostMeasure,
-  criteria: CostCriteria,
-): Cell | undefined {
-  const { runs, among } = measured
-  const base = valuesOf(runs, 'base', phase, measure).map(Math.log)
-  const candidate = valuesOf(runs, 'candidate', phase, measure).map(Math.log)
-  const count = Math.min(base.length, candidate.length)
-  if (!isJudged(phase, measure) || count < RUNS_MIN) return undefined
-  const isMain = measure === mainMeasure(measured)
-  const isRough = !isMain && (measure === 'cpuS' || measure === 'residentBytes')
-  const margin = Math.max(
-    criteria.margin,
-    criteria.isGate ? MEASURES[measure].gateMargin : 0,
-    isRough ? ROUGH_MARGIN : 0,
-  )
-  const isByClock = among === 'copies' && (phase === 'join' || phase === 'turnover')
-  const deviationMin = Math.max(
-    MEASURES[measure].deviationMin,
-    isByClock ? COPY_CHANGES_DEVIATION_MIN : 0,
-  )
-  const degrees = base.length + candidate.length - 2
-  const squares = (values: number[]): number => sampleVariance(values) * (values.length - 1)
-  const deviation = Math.sqrt((squares(base) + squares(candidate)) / degrees)
-  const estimate = mean(candidate) - mean(base)
-  const boundsAt = (confidence: number): readonly [number, number] => {
-    const reach =
-      Math.sqrt(1 / base.length + 1 / candidate.length) *
-      Math.max(
-        studentTQuantile(confidence, degrees) * deviation,
-        studentTQuantile(confidence, KNOWN_DEVIATION_DEGREES) * deviationMin,
-      )
-    return [estimate - reach, estimate + reach]
-  }
-  const [low, high] = boundsAt(CONFIDENCE.change)
-  const verdict = cellVerdict(estimate, boundsAt, margin)
-  const isTooEarly =
-    isRough && measure === 'cpuS' && among === 'copies' && count < COPY_CPU_RUNS_MIN
-  return {
-    phase,
-    measure,
-    base: Math.exp(mean(base)),
-    candidate: Math.exp(mean(candidate)),
-    change: Math.expm1(estimate),
-    interval: [Math.expm1(low), Math.expm1(high)],
-    margin,
-    verdict: isTooEarly && verdict !== 'equivalent' ? 'inconclusive' : verdict,
-    runs: count,
-    mustBePrecise: isMain && (among === 'peers' || phase === 'idle'),
-    deviation,
-    boundsAt,
-  }
-}
-
-function cellVerdict(estimate: number, boundsAt: Cell['boundsAt'], margin: number): Verdict {
-  const limit = Math.log1p(margin)
-  const least = Math.log1p(Math.min(LISTED_CHANGE, margin / 2))
-  const [low, high] = boundsAt(CONFIDENCE.change)
-  if (estimate >= limit && low > least) return 'regression'
-  if (estimate <= -limit && high < -least) return 'improvement'
-  const isWithin = boundsAt(CONFIDENCE.equivalence).every((bound) => Math.abs(bound) < limit)
-  return isWithin ? 'equivalent' : 'inconclusive'
-}
-
-function phasesOf(cells: readonly Cell[]): Cost['phases'] {
+function phasesOf(cells: readonly JudgedCell[]): Cost['phases'] {
   return [...Map.groupBy(cells, ({ phase }) => phase)].map(([name, ofPhase]) => {
-    const entries = ofPhase.map(
-      ({ measure, base, candidate, change, interval, margin, verdict, runs }) => [
-        measure,
-        { base, candidate, change, interval, margin, verdict, runs },
-      ],
-    )
+    const entries = ofPhase.map((cell) => {
+      const { base, candidate, change, interval, equivalenceInterval, margin, verdict, runs } = cell
+      const intervals = { interval, ...(equivalenceInterval && { equivalenceInterval }) }
+      return [cell.measure, { base, candidate, change, ...intervals, margin, verdict, runs }]
+    })
     return { name, ...Object.fromEntries(entries) }
   })
 }
@@ -320,23 +254,25 @@ function shortfallOf(runs: readonly CostRun[], values: readonly Evidence[]): str
 }
 
 /** What the runs must show besides their values. */
-function runEvidence({ runs, isUnfinished }: Measured): Evidence[] {
+function runEvidence({ runs, isUnfinished }: Measured, second: Measured | undefined): Evidence[] {
+  const undecided = [...undecidedRuns(runs), ...undecidedRuns(second?.runs ?? [])]
   return [
     { name: 'the last round of runs', isPresent: !isUnfinished },
-    { name: 'the cause of every failure', isPresent: undecidedRuns(runs).length === 0 },
+    { name: 'the cause of every failure', isPresent: undecided.length === 0 },
   ]
 }
 
 function undecidedText(runs: readonly CostRun[]): string | undefined {
-  const [{ side, undecided } = {}] = undecidedRuns(runs)
-  if (undecided === undefined) return undefined
-  return `under Valgrind, ${describeFailure(undecided, `the ${side}`)}. That has not happened without Valgrind, but nothing shows that Valgrind is the cause`
+  const [failure] = undecidedRuns(runs).flatMap((run) => describeUndecided(run) ?? [])
+  if (failure === undefined) return undefined
+  return `under Valgrind, ${failure}. That has not happened without Valgrind, but nothing shows that Valgrind is the cause`
 }
 
 function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
   const kinds = [
     ['idle', 'probes less often'],
     ['updates', 'receives fewer updates'],
+    ['suspicion', 'refutes fewer suspicions or relays fewer probes'],
   ] as const
   return kinds.flatMap(([phase, symptom]) => {
     const [base = [], candidate = []] = ['base', 'candidate'].map((side) =>
@@ -359,10 +295,10 @@ function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
  * The phases that the base performed without a value, because version 0.7.0 dropped one that was mostly the cost of resting.
  * A commit that removes a busy loop has them. That is an improvement, although such a phase may also have become dearer.
  */
-function hiddenByRestOfBase(measured: Measured, cells: readonly Cell[]): CostTarget[] {
+function hiddenByRestOfBase(measured: Measured, cells: readonly JudgedCell[]): CostTarget[] {
   const { runs } = measured
   const measure = mainMeasure(measured)
-  const cellAt = (phase: CostPhaseName): Cell | undefined =>
+  const cellAt = (phase: CostPhaseName): JudgedCell | undefined =>
     cells.find((cell) => cell.phase === phase && cell.measure === measure)
   if (cellAt('idle')?.verdict !== 'improvement') return []
   const ofBase = runs.filter(({ side }) => side === 'base')
@@ -370,7 +306,7 @@ function hiddenByRestOfBase(measured: Measured, cells: readonly Cell[]): CostTar
     (phase) =>
       cellAt(phase) === undefined &&
       ofBase.every((run) => run.phases[phase] !== undefined) &&
-      valuesOf(runs, 'candidate', phase, measure).length >= RUNS_MIN,
+      valuesOf(runs, 'candidate', { phase, measure }).length >= RUNS_MIN,
   ).map((phase) => ({ phase, measure }))
 }
 

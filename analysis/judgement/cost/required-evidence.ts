@@ -18,6 +18,23 @@ const REPORTED: readonly CostMeasure[] = ['allocations', 'allocatedBytes', 'live
 /** A run without Valgrind is made for these, so they are required even if its cluster never got far enough to offer them. */
 const OF_ANY_PLAIN_RUN: readonly CostOffer[] = ['cpuS', 'residentBytes']
 
+/** The second profile as a measurement of its own. Undefined if it has no runs that count. */
+export function secondProfileOf<Whole extends Pick<CostMeasurement, 'secondProfile'>>(
+  measurement: Whole,
+): Whole | undefined {
+  const { secondProfile: second } = measurement
+  if (second === undefined || second.abandonedBecause !== undefined) return undefined
+  return { ...measurement, runs: second.runs, required: second.required, explainingRuns: [] }
+}
+
+export function achievedPhases(
+  phases: readonly CostPhaseName[],
+  unachieved: CostMeasurement['unachieved'],
+): CostPhaseName[] {
+  const end = unachieved ? COST_PHASES.indexOf(unachieved.phase) : COST_PHASES.length
+  return phases.filter((phase) => COST_PHASES.indexOf(phase) < end)
+}
+
 /** Once CPU time stands in for instructions, the counted runs keep only their failures. */
 export function judgedRuns({ runs, uncountedBecause }: Runs): readonly CostRun[] {
   return uncountedBecause === undefined ? runs : runs.filter(({ isCounted }) => !isCounted)
@@ -58,12 +75,17 @@ function metricsOf(
   among: CostMeasurement['among'],
   phases: readonly CostPhaseName[],
 ): CostMetric[] {
-  // Copies decide for themselves when to sync their state.
+  // Copies decide for themselves when to sync their state, and whom to suspect.
   const applies = (phase: CostPhaseName): boolean =>
-    phase === 'updates' ? offers.includes(phase) : phase !== 'sync' || among === 'peers'
+    phase === 'updates'
+      ? offers.includes(phase)
+      : (phase !== 'sync' && phase !== 'suspicion') || among === 'peers'
   // Only a large join shows its memory, and `retained` has that too.
-  const isNeeded = ({ phase, measure }: CostTarget): boolean =>
-    measure === main || (offers.includes(measure) && (phase !== 'join' || measure !== 'liveBytes'))
+  // A member whose timers run waits for them in `idle`.
+  const isOptional = ({ phase, measure }: CostTarget): boolean =>
+    (phase === 'join' && measure === 'liveBytes') || (phase === 'idle' && measure === 'blockedS')
+  const isNeeded = (target: CostTarget): boolean =>
+    target.measure === main || (offers.includes(target.measure) && !isOptional(target))
   return COST_METRICS.filter(
     (metric) => phases.includes(metric.phase) && applies(metric.phase) && isNeeded(metric),
   )
@@ -85,10 +107,14 @@ export function requiredOf(measured: Runs & Pick<CostMeasurement, 'required'>): 
 }
 
 /** The names of the phases and of the member's own measures that are not on the list. */
-export function inapplicableOf(measured: Parameters<typeof requiredOf>[0]): string[] {
+export function inapplicableOf(
+  measured: Parameters<typeof requiredOf>[0] & Pick<CostMeasurement, 'unachieved'>,
+): string[] {
   const required = requiredOf(measured)
   return [
-    ...COST_PHASES.filter((name) => !required.some(({ phase }) => phase === name)),
+    ...achievedPhases(COST_PHASES, measured.unachieved).filter(
+      (name) => !required.some(({ phase }) => phase === name),
+    ),
     ...REPORTED.filter((name) => !required.some(({ measure }) => measure === name)).map(
       (measure) => MEASURES[measure].heading,
     ),

@@ -21,7 +21,9 @@ export function costHistoryRuns(measurement: CostMeasurement, id: string): Histo
         return value === undefined || isOutranked ? [] : [[metric, value]]
       })
       const { subject, commit } = measurement[side]
-      const method = uncountedBecause === undefined ? 'Valgrind' : 'CPU time'
+      const instrument = uncountedBecause === undefined ? 'Valgrind' : 'CPU time'
+      const method =
+        measurement.workload === undefined ? `${instrument}, work of 0.7.0` : instrument
       return {
         id: `${id}/${name}`,
         values: Object.fromEntries(values),

@@ -5,16 +5,10 @@ import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
 import type { Comparison, ComparisonFlaw, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
+import { cellsOf, isListed, leadingCell } from '../cost/cost-cells.ts'
 import { costClause, culpritOf } from '../cost/describe-change.ts'
-import {
-  COUNTING_FAILED,
-  cellsOf,
-  failedCounting,
-  isListed,
-  judgeCost,
-  leadingCell,
-  type Measured,
-} from '../cost/judge-cost.ts'
+import { coverageClause, unreachedFlaws } from '../cost/describe-coverage.ts'
+import { COUNTING_FAILED, failedCounting, judgeCost, type Measured } from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
 import { worstOf } from './judge-sections.ts'
@@ -83,14 +77,19 @@ function judgeStage(
   const leading = leadingCell(cost, verdict)
   if (leading && verdict === 'regression') {
     const culprit = culpritOf(cost, leading)
-    const where = culprit === undefined ? '' : `, mostly in ${culprit}`
+    const where =
+      culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
     return resultOf(`${costClause(leading)} ${size}${where}`, verdict, costMetricId(leading))
   }
   const flaw = flaws.find(({ kind }) => kind !== COUNTING_FAILED)
   const objection = reason ?? (failures ? failuresText(failures) : flaw?.message)
   if (objection !== undefined) return resultOf(objection, 'inconclusive')
-  if (leading && verdict === 'improvement') return resultOf(`${costClause(leading)} ${size}`)
-  if (verdict === 'equivalent') return resultOf(equivalenceText(cost, size))
+  // The other sections may have run the code that the phases did not, so it leaves the mark as it is.
+  const coverage = coverageClause(cost) ?? unreachedFlaws(cost)[0]?.message
+  const covered = (text: string): string => (coverage === undefined ? text : `${text}; ${coverage}`)
+  if (leading && verdict === 'improvement')
+    return resultOf(covered(`${costClause(leading)} ${size}`))
+  if (verdict === 'equivalent') return resultOf(covered(equivalenceText(cost, size)))
   if (cost.uncountedBecause === undefined) return resultOf(`the runs differ too much ${size}`)
   // CPU time seldom decides. If it was known beforehand that nothing can be counted, the other sections' verdict stands.
   const wasCountable = failedCounting(stage).length > 0

@@ -8,7 +8,12 @@ import {
 import type { Quantity } from '../../records/quantity.ts'
 import { isJudged, MEASURES, PHASES } from './measures.ts'
 
-export type CostTarget = { readonly phase: CostPhaseName; readonly measure: CostMeasure }
+export type CostTarget = {
+  readonly phase: CostPhaseName
+  readonly measure: CostMeasure
+  /** Set for the second profile. */
+  readonly hasFeatures?: true | undefined
+}
 export type CostMetric = Quantity & CostTarget
 
 export const COST_METRICS: readonly CostMetric[] = COST_PHASES.flatMap((phase) =>
@@ -28,10 +33,13 @@ export const COST_METRICS: readonly CostMetric[] = COST_PHASES.flatMap((phase) =
   }),
 )
 
-export function costMetricId({ phase, measure }: CostTarget): string {
-  return `cost.${phase}.${measure}`
+export function costMetricId({ phase, measure, hasFeatures }: CostTarget): string {
+  return `cost.${hasFeatures ? 'features.' : ''}${phase}.${measure}`
 }
 
 export function costMetricNamed(id: string | undefined): CostMetric | undefined {
-  return COST_METRICS.find((metric) => metric.id === id)
+  const plain = COST_METRICS.find((metric) => metric.id === id)
+  const metric = COST_METRICS.find((one) => costMetricId({ ...one, hasFeatures: true }) === id)
+  if (id === undefined || metric === undefined) return plain
+  return { ...metric, id, title: `${metric.title}, with optional features`, hasFeatures: true }
 }

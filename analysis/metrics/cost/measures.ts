@@ -14,6 +14,7 @@ export const PHASES: Readonly<Record<CostPhaseName, PhaseDefinition>> = {
   idle: { per: 'cycle', subject: 'an idle probe cycle' },
   sync: { per: 'exchange', subject: 'a state sync' },
   updates: { per: 'update', subject: 'an update' },
+  suspicion: { per: 'suspicion', subject: 'a suspicion' },
   turnover: { per: 'replaced peer', subject: 'replacing a peer' },
   retained: { per: undefined, subject: 'a member whose peers have gone' },
 }
@@ -32,6 +33,12 @@ type MeasureDefinition = {
   /** Its margin in the resources section of `compare --all`. */
   readonly gateMargin: number
 }
+
+export const LEAK_MEASURES = ['goroutines', 'threads', 'descriptors'] as const
+/** Growth is a leak if it reaches both. A runtime may start a thread or two at any time. */
+const LEAK_MIN = { perUnit: 0.2, perPhase: 2.5 }
+/** A phase that blocks for less than this may only have met a few timers. */
+const BLOCKED_S_MIN = 0.05
 
 export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
   instructions: {
@@ -114,6 +121,63 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     deviationMin: 0.005,
     gateMargin: 0.1,
   },
+  blockedS: {
+    heading: 'blocked',
+    unit: 'seconds',
+    verb: 'blocks for',
+    noun: 'waiting',
+    less: 'less',
+    negligible: 1e-5,
+    deviationMin: 0,
+    gateMargin: 0,
+  },
+  goroutines: {
+    heading: 'goroutines',
+    unit: 'count',
+    verb: 'leaks',
+    noun: 'goroutines',
+    less: 'fewer',
+    negligible: LEAK_MIN.perUnit,
+    deviationMin: 0,
+    gateMargin: 0,
+  },
+  threads: {
+    heading: 'threads',
+    unit: 'count',
+    verb: 'leaks',
+    noun: 'threads',
+    less: 'fewer',
+    negligible: LEAK_MIN.perUnit,
+    deviationMin: 0,
+    gateMargin: 0,
+  },
+  descriptors: {
+    heading: 'descriptors',
+    unit: 'count',
+    verb: 'leaks',
+    noun: 'descriptors',
+    less: 'fewer',
+    negligible: LEAK_MIN.perUnit,
+    deviationMin: 0,
+    gateMargin: 0,
+  },
+}
+
+/** Waiting and leaks are usually zero, so they are judged by their difference and not by their ratio. */
+export function isUsuallyZero(measure: CostMeasure): boolean {
+  return measure === 'blockedS' || LEAK_MEASURES.some((one) => one === measure)
+}
+
+/** The least value per unit of work that means something in a phase with this much work. */
+export function negligibleOf(measure: CostMeasure, work = Number.POSITIVE_INFINITY): number {
+  const { negligible } = MEASURES[measure]
+  if (!isUsuallyZero(measure)) return negligible
+  return Math.max(negligible, (measure === 'blockedS' ? BLOCKED_S_MIN : LEAK_MIN.perPhase) / work)
+}
+
+/** `growth` is that of the whole phase. */
+export function isLeak(growth: number | undefined, work: number): boolean {
+  return growth !== undefined && growth / work >= negligibleOf('threads', work)
 }
 
 /** The growth of memory in any other phase depends on when a table doubles. A leak in it shows in `retained`. */

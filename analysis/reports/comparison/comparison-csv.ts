@@ -1,6 +1,6 @@
 /** A comparison for spreadsheets: a row per metric, in base units, an empty cell where nothing was measured. */
 
-import { type CostCell, cellsOf } from '../../judgement/cost/judge-cost.ts'
+import { type CostCell, cellsOf } from '../../judgement/cost/cost-cells.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES } from '../../metrics/cost/measures.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'

@@ -9,6 +9,7 @@ import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { storedMark } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
+import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {
   asideOf,
@@ -35,7 +36,11 @@ const COST_NOTE =
   'Both builds got the same work, and each value is per unit of it. Instructions leave out start-up, the kernel and waiting. Any measure that is worse by the margin makes a regression.'
 
 /** The part of the report that can be built from comparison.json alone, without the run records. */
-export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
+export function storedComparisonDocument(
+  comparison: Comparison,
+  noise = '',
+  picture?: ProfileDiff,
+): Document {
   const exploratoryTable = metricTable(comparison, 'exploratory')
   const primaryTable = metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
@@ -54,7 +59,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
     about: [],
     blocks: presentOf([
       sections && sectionTable(sections, comparison.metrics),
-      ...(isCostAlone ? costBlocks(cost, comparison) : []),
+      ...(isCostAlone ? costBlocks(cost, comparison, picture) : []),
       changeSummary(comparison.changes, comparison.metrics),
       ...bisectCommands(comparison),
       sections && cost && part('detail', 'member-cost', 'Cost', costBlocks(cost, {})),
@@ -84,7 +89,8 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
   const { comparison, about, facts, segments, syscalls, captures } = findings
   const { base, candidate } = about
   const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
-  const summary = storedComparisonDocument(comparison, noise)
+  const summary = storedComparisonDocument(comparison, noise, findings.profiles)
+  const isCostAlone = comparison.cost !== undefined && comparison.sections === undefined
   // The flame graph explains the verdict, so it comes before the long table of the other metrics.
   const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
@@ -93,7 +99,7 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
-      flameGraphPart(findings.profiles),
+      isCostAlone ? undefined : flameGraphPart(findings.profiles),
       ...summary.blocks.filter(isExploratory),
       unlessChartFails(() => runsPart(findings)),
       unlessChartFails(() => distributionsPart(findings)),

@@ -3,8 +3,8 @@
  * An inconclusive verdict is an error, so that CI does not show it as a success.
  */
 import { changeClause } from '../../formatting/metric-text.ts'
+import { cellsOf } from '../../judgement/cost/cost-cells.ts'
 import { costClause } from '../../judgement/cost/describe-change.ts'
-import { cellsOf } from '../../judgement/cost/judge-cost.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import type { Comparison, Section } from '../../records/comparison.ts'
 import { asXml, type Html, html } from '../escape.ts'

@@ -8,6 +8,7 @@ import {
   marginText,
   sizeText,
 } from '../../formatting/metric-text.ts'
+import { OPPOSITE_CHANGE } from '../../judgement/cost/judge-cost.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import { isRequiredMetric } from '../../judgement/sections/checks.ts'
 import { flawsOf, rule } from '../../judgement/verdicts/comparison.ts'
@@ -137,7 +138,10 @@ function costFindings({ failures, verdict, reason, flaws }: Comparison, cost: Co
   if (reason !== undefined) return [reason]
   // More runs would not make the values of different work comparable.
   const isLessWork = verdict === 'inconclusive' && flaws?.some(({ kind }) => kind === 'less-work')
-  const [first, ...rest] = isLessWork ? [] : costSentences(cost, verdict)
+  const isOpposite = flaws?.some(({ kind }) => kind === OPPOSITE_CHANGE)
+  const [first, ...rest] = isLessWork
+    ? []
+    : costSentences(cost, isOpposite ? 'improvement' : verdict)
   const ofFailures = failures ? [asSentence(failuresText(failures))] : []
   if (first === undefined) return ofFailures
   // A flaw comes first, unless the verdict is a regression.

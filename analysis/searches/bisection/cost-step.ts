@@ -1,6 +1,6 @@
 /** Judges one commit of `bisect --cost` from its runs against GOOD. */
 
-import { valuesOf } from '../../judgement/cost/judge-cost.ts'
+import { valuesOf } from '../../judgement/cost/cost-cells.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import type { CostRun } from '../../records/cost.ts'
@@ -11,12 +11,12 @@ const VERDICTS = { moved: 'bad', 'not-moved': 'good', undecided: 'undecided' } a
 /** The first commit is BAD. Any other is bad if it is closer to BAD than to GOOD. */
 export function judgeCostStep(
   runs: readonly CostRun[],
-  { phase, measure }: CostTarget,
+  target: CostTarget,
   look: Look,
   { steps: [ends], margin }: Pick<Bisection, 'steps' | 'margin'>,
 ): Omit<BisectionStep, 'sha'> {
-  const ofGood = valuesOf(runs, 'base', phase, measure)
-  const differences = valuesOf(runs, 'candidate', phase, measure).flatMap((value, index) => {
+  const ofGood = valuesOf(runs, 'base', target)
+  const differences = valuesOf(runs, 'candidate', target).flatMap((value, index) => {
     const good = ofGood[index]
     return good === undefined ? [] : [Math.log(value / good)]
   })

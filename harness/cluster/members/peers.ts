@@ -20,6 +20,31 @@ export type Outlook = {
   readonly syncsPerS: number
 }
 
+/** What paced peers have yet to send in the present stage, and what they await from the member. */
+export type Outstanding = {
+  readonly datagrams: number
+  /** The delivered membership updates that the member has not yet gossiped or refuted. */
+  readonly unechoed: number
+  readonly relays: number
+  /** Whether they still wait for the probe that they will ignore. */
+  readonly isProbeDue: boolean
+  /** Grows whenever the member gets a step closer to what they await. */
+  readonly steps: number
+}
+
+/** What only paced peers do; see `PacedScript`. */
+export type PacedInput =
+  /** Gossips the next few datagrams of changes. */
+  | { readonly kind: 'deliver' }
+  /** Of peers, or of the real member. */
+  | { readonly kind: 'suspect'; readonly members: readonly string[] }
+  /** Asks the member for this many indirect probes, one after the other. */
+  | { readonly kind: 'relay'; readonly count: number }
+  /** The peer that is probed next stays silent until it is suspected. */
+  | { readonly kind: 'ignore-probe' }
+  /** They no longer await anything. */
+  | { readonly kind: 'give-up' }
+
 /** The state of the peers' process. Totals count from its start. */
 export type ScriptStatus = {
   readonly counts: ScriptCounts
@@ -28,6 +53,9 @@ export type ScriptStatus = {
   readonly backlog: number
   /** Null for paced peers. */
   readonly outlook: Outlook | null
+  /** Null unless they are paced. */
+  readonly outstanding: Outstanding | null
+  readonly pid: number
   /** What all real members have sent to running peers, and the gossip that they were sent, since the cluster formed. */
   readonly sentByKind: BytesByKind
   readonly gossipReceivedBytes: number
@@ -84,6 +112,7 @@ export interface Peers {
   sync(): void
   /** Starts or stops emptying the real members' broadcast queues. The status tells when they are empty. */
   drain(isOn: boolean): void
+  pace(input: PacedInput): void
   status(): Promise<ScriptStatus>
 
   /**

@@ -18,6 +18,7 @@ export async function candidateKeys(
   return keysIn([
     ...adapter.command(member),
     ...Object.values(adapter.environment?.(member) ?? {}),
+    ...Object.values(options.features ?? {}).map(String),
     ...Object.values(adapter.files?.(member) ?? {}),
   ])
 }

@@ -7,7 +7,7 @@ import { refuse } from '../../machine/option.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import { isPeerAddress, PEER_HOSTS, peerHost } from '../../network/lan.ts'
 import type { ReceivedEvent } from '../members/member-rows.ts'
-import type { Peers, ScriptStatus } from '../members/peers.ts'
+import type { PacedInput, Peers, ScriptStatus } from '../members/peers.ts'
 import type { PeerView } from '../members/reported-views.ts'
 import { AckLog } from './ack-log.ts'
 import { ConductWatch, type WatchedMember } from './conduct-watch.ts'
@@ -139,6 +139,10 @@ export class ScriptedPeers implements Peers {
 
   drain(isOn: boolean): void {
     this.#script.send({ kind: 'drain', isOn })
+  }
+
+  pace(input: PacedInput): void {
+    this.#script.send(input)
   }
 
   status(): Promise<ScriptStatus> {

@@ -53,7 +53,9 @@ export type LaunchOptions = MemberOptions & {
 }
 
 /** Only for our own member programs, and not part of the contract. `subjects/building/held-reports.go` explains them. */
-export type CostCommand = { readonly command: 'hold' | 'release' | 'expire' }
+export type CostCommand = {
+  readonly command: 'hold' | 'release' | 'expire' | 'gossip' | 'cycle' | 'time-out'
+}
 
 export interface ProcessObserver {
   /** Called for every line on stdout, except the log lines of a flood. The process cannot write more until this resolves. */

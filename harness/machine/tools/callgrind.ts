@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import {
   type CountedFunction,
   parseCallgrind,
+  type Symbols,
 } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
 import { runCommand } from '../command.ts'
 import type { Machine } from '../doctor/finding.ts'
@@ -19,9 +20,12 @@ export type Dump = {
   readonly epochMs: number
 }
 
-/** The first version that reads the DWARF 5 of today's compilers. */
+/** The first version that reads the DWARF 5 of GCC. That of LLVM needs 3.20. */
 const VERSION_MIN = [3, 18] as const
 const COMMAND_MS_MAX = 60_000
+const COMPLAINT =
+  /^(?:valgrind|vex\b[^:]*|callgrind): |^### unhandled|^WARNING: unhandled .*syscall/i
+const COMPLAINT_LINES = 3
 
 export async function callgrindAvailability(machine: Machine): Promise<Availability> {
   const output = await machine.run('valgrind', ['--version'])
@@ -36,12 +40,14 @@ export async function callgrindAvailability(machine: Machine): Promise<Availabil
 /** The processes of one member under Callgrind. `folder` is private, and takes their dumps and control pipes. */
 export class Callgrind {
   readonly #folder: string
+  readonly #symbols: Symbols | undefined
   /** The number of dumps so far, by pid. */
   readonly #dumps = new Map<number, number>()
   /** The number of processes that had started when counting began. */
   #startedBefore = Number.POSITIVE_INFINITY
 
-  constructor(folder: string) {
+  constructor(folder: string, symbols?: Symbols) {
+    this.#symbols = symbols
     this.#folder = folder
   }
 
@@ -66,11 +72,11 @@ export class Callgrind {
   }
 
   /**
-   * Returns what these processes have executed since their last dump. Throws if another has started since counting
+   * Returns what these processes have executed since their last dump or `zero`. Throws if another has started since counting
    * began: a new program is not instrumented, a fork repeats its parent's counts, and either may have exited.
    */
   async dump(pids: readonly number[]): Promise<Dump> {
-    if (this.#countStarted() > this.#startedBefore)
+    if (this.#logs().length > this.#startedBefore)
       throw new UserError('the member starts further processes, which cannot be counted')
     const dumps = await Promise.all(
       this.#traced(pids).map(async (pid) => {
@@ -84,24 +90,41 @@ export class Callgrind {
     return { functions, epochMs: dumps.at(-1)?.epochMs ?? Date.now() }
   }
 
-  /** Without instrumentation, the processes run several times as fast. */
-  async instrument(pids: readonly number[], isOn: boolean): Promise<void> {
-    if (isOn) this.#startedBefore = this.#countStarted()
-    const command = ['instrumentation', isOn ? 'on' : 'off']
-    await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, command)))
+  /** Discards the counts so far. It is much cheaper than a dump, but does not tell when it happened. */
+  async zero(pids: readonly number[]): Promise<void> {
+    await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['zero'])))
+  }
+
+  /** Until then, the processes run several times as fast. */
+  async instrument(pids: readonly number[]): Promise<void> {
+    this.#startedBefore = this.#logs().length
+    await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['instrumentation', 'on'])))
+  }
+
+  /** The first lines in which Valgrind itself reports a problem. */
+  async complaint(): Promise<string | undefined> {
+    const logs = await Promise.all(this.#logs().map((name) => readText(join(this.#folder, name))))
+    const lines = logs
+      .flatMap((log) => log.split('\n'))
+      .map((line) => line.replace(/^(?:==|--)\d+(?:==|--)/, '').trim())
+      .filter((line) => COMPLAINT.test(line))
+    return lines.length === 0 ? undefined : [...new Set(lines)].slice(0, COMPLAINT_LINES).join(' ')
   }
 
   /** Reads the next dump that a process has written. */
   async readNext(pid: number): Promise<CountedFunction[]> {
     this.#dumps.set(pid, (this.#dumps.get(pid) ?? 0) + 1)
     const path = this.#lastDumpOf(pid)
-    const functions = existsSync(path) ? parseCallgrind(await readText(path)) : undefined
+    const functions = existsSync(path)
+      ? parseCallgrind(await readText(path), this.#symbols)
+      : undefined
     if (functions === undefined) throw new UserError('Valgrind wrote no counts')
     return functions
   }
 
-  #countStarted(): number {
-    return readdirSync(this.#folder).filter((name) => name.startsWith('log.')).length
+  /** One for each process that has started. */
+  #logs(): string[] {
+    return readdirSync(this.#folder).filter((name) => name.startsWith('log.'))
   }
 
   #lastDumpOf(pid: number): string {
@@ -118,7 +141,17 @@ export class Callgrind {
     const options = [`--vgdb-prefix=${join(this.#folder, 'vgdb')}`, `--pid=${pid}`]
     // By default, vgdb waits 100 ms before it interrupts a process that is blocked in a system call.
     const args = [...options, '--max-invoke-ms=5', ...command]
-    const { exit, stderr } = await runCommand('vgdb', args, { timeoutMs: COMMAND_MS_MAX })
+    // vgdb derives the names of the pipes from its own environment, and the member's may differ.
+    const pipe = new RegExp(`^vgdb-from-vgdb-to-${pid}-by-(.*?)-on-(.*)$`)
+    const [, LOGNAME, HOST] =
+      readdirSync(this.#folder)
+        .map((name) => pipe.exec(name))
+        .find(Boolean) ?? []
+    const environment = LOGNAME === undefined || HOST === undefined ? {} : { LOGNAME, HOST }
+    const { exit, stderr } = await runCommand('vgdb', args, {
+      timeoutMs: COMMAND_MS_MAX,
+      environment,
+    })
     if (exit.code === 0) return
     throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
   }

@@ -4,7 +4,8 @@
  */
 
 import { basename, join } from 'node:path'
-import { judgeCost, leadingCell } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { leadingCell } from '../../../analysis/judgement/cost/cost-cells.ts'
+import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
@@ -24,6 +25,7 @@ import { requireAvailable } from '../../machine/tools/tool.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { SIDES } from '../blocks/block-set.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
+import { haveDifferentTimers, ROUND_RUNS } from '../cost/cost-rounds.ts'
 import {
   type CostSubjects,
   describeSetup,
@@ -33,8 +35,9 @@ import {
 } from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
 import { type CostSetup, numbersAfter, performRuns } from '../cost/cost-trials.ts'
-import { phasesUpTo } from '../cost/explain-cost.ts'
-import { COST_BUDGET_MS, measureCost, ROUND_RUNS, whyUncountable } from '../cost/measure-cost.ts'
+import { isCountedMeasure, phasesUpTo } from '../cost/explain-cost.ts'
+import { COST_BUDGET_MS, measureCost, whyUncountable } from '../cost/measure-cost.ts'
+import { optionalFeaturesOf } from '../cost/second-profile.ts'
 import {
   driveBisection,
   type Measurer,
@@ -62,8 +65,6 @@ export type CostBisectRequest = Context &
 /** The `metric` of a bisection that has not chosen one yet. */
 const UNCHOSEN = 'cost'
 const OWNERS = { base: 'GOOD', candidate: 'the commit' } as const
-/** These are the same without Valgrind, and a run then takes a fraction of the CPU time. */
-const PLAIN_MEASURES = ['cpuS', 'liveBytes', 'residentBytes', 'sentBytes']
 
 export async function bisectCost(
   request: CostBisectRequest,
@@ -103,12 +104,13 @@ async function openSearch(
         ...opened,
         builds: { base: builds.base, candidate },
         tracesDir: join(opened.tracesDir, basename(folder)),
+        keepsTimers: bisection.options['keepsTimers'] === true,
         ...(followed && { phases: phasesUpTo(followed.phase) }),
+        ...(followed?.hasFeatures && { features: optionalFeaturesOf(builds.base.program) }),
       }
       const file = await CostFile.open(folder, setup)
-      // Version 0.7.0 also stored the runs of an interrupted first step, and did not mark them as unfinished.
-      if (!followed && file.measurement.required === undefined)
-        file.measurement = describeSetup(setup)
+      // The runs of a step that version 0.7.0 began had other work.
+      if (file.measurement.workload === undefined) file.measurement = describeSetup(setup)
       return followed
         ? (look) => followMetric(bisection, setup, file, followed, look)
         : () => chooseMetric(bisection, setup, file)
@@ -142,7 +144,9 @@ async function chooseMetric(
   const cell = leadingCell(cost, verdict)
   if (cell === undefined) return stoppedAt(sha, 'nothing was measured')
   if (hasChanged) bisection.metric = costMetricId(cell)
-  bisection.options = { ...bisection.options, isUncounted: cost.uncountedBecause !== undefined }
+  const { keepsTimers } = file.measurement
+  const isUncounted = cost.uncountedBecause !== undefined
+  bisection.options = { ...bisection.options, isUncounted, ...(keepsTimers && { keepsTimers }) }
   bisection.warnings = file.measurement.warnings
   return {
     sha,
@@ -166,13 +170,16 @@ async function followMetric(
   const kind = { isCounted, label: isCounted ? 'counted' : 'plain' }
   const { checkout: sha } = setup.builds.candidate.revision
   setup.observer.note(`Running ${sha.slice(0, 8)} and GOOD ${look.blocks} times each.`)
+  const list = file.listOf(metric.hasFeatures)
   for (let done = 0; done < look.blocks; done += ROUND_RUNS) {
     const numbers = numbersAfter(done, Math.min(ROUND_RUNS, look.blocks - done))
-    await performRuns(setup, [{ ...kind, numbers }], file.runs)
+    await performRuns(setup, [{ ...kind, numbers }], list)
   }
   if (setup.signal.aborted) return undefined
   await file.save({ isUnfinished: undefined })
-  const { runs } = file.measurement
+  const runs = list.performed.map(({ run }) => run)
+  if (haveDifferentTimers(runs))
+    throw new UnmeasurableError('only one of the commit and GOOD can stop its timers')
   const [ofGood, ofCommit] = SIDES.map((side) => whyUnmeasured(runs, side, metric))
   if (ofGood !== undefined) return stoppedAt(sha, ofGood)
   if (ofCommit !== undefined) throw new UnmeasurableError(ofCommit)
@@ -192,18 +199,21 @@ function failureTextOf({ side, failure, undecided }: CostRun): string | undefine
   return undecided && `under Valgrind, ${describeFailure(undecided, OWNERS[side])}`
 }
 
-export async function usesValgrind({ measure }: CostMetric, setup: CostSetup): Promise<boolean> {
-  return !PLAIN_MEASURES.includes(measure) && (await whyUncountable(setup)) === undefined
+/** The other measures are the same without Valgrind, and a run then takes a fraction of the CPU time. */
+export async function usesValgrind(metric: CostMetric, setup: CostSetup): Promise<boolean> {
+  return isCountedMeasure(metric) && (await whyUncountable(setup)) === undefined
 }
 
-/** Undefined if at least half of the side's runs have the metric. */
+/** Undefined if at least half of the side's runs have the metric, and did all their work. */
 function whyUnmeasured(
   runs: readonly CostRun[],
   side: CostRun['side'],
   { id, phase, measure }: CostMetric,
 ): string | undefined {
   const ofSide = runs.filter((run) => run.side === side)
-  const lacking = ofSide.filter((run) => run.phases[phase]?.[measure] === undefined)
+  const lacking = ofSide.filter(
+    (run) => run.undoneIn !== undefined || run.phases[phase]?.[measure] === undefined,
+  )
   const [first] = lacking
   if (first === undefined || 2 * lacking.length <= ofSide.length) return undefined
   const cause = first.spoiledBy ? ` (${first.spoiledBy})` : ''

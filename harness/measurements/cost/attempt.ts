@@ -6,11 +6,13 @@ import type { Cost, CostOffer, CostPhaseName } from '../../../analysis/records/c
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import type { UntimedTurn } from '../../experiment/untimed.ts'
+import { goSymbols } from '../../inspect/profiling/symbols/go-table.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 import { pathWithoutShims } from '../../machine/shims.ts'
 import { Callgrind } from '../../machine/tools/callgrind.ts'
+import type { Features } from '../../subjects/adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { countAgent } from './agent/count-agent.ts'
 import { CopyPhases, INITIAL_COPIES } from './copy-phases.ts'
@@ -18,6 +20,7 @@ import { type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import { attachMeters, type MeteredCluster, Reports } from './metered-cluster.ts'
 import { PeerPhases } from './peer-phases.ts'
 import type { PeerWork } from './peer-work.ts'
+import { environmentFor, type Profiled } from './profile-phase.ts'
 
 export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly program: MemberProgram
@@ -28,7 +31,11 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly peerWork: PeerWork | undefined
   readonly phases: readonly CostPhaseName[]
   readonly isCounted: boolean
-  readonly profiled?: CostPhaseName | undefined
+  /** Whether one of our member programs may stop its timers among scripted peers. */
+  readonly stopsTimers?: boolean | undefined
+  /** Set in the second profile. */
+  readonly features?: Features | undefined
+  readonly profiled?: Profiled | undefined
   readonly seed: number
   /** The folder for the members' output. */
   readonly tracesDir: string
@@ -38,7 +45,12 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
 
 export type CostAttempt = Ending & {
   readonly offers: readonly CostOffer[]
-  /** Empty unless the run reached its end. */
+  readonly hasStoppedTimers?: boolean
+  /** What Valgrind wrote about a problem. */
+  readonly valgrindSaid?: string | undefined
+  /** The phase in which the member left work undone. */
+  readonly undoneIn?: CostPhaseName
+  /** The phases before that one. Empty if the run ended early for another reason. */
   readonly phases: readonly MeasuredPhase[]
 }
 
@@ -55,6 +67,9 @@ const REPEATABLE_ENVIRONMENT = [
   'GODEBUG=asyncpreemptoff=1',
   'PYTHONHASHSEED=1',
 ]
+
+/** In Go, only the addresses of the instructions tell their functions. */
+const CALLGRIND_OPTIONS = ['--instr-atstart=no', '--dump-instr=yes', '--separate-recs=1']
 
 const AGENT_OFFERS = [
   'instructions',
@@ -77,7 +92,7 @@ export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
 async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, executed = [], protocol, peerWork, seed, tracesDir } = spec
   await using scratch = await temporaryFolder()
-  const callgrind = spec.isCounted ? new Callgrind(scratch.path) : undefined
+  const callgrind = spec.isCounted ? new Callgrind(scratch.path, goSymbols()) : undefined
   const stopped = new AbortController()
   const signal = AbortSignal.any([spec.signal, stopped.signal])
   const reports = new Reports()
@@ -93,14 +108,19 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       isVirtual: true,
       // The other side may be a build of our agent that has no key.
       key: false,
+      features: spec.features,
       launch: {
         environment: {
+          ...(spec.profiled && environmentFor(spec.profiled)),
           SWIMBENCH_COST: '1',
+          ...(peerWork && spec.stopsTimers && { SWIMBENCH_LOCK_STEP: '1' }),
+          // On a busy machine, Go's idle threads would wait for a CPU, and hide a goroutine that sleeps.
+          ...(peerWork && { GOMAXPROCS: '1' }),
           PATH: pathWithoutShims(process.env['PATH'] ?? '', executed),
         },
         isForLastOnly: true,
         ...(callgrind && {
-          prefix: ['env', ...REPEATABLE_ENVIRONMENT, ...callgrind.command(['--instr-atstart=no'])],
+          prefix: ['env', ...REPEATABLE_ENVIRONMENT, ...callgrind.command(CALLGRIND_OPTIONS)],
         }),
       },
       outputPath: join(tracesDir, OUTPUT_FILE),
@@ -122,36 +142,46 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const offers = problem ? [] : offersOf(spec, metered, reports)
   const worked = problem
     ? { phases: [], breakdown: problem.message }
-    : await performPhases(spec, metered).then(
-        (phases) => ({ phases }),
-        // Whatever fails after a member's exit is a symptom of that.
-        (error: unknown) => (started.conduct().exits ? { phases: [] } : endedBy(error)),
-      )
+    : await performPhases(spec, metered, () => started.conduct().exits !== undefined)
+  const hasStoppedTimers = !problem && metered.meterOf(metered.measured).hasStoppedTimers
   await cluster.stop()
   spec.signal.throwIfAborted()
   const conduct = { ...started.conduct(), config: { nodes: copies } }
-  return { ...worked, conduct, offers, measured: metered.measured }
+  const valgrindSaid = await callgrind?.complaint()
+  return { ...worked, conduct, offers, measured: metered.measured, hasStoppedTimers, valgrindSaid }
 }
 
 async function performPhases(
-  { peerWork, phases: names }: CostRunSpec,
+  { peerWork, phases: names, profiled }: CostRunSpec,
   metered: MeteredCluster,
-): Promise<MeasuredPhase[]> {
+  hasExits: () => boolean,
+): Promise<Pick<CostAttempt, 'phases' | 'undone' | 'undoneIn' | 'breakdown'>> {
   const { peers } = metered.cluster
   const phases =
     peers && peerWork ? new PeerPhases(metered, peers, peerWork) : new CopyPhases(metered)
   const measured: MeasuredPhase[] = []
-  await metered.meterOf(metered.measured).setCounting(true)
-  for (const name of names) {
-    const phase = await phases.perform(name)
-    metered.signal.throwIfAborted()
-    if (phase !== undefined) measured.push(phase)
+  const finished = (): MeasuredPhase[] => {
+    const idle = measured.find(({ name }) => name === 'idle')
+    return idle ? measured.map((phase) => phases.withoutRest(phase, idle)) : measured
   }
-  const idle = measured.find(({ name }) => name === 'idle')
-  return idle ? measured.map((phase) => phases.withoutRest(phase, idle)) : measured
+  let current: CostPhaseName = 'join'
+  try {
+    await metered.meterOf(metered.measured).startCounting()
+    for (current of names) {
+      const phase = await phases.perform(current)
+      metered.signal.throwIfAborted()
+      if (phase !== undefined) measured.push(profiled ? phase : await phases.confirmLeaks(phase))
+    }
+    return { phases: finished() }
+  } catch (error) {
+    // Whatever fails after a member's exit is a symptom of that.
+    if (hasExits()) return { phases: [] }
+    const ending = endedBy(error)
+    return ending.undone ? { ...ending, undoneIn: current, phases: finished() } : ending
+  }
 }
 
-/** Under Valgrind, CPU time and resident memory can come only from the copies. */
+/** Under Valgrind, CPU time, memory and leaks can come only from the copies. */
 function offersOf(
   { isCounted, peerWork }: CostRunSpec,
   { measured, canPublish }: MeteredCluster,
@@ -163,9 +193,13 @@ function offersOf(
     syscalls: isCounted,
     cpuS: !isCounted || !peerWork,
     residentBytes: !isCounted || !peerWork,
+    blockedS: !isCounted && peerWork !== undefined,
+    goroutines: (!isCounted || !peerWork) && gauges?.['goroutines'] !== undefined,
+    threads: !isCounted || !peerWork,
+    descriptors: !isCounted || !peerWork,
     allocations: values?.['allocations'] !== undefined,
     allocatedBytes: values?.['allocatedBytes'] !== undefined,
-    liveBytes: gauges?.['liveBytes'] !== undefined,
+    liveBytes: (!isCounted || !peerWork) && gauges?.['liveBytes'] !== undefined,
     sentBytes: true,
     updates: canPublish,
   }

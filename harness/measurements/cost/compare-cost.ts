@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
+import { unreachedFlaws } from '../../../analysis/judgement/cost/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { inapplicableOf } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { flawsOfPrograms, flawWarnings } from '../../../analysis/judgement/flaws/assess-sides.ts'
@@ -11,7 +12,10 @@ import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profil
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import {
+  decisionOf,
+  VERDICT_WORDS,
+} from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { pinConditions } from '../../experiment/storage.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
@@ -26,11 +30,12 @@ import { describeRevision, type Revision } from '../building/revision.ts'
 import { resolveSide } from '../building/side.ts'
 import { type ComparisonResult, refuseUnstartable, writeComparison } from '../comparison/compare.ts'
 import { refuseSameCommit } from '../comparison/named-side.ts'
+import type { CostPlan } from './cost-rounds.ts'
 import { type CostSubjects, describeCluster, openCost, refuseCost } from './cost-setup.ts'
 import { CostFile, readCost } from './cost-store.ts'
 import type { CostSetup } from './cost-trials.ts'
-import { explainCost } from './explain-cost.ts'
-import { COST_BUDGET_MS, type CostPlan, measureCost } from './measure-cost.ts'
+import { countedChange, explainCost } from './explain-cost.ts'
+import { COST_BUDGET_MS, measureCost } from './measure-cost.ts'
 
 export type CostRequest = CostSubjects &
   Pick<Context, 'owner'> &
@@ -70,7 +75,12 @@ export async function compareCost(
   observer.note(`${labels.join(' against ')}: ${describeCluster(setup)}; seed ${seed}; ${id}`)
   const file = await CostFile.open(folder, setup)
   await measureCost(setup, plan, file)
-  const profiles = request.explains ? await explainCost(setup, plan.criteria, file) : undefined
+  // An improvement is not known until the smaller cluster has confirmed it.
+  const early = findingsOf(file.measurement, undefined, setup, request, id).comparison
+  if (request.explains && early.verdict === 'regression' && early.failures === undefined)
+    observer.note(`${VERDICT_WORDS.regression}: ${early.decision?.sentence}.`)
+  const profiled = request.explains ? await explainCost(setup, plan.criteria, file) : undefined
+  const profiles = profiled ?? countedChange(judgeCost(file.measurement, plan.criteria), file)
   if (signal.aborted) observer.note(`Interrupted; to continue: swimbench compare --resume ${id}`)
   if (signal.aborted && file.measurement.runs.length === 0)
     throw interrupted('interrupted before a run was finished: there is nothing to compare yet')
@@ -143,7 +153,8 @@ function findingsOf(
   const { cost, verdict, evidence } = judgeCost(measurement, { margin })
   const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
   const ofPrograms = isSelf ? [] : flawsOfPrograms(builds.base.executed, builds.candidate.executed)
-  const flaws = [...ofPrograms, ...(evidence.flaws ?? [])]
+  const unreached = verdict === 'regression' ? [] : unreachedFlaws(cost)
+  const flaws = [...ofPrograms, ...(evidence.flaws ?? []), ...unreached]
   const commits = [base, candidate].flatMap(({ commit }) =>
     commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
   )
@@ -165,7 +176,12 @@ function findingsOf(
     about: builds[side].revision.subject,
   })
   const inapplicable = cost.phases.length > 0 ? inapplicableOf(measurement) : []
-  const runsPerSide = runs.filter((run) => run.side === 'base').length
+  const ofBase = runs.filter((run) => run.side === 'base')
+  const countedRuns = ofBase.filter(({ isCounted }) => isCounted).length
+  const runCounts = [
+    ...(countedRuns > 0 ? [plural(countedRuns, 'counted run')] : []),
+    ...(countedRuns < ofBase.length ? [plural(ofBase.length - countedRuns, 'plain run')] : []),
+  ]
   return {
     comparison: { ...settled, decision: decisionOf(settled) },
     sides: {
@@ -175,7 +191,7 @@ function findingsOf(
     about: { base: aboutOf('base'), candidate: aboutOf('candidate') },
     facts: [
       describeCluster(setup),
-      `${plural(runsPerSide, 'run')} of each side`,
+      `${runCounts.join(' and ')} of each side`,
       ...(inapplicable.length > 0 ? [`not applicable: ${inapplicable.join(', ')}`] : []),
       `margin ±${Number((margin * 100).toPrecision(3))} %`,
       `seed ${seed}`,

@@ -54,6 +54,11 @@ export class CopyPhases {
     return phase.name === 'updates' ? aboveRest(phase, idle, RESTING_SHARE_MAX) : phase
   }
 
+  /** Among copies, the growth is a mean over many members and seconds, in which a pool that fills once is lost. */
+  async confirmLeaks(phase: MeasuredPhase): Promise<MeasuredPhase> {
+    return phase
+  }
+
   async #join(): Promise<MeasuredPhase> {
     const { cluster, members } = this.#metered
     const seeds = cluster.addresses.slice(0, 1)
@@ -117,7 +122,8 @@ export class CopyPhases {
     const { cluster, members, meterOf } = this.#metered
     const oldest = this.#copies(cluster.addresses.slice(members))
     const levels = await Promise.all(oldest.map((member) => meterOf(member).levels()))
-    return { name: 'retained', work: 1, totals: meanOf(levels) }
+    const stopProfiler = await this.#metered.profile('retained')
+    return { name: 'retained', work: 1, totals: meanOf(levels), profile: await stopProfiler() }
   }
 
   /** A window that took longer is scaled back, because most of what it holds is the cost of resting. */
@@ -129,7 +135,14 @@ export class CopyPhases {
     const { cluster, signal } = this.#metered
     const window = await this.#measure(name, gone, async () => {
       await Promise.all([this.#spread(changes, CHANGES.spreadMs), waitFor(CHANGES.ms, signal)])
-      const hasAgreed = (): boolean => cluster.views.agreedSinceNs !== undefined
+      // In some libraries there is always one member that doubts another, so they need not agree at the same instant.
+      let unseen = cluster.running.flatMap((one) =>
+        cluster.running.filter((other) => other !== one).map((other) => [one, other] as const),
+      )
+      const hasAgreed = (): boolean => {
+        unseen = unseen.filter(([one, other]) => cluster.views.of(one, other)?.state !== 'alive')
+        return unseen.length === 0
+      }
       if (await cluster.until(hasAgreed, CHANGES.agreementMsMax, signal)) return
       signal.throwIfAborted()
       const detail = `its members did not all see each other after ${CHANGES.agreementMsMax / 1000} s`

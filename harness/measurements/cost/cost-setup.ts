@@ -17,6 +17,7 @@ import { requireNetworkFor } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, type ProjectCommands, refuseOverwritten } from '../building/side.ts'
 import { attemptCostRun } from './attempt.ts'
+import { readChangedSource } from './changed-source.ts'
 import {
   amongOf,
   type CostSize,
@@ -113,6 +114,7 @@ async function openWith(
   return {
     ...costCluster([builds.base.program, builds.candidate.program], size),
     builds,
+    source: await readChangedSource(repositoryFolder, builds),
     protocol: chooseSettings(swimbench, hasAgent ? settings : {}).protocol,
     phases: COST_PHASES,
     seed,
@@ -163,6 +165,8 @@ export function describeSetup(setup: OpenedCost): CostMeasurement {
     candidate: sideOf(builds.candidate),
     members,
     among: amongOf(setup),
+    workload: 2,
+    ...(setup.keepsTimers && { keepsTimers: true }),
     isUnfinished: true,
     functions: [],
     runs: [],

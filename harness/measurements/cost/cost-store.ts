@@ -1,9 +1,13 @@
 /** Writes, finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
 import { join } from 'node:path'
-import { listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
+import { achievedPhases, listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
 import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
-import { type CostMeasurement, parseCostMeasurement } from '../../../analysis/records/cost.ts'
+import {
+  type CostMeasurement,
+  type CostRun,
+  parseCostMeasurement,
+} from '../../../analysis/records/cost.ts'
 import { storable } from '../../experiment/storage.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readGzippedText } from '../../machine/files/read.ts'
@@ -22,14 +26,32 @@ import type { MeasuredPhase } from './measured-phase.ts'
 
 /** Beside a run's output: its phases with their functions, so that a resumed measurement can name one. */
 const PHASES_FILE = 'phases.json.gz'
+/** The fields of a counted function that are maps. */
+const MAPS = ['callers', 'inclusive', 'lines']
 
 /** The `cost.json` of a measurement that is under way. It is saved after every attempt. */
 export class CostFile {
   measurement: CostMeasurement
   /** Why the last save failed. The measurement goes on, because its result may still be kept elsewhere. */
   failure: unknown
-  readonly runs: RunList = this.#listOf('runs')
-  readonly explainingRuns: RunList = this.#listOf('explainingRuns')
+  readonly runs: RunList = this.#listOf(
+    () => this.measurement.runs,
+    (runs) => ({ runs }),
+  )
+  readonly secondRuns: RunList = this.#listOf(
+    () => this.measurement.secondProfile?.runs ?? [],
+    (runs) => ({
+      secondProfile: {
+        features: this.#setup.features ?? {},
+        ...this.measurement.secondProfile,
+        runs,
+      },
+    }),
+  )
+  readonly explainingRuns: RunList = this.#listOf(
+    () => this.measurement.explainingRuns ?? [],
+    (explainingRuns) => ({ explainingRuns }),
+  )
   readonly #folder: string
   readonly #setup: OpenedCost
   readonly #phasesByRun = new Map<string, readonly MeasuredPhase[]>()
@@ -44,22 +66,34 @@ export class CostFile {
   static async open(folder: string, setup: OpenedCost): Promise<CostFile> {
     const stored = await storedCost(folder)
     const file = new CostFile(folder, setup, stored ?? describeSetup(setup))
-    for (const { name } of stored?.runs ?? [])
+    for (const { name } of [...(stored?.runs ?? []), ...(stored?.secondProfile?.runs ?? [])])
       file.#phasesByRun.set(name, await readPhases(join(setup.tracesDir, name, PHASES_FILE)))
     return file
   }
 
   async save(changes: Partial<CostMeasurement> = {}): Promise<void> {
     const changed = { ...this.measurement, ...changes }
-    const required = listRequired(changed, this.#setup.phases).map(({ id }) => id)
-    this.measurement = storable({ ...changed, required })
+    const phases = achievedPhases(this.#setup.phases, changed.unachieved)
+    const withRequired = <Part extends Pick<CostMeasurement, 'runs'>>(part: Part) => ({
+      ...part,
+      required: listRequired({ ...changed, runs: part.runs }, phases).map(({ id }) => id),
+    })
+    const secondProfile = changed.secondProfile && withRequired(changed.secondProfile)
+    this.measurement = storable({ ...withRequired(changed), secondProfile })
     this.failure = await writeStored(this.#folder, COST_FILE, this.measurement).catch(
       (error: unknown) => error,
     )
   }
 
-  #listOf(field: 'runs' | 'explainingRuns'): RunList {
-    const runs = () => this.measurement[field] ?? []
+  /** The runs of one profile. */
+  listOf(hasFeatures: boolean | undefined): RunList {
+    return hasFeatures ? this.secondRuns : this.runs
+  }
+
+  #listOf(
+    runs: () => readonly CostRun[],
+    changesOf: (runs: CostRun[]) => Partial<CostMeasurement>,
+  ): RunList {
     const performed = (): PerformedRun[] =>
       runs().map((run) => ({ run, phases: this.#phasesByRun.get(run.name) ?? [] }))
     return {
@@ -72,8 +106,8 @@ export class CostFile {
         const sorted = [...runs(), run].sort((a, b) =>
           a.name.localeCompare(b.name, 'en', { numeric: true }),
         )
-        await this.save({ [field]: sorted })
-        if (field === 'runs') await writePhases(join(this.#setup.tracesDir, run.name), phases)
+        await this.save(changesOf(sorted))
+        if (run.isCounted) await writePhases(join(this.#setup.tracesDir, run.name), phases)
       },
     }
   }
@@ -81,13 +115,13 @@ export class CostFile {
 
 /** Without this file, only the names of functions are lost. */
 async function writePhases(folder: string, phases: readonly MeasuredPhase[]): Promise<void> {
-  const text = JSON.stringify(phases, (key, value) => (key === 'callers' ? [...value] : value))
+  const text = JSON.stringify(phases, (_, value) => (value instanceof Map ? [...value] : value))
   await writeWhole(folder, PHASES_FILE, [text]).catch(() => {})
 }
 
 function readPhases(path: string): Promise<MeasuredPhase[]> {
   return readGzippedText(path)
-    .then((text) => JSON.parse(text, (key, value) => (key === 'callers' ? new Map(value) : value)))
+    .then((text) => JSON.parse(text, (key, value) => (MAPS.includes(key) ? new Map(value) : value)))
     .catch(() => [])
 }
 

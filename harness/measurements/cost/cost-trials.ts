@@ -1,10 +1,20 @@
 /** Cost runs as trials of the experiment engine: pairs of one run of each side, and the stored form of each attempt. */
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import { judgeEnding, keepsValues } from '../../../analysis/judgement/cost/cost-failures.ts'
-import { lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
+import {
+  hasOnlyLeftWork,
+  judgeEnding,
+  keepsValues,
+} from '../../../analysis/judgement/cost/cost-failures.ts'
+import { achievedPhases, lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
+import type { SideSource } from '../../../analysis/metrics/cost/changed-code.ts'
 import { isJudged } from '../../../analysis/metrics/cost/measures.ts'
-import { COST_MEASURES, type CostPhaseName, type CostRun } from '../../../analysis/records/cost.ts'
+import {
+  COST_MEASURES,
+  type CostMeasurement,
+  type CostPhaseName,
+  type CostRun,
+} from '../../../analysis/records/cost.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { timeLeft } from '../../experiment/progress.ts'
 import { seedOf } from '../../experiment/trial.ts'
@@ -12,9 +22,10 @@ import { type ClusterTrial, runUntimed, type UntimedTurn } from '../../experimen
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { makeFolder } from '../../machine/files/write.ts'
+import type { Features } from '../../subjects/adapter.ts'
 import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Build } from '../building/side.ts'
-import type { attemptCostRun } from './attempt.ts'
+import type { attemptCostRun, CostRunSpec } from './attempt.ts'
 import { amongOf, type CostCluster } from './cost-cluster.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
 import { peerWork } from './peer-work.ts'
@@ -25,6 +36,12 @@ export type CostSetup = CostCluster &
     /** For a build of our agent. Any other has its own. */
     readonly protocol: ProtocolConfig
     readonly phases: readonly CostPhaseName[]
+    /** Set for the second profile. */
+    readonly features?: Features | undefined
+    /** Keeps the members' timers running, although they could stop them. */
+    readonly keepsTimers?: boolean | undefined
+    /** What the commit has changed. Undefined if that is not known. */
+    readonly source?: Readonly<Record<SideName, SideSource>> | undefined
     readonly seed: number
     /** One cluster at a time. */
     readonly isSerial?: boolean | undefined
@@ -45,7 +62,7 @@ export interface RunList {
 
 export type RunKind = {
   readonly isCounted: boolean
-  readonly profiled?: CostPhaseName | undefined
+  readonly profiled?: CostRunSpec['profiled']
   /** Begins the names of the runs. */
   readonly label: string
   /** Runs with one number have the same seed. */
@@ -73,7 +90,7 @@ export async function performRuns(
   kinds: readonly RunKind[],
   list: RunList,
 ): Promise<void> {
-  const { tracesDir, isSerial, phases } = setup
+  const { tracesDir, isSerial } = setup
   await runUntimed<CostTrial, PerformedRun>(
     {
       groups: kinds.flatMap((kind) => kind.numbers.map((number) => pairOf(setup, kind, number))),
@@ -91,7 +108,7 @@ export async function performRuns(
       whyUnusable({ run }) {
         // A failure is a result, which no repeat may replace.
         if (run.failure ?? run.undecided) return undefined
-        const [lacked] = lackedBy(run, amongOf(setup), phases)
+        const [lacked] = lackedBy(run, amongOf(setup), phasesOf(setup, run))
         return run.spoiledBy ?? (lacked && `it could not measure ${lacked.id}`)
       },
       finished(results, position) {
@@ -101,6 +118,30 @@ export async function performRuns(
       },
     },
     setup,
+  )
+}
+
+/** The setup with what earlier runs have shown about the two sides. */
+export function continuing<Setup extends CostSetup>(
+  setup: Setup,
+  { unachieved, keepsTimers }: CostMeasurement,
+): Setup {
+  return {
+    ...setup,
+    phases: achievedPhases(setup.phases, unachieved),
+    keepsTimers: keepsTimers ?? setup.keepsTimers,
+  }
+}
+
+/** Among scripted peers, only runs without Valgrind show waiting, leaks and resident memory. Our agent is replayed instead. */
+export function needsPlainRuns({ format, builds }: CostSetup): boolean {
+  return format !== undefined && !builds.base.program.isOurs
+}
+
+/** Nothing is counted in `retained`, and Valgrind would make it the longest phase. */
+function phasesOf(setup: CostSetup, { isCounted }: Pick<RunKind, 'isCounted'>): CostPhaseName[] {
+  return setup.phases.filter(
+    (phase) => phase !== 'retained' || !(isCounted && needsPlainRuns(setup)),
   )
 }
 
@@ -115,7 +156,8 @@ export function protocolOf({ builds, protocol }: CostSetup, side: SideName): Pro
 
 /** The sides take turns to start first. */
 function pairOf(setup: CostSetup, kind: RunKind, number: number): CostTrial[] {
-  const { label, sides = number % 2 === 0 ? SIDES.toReversed() : SIDES } = kind
+  const label = setup.features ? `features-${kind.label}` : kind.label
+  const { sides = number % 2 === 0 ? SIDES.toReversed() : SIDES } = kind
   return sides.map((arm) => ({
     name: `${label}-${arm}-${number}`,
     label: `${label} run ${number} of the ${arm}`,
@@ -146,15 +188,25 @@ async function performAttempt(
       members,
       executed: builds[side].executed?.files.map(({ path }) => path),
       peerWork: format && peerWork(format, members),
-      phases: setup.phases,
+      phases: phasesOf(setup, kind),
+      features: setup.features,
+      stopsTimers: !setup.keepsTimers,
       seed: seedOf(setup.seed, number),
       tracesDir,
       signal,
       expectBytes,
     })
     const ending = judgeEnding(identity, attempt)
-    const phases = keepsValues(ending) ? inBaseCycles(attempt.phases, setup, side) : []
-    return { run: { ...identity, offers: attempt.offers, ...valuesOf(phases), ...ending }, phases }
+    const { offers, hasStoppedTimers, valgrindSaid } = attempt
+    const undoneIn = hasOnlyLeftWork(ending) ? attempt.undoneIn : undefined
+    const isKept = undoneIn !== undefined || keepsValues(ending)
+    const phases = isKept ? inBaseCycles(attempt.phases, setup, side) : []
+    const notes = {
+      ...(offers.length > 0 && { hasStoppedTimers }),
+      ...(undoneIn && { undoneIn }),
+      ...(valgrindSaid && !keepsValues(ending) && { valgrindSaid }),
+    }
+    return { run: { ...identity, offers, ...valuesOf(phases), ...ending, ...notes }, phases }
   } catch (error) {
     if (signal.aborted || !(error instanceof UserError)) throw error
     return { run: { ...identity, phases: {}, spoiledBy: error.message.split('\n')[0] }, phases: [] }
@@ -179,7 +231,7 @@ export function inBaseCycles(
   )
 }
 
-function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'done'> {
+function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'work' | 'done'> {
   const perWork = ({ name, totals, work }: MeasuredPhase) =>
     COST_MEASURES.flatMap((measure) => {
       const total = totals[measure]
@@ -189,6 +241,7 @@ function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'd
     })
   return {
     phases: Object.fromEntries(phases.map((one) => [one.name, Object.fromEntries(perWork(one))])),
+    work: Object.fromEntries(phases.map(({ name, work }) => [name, work])),
     done: Object.fromEntries(
       phases.flatMap(({ name, done }) => (done === undefined ? [] : [[name, done]])),
     ),

@@ -1,27 +1,35 @@
 /** Explains a change of cost: its functions, its size in a smaller cluster, and a differential flame graph of its phase. */
 import { geometricMean } from 'simple-statistics'
-import { undecidedRuns } from '../../../analysis/judgement/cost/cost-failures.ts'
-import {
-  type CountedPhase,
-  countedFunctions,
-  profiledFunctions,
-} from '../../../analysis/judgement/cost/cost-functions.ts'
 import {
   type CostCell,
   type CostCriteria,
-  type CostJudgement,
   cellsOf,
+  findCell,
   isListed,
-  judgeCost,
   leadingCell,
   valuesOf,
+} from '../../../analysis/judgement/cost/cost-cells.ts'
+import { undecidedRuns } from '../../../analysis/judgement/cost/cost-failures.ts'
+import { countedFunctions, type Sides } from '../../../analysis/judgement/cost/counted-functions.ts'
+import {
+  type CostJudgement,
+  judgeCost,
+  SMALLER_RUNS,
 } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { profiledFunctions } from '../../../analysis/judgement/cost/profiled-functions.ts'
+import type { CostTarget } from '../../../analysis/metrics/cost/cost-metrics.ts'
+import {
+  type CountedPhase,
+  countedProfile,
+} from '../../../analysis/metrics/cost/counted-profile.ts'
+import { PHASES } from '../../../analysis/metrics/cost/measures.ts'
 import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import {
   COST_PHASES,
   type Cost,
   type CostFunction,
+  type CostMeasure,
   type CostPhaseName,
 } from '../../../analysis/records/cost.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -31,20 +39,41 @@ import { profileAgent } from './agent/count-agent.ts'
 import type { CostFile } from './cost-store.ts'
 import {
   type CostSetup,
+  continuing,
+  needsPlainRuns,
   numbersAfter,
   type PerformedRun,
   performRuns,
   protocolOf,
   type RunList,
 } from './cost-trials.ts'
+import { hasMemoryProfiles, type Profiled } from './profile-phase.ts'
 
 const NOT_PROFILED = 'cost-not-profiled'
 const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2, repeats: 6 }
+/** The profile that explains a measure where Valgrind's counts do not. */
+const VIEWS: Partial<Record<CostMeasure, Profiled['view']>> = {
+  instructions: 'cpu',
+  cpuS: 'cpu',
+  allocations: 'allocations',
+  allocatedBytes: 'allocations',
+  liveBytes: 'heap',
+  residentBytes: 'heap',
+  goroutines: 'goroutines',
+}
+/** Only runs under Valgrind have these, or have them precisely. */
+const COUNTED_MEASURES: readonly CostMeasure[] = [
+  'instructions',
+  'syscalls',
+  'allocations',
+  'allocatedBytes',
+]
 
 /** The functions behind the change of the headline, and then those of each phase whose instructions have changed. */
 export function functionsBehind(
   judgement: CostJudgement,
-  performed: readonly PerformedRun[],
+  file: CostFile,
+  { source }: CostSetup,
 ): CostFunction[] {
   const { cost } = judgement
   if (cost.uncountedBecause !== undefined) return []
@@ -56,21 +85,36 @@ export function functionsBehind(
     .toSorted((a, b) => size(b) - size(a))
   const changed =
     leading && leading.measure !== 'instructions' ? [leading, ...ofInstructions] : ofInstructions
-  return changed.flatMap(({ phase, measure, change }) => {
-    const runsOf = (side: SideName): CountedPhase[] =>
-      performed
-        .filter(({ run }) => run.side === side)
-        .flatMap(({ phases }) => phases.filter(({ name }) => name === phase))
-        .flatMap(({ functions, work }) => (functions ? [{ functions, work }] : []))
-    const runs = { base: runsOf('base'), candidate: runsOf('candidate') }
-    if (runs.base.length === 0 || runs.candidate.length === 0) return []
-    return countedFunctions(runs, measure, { phase, sign: Math.sign(change) })
+  return changed.flatMap((cell) => {
+    const { phase, measure, change } = cell
+    const runs = countedPhases(file, cell)
+    const found =
+      runs && countedFunctions(runs, measure, { phase, sign: Math.sign(change) }, source)
+    return inProfileOf(cell, found ?? [])
   })
+}
+
+/** The flame graph of the instructions that were judged, if they have changed in the phase of the headline. */
+export function countedChange(judgement: CostJudgement, file: CostFile): ProfileDiff | undefined {
+  const leading = headlineOf(judgement)
+  const cell = leading && findCell(judgement.cost, { ...leading, measure: 'instructions' })
+  const runs = cell && isListed(cell) ? countedPhases(file, cell) : undefined
+  if (cell === undefined || runs === undefined) return undefined
+  const profiles = {
+    base: countedProfile(runs.base, 'base'),
+    candidate: countedProfile(runs.candidate, 'candidate'),
+  }
+  return diffOf(profiles, `Instructions per ${PHASES[cell.phase].per} in the ${cell.phase} phase`)
 }
 
 /** The phases that a run needs in order to measure this one. `idle` gives the cost of resting. */
 export function phasesUpTo(phase: CostPhaseName): CostPhaseName[] {
   return COST_PHASES.slice(0, 1 + Math.max(COST_PHASES.indexOf(phase), COST_PHASES.indexOf('idle')))
+}
+
+/** Whether the measure needs runs under Valgrind, where that is possible. */
+export function isCountedMeasure({ measure }: CostTarget): boolean {
+  return COUNTED_MEASURES.includes(measure)
 }
 
 function headlineOf({ cost, verdict }: CostJudgement): CostCell | undefined {
@@ -79,95 +123,145 @@ function headlineOf({ cost, verdict }: CostJudgement): CostCell | undefined {
     : undefined
 }
 
-/** Adds to `file` what explains its change, if it has one, and returns the flame graph. What cannot be found is a warning. */
+function countedPhases(
+  file: CostFile,
+  { phase, hasFeatures }: CostTarget,
+): Sides<CountedPhase[]> | undefined {
+  const runsOf = (side: SideName): CountedPhase[] =>
+    file
+      .listOf(hasFeatures)
+      .performed.filter(({ run }) => run.side === side)
+      .flatMap(({ phases }) => phases.filter(({ name }) => name === phase))
+      .flatMap(({ functions, work }) => (functions ? [{ functions, work }] : []))
+  const runs = { base: runsOf('base'), candidate: runsOf('candidate') }
+  return runs.base.length > 0 && runs.candidate.length > 0 ? runs : undefined
+}
+
+function inProfileOf(
+  { hasFeatures }: CostTarget,
+  functions: readonly CostFunction[],
+): CostFunction[] {
+  return functions.map((one) => ({ ...one, ...(hasFeatures && { hasFeatures }) }))
+}
+
+/**
+ * Adds to `file` what explains its change, if it has one. Returns the flame graph of a profile, if one was needed. What
+ * cannot be found is a warning.
+ */
 export async function explainCost(
-  setup: CostSetup,
+  opened: CostSetup,
   criteria: CostCriteria,
   file: CostFile,
 ): Promise<ProfileDiff | undefined> {
   const judgement = judgeCost(file.measurement, criteria)
   const leading = headlineOf(judgement)
   const hasFailed = (judgement.evidence.failures?.candidate.failed ?? 0) > 0
-  if (leading === undefined || hasFailed || setup.signal.aborted) return undefined
-  setup.observer.note('Explaining the change: a smaller cluster, and a profile of each side.')
-  const { phase, measure, change } = leading
-  const isCounted = file.measurement.uncountedBecause === undefined
-  const shortened = { ...setup, phases: phasesUpTo(phase) }
+  if (leading === undefined || hasFailed || opened.signal.aborted) return undefined
+  const { phase, change, hasFeatures } = leading
+  const features = hasFeatures && file.measurement.secondProfile?.features
+  const shortened = continuing({ ...opened, features, phases: phasesUpTo(phase) }, file.measurement)
+  const view = viewOf(leading, shortened, file)
+  opened.observer.note(`Measuring a smaller cluster${view ? ', and profiling each side' : ''}.`)
   const warnings = file.measurement.warnings.filter(({ code }) => code !== NOT_PROFILED)
-  const growing = growthOf(shortened, leading, isCounted, file.explainingRuns)
-  const profile = async (): Promise<Record<SideName, Profile> | undefined> => {
-    if (setup.isSerial) await growing
-    // No code runs in `retained`: it shows what the other phases have left behind.
-    if (phase === 'retained') return undefined
-    return await profilesOf(shortened, phase, file.explainingRuns).catch((error: unknown) => {
-      if (setup.signal.aborted) return undefined
-      if (!(error instanceof UserError)) throw error
-      const message = `there is no flame graph: ${error.message}`
-      warnings.push({ code: NOT_PROFILED, message, advice: error.suggestion ?? null })
-      return undefined
-    })
+  // An improvement must hold in every phase of the smaller cluster.
+  const smaller =
+    judgement.verdict === 'improvement'
+      ? continuing({ ...opened, features }, file.measurement)
+      : shortened
+  const growing = growthOf(smaller, leading, file)
+  const profile = async (): Promise<Sides<Profile> | undefined> => {
+    if (opened.isSerial) await growing
+    if (view === undefined) return undefined
+    return await profilesOf(shortened, { phase, view }, file.explainingRuns).catch(
+      (error: unknown) => {
+        if (opened.signal.aborted) return undefined
+        if (!(error instanceof UserError)) throw error
+        const message = `there is no flame graph: ${error.message}`
+        warnings.push({ code: NOT_PROFILED, message, advice: error.suggestion ?? null })
+        return undefined
+      },
+    )
   }
   const profiling = profile()
   await Promise.allSettled([growing, profiling])
   const [growth, profiles] = [await growing, await profiling]
-  const { work = 1 } =
-    file.runs.performed
-      .flatMap(({ run, phases }) => (run.isCounted === isCounted ? phases : []))
-      .find(({ name }) => name === phase) ?? {}
-  // A profile must name the functions only if Valgrind has named none.
-  const { functions } = file.measurement
-  const isNeeded = functions.length === 0 && (measure === 'instructions' || measure === 'cpuS')
+  const work =
+    file.listOf(hasFeatures).performed.flatMap(({ run }) => run.work?.[phase] ?? [])[0] ?? 1
   const direction = { phase, sign: Math.sign(change) }
-  await file.save({
-    ...(growth && { growth }),
-    functions: profiles && isNeeded ? profiledFunctions(profiles, work, direction) : functions,
-    warnings,
-  })
-  return profiles && diffOf(profiles, phase)
+  const profiled = inProfileOf(
+    leading,
+    profiles ? profiledFunctions(profiles, work, direction, opened.source) : [],
+  )
+  // A resumed measurement has the functions of its earlier profiles.
+  const counted = functionsBehind(judgement, file, opened)
+  await file.save({ ...(growth && { growth }), functions: [...profiled, ...counted], warnings })
+  return (
+    profiles &&
+    diffOf(profiles, `${VIEW_TITLES[view ?? 'cpu']} the ${phase} phase, in a separate run`)
+  )
 }
 
-async function growthOf(
-  setup: CostSetup,
-  { phase, measure }: CostCell,
-  canCount: boolean,
-  list: RunList,
-): Promise<Cost['growth']> {
+const VIEW_TITLES: Readonly<Record<Profiled['view'], string>> = {
+  cpu: 'CPU time in',
+  allocations: 'Memory allocated in',
+  heap: 'Live memory after',
+  goroutines: 'Goroutines added in',
+}
+
+/** Undefined if the counts explain the change, or if no profile can. */
+function viewOf(cell: CostCell, setup: CostSetup, file: CostFile): Profiled['view'] | undefined {
+  const view = VIEWS[cell.measure]
+  const hasCounts =
+    file.measurement.uncountedBecause === undefined && countedPhases(file, cell) !== undefined
+  if (hasCounts && (cell.measure === 'instructions' || cell.measure === 'allocations'))
+    return undefined
+  return view === 'cpu' || hasMemoryProfiles(setup.builds.base.program, setup.protocol)
+    ? view
+    : undefined
+}
+
+async function growthOf(setup: CostSetup, cell: CostCell, file: CostFile): Promise<Cost['growth']> {
+  const { phase, measure, hasFeatures } = cell
+  const list = file.explainingRuns
   const members =
     setup.format === undefined
       ? SMALLER.copies
       : Math.max(SMALLER.peersMin, Math.round(setup.members / SMALLER.peersDivisor))
   if (2 * members > setup.members) return undefined
-  const isCounted = canCount && measure !== 'cpuS' && measure !== 'residentBytes'
+  const isFromCountedRuns = needsPlainRuns(setup)
+    ? isCountedMeasure(cell)
+    : measure !== 'cpuS' && measure !== 'residentBytes'
+  const isCounted = file.measurement.uncountedBecause === undefined && isFromCountedRuns
   const smaller = { ...setup, members }
   const numbers = numbersAfter(0, SMALLER.runs)
   const smallerRuns = () =>
-    list.performed.flatMap(({ run }) => (run.name.startsWith('smaller') ? [run] : []))
-  await performRuns(smaller, [{ isCounted, label: 'smaller', numbers }], list)
+    list.performed.flatMap(({ run }) => (run.name.includes(SMALLER_RUNS) ? [run] : []))
+  await performRuns(smaller, [{ isCounted, label: SMALLER_RUNS, numbers }], list)
   if (undecidedRuns(smallerRuns()).length > 0) {
     const repeats = numbersAfter(0, SMALLER.repeats)
     await performRuns(
       smaller,
-      [{ isCounted: false, label: 'smaller-plain', numbers: repeats }],
+      [{ isCounted: false, label: `${SMALLER_RUNS}-plain`, numbers: repeats }],
       list,
     )
   }
   const runs = smallerRuns()
-  const base = valuesOf(runs, 'base', phase, measure)
-  const candidate = valuesOf(runs, 'candidate', phase, measure)
+  const [base, candidate] = [valuesOf(runs, 'base', cell), valuesOf(runs, 'candidate', cell)]
   if (base.length === 0 || candidate.length === 0) return undefined
-  return { phase, measure, members, change: geometricMean(candidate) / geometricMean(base) - 1 }
+  const change = geometricMean(candidate) / geometricMean(base) - 1
+  return { phase, measure, ...(hasFeatures && { hasFeatures }), members, change }
 }
 
 async function profilesOf(
   setup: CostSetup,
-  phase: CostPhaseName,
+  profiled: Profiled,
   list: RunList,
-): Promise<Record<SideName, Profile>> {
+): Promise<Sides<Profile>> {
   const { builds, members, seed, signal } = setup
   const [baseTree, candidateTree] = [builds.base.program.build, builds.candidate.program.build]
   if (builds.base.program.isOurs && baseTree !== undefined && candidateTree !== undefined) {
     const profileOf = (side: SideName, build: string): Promise<Profile> =>
-      profileAgent({ build, protocol: protocolOf(setup, side), members, seed, signal }, phase)
+      profileAgent({ build, protocol: protocolOf(setup, side), members, seed, signal }, profiled)
     const sides = [profileOf('base', baseTree), profileOf('candidate', candidateTree)]
     const [base, candidate] = (await allEnded(sides)) as [Profile, Profile]
     return { base, candidate }
@@ -178,24 +272,24 @@ async function profilesOf(
     performed.push(attempt)
     await list.add(attempt)
   }
-  const kind = { isCounted: false, profiled: phase, label: 'profiled', numbers: [1] }
+  const kind = { isCounted: false, profiled, label: 'profiled', numbers: [1] }
   await performRuns(setup, [kind], { performed, add })
   const profileOf = (side: SideName): Profile => {
     const { run, phases = [] } = performed.findLast((one) => one.run.side === side) ?? {}
-    const profile = phases.find(({ name }) => name === phase)?.profile
-    if (profile?.threads.length) return profile
+    const profile = phases.find(({ name }) => name === profiled.phase)?.profile
+    if (profile !== undefined && (profile.threads.length > 0 || profiled.view !== 'cpu'))
+      return profile
     throw new UserError(run?.spoiledBy ?? `the profiler collected no samples of the ${side}`)
   }
   return { base: profileOf('base'), candidate: profileOf('candidate') }
 }
 
-/** Both sides did the same work, so both are drawn as if it had taken them one second. */
-function diffOf(
-  profiles: Record<SideName, Profile>,
-  phase: CostPhaseName,
-): ProfileDiff | undefined {
-  const perPhase = (side: SideName): Profile => ({ ...profiles[side], title: side, durationS: 1 })
-  const options = { title: `base → candidate, ${phase} phase`, measure: 'second' } as const
-  const result = diffProfiles(perPhase('base'), perPhase('candidate'), options)
+/** Both sides did the same work, so their totals are compared. */
+function diffOf({ base, candidate }: Sides<Profile>, title: string): ProfileDiff | undefined {
+  const result = diffProfiles(
+    { ...base, title: 'base' },
+    { ...candidate, title: 'candidate' },
+    { title, measure: 'work' },
+  )
   return result.ok ? result.diff : undefined
 }

@@ -3,11 +3,12 @@ import { sum } from 'simple-statistics'
 import type { CountersEvent } from '../../../agent/contract.ts'
 import { ownWork } from '../../../analysis/metrics/cost/own-work.ts'
 import type { CostValues } from '../../../analysis/records/cost.ts'
-import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import type { CostCommand, LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { type NetworkCounters, readNetworkCounters } from '../../machine/network-counters.ts'
-import { readThreads, statFields } from '../../machine/process-info.ts'
+import { namesIn, readThreads, statFields } from '../../machine/process-info.ts'
 import { readTreeUsage } from '../../machine/process-sampler.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { readSchedules, type Schedule } from '../../machine/thread-times.ts'
 import type { Callgrind, Dump } from '../../machine/tools/callgrind.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -16,6 +17,8 @@ export type MeteredMember = {
   readonly process: Pick<LaunchedProcess, 'pid' | 'send' | 'program'>
   /** Set if it runs under Valgrind. */
   readonly callgrind?: Callgrind | undefined
+  /** The gauges with which it started. */
+  readonly gauges: CountersEvent['gauges']
   /** Asks it for its counters. Undefined if it has none. */
   counters(): Promise<CountersEvent | undefined>
   readonly signal: AbortSignal
@@ -32,8 +35,16 @@ export type Reading = Pick<MeasuredPhase, 'totals' | 'functions'> & {
   readonly levels: Pick<CostValues, 'liveBytes' | 'residentBytes'>
 }
 
+/** The times are totals of all threads. */
+export type Activity = {
+  readonly usedS: number
+  readonly waitedS: number
+  readonly isRunnable: boolean
+}
+
 type Usage = NetworkCounters & ReturnType<typeof readTreeUsage> & { readonly atMs: number }
 
+const TIMER_COMMANDS: readonly CostCommand['command'][] = ['gossip', 'cycle', 'time-out']
 const SNAPSHOT_EVERY_MS = 20
 /** Go's scheduler can leave work undone for 10 ms while all threads sleep, so one look is not enough. */
 const ASLEEP = { looks: 3, everyMs: 6, cpuSMax: 5 }
@@ -42,17 +53,36 @@ export class Meter {
   readonly #member: MeteredMember
   #counters: CountersEvent | undefined
   #start: Usage | undefined
+  #resources: CostValues = {}
   #neverSleeps = false
+  #schedules: ReadonlyMap<number, Schedule> = new Map()
+  #activity: Activity = { usedS: 0, waitedS: 0, isRunnable: false }
 
   constructor(member: MeteredMember) {
     this.#member = member
   }
 
+  get isCounted(): boolean {
+    return this.#member.callgrind !== undefined
+  }
+
+  /** Whether the member's protocol timers fire only on command. */
+  get hasStoppedTimers(): boolean {
+    return this.#takes('canStep')
+  }
+
   /** Returns when counting began, on the wall clock. Under Valgrind, that can be seconds ago. */
   async begin(): Promise<number> {
-    this.#counters ??= await this.#member.counters()
+    // A report is slow under Valgrind, where the last phase's serves as well.
+    if (this.#counters === undefined || !this.isCounted)
+      this.#counters = await this.#member.counters()
+    this.#resources = this.#resourcesWith(this.#counters)
     if (this.tell('hold')) await this.untilAsleep()
-    const { usage, dump } = await this.#snapshot()
+    // With stopped timers nothing happens until the next command, so the exact moment does not matter.
+    if (this.hasStoppedTimers) await this.#member.callgrind?.zero(this.#pids())
+    const { usage, dump } = this.hasStoppedTimers
+      ? { usage: this.#usage() }
+      : await this.#snapshot()
     this.#start = usage
     return dump?.epochMs ?? usage.atMs
   }
@@ -66,18 +96,25 @@ export class Meter {
     const after = await this.#member.counters()
     this.#counters = after
     const functions = dump && ownWork(dump.functions)
+    const resources = this.#resourcesWith(after)
     const totals = {
       sentBytes: now.sentBytes - start.sentBytes,
       ...increase('allocations', before?.values, after?.values),
       ...increase('allocatedBytes', before?.values, after?.values),
-      ...increase('liveBytes', before?.gauges, after?.gauges),
-      // Under Valgrind, CPU time and resident memory are Valgrind's.
+      // Under Valgrind, CPU time, resident memory and some descriptors are Valgrind's, and live memory is read roughly.
       ...(functions
         ? {
             instructions: sum(functions.map(({ instructions }) => instructions)),
             syscalls: sum(functions.map(({ syscalls }) => syscalls)),
           }
-        : { cpuS: now.cpuS - start.cpuS, residentBytes: now.rssBytes - start.rssBytes }),
+        : {
+            cpuS: now.cpuS - start.cpuS,
+            residentBytes: now.rssBytes - start.rssBytes,
+            ...increase('liveBytes', before?.gauges, after?.gauges),
+            ...increase('goroutines', this.#resources, resources),
+            ...increase('threads', this.#resources, resources),
+            ...increase('descriptors', this.#resources, resources),
+          }),
     }
     const packetsOf = (usage: Usage): number => usage.sentPackets + usage.receivedPackets
     return {
@@ -95,17 +132,35 @@ export class Meter {
     return this.#levels(await this.#member.counters())
   }
 
-  /** A member runs several times as fast while Valgrind does not count. */
-  async setCounting(isOn: boolean): Promise<void> {
-    await this.#member.callgrind?.instrument(this.#pids(), isOn)
+  /** The member's goroutines, threads and descriptors now. */
+  async resources(): Promise<CostValues> {
+    return this.#resourcesWith(await this.#member.counters())
+  }
+
+  /** A thread that has ended keeps the times that it had when it was last seen. */
+  activity(): Activity {
+    const pids = this.#pids()
+    const now = new Map(pids.flatMap(readSchedules))
+    let { usedS, waitedS } = this.#activity
+    for (const [tid, { usedNs, waitedNs }] of now) {
+      usedS += (usedNs - (this.#schedules.get(tid)?.usedNs ?? 0)) / 1e9
+      waitedS += (waitedNs - (this.#schedules.get(tid)?.waitedNs ?? 0)) / 1e9
+    }
+    this.#schedules = now
+    this.#activity = { usedS, waitedS, isRunnable: pids.some(isRunnable) }
+    return this.#activity
+  }
+
+  /** Until then, a member under Valgrind runs several times as fast. */
+  async startCounting(): Promise<void> {
+    await this.#member.callgrind?.instrument(this.#pids())
   }
 
   /** Returns false, and sends nothing, unless the member is one of our programs that take these commands. */
-  tell(command: 'hold' | 'release' | 'expire'): boolean {
-    const { process } = this.#member
-    if (!process.program.isBuiltIn || !this.#counters?.gauges?.['canHold']) return false
-    process.send({ command })
-    return true
+  tell(command: CostCommand['command']): boolean {
+    const isTaken = this.#takes(TIMER_COMMANDS.includes(command) ? 'canStep' : 'canHold')
+    if (isTaken) this.#member.process.send({ command })
+    return isTaken
   }
 
   /** Waits until the member has done the work that it has received. A member that spins is waited for only once. */
@@ -137,6 +192,22 @@ export class Meter {
     return { usage, dump }
   }
 
+  #takes(gauge: 'canHold' | 'canStep'): boolean {
+    const { process, gauges } = this.#member
+    return process.program.isBuiltIn === true && Boolean(gauges?.[gauge])
+  }
+
+  #resourcesWith(counters: CountersEvent | undefined): CostValues {
+    const goroutines = counters?.gauges?.['goroutines']
+    const count = (folder: string): number =>
+      sum(this.#pids().map((pid) => namesIn(`/proc/${pid}/${folder}`).length))
+    return {
+      ...(goroutines !== undefined && { goroutines }),
+      threads: count('task'),
+      descriptors: count('fd'),
+    }
+  }
+
   #levels(counters: CountersEvent | undefined): Reading['levels'] {
     const liveBytes = counters?.gauges?.['liveBytes']
     return {
@@ -164,7 +235,7 @@ function increase(
   return from === undefined || to === undefined ? {} : { [name]: to - from }
 }
 
-function isRunnable(pid: number): boolean {
+export function isRunnable(pid: number): boolean {
   return readThreads(pid).some(({ tid }) =>
     /[RD]/.test(statFields(`/proc/${pid}/task/${tid}/stat`)[0] ?? ''),
   )

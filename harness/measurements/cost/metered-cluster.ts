@@ -5,14 +5,14 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CostPhaseName } from '../../../analysis/records/cost.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { Payloads } from '../../cluster/workload/payloads.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import type { Callgrind } from '../../machine/tools/callgrind.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { Meter } from './meter.ts'
-import { profilerFor } from './profile-phase.ts'
+import { type Profiled, profilerFor } from './profile-phase.ts'
 
 export type MeteredCluster = {
   readonly cluster: ProcessCluster
@@ -47,7 +47,7 @@ const UPDATE_BYTES = { min: 24, max: 230 }
 type MeterSpec = Pick<MeteredCluster, 'protocol' | 'members' | 'signal'> & {
   readonly program: MemberProgram
   readonly seed: number
-  readonly profiled?: CostPhaseName | undefined
+  readonly profiled?: Profiled | undefined
 }
 
 type MeterParts = {
@@ -85,7 +85,14 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       await cluster.until(isNew, COUNTERS_MS_MAX[program.isBuiltIn ? 'builtIn' : 'other'], signal)
       return isNew() ? reports.counters.get(member) : undefined
     }
-    return new Meter({ process, counters, signal, ...(member === measured && { callgrind }) })
+    const { gauges } = reports.counters.get(member) ?? {}
+    return new Meter({
+      process,
+      gauges,
+      counters,
+      signal,
+      ...(member === measured && { callgrind }),
+    })
   }
   return {
     cluster,
@@ -108,8 +115,8 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       return (max(sentNs) - min(sentNs)) / 1e6 / (sentNs.length - 1)
     },
     async profile(phase) {
-      if (phase !== spec.profiled) return async () => undefined
-      return profilers.use(await profilerFor(slotOf(measured), signal)).stop
+      if (phase !== spec.profiled?.phase) return async () => undefined
+      return profilers.use(await profilerFor(slotOf(measured), spec.profiled, signal)).stop
     },
   }
 }

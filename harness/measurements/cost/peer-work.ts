@@ -5,19 +5,20 @@ export type PeerWork = {
   /** The peers that the member learns when it starts, which is not measured. */
   readonly initialPeers: number
   readonly joins: number
-  readonly idleMs: number
   readonly syncs: number
   /** Each of these is one update that the member receives, and one that it publishes. */
   readonly steadyUpdates: number
   readonly burstUpdates: number
+  readonly suspectedPeers: number
+  readonly relays: number
+  /** How often the member itself is suspected. */
+  readonly refutations: number
   readonly replaced: number
   /** The peers that leave before the retained memory is read. */
-  readonly leaving: number
+  readonly leaving: number | 'all but one'
   /** The number of membership changes that the member gets before it may come to rest. */
   readonly batch: number
 }
-
-const IDLE_MS = 8000
 
 export function usualPeers(format: FormatName): number {
   return format === 'dskit' ? 500 : 1000
@@ -26,17 +27,21 @@ export function usualPeers(format: FormatName): number {
 /** Valgrind counts some 70 million instructions a second, so only a part of the cluster joins or is replaced. */
 export function peerWork(format: FormatName, peers: number): PeerWork {
   if (format === 'dskit') return ringWork(peers)
-  const joins = Math.round(0.4 * peers)
+  const isFoca = format.startsWith('foca')
+  const joins = Math.round(0.25 * peers)
   return {
     initialPeers: peers - joins,
     joins,
-    idleMs: IDLE_MS,
     // In foca, a state sync is a single datagram.
-    syncs: format.startsWith('foca') ? 24 : 3,
+    syncs: isFoca ? 24 : 3,
     steadyUpdates: 4,
     burstUpdates: 60,
-    replaced: Math.round(0.2 * peers),
-    leaving: peers - 1,
+    // foca searches a shuffled list for each peer, so only the sum over all of them is the same in every run.
+    suspectedPeers: isFoca ? peers : Math.min(40, Math.round(peers / 2)),
+    relays: 20,
+    refutations: isFoca ? 48 : 12,
+    replaced: Math.round(0.1 * peers),
+    leaving: 'all but one',
     batch: peers,
   }
 }
@@ -50,10 +55,12 @@ function ringWork(peers: number): PeerWork {
   return {
     initialPeers: peers - joins,
     joins,
-    idleMs: IDLE_MS,
     syncs: 1,
     steadyUpdates: 8,
     burstUpdates: 0,
+    suspectedPeers: 10,
+    relays: 5,
+    refutations: 3,
     replaced: 2,
     leaving: 10,
     batch: 1,

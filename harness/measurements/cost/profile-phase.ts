@@ -1,9 +1,18 @@
-/** Samples the measured member during one phase, with the profiler that `flamegraph` would choose. */
+/** Profiles the measured member during one phase, with the profiler that `flamegraph` would choose. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { growthBetween } from '../../../analysis/metrics/profiles/memory-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { CostPhaseName } from '../../../analysis/records/cost.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
+import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { chooseProfiler } from '../../inspect/profiling/backends.ts'
+import { readMemoryProfiles } from '../../inspect/profiling/memory/read-memory.ts'
+import {
+  EVERY_ALLOCATION,
+  samplingEnvironment,
+} from '../../inspect/profiling/memory/sampling-environment.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { withSubjectAsOwn } from '../../inspect/profiling/symbols/own-code.ts'
 import { targetOf } from '../../inspect/target/target.ts'
@@ -12,6 +21,13 @@ import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { sampleCommand } from '../../subjects/sample-command.ts'
+
+export type Profiled = {
+  readonly phase: CostPhaseName
+  readonly view: 'cpu' | 'allocations' | 'heap' | 'goroutines'
+}
 
 /** A phase takes a fraction of a second of CPU time. */
 const FREQUENCY_HZ = 9973
@@ -20,7 +36,42 @@ export interface PhaseProfiler extends AsyncDisposable {
   stop(): Promise<Profile | undefined>
 }
 
-export async function profilerFor(slot: Slot, signal: AbortSignal): Promise<PhaseProfiler> {
+/** Go and Node.js can be asked for them while they run. */
+export function hasMemoryProfiles(program: MemberProgram, protocol: ProtocolConfig): boolean {
+  if (program.isOurs || program.adapted?.adapter.pprof !== undefined) return true
+  const { file, args } = sampleCommand(program, protocol)
+  return nodeIndex([file, ...args]) >= 0
+}
+
+/** What a member must be started with. */
+export function environmentFor({ view }: Profiled): Record<string, string> {
+  if (view === 'cpu') return {}
+  return samplingEnvironment({
+    ...EVERY_ALLOCATION,
+    nodeView: view === 'heap' ? view : 'allocations',
+  })
+}
+
+/** Live memory is that at the end of the phase. The other views have what the phase added. */
+export async function profilerFor(
+  slot: Slot,
+  { view }: Profiled,
+  signal: AbortSignal,
+): Promise<PhaseProfiler> {
+  if (view === 'cpu') return await cpuProfilerFor(slot, signal)
+  const read = async (): Promise<Profile | undefined> =>
+    (await readMemoryProfiles(slot, signal)).find(({ kind }) => kind === view)
+  const before = view === 'heap' ? undefined : await read()
+  return {
+    async stop() {
+      const after = await read()
+      return after && growthBetween(before, after)
+    },
+    [Symbol.asyncDispose]: async () => {},
+  }
+}
+
+async function cpuProfilerFor(slot: Slot, signal: AbortSignal): Promise<PhaseProfiler> {
   const pid = (await memberPid(slot)) ?? slot.process.pid
   const backend = await chooseProfiler(pid, perf, () => {})
   requireAvailable(await backend.availability(thisMachine()))

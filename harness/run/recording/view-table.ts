@@ -2,8 +2,9 @@
  * The membership state changes for `views.csv`. When there are too many, every second observer is dropped entirely, so
  * the remaining ones stay a complete sample.
  */
+
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 
 const ROWS_MAX = 2 ** 17
 

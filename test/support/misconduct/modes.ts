@@ -136,7 +136,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --cost --peers': {
-    cells:   '✓0      ✗99    ✗99     ✗99     !0      ✗99     ✗99     !0      !1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      !1      -1',
     command: `compare base tip --cost --peers 20 ${COMMON} ${GATE}`,
     instrument: 'peers',
     ...IMPROVED,

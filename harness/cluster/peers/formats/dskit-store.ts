@@ -6,7 +6,7 @@ import { isActive } from '../../../../agent/protocol/member.ts'
 import type { Address, MemberUpdate } from '../../../../agent/protocol/message.ts'
 import { hostOf } from '../../../../analysis/readers/packets/address.ts'
 import { NO_BYTES } from '../../../../analysis/readers/packets/bytes.ts'
-import { getOrInsert } from '../../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../../analysis/records/get-or-insert.ts'
 import { addressBytes, isPeerAddress } from '../../../network/lan.ts'
 import type { ApplicationBroadcast } from '../script/messages.ts'
 import {
@@ -28,6 +28,7 @@ type Registration = { readonly tokens: string; readonly atS: number }
 /** These are the choices of `member.go` and `updates.go`. */
 const RING = { key: 'collectors/ring', codec: 'ringDesc', tokens: 128, port: 9095 } as const
 const UPDATES = { prefix: 'updates/', codec: 'update' } as const
+const ZONES = { count: 3, bridgeEvery: 10, member: 1, bridge: 2, metaBytesMin: 4 } as const
 /** The default of `left-ingesters-timeout`. */
 const TOMBSTONE_S = 300
 
@@ -56,6 +57,16 @@ export class DskitStore implements Application {
 
   has(id: string): boolean {
     return this.#instances.get(id)?.hasLeft === false
+  }
+
+  /** With zone-aware routing, the metadata is a version, a role and a zone. The peers fill three zones, each with bridges. */
+  varyMeta(this: void, meta: string, peer: Address): string {
+    if (meta.length < ZONES.metaBytesMin) return meta
+    const index = addressBytes(hostOf(peer)).at(-1) ?? 0
+    const bytes = Buffer.from(meta, 'latin1')
+    bytes[1] = index % ZONES.bridgeEvery === 0 ? ZONES.bridge : ZONES.member
+    bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) + (index % ZONES.count)
+    return bytes.toString('latin1')
   }
 
   merge(state: Uint8Array): void {

@@ -13,6 +13,8 @@ export interface Application {
   hear?(message: Uint8Array): void
   /** Whether a user message announces a join or a leave. */
   isMembership?(message: Uint8Array): boolean
+  /** A peer's metadata, given that of the first real member. Both are binary strings. */
+  varyMeta?(this: void, meta: string, peer: Address): string
   /** The peers' state, given their entries in the member list. */
   state(peers: readonly MemberUpdate[]): Uint8Array
   announce?(change: 'join' | 'leave', peer: Address): ApplicationBroadcast

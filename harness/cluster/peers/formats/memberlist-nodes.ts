@@ -26,6 +26,8 @@ const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 export class MemberlistNodes {
   /** The messages of an application that we model name the peers by their addresses. */
   mustNameByAddress = false
+  /** Lets the application make the peers' metadata differ. */
+  varyMeta: (meta: string, peer: Address) => string = (meta) => meta
   readonly #members = new Map<Address, Description & { readonly incarnation: number }>()
   readonly #addressByName = new Map<string, Address>()
   readonly #peers = new Map<Address, Description>()
@@ -34,11 +36,12 @@ export class MemberlistNodes {
   describe(address: Address): Description {
     const known = this.#members.get(address) ?? this.#peers.get(address)
     if (known !== undefined) return known
+    // Consul refuses a cluster in which two members have the same node id.
+    const meta = this.#model?.meta?.replace(UUID, (id) => uuidOf(address + id))
     const description = {
       name: peerName(address, this.mustNameByAddress ? '' : (this.#model?.name ?? '')),
       ip: binaryOf(addressBytes(hostOf(address))),
-      // Consul refuses a cluster in which two members have the same node id.
-      meta: this.#model?.meta?.replace(UUID, (id) => uuidOf(address + id)) ?? null,
+      meta: meta === undefined ? null : this.varyMeta(meta, address),
       versions: this.#model?.versions ?? null,
     }
     if (this.#model !== undefined) this.#peers.set(address, description)

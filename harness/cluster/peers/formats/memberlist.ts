@@ -46,6 +46,7 @@ export class MemberlistFormat implements WireFormat {
 
   constructor({ keys }: FormatOptions, application?: Application) {
     this.#application = application
+    if (application?.varyMeta) this.#nodes.varyMeta = application.varyMeta
     this.#envelope = new MemberlistEnvelope(keys)
   }
 

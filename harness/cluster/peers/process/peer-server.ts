@@ -73,7 +73,7 @@ export class PeerServer {
 
   status(): ScriptStatus {
     this.handle({ kind: 'tick' })
-    const { counts, isDraining, backlog, outlook = null } = this.#script
+    const { counts, isDraining, backlog, outlook = null, outstanding = null } = this.#script
     const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
     const lagS = this.#lagMs / 1000
     this.#lagMs = 0
@@ -82,6 +82,8 @@ export class PeerServer {
       isDraining,
       backlog,
       outlook,
+      outstanding,
+      pid: process.pid,
       sentByKind: this.#ofMembers.bytes,
       gossipReceivedBytes: this.#ofPeers.bytes.gossip,
       syncs: this.#syncs,

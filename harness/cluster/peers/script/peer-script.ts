@@ -17,7 +17,7 @@ import { nackDelayMs } from '../../../../agent/protocol/relaying.ts'
 import { suspicionTimeoutMs } from '../../../../agent/protocol/suspicion-timeout.ts'
 import { Timers } from '../../../../agent/protocol/timers.ts'
 import type { ScriptCounts } from '../../../../analysis/records/peers.ts'
-import type { Outlook } from '../../members/peers.ts'
+import type { Outlook, Outstanding, PacedInput } from '../../members/peers.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { MemberTable } from './member-table.ts'
 import {
@@ -53,13 +53,14 @@ export type ScriptInput =
   | { readonly kind: 'configure'; readonly protocol: ProtocolConfig }
   /** Starts or stops emptying the real members' broadcast queues; see `#drain`. */
   | { readonly kind: 'drain'; readonly isOn: boolean }
+  | PacedInput
 
 /** What the peers' process needs from a script. */
 export type Script = Pick<
   PeerScript,
   'counts' | 'nextMs' | 'isDraining' | 'backlog' | 'statusOf' | 'state' | 'handle'
 > &
-  Partial<Pick<PeerScript, 'outlook'>>
+  Partial<Pick<PeerScript, 'outlook'>> & { readonly outstanding?: Outstanding }
 
 type RealMember = {
   readonly address: Address

@@ -9,17 +9,14 @@
  */
 import { join } from 'node:path'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
-import {
-  COST_PHASES,
-  type CostPhaseName,
-  type CostValues,
-} from '../../../../analysis/records/cost.ts'
+import { COST_PHASES, type CostValues } from '../../../../analysis/records/cost.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { writeWhole } from '../../../machine/files/write.ts'
 import { Callgrind } from '../../../machine/tools/callgrind.ts'
 import type { MeasuredPhase } from '../measured-phase.ts'
-import { memberProfile } from './member-profile.ts'
+import type { Profiled } from '../profile-phase.ts'
+import { memberMemory, memberProfile } from './member-profile.ts'
 import { BOUNDARY_FUNCTION, type Recording, type Setup, type WeighedPhase } from './process/job.ts'
 import { type JobOptions, runJob } from './run-job.ts'
 
@@ -63,9 +60,22 @@ export async function countAgent({ signal, ...setup }: AgentWork): Promise<Measu
 /** The member's stacks in one pass through the phase, without Valgrind. Throws like `countAgent`. */
 export async function profileAgent(
   { signal, ...setup }: AgentWork,
-  phase: CostPhaseName,
+  { phase, view }: Profiled,
 ): Promise<Profile> {
   await using folder = await temporaryFolder()
+  if (view !== 'cpu') {
+    const { result } = await runJob(
+      {
+        ...setup,
+        kind: 'profile-memory',
+        phase,
+        isLive: view === 'heap',
+        cpuSMax: RECORDING_S_MAX,
+      },
+      { folder: folder.path, signal },
+    )
+    return memberMemory(result, view)
+  }
   const { result } = await runJob(
     { ...setup, kind: 'profile', phase, cpuSMax: RECORDING_S_MAX },
     { folder: folder.path, signal },
@@ -103,7 +113,7 @@ async function countPhases(
     {
       ...options,
       wrapper: callgrind.command(CALLGRIND_OPTIONS),
-      onWarm: (warm) => callgrind.instrument([warm], true),
+      onWarm: (warm) => callgrind.instrument([warm]),
     },
   )
   checkReplay(recording, result)

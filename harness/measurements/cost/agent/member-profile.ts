@@ -1,12 +1,24 @@
-/** Reduces the CPU profile of the member's process to the member's own stacks, in one pass through the phase. */
-import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
-import { type Frame, type Profile, stackOf } from '../../../../analysis/readers/profiles/profile.ts'
+/** Reduces a profile of the member's process to the member's own stacks, in one pass through the phase. */
+import {
+  heapProfileOf,
+  parseCpuProfile,
+} from '../../../../analysis/readers/profiles/cpu-profile.ts'
+import {
+  type Frame,
+  type Profile,
+  type ProfileKind,
+  stackOf,
+} from '../../../../analysis/readers/profiles/profile.ts'
 import { ProfileBuilder } from '../../../../analysis/readers/profiles/profile-builder.ts'
 import type { SourceLocator } from '../../../../analysis/readers/profiles/source-position.ts'
 import { sourceLocator } from '../../../inspect/profiling/source-maps.ts'
 import { PROFILED_FUNCTION, type Sampled } from './process/job.ts'
 
-type Stack = { readonly frames: readonly Frame[]; readonly samples: number }
+type Stack = {
+  readonly frames: readonly Frame[]
+  readonly samples: number
+  readonly weight: number
+}
 
 const THREAD = 'protocol'
 const DRIVER_FOLDER = '/measurements/cost/agent/process/'
@@ -31,6 +43,18 @@ export function memberProfile({ cpuProfile, passS }: Sampled, title: string): Pr
   return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
 }
 
+export function memberMemory(heapProfile: object, kind: ProfileKind): Profile {
+  const parsed = heapProfileOf(heapProfile, { thread: THREAD, locate: driverLocator() })
+  const builder = new ProfileBuilder(kind)
+  const thread = builder.thread(THREAD)
+  for (const { frames, weight } of parsed ? phaseStacks(parsed) : []) {
+    const own = frames.filter((frame) => !isDriver(frame))
+    if (own.length === 0 || isDriver(frames.at(-1))) continue
+    thread.hit(thread.stack(own.map((frame) => builder.frame(frame))), weight, 1)
+  }
+  return builder.build({ title: '', unit: 'bytes', counts: 'records', durationS: undefined })
+}
+
 /** The sampled stacks from `PROFILED_FUNCTION` inwards. */
 function phaseStacks({ threads, frames: table }: Profile): Stack[] {
   return threads.flatMap(({ tree }) =>
@@ -38,7 +62,11 @@ function phaseStacks({ threads, frames: table }: Profile): Stack[] {
       const frames = stackOf(tree, node).flatMap((frame) => table[frame] ?? [])
       const outermost = frames.findIndex(({ name }) => name === PROFILED_FUNCTION)
       if (samples === 0 || outermost < 0) return []
-      return { frames: frames.slice(0, outermost + 1).reverse(), samples }
+      return {
+        frames: frames.slice(0, outermost + 1).reverse(),
+        samples,
+        weight: tree.self[node] ?? 0,
+      }
     }),
   )
 }

@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  cellsOf,
-  isListed,
-  judgeCost,
-  leadingCell,
-} from '../../../../analysis/judgement/cost/judge-cost.ts'
+import { cellsOf, isListed, leadingCell } from '../../../../analysis/judgement/cost/cost-cells.ts'
+import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
 import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { costRuns, LAZY, measuredCost } from '../../../support/cost-runs.ts'
 

@@ -23,6 +23,7 @@ import {
 } from '../../../support/scripted-cost.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
+const ONE_ROUND = { counted: 4, plain: 4 }
 const healthy = () => ({})
 const slower = ({ side }) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
 const cheaper = ({ side }) =>
@@ -37,14 +38,32 @@ const outcomeOf = async (script, options) => {
 
 describe('rounds', () => {
   test('a clear result takes one', async () => {
-    assert.deepEqual(await outcomeOf(healthy), ['equivalent', 'good', { counted: 6 }])
-    assert.deepEqual(await outcomeOf(cheaper), ['improvement', 'good', { counted: 6 }])
-    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', { counted: 6 }])
+    assert.deepEqual(await outcomeOf(healthy), ['equivalent', 'good', ONE_ROUND])
+    assert.deepEqual(await outcomeOf(cheaper), ['improvement', 'good', ONE_ROUND])
+    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', ONE_ROUND])
   })
 
-  test("a user's program also runs without Valgrind, for its memory", async () => {
-    const { runs } = await scriptedCost(slower, { isBuiltIn: false })
-    assert.deepEqual(runs, { counted: 6, plain: 6 })
+  test("a user's program runs without Valgrind first, and never under it if it always fails", async () => {
+    const options = { isBuiltIn: false }
+    assert.deepEqual(Object.keys((await scriptedCost(slower, options)).runs), ['plain', 'counted'])
+    const broken = ({ side }) => side === 'candidate' && panicking('nil map')
+    const { verdict, runs } = await scriptedCost(broken, options)
+    assert.deepEqual([verdict, runs.counted], ['regression', undefined])
+  })
+
+  test('real copies get one short run without Valgrind, which is not kept', async () => {
+    const options = { isBuiltIn: false, setup: { format: undefined } }
+    const { runs, file } = await scriptedCost(healthy, options)
+    assert.deepEqual([runs, file.measurement.runs.length], [{ short: 2, counted: 6 }, 6])
+  })
+
+  test('if only one side can stop its timers, both keep them', async () => {
+    const script = ({ side, stopsTimers }) => {
+      const hasStoppedTimers = stopsTimers && side === 'base'
+      return { hasStoppedTimers, factors: { 'join.instructions': hasStoppedTimers ? 0.5 : 1 } }
+    }
+    const { verdict, file } = await scriptedCost(script)
+    assert.deepEqual([verdict, file.measurement.keepsTimers], ['equivalent', true])
   })
 
   test('an open result gets more, within the budget, and --blocks fixes them', async () => {
@@ -52,7 +71,7 @@ describe('rounds', () => {
     const counts = []
     for (const plan of [{}, { budgetMs: 0 }, { runs: 4 }])
       counts.push((await scriptedCost(noisy, { plan })).runs.counted)
-    assert.deepEqual(counts, [18, 6, 8])
+    assert.deepEqual(counts, [16, 4, 8])
   })
 
   test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
@@ -79,7 +98,7 @@ describe('rounds', () => {
 })
 
 describe('a failure', () => {
-  const inOneOfThree = ({ number }) => number % 3 === 0
+  const inOneOfThree = ({ number }) => number % 3 === 2
   const inFirstCounted = ({ name }) => name === 'counted-candidate-1'
   const violations = [
     { kind: 'violation', signature: 'corrupt', member: MEASURED, atS: 1, lines: ['corrupt'] },
@@ -120,7 +139,7 @@ describe('a failure', () => {
 
   test('of the base under Valgrind is settled by its repeats', async () => {
     const outcome = await outcomeOf(({ name }) => name === 'counted-base-1' && UNDONE)
-    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 6, plain: 6 }])
+    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 8, plain: 8 }])
   })
 
   test("of the candidate is not excused by the base's other failure", async () => {
@@ -143,7 +162,10 @@ describe('a failure', () => {
     const { mark, attempts } = await scriptedCost(
       ({ name }) => name === 'counted-base-2' && SPOILED,
     )
-    assert.deepEqual([mark, attempts.slice(6)], ['good', ['counted-base-2-2']])
+    assert.deepEqual(
+      [mark, attempts.filter((name) => /-\d-2$/.test(name))],
+      ['good', ['counted-base-2-2']],
+    )
   })
 
   test('of our instruments in every run of a side fails every gate', async () => {
@@ -152,6 +174,94 @@ describe('a failure', () => {
       [mark, exitCodes],
       ['attention', { none: 0, regression: 1, 'any-regression': 1, inconclusive: 1 }],
     )
+  })
+})
+
+describe('an imperfect library', () => {
+  const failingIn = (phases) => (run) => ({ ...slower(run), undoneIn: phases[run.side] })
+
+  test('is judged in the phases that its base achieves', async () => {
+    const { verdict, file, runs } = await scriptedCost(
+      failingIn({ base: 'turnover', candidate: 'turnover' }),
+    )
+    assert.deepEqual(
+      [verdict, file.measurement.unachieved.phase, runs],
+      ['regression', 'turnover', ONE_ROUND],
+    )
+    const { mark, exitCodes, ...same } = await scriptedCost(() => ({ undoneIn: 'turnover' }))
+    assert.deepEqual([same.verdict, mark, exitCodes.regression], ['equivalent', 'attention', 0])
+  })
+
+  test('does not excuse a candidate that achieves less, or that crashes there', async () => {
+    const undone = ({ side }) => ({ undoneIn: side === 'base' ? 'turnover' : 'sync' })
+    const { conduct } = panicking('nil map')
+    const crashed = ({ side }) => ({
+      undoneIn: 'turnover',
+      ...(side === 'candidate' && { conduct }),
+    })
+    for (const script of [undone, crashed])
+      assert.equal((await scriptedCost(script)).verdict, 'regression')
+  })
+
+  test("has Valgrind's own reason quoted", async () => {
+    const valgrindSaid = 'debuginfo reader: giving up'
+    const { file } = await scriptedCost(
+      ({ isCounted }) => isCounted && { ...exiting({ code: 1 }), valgrindSaid },
+    )
+    assert.ok(file.measurement.uncountedBecause.includes(valgrindSaid))
+  })
+})
+
+describe('the second profile', () => {
+  /** The first profile runs line 1, and the second also line 2. */
+  const changing = (firstLine) => {
+    const edits = [{ name: 'g', path: 'f.go', firstLine, lines: ['g()'], editedLines: [firstLine] }]
+    const side = { paths: new Set(['f.go']), edits }
+    const program = {
+      adapted: { adapter: { features: { key: [null, true, false], size: [1, 9] } } },
+    }
+    return { isBuiltIn: false, program, setup: { source: { base: side, candidate: side } } }
+  }
+  const withFeatures = (script) => (run) => run.label.startsWith('features') && script(run)
+  const summary = ({ verdict, file: { measurement } }) => [
+    verdict,
+    measurement.changed[0].ran,
+    measurement.secondProfile?.features,
+  ]
+  const FEATURES = { key: true, size: 9 }
+
+  test('runs only if changed code is unreached, and nothing has regressed', async () => {
+    const script = withFeatures(slower)
+    assert.deepEqual(summary(await scriptedCost(script, changing(1))), [
+      'equivalent',
+      true,
+      undefined,
+    ])
+    assert.deepEqual(summary(await scriptedCost(script, changing(2))), [
+      'regression',
+      true,
+      FEATURES,
+    ])
+    assert.deepEqual(summary(await scriptedCost(healthy, changing(3))), [
+      'equivalent',
+      false,
+      FEATURES,
+    ])
+    assert.deepEqual(summary(await scriptedCost(slower, changing(2))), [
+      'regression',
+      false,
+      undefined,
+    ])
+  })
+
+  test('blames a candidate that crashes in it, unless the base cannot run either', async () => {
+    const ofCandidate = withFeatures(({ side }) => side === 'candidate' && panicking('nil map'))
+    assert.equal((await scriptedCost(ofCandidate, changing(2))).verdict, 'regression')
+    const ofBoth = await scriptedCost(
+      withFeatures(() => panicking('nil map')),
+      changing(2),
+    )
+    assert.deepEqual([ofBoth.verdict, ofBoth.warnings], ['equivalent', ['cost-features-failed']])
   })
 })
 
@@ -179,7 +289,7 @@ describe('evidence', () => {
   test('that runs lack by chance is measured again, whatever the budget', async () => {
     const script = ({ name }) => /^counted-base-[12]$/.test(name) && { lacks: 'allocations' }
     const outcome = await outcomeOf(script, { plan: { budgetMs: 0 } })
-    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 8 }])
+    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 6, plain: 4 }])
   })
 
   test('that the member does not offer is not required, unless its base offers it', async () => {
@@ -198,13 +308,13 @@ describe('cost.json', () => {
     const context = mockContext()
     const options = { folder: folder.path, isSerial: true }
     const interrupt = (run) => {
-      if (run.name === 'counted-candidate-3') context.stop.abort()
+      if (run.name === 'plain-base-2') context.stop.abort()
       return cheaper(run)
     }
     const first = await scriptedCost(interrupt, { ...options, context })
-    assert.deepEqual([first.mark, first.missing], ['attention', ['the last round of runs']])
+    assert.deepEqual([first.mark, first.missing.at(-1)], ['attention', 'the last round of runs'])
     const second = await scriptedCost(cheaper, options)
-    assert.deepEqual([second.mark, second.attempts], ['good', ['counted-candidate-3-2']])
+    assert.deepEqual([second.mark, second.attempts], ['good', ['plain-base-2-2']])
     assert.deepEqual(
       second.file.measurement.functions.map(({ name }) => name),
       ['main.f'],
@@ -263,6 +373,8 @@ test("a member's traffic leaves out loopback", () => {
     sentPackets: 5,
     receivedPackets: 7,
   })
+  const { sentBytes } = parseNetworkCounters(text, 'Ip6OutMcastPkts \t1\nIp6OutMcastOctets \t56\n')
+  assert.equal(sentBytes, 430)
 })
 
 test('flags that --cost cannot honour are refused before any build', async () => {
@@ -290,7 +402,7 @@ describe('a failure that only counted runs of the candidate show', () => {
       const warnings = [{ code, message: code, advice: null }]
       const { mark, file } = await scriptedCost(counted({ conduct: { ...HEALTHY, warnings } }))
       const failed = file.measurement.runs.filter(({ undecided }) => undecided)
-      assert.deepEqual([mark, failed.map(({ phases }) => phases)], ['attention', [{}, {}, {}]])
+      assert.deepEqual([mark, failed.map(({ phases }) => phases)], ['attention', [{}, {}]])
     })
   }
 

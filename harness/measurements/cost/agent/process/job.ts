@@ -69,6 +69,13 @@ export type Job = Setup &
     | { readonly kind: 'weigh'; readonly recordingPath: string }
     | { readonly kind: 'count'; readonly recordingPath: string }
     | { readonly kind: 'profile'; readonly cpuSMax: number; readonly phase: CostPhaseName }
+    | {
+        readonly kind: 'profile-memory'
+        readonly cpuSMax: number
+        readonly phase: CostPhaseName
+        /** What the member holds after the phase, instead of all that it allocates in it. */
+        readonly isLive: boolean
+      }
   )
 
 export type Results = {
@@ -78,6 +85,8 @@ export type Results = {
   readonly weigh: readonly WeighedPhase[]
   readonly count: readonly CountedPhase[]
   readonly profile: Sampled
+  /** V8's `.heapprofile`. */
+  readonly 'profile-memory': object
 }
 
 export type Outcome<Result> =

@@ -38,6 +38,10 @@ async function perform(job: Job): Promise<Results[Job['kind']]> {
       const { sample } = await import('./sample.ts')
       return await sample(build, job, job.phase, job.cpuSMax)
     }
+    case 'profile-memory': {
+      const { sampleMemory } = await import('./sample.ts')
+      return await sampleMemory(build, job)
+    }
   }
 }
 

@@ -109,6 +109,14 @@ export class Peers implements Listener {
     this.feed(sequence % 2 === 0 ? 'fast-datagram' : 'datagram', from, bytes)
   }
 
+  /** Asks the member to probe one peer for another. */
+  requestRelay(): void {
+    const [from, target] = [this.anyone(), this.anyone()]
+    const request: Message = { kind: 'ping-req', sequence: ++this.#sequence, target, updates: [] }
+    this.feed('datagram', from, this.#encode(from, request))
+    this.advance(2 * RTT_MS)
+  }
+
   sync(): void {
     this.feed('sync-request', '', this.#stateOf(this.anyone()))
   }

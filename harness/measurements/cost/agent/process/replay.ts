@@ -96,7 +96,7 @@ export async function weigh(
   })
 }
 
-function stopCompilers(): void {
+export function stopCompilers(): void {
   for (const tier of ['sparkplug', 'maglev', 'turbofan']) setFlagsFromString(`--no-${tier}`)
 }
 

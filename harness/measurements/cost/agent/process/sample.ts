@@ -1,14 +1,16 @@
-/** Takes a V8 CPU profile of one phase. A short phase is repeated, each time by a new member that has just joined. */
+/** Takes a V8 profile of one phase. For CPU time, a short phase is repeated, each time by a new member that has just joined. */
 import { Session } from 'node:inspector/promises'
-import type { CostPhaseName } from '../../../../../analysis/records/cost.ts'
+import { COST_PHASES, type CostPhaseName } from '../../../../../analysis/records/cost.ts'
 import { cpuSeconds } from './cpu-seconds.ts'
-import type { Sampled, Setup, Step } from './job.ts'
+import type { Job, Sampled, Setup, Step } from './job.ts'
 import type { Build } from './load-build.ts'
 import { record } from './record.ts'
-import { replay } from './replay.ts'
+import { replay, stopCompilers } from './replay.ts'
 import { VirtualMember } from './virtual-member.ts'
 
 const INTERVAL_US = 250
+const INTERVAL_BYTES = 128
+const SLOWDOWN = 10
 /** The CPU time to sample. */
 const SAMPLED_S = 0.125
 
@@ -42,6 +44,36 @@ export async function sample(
   const { profile } = await session.post('Profiler.stop')
   session.disconnect()
   return { cpuProfile: JSON.stringify(profile), passS: sampledS / passes / profiled.share }
+}
+
+/** Without compilers, as for the live memory, so that no function is lost by inlining. */
+export async function sampleMemory(
+  build: Build,
+  job: Extract<Job, { kind: 'profile-memory' }>,
+): Promise<object> {
+  const { phase, isLive, cpuSMax } = job
+  stopCompilers()
+  const phases = COST_PHASES.slice(0, COST_PHASES.indexOf(phase) + 1)
+  // Without compilers, the recording takes several times as long.
+  const recorded = await record(build, job, phases, SLOWDOWN * cpuSMax)
+  if (recorded.at(-1)?.name !== phase) throw new Error('it takes too long to reach that phase')
+  const session = new Session()
+  session.connect()
+  const member = await VirtualMember.open(build, job)
+  const firstSampled = isLive ? 0 : recorded.length - 1
+  for (const { steps } of recorded.slice(0, firstSampled)) replay(member, steps)
+  const options = {
+    samplingInterval: INTERVAL_BYTES,
+    includeObjectsCollectedByMajorGC: !isLive,
+    includeObjectsCollectedByMinorGC: !isLive,
+  }
+  await session.post('HeapProfiler.startSampling', options)
+  for (const { steps } of recorded.slice(firstSampled)) profiledPass(member, steps)
+  globalThis.gc?.()
+  const { profile } = await session.post('HeapProfiler.stopSampling')
+  // This keeps the member alive until the profile has been taken.
+  replay(member, [])
+  return profile
 }
 
 /** Its name, `PROFILED_FUNCTION`, marks the samples of the phase. */

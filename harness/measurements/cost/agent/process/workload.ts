@@ -21,6 +21,9 @@ const UPDATE_ROUNDS = 10
 /** In each round, beside the member's own. */
 const STEADY_UPDATES = 2
 const BURST_UPDATES = 30
+const SUSPECTED_PEERS = 40
+const RELAYS = 20
+const REFUTATIONS = 12
 const METADATA_BYTES = 16
 /** The peers that stay in `retained`. */
 const REMAINING_PEERS = 4
@@ -55,6 +58,7 @@ export class Workload {
       idle: IDLE_CYCLES,
       sync: EXCHANGES,
       updates: UPDATE_ROUNDS * (STEADY_UPDATES + 1) + BURST_UPDATES,
+      suspicion: this.#suspectedPeers + REFUTATIONS,
       turnover: Math.floor(this.#setup.members / 2),
       retained: 1,
     }[phase]
@@ -125,6 +129,30 @@ export class Workload {
     this.#settle()
   }
 
+  /** Peers suspect each other and refute that, ask the member to relay probes, and suspect the member itself. */
+  *suspicion(): Rounds {
+    const { running } = this.#peers
+    const suspected = [...running.values()].slice(0, this.#suspectedPeers)
+    for (const by of [...running.keys()].slice(-2))
+      this.#spread(suspected.map((peer) => ({ ...peer, status: 'suspect', by })))
+    const refutations = suspected.map((peer) => ({ ...peer, incarnation: peer.incarnation + 1 }))
+    for (const peer of refutations) running.set(peer.member, peer)
+    this.#spread(refutations)
+    this.#settle()
+    yield 1 / 2
+    for (let count = 0; count < RELAYS; count++) this.#peers.requestRelay()
+    for (let count = 0; count < REFUTATIONS; count++) {
+      const [self] = this.#member.members()
+      if (self === undefined) break
+      const { member, incarnation } = self
+      this.#spread([{ member, incarnation, status: 'suspect', by: this.#peers.anyone() }])
+      if (this.#member.members()[0]?.incarnation === incarnation)
+        throw new WorkUndone('did not refute a suspicion', `it kept incarnation ${incarnation}`)
+      this.#settle()
+    }
+    this.#checkMembers()
+  }
+
   *turnover(): Rounds {
     for (const [index, count] of portions(this.workOf('turnover')).entries()) {
       const crashes = Math.floor(count / 2)
@@ -147,6 +175,10 @@ export class Workload {
     this.#settle()
     this.#peers.advance(this.#setup.protocol.reapMs + this.#roundMs)
     this.#checkMembers()
+  }
+
+  get #suspectedPeers(): number {
+    return Math.min(SUSPECTED_PEERS, Math.round(this.#setup.members / 2))
   }
 
   #round(): void {

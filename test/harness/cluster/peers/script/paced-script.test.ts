@@ -32,11 +32,12 @@ function started(dialect = {}) {
   }
   const drain = (busyAcks) => answer(script.handle({ kind: 'drain', isOn: true }), busyAcks)
   const change = (change, peer) => script.handle({ kind: 'change', change, peer })
-  return { script, send, answer, drain, change }
+  const deliver = () => script.handle({ kind: 'deliver' }).map(({ message }) => message.broadcasts)
+  return { script, send, answer, drain, deliver, change }
 }
 
-function joined() {
-  const peers = started()
+function joined(dialect) {
+  const peers = started(dialect)
   peers.script.handle({ kind: 'state', updates: [alive(MEMBER)] })
   return peers
 }
@@ -61,34 +62,62 @@ test('the probed peer returns the probe, unless it has gone', () => {
   assert.notEqual(prober(), 'p0')
 })
 
-test('each change is sent twice, one datagram for each ack', () => {
-  const { script, drain, change } = joined()
-  for (let index = 0; index < 25; index++) change('join', `p-${index}`)
-  assert.deepEqual(
-    drain().map(({ length }) => length),
-    [10, 10, 10, 10, 10],
+test('each change is gossiped twice, a few datagrams at a time, and never on a ping', () => {
+  const { deliver, drain, change } = joined()
+  for (let index = 0; index < 35; index++) change('join', `p-${index}`)
+  assert.deepEqual(drain(), [[]])
+  const sizes = [deliver(), deliver(), deliver()].map((datagrams) =>
+    datagrams.map(({ length }) => length),
   )
-  assert.equal(script.isDraining, false)
+  assert.deepEqual(sizes, [[10, 10, 10, 5, 10, 10], [10, 5], []])
 })
 
 test('draining lasts until the member has nothing more to gossip', () => {
   assert.deepEqual([joined().drain(0).length, joined().drain(40).length], [1, 41])
 })
 
-test('a crashed peer is declared dead only after its suspicion has been gossiped', () => {
-  const { drain, change } = joined()
+test('a death follows its suspicion, and a leave its announcement, in the next stage', () => {
+  const { deliver, change } = joined({ announce: (key) => ({ key }) })
   change('crash', 'p2')
-  assert.deepEqual(
-    drain(3).map((broadcasts) => broadcasts[0]?.status),
-    ['suspect', 'suspect', undefined, undefined, 'dead', 'dead'],
+  change('leave', 'p1')
+  const stages = [deliver(), deliver()].map(([first]) =>
+    first.map(({ status, key }) => status ?? key),
   )
+  assert.deepEqual(stages, [
+    ['suspect', 'leave'],
+    ['dead', 'left'],
+  ])
 })
 
-test('a running peer refutes a suspicion', () => {
-  const { script, send, drain } = joined()
-  send({ kind: 'gossip', broadcasts: [{ member: 'p1', status: 'suspect', incarnation: 1 }] })
-  assert.deepEqual(drain()[0], [{ member: 'p1', status: 'alive', incarnation: 2 }])
-  assert.equal(script.counts.refutations, 1)
+test('an update is outstanding until the member gossips it, and its own suspicion until it refutes that', () => {
+  const { script, deliver, send, change } = joined()
+  change('join', 'p3')
+  script.handle({ kind: 'suspect', members: [MEMBER] })
+  deliver()
+  const left = [alive(MEMBER), alive('p3'), { ...alive(MEMBER), incarnation: 2 }].map((update) => {
+    send({ kind: 'gossip', broadcasts: [update] })
+    return script.outstanding.unechoed
+  })
+  assert.deepEqual(left, [2, 1, 0])
+})
+
+test('each request to relay waits for the ack of the one before', () => {
+  const { script, answer } = joined()
+  assert.equal(answer(script.handle({ kind: 'relay', count: 3 })).length, 3)
+  assert.equal(script.outstanding.relays, 0)
+})
+
+test('a peer that ignores a probe is silent for relays and TCP too, until it refutes the suspicion', () => {
+  const { script, send, deliver } = joined()
+  script.handle({ kind: 'ignore-probe' })
+  assert.deepEqual([send({ kind: 'ping', sequence: 7 }), script.statusOf('p0')], [[], undefined])
+  assert.equal(send({ kind: 'ping-req', sequence: 7, target: 'p0' })[0].message.kind, 'nack')
+  send({ kind: 'gossip', broadcasts: [{ member: 'p0', status: 'suspect', incarnation: 1 }] })
+  const refutation = { member: 'p0', status: 'alive', incarnation: 2 }
+  assert.deepEqual(
+    [deliver()[0], script.statusOf('p0'), script.counts.refutations],
+    [[refutation], refutation, 1],
+  )
 })
 
 test('a member that joins by datagram is told of every peer', () => {

@@ -33,6 +33,7 @@ for (const preset of ['default', 'swim', 'resilient'] as const) {
         ['idle', 100, 1],
         ['sync', 4, 1],
         ['updates', 60, 1],
+        ['suspicion', 32, 1],
         ['turnover', 20, 1],
         ['retained', 1, 1],
       ],
@@ -111,7 +112,7 @@ test("a profile names a slow function, and has only the member's frames", async 
     frames,
     threads,
     durationS = 0,
-  } = await profileAgent({ ...setup, build: slow, signal }, 'idle')
+  } = await profileAgent({ ...setup, build: slow, signal }, { phase: 'idle', view: 'cpu' })
   assert.ok(
     frames.some(({ name, file }) => name === 'pinged' && file === 'agent/protocol/answering.js'),
   )

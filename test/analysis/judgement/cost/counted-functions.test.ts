@@ -1,22 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  countedFunctions,
-  profiledFunctions,
-} from '../../../../analysis/judgement/cost/cost-functions.ts'
+import { countedFunctions } from '../../../../analysis/judgement/cost/counted-functions.ts'
+import { profiledFunctions } from '../../../../analysis/judgement/cost/profiled-functions.ts'
+import { editsOf } from '../../../../analysis/metrics/cost/changed-code.ts'
 import { ownWork } from '../../../../analysis/metrics/cost/own-work.ts'
 import { ProfileBuilder } from '../../../../analysis/readers/profiles/profile-builder.ts'
+import { counted, LIBRARY } from '../../../support/counted-functions.ts'
 
-const LIBRARY = 'github.com/hashicorp/memberlist'
-const counted = (name, instructions, callers = {}, syscalls = 0) => ({
-  name,
-  object: '/cache/memberlist',
-  file: '/tmp/checkout/state.go',
-  line: 7,
-  instructions,
-  syscalls,
-  callers: new Map(Object.entries(callers)),
-})
 const runs = (...functions) => [1, 2].map(() => ({ functions, work: 10 }))
 const UP = { phase: 'turnover', sign: 1 }
 
@@ -60,7 +50,7 @@ test('code that was inlined, or no longer is, is not named', () => {
   }
 })
 
-test("a function of the runtime leads to the program's function that calls it more often", () => {
+test("the runtime's cost is charged to the program's function that calls it more often", () => {
   const sideWith = (calls) =>
     runs(
       counted('runtime.mallocgc', 100 * (50 + calls), { 'runtime.newobject': 50 + calls }),
@@ -70,13 +60,89 @@ test("a function of the runtime leads to the program's function that calls it mo
     )
   const sides = { base: sideWith(1), candidate: sideWith(20) }
   const found = ['instructions', 'allocations'].map((measure) => {
-    const [{ name, caller, candidate, unit }] = countedFunctions(sides, measure, UP)
-    return [name, caller, candidate, unit]
+    const [{ name, candidate, unit }] = countedFunctions(sides, measure, UP)
+    return [name, Math.round(candidate), unit]
   })
   assert.deepEqual(found, [
-    ['runtime.mallocgc', `${LIBRARY}.clone`, 700, undefined],
-    ['runtime.mallocgc', `${LIBRARY}.clone`, 7, 'calls'],
+    [`${LIBRARY}.clone`, 201, undefined],
+    [`${LIBRARY}.clone`, 2, 'calls'],
   ])
+})
+
+/** `suspect` has lines 1 to 3 and was changed in line 2. `address` has line 4. */
+function sourceOfCommit() {
+  const text = (call) => `func suspect() {\n\t${call}\n}\nfunc address() { join() }`
+  const edits = editsOf([{ path: 'state.go', base: text('once()'), candidate: text('always()') }])
+  const paths = new Set(['state.go'])
+  return { base: { paths, edits: edits.base }, candidate: { paths, edits: edits.candidate } }
+}
+const at = (...numbers) => ({ lines: { 'state.go': numbers } })
+const named = (sides) =>
+  countedFunctions(sides, 'instructions', UP, sourceOfCommit()).map(({ name, line, isChanged }) => [
+    name,
+    line,
+    isChanged,
+  ])
+
+test('a changed function comes before the function that it calls more often', () => {
+  const sideWith = (calls) =>
+    runs(
+      counted('p.suspect', 10, {}, at(2)),
+      counted('p.address', 100 * calls, { 'p.suspect': calls }, at(4)),
+    )
+  assert.deepEqual(named({ base: sideWith(1), candidate: sideWith(20) }), [
+    ['p.suspect', 2, true],
+    ['p.address', 7, undefined],
+  ])
+})
+
+test('a changed function is not blamed for a change elsewhere', () => {
+  const sideWith = (cost) =>
+    runs(counted('p.suspect', 10 + cost / 10, {}, at(2)), counted('p.address', cost, {}, at(4)))
+  assert.equal(named({ base: sideWith(100), candidate: sideWith(2000) })[0][0], 'p.address')
+})
+
+test('a changed function that was inlined has its own name', () => {
+  const sideWith = (cost) => runs(counted('main', cost, {}, at(2, 9)))
+  assert.deepEqual(named({ base: sideWith(100), candidate: sideWith(200) }), [['suspect', 2, true]])
+})
+
+test('a library keeps the cost of its own threads', () => {
+  const sideWith = (cost) =>
+    runs(
+      counted('p.address', 10, {}, at(4)),
+      counted('example.com/a/codec.decode', 1),
+      counted('runtime.memmove', cost, { 'example.com/a/codec.decode': 1 }),
+    )
+  assert.equal(
+    named({ base: sideWith(100), candidate: sideWith(200) })[0][0],
+    'example.com/a/codec.decode',
+  )
+})
+
+test('in a profile of memory, a changed function comes first however few records it has', () => {
+  const profileWith = (bytes) => {
+    const builder = new ProfileBuilder('allocations')
+    const thread = builder.thread('')
+    const frames = ['p.suspect', 'p.address'].map((name) =>
+      builder.frame({ name, file: 'state.go', line: 1, layer: 'own' }),
+    )
+    thread.hit(thread.stack(frames), bytes, 1)
+    return builder.build({ title: '', unit: 'bytes', counts: 'records' })
+  }
+  const found = profiledFunctions(
+    { base: profileWith(100), candidate: profileWith(130) },
+    10,
+    UP,
+    sourceOfCommit(),
+  )
+  assert.deepEqual(
+    found.map(({ name, candidate, unit, isChanged }) => [name, candidate, unit, isChanged]),
+    [
+      ['p.suspect', 13, 'bytes', true],
+      ['p.address', 13, 'bytes', undefined],
+    ],
+  )
 })
 
 test('in a profile, library time belongs to the innermost function of the program', () => {
@@ -112,9 +178,9 @@ const totalsOf = (functions) =>
 
 test("Go's scheduler and its reads of empty sockets are not work", () => {
   const functions = [
-    counted('runtime.mallocgc', 100, {}, 3),
+    counted('runtime.mallocgc', 100, {}, { syscalls: 3 }),
     counted('runtime.sysmon', 5000),
-    counted('runtime.futex.abi0', 5000, {}, 40),
+    counted('runtime.futex.abi0', 5000, {}, { syscalls: 40 }),
     counted('syscall.Syscall6', 10, { 'syscall.sendto': 4, 'syscall.recvfromInet4': 9 }),
     counted('syscall.RawSyscall6', 10, { 'syscall.Syscall6': 13 }),
   ]
@@ -123,9 +189,15 @@ test("Go's scheduler and its reads of empty sockets are not work", () => {
 
 test('waits and clock readings are not system calls of a C or Rust program', () => {
   const functions = [
-    counted('sendto', 10, {}, 2),
-    counted('clock_gettime@@GLIBC_2.17', 20, {}, 30),
-    counted('syscall', 40, { 'std::sys::sync::futex::wait': 3, getrandom: 1 }, 4),
+    counted('sendto', 10, {}, { syscalls: 2 }),
+    counted('clock_gettime@@GLIBC_2.17', 20, {}, { syscalls: 30 }),
+    counted('syscall', 40, { 'std::sys::sync::futex::wait': 3, getrandom: 1 }, { syscalls: 4 }),
   ]
   assert.deepEqual(totalsOf(functions), [40, 3])
+})
+
+test('sending on a Rust channel is work, and waiting for a message is not', () => {
+  const names = ['list::Channel<T>::send', 'list::Channel<T>::recv', 'context::Context::wait_until']
+  const functions = names.map((name, index) => counted(`std::sync::mpmc::${name}`, 10 ** index))
+  assert.deepEqual(totalsOf(functions), [1, 0])
 })

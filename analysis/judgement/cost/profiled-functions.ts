@@ -1,0 +1,106 @@
+/** Finds the functions behind the change of one phase from two profiles, where Valgrind's counts cannot tell. */
+import { sum } from 'simple-statistics'
+import { OWN_LAYERS } from '../../metrics/changes/function-changes.ts'
+import { type Edit, isNamedAs, type SideSource } from '../../metrics/cost/changed-code.ts'
+import { type Frame, isSampled, type Profile } from '../../readers/profiles/profile.ts'
+import type { CostFunction } from '../../records/cost.ts'
+import {
+  baseName,
+  CHANGED_SHARE_MIN,
+  type Direction,
+  FUNCTIONS_MAX,
+  placeOf,
+  type Sides,
+} from './counted-functions.ts'
+
+type Owned = { readonly frame: Frame; readonly weight: number; readonly samples: number }
+
+/** With fewer samples of time, a function may be missing from the other profile by chance. */
+const SAMPLES_MIN = 20
+/** A function is named if its change is at least this part of the largest. */
+const SIZE_MIN = 0.25
+
+/**
+ * The profiles are of CPU time, memory or goroutines. A weight belongs to the innermost function of the program, together
+ * with the library code that it calls. A function that the commit changed comes first, as with counts.
+ */
+export function profiledFunctions(
+  profiles: Sides<Profile>,
+  work: number,
+  { phase, sign }: Direction,
+  source?: Sides<SideSource>,
+): CostFunction[] {
+  const { unit } = profiles.candidate
+  const edits = source ? [...source.candidate.edits, ...source.base.edits] : []
+  const editOf = ({ name, layer }: Frame): Edit | undefined =>
+    OWN_LAYERS.includes(layer) ? edits.find((edit) => isNamedAs(name, edit)) : undefined
+  const totalOf = ({ threads }: Profile): number =>
+    sum(threads.map(({ tree }) => sum([...tree.self])))
+  const totalChange = sign * (totalOf(profiles.candidate) - totalOf(profiles.base))
+
+  const changesAmong = (isOwner: (frame: Frame) => boolean) => {
+    const [base, candidate] = [
+      ownedIn(profiles.base, isOwner),
+      ownedIn(profiles.candidate, isOwner),
+    ]
+    const [cheaper, dearer] = sign > 0 ? [base, candidate] : [candidate, base]
+    return [...dearer]
+      .flatMap(([key, { frame, weight, samples }]) => {
+        const size = weight - (cheaper.get(key)?.weight ?? 0)
+        // Samples of time are noisy, so a function must have at least doubled or halved.
+        const isNoise =
+          isSampled(profiles.candidate) && (samples < SAMPLES_MIN || size < weight / 2)
+        const [before = 0, after = 0] = [base.get(key)?.weight, candidate.get(key)?.weight]
+        return size <= 0 || isNoise
+          ? []
+          : [{ frame, size, base: before / work, candidate: after / work }]
+      })
+      .sort((a, b) => b.size - a.size)
+  }
+  const innermost = changesAmong(({ layer }) => OWN_LAYERS.includes(layer))
+  const largest = innermost[0]?.size ?? 0
+  const changed = changesAmong((frame) => editOf(frame) !== undefined).filter(
+    ({ size }) => size >= CHANGED_SHARE_MIN * Math.max(totalChange, largest),
+  )
+  const others = innermost.filter(
+    ({ frame, size }) =>
+      size >= SIZE_MIN * largest && !changed.some((one) => one.frame.name === frame.name),
+  )
+  return [...changed, ...others].slice(0, FUNCTIONS_MAX).map(({ frame, base, candidate }) => {
+    const { name, file, line } = frame
+    const edit = editOf(frame)
+    return {
+      name,
+      phase,
+      base,
+      candidate,
+      unit: unit === 'bytes' || unit === 'goroutines' ? unit : 'seconds',
+      ...(edit ? placeOf(edit) : line > 0 && { file: baseName(file), line }),
+    }
+  })
+}
+
+/** By file and name. */
+function ownedIn(
+  { frames, threads }: Profile,
+  isOwner: (frame: Frame) => boolean,
+): Map<string, Owned> {
+  const owned = new Map<string, Owned>()
+  const ownerFrames = frames.map((frame) => (isOwner(frame) ? frame : undefined))
+  for (const { tree } of threads) {
+    const owners: (Frame | undefined)[] = []
+    tree.frames.forEach((index, node) => {
+      const frame = ownerFrames[index] ?? owners[tree.parents[node] ?? 0]
+      owners[node] = frame
+      if (frame === undefined || frames[index]?.isWaiting) return
+      const key = `${baseName(frame.file)} ${frame.name}`
+      const { weight = 0, samples = 0 } = owned.get(key) ?? {}
+      owned.set(key, {
+        frame,
+        weight: weight + (tree.self[node] ?? 0),
+        samples: samples + (tree.samples[node] ?? 0),
+      })
+    })
+  }
+  return owned
+}
