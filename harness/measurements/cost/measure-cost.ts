@@ -3,6 +3,7 @@
  * commit has changed code that the first profile does not reach.
  */
 import { basename } from 'node:path'
+import { cellsOf } from '../../../analysis/judgement/cost/cost-cells.ts'
 import { failureCountsOf } from '../../../analysis/judgement/cost/cost-failures.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { judgedRuns } from '../../../analysis/judgement/cost/required-evidence.ts'
@@ -41,10 +42,17 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   // If a side failed in every run, no CPU time is compared either.
   const isTimed = reason !== undefined && judgement.cost.phases.length > 0
   const message = `CPU time stands in for instructions, and is far less precise: ${reason}`
+  const changed = changedFunctions(setup, file)
+  // Nothing is counted in `retained`. If that phase has changed, the commit's code may well have run in it.
+  const isUncovered =
+    changed?.every(({ ran }) => !ran) &&
+    cellsOf(judgement.cost).some(
+      (cell) => cell.phase === 'retained' && ['regression', 'improvement'].includes(cell.verdict),
+    )
   await file.save({
     ...(!setup.signal.aborted && { isUnfinished: undefined }),
     functions: functionsBehind(judgement, file, setup),
-    changed: changedFunctions(setup, file),
+    changed: isUncovered ? undefined : changed,
     warnings: [
       ...(isTimed ? [{ code: 'cost-uncounted', message, advice: known?.advice ?? null }] : []),
       ...runWarnings(file, setup),

@@ -64,7 +64,7 @@ test('an inlined function has run, and one that was only called before the phase
 
 test("a dependency's file of the same name is not the repository's", () => {
   const own = counted('p.quiet', 9, {}, { lines: { 'net.go': [12] } })
-  for (const path of ['/root/go/pkg/mod/x@v1/net.go', '/opt/sdk/net/net.go'])
+  for (const path of ['/cache/pkg/mod/x@v1/net.go', '/opt/sdk/net/net.go'])
     assert.deepEqual(ran([counted('x.dial', 9, {}, { lines: { [path]: [2, 8] } }), own]), [
       false,
       false,

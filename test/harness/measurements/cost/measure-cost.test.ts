@@ -254,6 +254,12 @@ describe('the second profile', () => {
     ])
   })
 
+  test('says nothing of code that may have run in the uncounted phase', async () => {
+    const script = ({ side }) => side === 'candidate' && { factors: { 'retained.liveBytes': 0.5 } }
+    const { verdict, file } = await scriptedCost(script, changing(3))
+    assert.deepEqual([verdict, file.measurement.changed], ['improvement', undefined])
+  })
+
   test('blames a candidate that crashes in it, unless the base cannot run either', async () => {
     const ofCandidate = withFeatures(({ side }) => side === 'candidate' && panicking('nil map'))
     assert.equal((await scriptedCost(ofCandidate, changing(2))).verdict, 'regression')
