@@ -1,7 +1,7 @@
 /** Reads twice a second how long CPU quotas have held back some processes, as evidence for slow probes. */
 import type { Throttling } from '../../analysis/metrics/latency/causes/observations.ts'
+import { getOrInsert } from '../../analysis/records/get-or-insert.ts'
 import { findCpuQuota } from './cpu-quota.ts'
-import { getOrInsert } from './get-or-insert.ts'
 import { nowNs } from './now-ns.ts'
 import { readText } from './process-info.ts'
 

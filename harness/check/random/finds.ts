@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 
 const FIND_FILE = /^found-(\d+)\.json$/

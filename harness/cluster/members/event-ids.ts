@@ -4,7 +4,7 @@
  * life, and the first life would never be recorded as dead.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { isLiving } from './peer-lives.ts'
 
 /** The identities that have been announced or reported for one address. */

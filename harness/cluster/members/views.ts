@@ -7,7 +7,7 @@
  * negative if founders have stopped seeing each other alive.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { PeerView } from './reported-views.ts'
 
 export type MemberView = {

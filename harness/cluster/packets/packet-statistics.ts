@@ -5,8 +5,8 @@ import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observ
 import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
 import { Samples } from '../../../analysis/metrics/latency/samples.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { totalsByName } from '../../../analysis/statistics/totals.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { EvidenceLog } from './evidence-log.ts'
 
 const OUTCOMES = { target: 'acked', relay: 'relayed', stream: 'byStream' } as const

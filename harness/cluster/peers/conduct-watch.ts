@@ -1,8 +1,8 @@
 /** Follows what the real members and the peers send each other, and feeds it to each member's `MemberConduct` and to the `AckLog`. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { readText } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { readTreeTimes, type TreeTimes } from '../../machine/thread-times.ts'

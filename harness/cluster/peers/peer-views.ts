@@ -1,6 +1,6 @@
 /** Which scripted peers are running, and which of them each real member lists. An event costs the same at any size. */
 import type { MemberLine } from '../../../agent/contract.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { PeerView } from '../members/reported-views.ts'
 
 type View = {

@@ -4,8 +4,8 @@
  */
 import type { MemberLine } from '../../../agent/contract.ts'
 import { MEMBERS_DROPPED } from '../../../analysis/metrics/record-warnings.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { isRunning, type Slot } from './slot.ts'
 
 type Watched = { readonly isDisturbed: boolean; readonly slots: readonly Slot[] }

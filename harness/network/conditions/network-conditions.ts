@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import {
   affectsLinks,
   type Conditions,

@@ -9,6 +9,7 @@ import {
   SEGMENT_SIDES,
   type SegmentName,
 } from '../../../analysis/metrics/latency/segments.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { SlowCause } from '../../../analysis/records/slow-cause.ts'
 import {
@@ -23,7 +24,6 @@ import {
   plainAttributes,
   spansOf,
 } from '../../cluster/telemetry/otlp.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import type { StoredCycle } from './stored-cycles.ts'
 
 type ResourceSpans = {

@@ -10,11 +10,11 @@ import {
   PERCENTILE_NAMES,
   PERCENTILES,
 } from '../../../analysis/metrics/latency/summarize-latency.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 import { SegmentJoin } from './segment-join.ts'
 
 export type Outcomes = Record<'acked' | 'ackedIndirect' | 'timedOut' | 'inFlight', number>

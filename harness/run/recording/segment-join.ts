@@ -6,7 +6,7 @@
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { splitRoundTrip } from '../../../analysis/metrics/latency/segments.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { NumberRows } from './number-rows.ts'
 
 type Answers = Extract<AgentEvent, { event: 'answers' }>

@@ -10,8 +10,8 @@ import type {
   ThreadHistory,
   Throttling,
 } from '../../../analysis/metrics/latency/causes/observations.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { firstWhere } from '../../../analysis/statistics/first-where.ts'
-import { getOrInsert } from '../../machine/get-or-insert.ts'
 
 type Report = Period & Pick<StallsEvent, 'rows' | 'gc' | 'gcUntilNs'>
 type ProcessEntries = { reports: Report[]; intervals: ProcessInterval[]; throttling: Throttling[] }

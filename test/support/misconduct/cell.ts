@@ -1,5 +1,5 @@
 /** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
-import { getOrInsert } from '../../../harness/machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { gitRunner } from '../../../harness/machine/git.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
 import { findImplementation } from '../../../harness/subjects/registry.ts'

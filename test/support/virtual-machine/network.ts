@@ -1,7 +1,7 @@
 /** The network between virtual processes, and the switch program through which the harness controls it. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
-import { getOrInsert } from '../../../harness/machine/get-or-insert.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { NetworkConditions } from '../../../harness/network/conditions/network-conditions.ts'
 import { unqueuedFate } from '../../../harness/network/conditions/packet-fate.ts'
 import { isPeerAddress } from '../../../harness/network/lan.ts'

@@ -7,7 +7,7 @@
  */
 import { isActive } from '../../../../agent/protocol/member.ts'
 import type { Address, MemberUpdate } from '../../../../agent/protocol/message.ts'
-import { getOrInsert } from '../../../machine/get-or-insert.ts'
+import { getOrInsert } from '../../../../analysis/records/get-or-insert.ts'
 import { isPeerAddress } from '../../../network/lan.ts'
 import type { FocaMember, Identity } from './foca-codec.ts'
 

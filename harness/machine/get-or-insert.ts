@@ -1,1 +1,0 @@
-export { getOrInsert } from '../../analysis/records/get-or-insert.ts'
