@@ -106,7 +106,8 @@ export class GoTable {
   /** The function whose machine code has this address, and the source line, which may be that of an inlined function. */
   placeAt(address: number): ReturnType<Symbols> {
     const found = this.#functionAt(address)
-    if (found === undefined) return undefined
+    // Go's linker also lists the C code of cgo, which is in no compilation unit.
+    if (found === undefined || found.entry.readUInt32LE(ENTRY.unit) === NO_DATA) return undefined
     const { start, entry } = found
     const valueIn = (table: number): number =>
       this.#valueAt(entry.readUInt32LE(table), address - start)
