@@ -162,6 +162,19 @@ describe('an interruption', () => {
     })
   }
 
+  test('may have made a run fail, so that attempt is not counted against its side', async () => {
+    await using folder = await temporaryFolder()
+    const context = mockContext(({ name }) => {
+      if (name === 'b1') context.stop.abort()
+      return name === 'b1' ? FAILED : {}
+    })
+    const counted: string[] = []
+    await run(folder.path, context, ['a1', 'b1'], {
+      attempted: (attempts) => counted.push(...attempts.map(({ trial }) => trial.name)),
+    })
+    assert.deepEqual(counted, ['a1'])
+  })
+
   test('does not report the skipped trials of an arm that was given up', async () => {
     await using folder = await temporaryFolder()
     const context = mockContext(({ name }) => {
