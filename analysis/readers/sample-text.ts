@@ -16,6 +16,8 @@ export type ParsedSamples = {
   readonly problems: readonly string[]
   /** Set if the format says that each number is the time of one run, in this unit. */
   readonly unit?: 's'
+  /** Set if the format says which runs failed. Their numbers are not in `lists`. */
+  readonly failedRuns?: number
 }
 
 const PROBLEMS_MAX = 5
@@ -121,7 +123,8 @@ function hyperfineTimes(
     )
     return false
   })
-  return { shape: 'values', lists: [times], unit: 's', ...summaryOf(problems) }
+  const failedRuns = problems.length
+  return { shape: 'values', lists: [times], unit: 's', failedRuns, ...summaryOf(problems) }
 }
 
 /** Counts all problems and keeps the first few. */

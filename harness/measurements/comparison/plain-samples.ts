@@ -30,6 +30,8 @@ export type PlainSamples = {
   readonly about: string
   /** Whether each number was taken for a run, although the file may hold the single latencies of one run. */
   readonly areRunsAssumed: boolean
+  /** The runs that were left out because the files say that they failed. */
+  readonly failedRuns: number
 }
 
 type SampleFile = ParsedSamples & { readonly path: string }
@@ -94,6 +96,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
     problems,
     about,
     areRunsAssumed: shape === 'values' && statedUnit === undefined,
+    failedRuns: files.reduce((sum, { failedRuns = 0 }) => sum + failedRuns, 0),
   }
 }
 

@@ -182,9 +182,20 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
         samples.problems.map((message) => ({ code: 'unreadable-sample', message, advice: null })),
       ),
     ],
+    flaws: failedSampleFlaws({ base, candidate }),
     metrics: [...metrics.values()],
     isSelf: false,
   }
+}
+
+/** The runs that a failing candidate has left over cannot show that it is as good as its base. */
+function failedSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): ComparisonFlaw[] {
+  return SIDES.filter((side) => sides[side].samples.failedRuns > 0).map((side) => ({
+    kind: 'failed-runs',
+    message: `${plural(sides[side].samples.failedRuns, 'run')} of the ${side} failed`,
+    advice: 'Fix the command, and measure it again.',
+    ...(side === 'candidate' && { isUnmeasured: true }),
+  }))
 }
 
 function assumedRunWarnings(sides: readonly SampleSide[]): Warning[] {

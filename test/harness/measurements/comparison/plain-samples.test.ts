@@ -7,6 +7,7 @@ import {
   isPlainSamples,
   readPlainSamples,
 } from '../../../../harness/measurements/comparison/plain-samples.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 async function readFrom(files: Readonly<Record<string, string>>, argument: string) {
@@ -143,4 +144,30 @@ test("only a flat list leaves open whether its numbers are runs; hyperfine's are
   )
   assert.equal(read[2].quantities[0].unit, 'seconds')
   await assert.rejects(readFrom(files, 'a:ms=a.json'), refusing(/in seconds, not ms/))
+})
+
+describe("a comparison of hyperfine's exports", () => {
+  const exportOf = (timeS: number, failed: number) => {
+    const times = Array.from({ length: 12 }, (_, run) => timeS + run / 1000)
+    const codes = times.map((_, run) => (run < failed ? 1 : 0))
+    return JSON.stringify({ results: [{ times, exit_codes: codes }] })
+  }
+  for (const [name, base, candidate, expected] of [
+    ['no failed run', exportOf(1, 0), exportOf(0.5, 0), ['improvement', 'good']],
+    ['a failing candidate', exportOf(1, 0), exportOf(0.5, 6), ['inconclusive', 'attention']],
+    ['a failing base', exportOf(1, 1), exportOf(0.5, 0), ['improvement', 'attention']],
+    ['a failing and slower candidate', exportOf(1, 0), exportOf(2, 1), ['regression', 'bad']],
+  ] as const) {
+    test(`with ${name} is ${expected.join(', ')}`, async () => {
+      await using folder = await temporaryFolder()
+      const [a, b] = [join(folder.path, 'a.json'), join(folder.path, 'b.json')]
+      await writeFile(a, base)
+      await writeFile(b, candidate)
+      const { stdout, stderr } = await cliInProcess(['compare', `a=${a}`, `b=${b}`, '--json'], {
+        cwd: folder.path,
+      })
+      const { verdict, decision } = JSON.parse(stdout || assert.fail(stderr))
+      assert.deepEqual([verdict, decision.mark], expected)
+    })
+  }
 })
