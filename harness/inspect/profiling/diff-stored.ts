@@ -38,12 +38,14 @@ export async function diffStored(
   }
   const title = `${a.name} → ${b.name}`
   const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
-  const hasRates = a.profiles.some(({ kind, durationS }) => kind === 'allocations' && durationS)
+  const hasMemoryCapture = a.isMemoryCapture || b.isMemoryCapture
   const diffs = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
     if (profileAfter === undefined) return []
-    // Beside its allocations, a capture of memory has views of one moment, which are compared by size.
-    const isMoment = hasRates && profileBefore.kind !== 'allocations'
+    // Views of one moment are compared by size, because a leak makes every other share shrink. Two heap files keep
+    // their released measures: each may be the difference over a period.
+    const isMoment =
+      profileBefore.kind === 'goroutines' || (profileBefore.kind === 'heap' && hasMemoryCapture)
     const measure = isMoment ? 'work' : options.isPerSecond ? 'second' : 'share'
     const pair = withMatchingThreads(profileBefore, profileAfter)
     const result = diffProfiles(...pair, { title, measure })

@@ -19,6 +19,8 @@ export type StoredProfiles = {
   readonly profiles: readonly Profile[]
   /** How many members were profiled together, if known. */
   readonly members?: number
+  /** Whether it is a capture of `flamegraph --memory`. */
+  readonly isMemoryCapture?: boolean
 }
 
 export async function readProfiles(
@@ -48,7 +50,7 @@ async function readCapture(
   // If the capture was copied elsewhere, its traces folder is next to its results folder in the new location.
   const siblingTraces = join(folder, '..', '..', 'traces', id)
   const traces = (await statOf(siblingTraces))?.isDirectory() ? siblingTraces : join(tracesDir, id)
-  const { periodS, members, views } = record.profile
+  const { periodS, members, views, intervalBytes } = record.profile
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
   const profiles = views.map(async ({ kind, durationS }) => {
     const text = await textOf(join(traces, foldedName(kind)))
@@ -60,6 +62,7 @@ async function readCapture(
     name: id,
     profiles: await Promise.all(profiles),
     ...(members !== undefined && { members }),
+    ...(intervalBytes !== undefined && { isMemoryCapture: true }),
   }
 }
 

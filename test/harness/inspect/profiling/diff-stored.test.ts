@@ -1,13 +1,20 @@
 /** Compares two stored profiles, and checks the files that are written. */
 import assert from 'node:assert/strict'
-import { readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { Profile, Sample, StringTable, ValueType } from 'pprof-format'
+import { parseFolded, reportProfiles } from '../../../../analysis/index.ts'
 import { diffStored } from '../../../../harness/inspect/profiling/diff-stored.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
+import { sampleProfile } from '../../../support/sample-profile.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-async function diff(before: string, after: string, names = ['a.folded', 'b.folded']) {
+async function diff(
+  before: string | Uint8Array,
+  after: string | Uint8Array,
+  names = ['a.folded', 'b.folded'],
+) {
   await using folder = await temporaryFolder()
   const [a = '', b = ''] = names.map((name) => join(folder.path, name))
   await writeFile(a, before)
@@ -44,4 +51,55 @@ test('on-CPU and off-CPU profiles are not compared', async () => {
     assert.equal(error.exitCode, 2)
     return error instanceof UserError
   })
+})
+
+test('goroutines are compared by number, so a leak in one function shrinks no other', async () => {
+  const stack = (count: number, name: string) => `${count} @ 0x1\n#\t0x1\t${name}+0x1\t/m.go:1\n\n`
+  const dump = (handlers: number) =>
+    `goroutine profile: total ${handlers + 10}\n${stack(handlers, 'main.handle')}${stack(10, 'main.tick')}`
+  const { diffs } = await diff(dump(90), dump(9000), ['a.txt', 'b.txt'])
+  assert.deepEqual(
+    diffs[0]?.functions.map(({ frame, self }) => [frame.name, self.before, self.after]),
+    [
+      ['main.handle', 90, 9000],
+      ['main.tick', 10, 10],
+    ],
+  )
+})
+
+test("Go's heap profiles of a period are compared by shares, as in release 0.7.0", async () => {
+  const stringTable = new StringTable()
+  const sampleType = ['alloc_space', 'inuse_space'].map(
+    (type) => new ValueType({ type: stringTable.dedup(type), unit: stringTable.dedup('bytes') }),
+  )
+  const sample = [new Sample({ value: [900, 100] })]
+  const bytes = new Profile({ stringTable, sampleType, sample, durationNanos: 30e9 }).encode()
+  const { diffs } = await diff(bytes, bytes, ['a.pprof', 'b.pprof'])
+  assert.deepEqual(
+    diffs.map(({ kind, measure }) => `${kind} ${measure}`),
+    ['heap share', 'allocations share'],
+  )
+})
+
+test('live memory is compared by size, also if a capture saw no allocation', async () => {
+  await using folder = await temporaryFolder()
+  const [resultsDir, tracesDir] = [join(folder.path, 'results'), join(folder.path, 'traces')]
+  for (const [id, text] of Object.entries({ a: ';table 100\n', b: ';table 100\n;leak 900\n' })) {
+    const heap = parseFolded(text, { title: id, kind: 'heap', counts: 'bytes', hasThreads: true })
+    const profile = { ...reportProfiles([heap], 1), intervalBytes: 1 }
+    for (const parent of [resultsDir, tracesDir]) await mkdir(join(parent, id), { recursive: true })
+    await writeFile(
+      join(resultsDir, id, 'capture.json'),
+      JSON.stringify(sampleProfile({ id, profile })),
+    )
+    await writeFile(join(tracesDir, id, 'heap.folded'), text)
+  }
+  const { diffs } = await diffStored('a', 'b', { resultsDir, tracesDir, isPerSecond: false })
+  assert.deepEqual(
+    diffs[0]?.functions.map(({ frame, self }) => [frame.name, self.before, self.after]),
+    [
+      ['leak', 0, 900],
+      ['table', 100, 100],
+    ],
+  )
 })
