@@ -36,7 +36,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   'memory allocation': {
     functions:
-      /^runtime\.(?:mallocgc|newstack$)|^(?:__libc_|__GI___libc_|_?_?rjem_|je_|tc_|mi_)?(?:malloc|calloc|realloc|c?free)$|^_int_(?:malloc|free)$|^operator (?:new|delete)|(?:^|::)__r(?:ust|dl)_(?:de|re)?alloc/,
+      /^runtime\.(?:mallocgc|copystack$)|^(?:__libc_|__GI___libc_|_?_?rjem_|je_|tc_|mi_)?(?:malloc|calloc|realloc|c?free)$|^_int_(?:malloc|free)$|^operator (?:new|delete)|(?:^|::)__r(?:ust|dl)_(?:de|re)?alloc/,
   },
   logging: {
     functions:
@@ -48,7 +48,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   cryptography: {
     functions:
-      /^crypto\/(?:aes|cipher|hmac|sha\d|ed25519|ecd|rsa)|golang\.org\/x\/crypto\/|^(?:EVP|HMAC)_|^<?(?:ring|aes_gcm|chacha20poly1305|sha2)::|^javax\.crypto\.|^node::crypto::/,
+      /^crypto\/(?:aes|cipher|hmac|sha\d|ed25519|ecd|rsa)|golang\.org\/x\/crypto\/|^(?:EVP|HMAC)_|^<?(?:ring::(?:aead|digest|hmac|hkdf|ec|rsa|signature)|aes_gcm|chacha20poly1305|sha2)::|^javax\.crypto\.|^node::crypto::/,
   },
   serialization: {
     functions:
@@ -63,6 +63,8 @@ const RULES: Readonly<Record<Activity, Rule>> = {
       /^(?:syscall|(?:internal\/runtime|runtime\/internal)\/syscall(?:\/linux)?)\.(?:Raw)?Syscall|^(?:do_syscall_64|el0_svc|invoke_syscall)$|^__(?:x64|arm64)_sys_|^(?:__libc_|__)?(?:send(?:to|m?msg)|recv(?:from|m?msg)|epoll_p?wait2?|p?poll|syscall)$/,
   },
 }
+
+const C_LIBRARY = /^(?:libc|ld-musl)[-.]/
 
 /** Not an index of `ACTIVITIES`. */
 const NONE = ACTIVITIES.length
@@ -95,6 +97,8 @@ function rankOfFrame({ name, file, layer }: Frame): number {
   if (file === SYSTEM_CALL_FILE) return ACTIVITIES.indexOf('system calls')
   // A script may have a function called `free` or `poll`.
   if (layer === 'python' || /\.(?:[cm]?[jt]s|py)$|^node:/.test(file)) return NONE
+  // Rust's futures have that name too, and lose their path when they are inlined.
+  if (name === 'poll' && !C_LIBRARY.test(file)) return NONE
   const rank = rankOf(({ functions }) => functions.test(name))
   // The kernel's own allocations and ciphers are part of the call that needs them.
   return file === KERNEL_FILE && rank < ACTIVITIES.indexOf('thread scheduling') ? NONE : rank

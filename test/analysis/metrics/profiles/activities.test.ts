@@ -63,3 +63,23 @@ test("a script's function is not mistaken for libc's", () => {
   assert.equal(view({ 'poll;free': 100 }, 'member.js').activities, undefined)
   assert.equal(view({ 'main;free': 100 }, 'libc.so.6').activities[0].activity, 'memory allocation')
 })
+
+test("a program's own work is no activity because of a similar name", () => {
+  const activityOf = (stack, file) => view({ [stack]: 100 }, file).activities?.[0].activity
+  assert.equal(activityOf('poll;member::merge_state'), undefined)
+  assert.equal(activityOf('main;poll', 'libc.so.6'), 'system calls')
+  assert.equal(activityOf('poll;__x64_sys_poll ([kernel])'), 'system calls')
+  assert.equal(activityOf('ring::lookup'), undefined)
+  assert.equal(activityOf('ring::aead::open_within'), 'cryptography')
+})
+
+test("Go's preemption enters through newstack, and allocates nothing", () => {
+  const { activities } = view({
+    'runtime.newstack;runtime.gopreempt_m;runtime.schedule': 75,
+    'runtime.newstack;runtime.copystack': 25,
+  })
+  assert.deepEqual(activities, [
+    { activity: 'thread scheduling', share: 0.75 },
+    { activity: 'memory allocation', share: 0.25 },
+  ])
+})
