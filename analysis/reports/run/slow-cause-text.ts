@@ -1,5 +1,5 @@
 /** Puts the causes of the slowest probes into words: each one, and the member that cost the most time as a line of the summary. */
-import { formatDuration } from '../../formatting/format.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
 import {
   type ClusterSize,
   type Delayed,
@@ -46,11 +46,26 @@ export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): 
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
   if (delayed.length === 0)
     return `no probe was delayed by ${formatDuration(STALL_NS_MIN / 1e9)} or more`
-  const [{ member, cycles } = { member: undefined, cycles: delayed }] = delayGroups(delayed, size)
+  const [group = { member: undefined, cycles: delayed }] = delayGroups(delayed, size)
+  const text = groupText(group.member, group.cycles, slowest.length)
+  // One small delay with a known cause must not pass for the cause of the large ones.
+  const others = delayed.filter(
+    (one) => one.cause.kind === 'unknown' && !group.cycles.includes(one),
+  )
+  if (lostS(others) <= lostS(group.cycles)) return text
+  return `${text}; ${plural(others.length, 'other')} of unknown cause lost ${formatDuration(lostS(others))}`
+}
+
+/** `member` is null for the network, and undefined if none stands out. */
+function groupText(
+  member: string | null | undefined,
+  cycles: readonly Delayed[],
+  slowestCount: number,
+): string {
   const probes =
-    slowest.length === 1
+    slowestCount === 1
       ? 'the slowest probe'
-      : `${cycles.length} of the ${slowest.length} slowest probes`
+      : `${cycles.length} of the ${slowestCount} slowest probes`
   const lost =
     lostS(cycles) > 0
       ? ` and lost ${formatDuration(lostS(cycles))}${cycles.length > 1 ? ' in all' : ''}`

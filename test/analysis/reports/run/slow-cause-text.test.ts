@@ -78,7 +78,7 @@ test('the only real member among scripted peers is not named for sending every p
 test('a known cause names its member, without the probes that it took part in by chance', () => {
   assert.equal(
     causeSummary([...lost(0.06, 'd', { kind: 'gc', member: 'd' }), ...between('ad da ab bc ca')]),
-    '1 of the 6 slowest probes went to d, which was collecting garbage, and lost 60.0 ms',
+    '1 of the 6 slowest probes went to d, which was collecting garbage, and lost 60.0 ms; 5 others of unknown cause lost 250 ms',
   )
 })
 
