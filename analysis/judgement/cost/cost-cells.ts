@@ -52,6 +52,8 @@ const COPY_CHANGES_DEVIATION_MIN = 0.05
 const ROUGH_MARGIN = 0.25
 /** Among copies, the CPU time of one round can be off by a fifth in all runs of a side, so it needs a second round. */
 const COPY_CPU_RUNS_MIN = 4
+/** A buffer that grows once may do so in any phase, and some phases make only a few dozen allocations. */
+const STRAY_ALLOCATIONS = 2.5
 /**
  * A phase must block for `factor` times as long. One stall of the machine can hit two runs, so a difference of less than
  * `clear` times the negligible value needs `runs` of them.
@@ -125,8 +127,19 @@ function rawValuesOf(
     .map((run) => Math.max(0, run.phases[phase]?.[measure] ?? 0))
 }
 
-function negligibleIn(runs: readonly CostRun[], { phase, measure }: CostTarget): number {
-  return negligibleOf(measure, Math.min(...runs.flatMap(({ work }) => work?.[phase] ?? [])))
+function negligibleIn(runs: readonly CostRun[], target: CostTarget): number {
+  return negligibleOf(target.measure, workIn(runs, target))
+}
+
+/** Infinite for a file of 0.7.0, which does not say. */
+function workIn(runs: readonly CostRun[], { phase }: CostTarget): number {
+  return Math.min(...runs.flatMap(({ work }) => work?.[phase] ?? []))
+}
+
+/** How far the runs of both sides are apart, in a whole phase. */
+function rangeOfTotals(runs: readonly CostRun[], target: CostTarget): number {
+  const values = [...rawValuesOf(runs, 'base', target), ...rawValuesOf(runs, 'candidate', target)]
+  return (Math.max(...values) - Math.min(...values)) * workIn(runs, target)
 }
 
 /** Undefined if the measure is not judged in the phase, or too few runs have it. */
@@ -186,7 +199,9 @@ function byRatio(
     const [low, high] = boundsAt(confidence)
     return [Math.expm1(low), Math.expm1(high)]
   }
-  const verdict = ratioVerdict(estimate, boundsAt, margin)
+  const isSame =
+    measure === 'allocations' && rangeOfTotals(measured.runs, target) <= STRAY_ALLOCATIONS
+  const verdict = isSame ? 'equivalent' : ratioVerdict(estimate, boundsAt, margin)
   const isTooEarly =
     isRough && measure === 'cpuS' && among === 'copies' && count < COPY_CPU_RUNS_MIN
   const mustBePrecise = isMain && (among === 'peers' || phase === 'idle')

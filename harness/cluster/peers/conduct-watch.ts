@@ -125,7 +125,8 @@ export class ConductWatch {
     const step: Step = {
       pings: pings.filter(({ member }) => member === address),
       acks,
-      departures: departures.filter(({ member }) => member === address),
+      // In a cost run, a member may hold its reports back until the end of a phase, which then checks its departures.
+      departures: peers.isPaced ? [] : departures.filter(({ member }) => member === address),
       ownMs,
       lossChance,
       listsGone: (peer) => peers.listsGone(address, peer),

@@ -36,11 +36,11 @@ export function peerWork(format: FormatName, peers: number): PeerWork {
     syncs: isFoca ? 24 : 3,
     steadyUpdates: 4,
     burstUpdates: 60,
-    // foca searches a shuffled list for each peer, so only the sum over all of them is the same in every run.
+    // foca searches a shuffled list for each peer, so only a sum over most of them is the same in every run.
     suspectedPeers: isFoca ? peers : Math.min(40, Math.round(peers / 2)),
     relays: 20,
     refutations: isFoca ? 48 : 12,
-    replaced: Math.round(0.1 * peers),
+    replaced: Math.round((isFoca ? 0.8 : 0.1) * peers),
     leaving: 'all but one',
     batch: peers,
   }

@@ -63,6 +63,11 @@ test("a leak is growth per unit of work beyond the base's, however short the pha
   }
 })
 
+test('one or two allocations more in a whole phase are no change', () => {
+  assert.equal(verdictOf('allocations', [25, 26], [26, 27], 24), 'equivalent')
+  assert.equal(verdictOf('allocations', [25, 25], [49, 49], 24), 'regression')
+})
+
 test('a commit that blocks is a regression although it takes fewer instructions', () => {
   const measured = measuredCost(CHEAPER)
   const runs = [...measured.runs, ...plainRuns('blockedS', [0, 0], [1, 1])]

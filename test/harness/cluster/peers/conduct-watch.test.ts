@@ -33,14 +33,20 @@ function withSchedstat(waitedMs: () => number): Disposable {
 }
 
 /** For 10 s, a ping goes out 100 ms before the end of each step. `loss` is a span of network faults. */
-async function watched({ isAnswered, isStarved = false, loss = undefined }) {
+async function watched({
+  isAnswered,
+  isStarved = false,
+  loss = undefined,
+  isPaced = false,
+  listsGone = false,
+}) {
   using clock = new VirtualClock()
   const startMs = clock.nowMs
   using _schedstat = withSchedstat(() => (isStarved ? clock.nowMs - startMs : 0))
   let sequence = 0
   const watch = new ConductWatch({
     count: 20,
-    isPaced: false,
+    isPaced,
     protocol: () => PRESETS.lan,
     pollMs: 0,
     async exchanges() {
@@ -49,7 +55,7 @@ async function watched({ isAnswered, isStarved = false, loss = undefined }) {
       return {
         pings: [ping],
         acks,
-        departures: [],
+        departures: sequence === 1 ? [{ member: 'member', peer: 'gone', status: 'left' }] : [],
         syncs: [],
         stalls: [],
         backlog: 0,
@@ -57,7 +63,7 @@ async function watched({ isAnswered, isStarved = false, loss = undefined }) {
       }
     },
     isAcquainted: () => true,
-    listsGone: () => false,
+    listsGone: () => listsGone,
     unlistedBy: () => [],
     hasDropped: () => false,
   })
@@ -81,4 +87,10 @@ test('a ping that a network fault has lost is not late, even if the fault ends i
   const isAnswered = (atMs) => atMs < loss.fromMs || atMs > loss.toMs
   assert.deepEqual(await watched({ isAnswered, loss }), { codes: [], late: 0 })
   assert.equal((await watched({ isAnswered })).late, 8)
+})
+
+test('a departed peer must be removed in time, except in a cost run, whose member holds its reports', async () => {
+  const codesOf = async (isPaced) =>
+    (await watched({ isAnswered: () => true, listsGone: true, isPaced })).codes
+  assert.deepEqual([await codesOf(false), await codesOf(true)], [['wrong-member-list'], []])
 })
