@@ -8,6 +8,7 @@ import { CallGraph, type Count, instructionsOf } from '../../metrics/cost/call-g
 import {
   type Edit,
   ExecutedSource,
+  firstChangedLine,
   isNamedAs,
   type SideSource,
 } from '../../metrics/cost/changed-code.ts'
@@ -139,12 +140,8 @@ function describe(
   return file === '' || file.includes('<') ? { name } : { name, file: baseName(file), line }
 }
 
-export function placeOf({
-  path,
-  editedLines,
-  firstLine,
-}: Edit): Pick<CostFunction, 'file' | 'line' | 'isChanged'> {
-  return { file: baseName(path), line: editedLines[0] ?? firstLine, isChanged: true }
+export function placeOf(edit: Edit): Pick<CostFunction, 'file' | 'line' | 'isChanged'> {
+  return { file: baseName(edit.path), line: firstChangedLine(edit), isChanged: true }
 }
 
 /** The counts of one side. */

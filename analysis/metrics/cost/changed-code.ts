@@ -1,9 +1,15 @@
 /** Which functions a commit has changed, and whether the counted runs executed them. */
 
 import { type CountedFunction, DEPENDENCY_FILE } from '../../readers/callgrind/parse-callgrind.ts'
-import { isOutlined, outline, type SourceFunction } from '../../readers/source/outline.ts'
+import {
+  codeLines,
+  isOutlined,
+  outline,
+  type SourceFunction,
+} from '../../readers/source/outline.ts'
 import type { ChangedFunction } from '../../records/cost.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
+import { hunksOf } from './line-diff.ts'
 
 /** A file that differs between the sides, by its path in the repository. A side that lacks it has an empty text. */
 export type ChangedFile = {
@@ -17,6 +23,15 @@ export type Edit = SourceFunction & {
   readonly path: string
   /** The numbers of its lines that the other side lacks. */
   readonly editedLines: readonly number[]
+  /** The other side's statements that no statement replaces. */
+  readonly removals?: readonly Removal[]
+}
+
+/** `line` is the place on this side, and `path` and `otherLines` are those of the other side. */
+type Removal = {
+  readonly line: number
+  readonly path: string
+  readonly otherLines: readonly number[]
 }
 
 /** One side of a commit. */
@@ -24,15 +39,36 @@ export type SideSource = {
   /** All files of the repository. */
   readonly paths: ReadonlySet<string>
   readonly edits: readonly Edit[]
+  /** Whether more than `edits` has changed, such as a constant, a dependency or code in another language. */
+  readonly hasOtherChanges?: boolean
 }
 
 const TEST_FILE =
   /(?:^|\/)(?:tests?|testdata|testing|benches|fuzz)\/|(?:^|\/)test_[^/]*$|(?:^|[/_.-])tests?\.\w+$/
+/** Documents, and the settings of tools. */
+const INERT_FILE = /\.(?:md|rst)$|(?:^|\/)\./
+/** An import in Go, C or C++, without spaces. */
+const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */
 const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
 
 export function isCompiledSource(path: string): boolean {
   return isOutlined(path) && !TEST_FILE.test(path)
+}
+
+/** Whether a change of this file may change the program, although it has no functions that can be listed. */
+export function isOtherSource(path: string): boolean {
+  return !isOutlined(path) && !TEST_FILE.test(path) && !INERT_FILE.test(path)
+}
+
+export function differsOutsideFunctions({ path, base, candidate }: ChangedFile): boolean {
+  const outsideOf = (text: string): string => {
+    const all = codeLines(path, text)
+    for (const { firstLine, lines } of outline(path, text))
+      all.fill('', firstLine - 1, firstLine - 1 + lines.length)
+    return all.filter((line) => !IMPORT.test(line)).join('')
+  }
+  return outsideOf(base) !== outsideOf(candidate)
 }
 
 export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candidate', Edit[]> {
@@ -45,24 +81,30 @@ export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candida
     return own.flatMap((one) => {
       const namesakes = byName.get(one.name) ?? []
       if (namesakes.some(({ lines }) => lines.join('') === one.lines.join(''))) return []
-      const { lines = [] } = namesakes.find(({ path }) => path === one.path) ?? namesakes[0] ?? {}
-      return [{ ...one, editedLines: addedLines(one, lines) }]
+      const twin = namesakes.find(({ path }) => path === one.path) ?? namesakes[0]
+      return [editOf(one, twin ?? { ...one, lines: [] })]
     })
   }
   return { base: editsIn(base, candidate), candidate: editsIn(candidate, base) }
 }
 
-function addedLines({ firstLine, lines }: SourceFunction, earlier: readonly string[]): number[] {
-  const unmatched = Map.groupBy(earlier, (line) => line)
-  return lines.flatMap((line, index) =>
-    line === '' || unmatched.get(line)?.pop() !== undefined ? [] : [firstLine + index],
-  )
+function editOf(one: Omit<Edit, 'editedLines'>, other: typeof one): Edit {
+  const hunks = hunksOf(other.lines, one.lines)
+  const linesIn = ({ firstLine, lines }: SourceFunction, indexes: number[], pattern: RegExp) =>
+    indexes.filter((index) => pattern.test(lines[index] ?? '')).map((index) => firstLine + index)
+  const removals = hunks.flatMap(({ at, removed, added }) => {
+    const otherLines = linesIn(other, removed, STATEMENT).filter((line) => line > other.firstLine)
+    if (otherLines.length === 0 || linesIn(one, added, STATEMENT).length > 0) return []
+    return [{ line: one.firstLine + at, path: other.path, otherLines }]
+  })
+  return { ...one, editedLines: hunks.flatMap(({ added }) => linesIn(one, added, /./)), removals }
 }
 
 /** Relates the functions that one side has executed to its source. */
 export class ExecutedSource {
   readonly #source: SideSource
-  readonly #names: ReadonlySet<string>
+  /** By their bare names. */
+  readonly #names: ReadonlyMap<string, readonly string[]>
   /** The folder in which the repository was built, with a final slash. Undefined without line numbers. */
   readonly #root: string | undefined
   /** By path in the repository. */
@@ -71,7 +113,7 @@ export class ExecutedSource {
   constructor(source: SideSource, functions: readonly CountedFunction[]) {
     const executed = functions.filter(({ instructions }) => instructions > 0)
     this.#source = source
-    this.#names = new Set(executed.map(({ name }) => bareName(name)))
+    this.#names = Map.groupBy(new Set(executed.map(({ name }) => name)), bareName)
     this.#root = rootOf(source.paths, executed)
     for (const counted of executed) {
       for (const [path, lines] of this.#linesOf(counted)) {
@@ -90,7 +132,10 @@ export class ExecutedSource {
     return this.#linesOf(counted).length > 0
   }
 
-  /** The changed function whose code this is. It may have been inlined. */
+  /**
+   * The changed function whose code this is. It may have been inlined, and so may several. Then only the hottest line can tell
+   * which of them has the cost.
+   */
   editIn(counted: CountedFunction): Edit | undefined {
     const { edits } = this.#source
     const isNamed = (edit: Edit): boolean => isNamedAs(counted.name, edit)
@@ -99,24 +144,39 @@ export class ExecutedSource {
     const contained = edits.filter((edit) =>
       lines.some(([path, all]) => path === edit.path && all.some((line) => spans(edit, line))),
     )
-    return contained.find(isNamed) ?? contained[0]
+    if (contained.length <= 1) return contained[0]
+    const isHottest = ({ path, editedLines }: Edit): boolean =>
+      normalized(counted.file) === this.#root + path && editedLines.includes(counted.line)
+    return contained.find(isHottest) ?? contained.find(isNamed)
   }
 
-  /** Without line numbers, a function that is missing may have been inlined. So it is undefined unless all of them ran. */
-  changed(): ChangedFunction[] | undefined {
+  /**
+   * Only the `other` side shows whether a removed statement was reached. Without line numbers, a function that is missing may
+   * have been inlined, so the result is undefined unless all of them ran.
+   */
+  changed(other?: ExecutedSource): ChangedFunction[] | undefined {
     const changed = this.#source.edits.map((edit) => {
-      const { name, path: file, firstLine, lines, editedLines } = edit
-      const line = editedLines[0] ?? firstLine
-      if (!this.hasLines) return { name, file, line, ran: this.#names.has(bareName(name)) }
+      const { name, path: file, firstLine, lines, editedLines, removals = [] } = edit
+      const line = firstChangedLine(edit)
+      if (!this.hasLines) {
+        const namesakes = this.#names.get(bareName(name)) ?? []
+        return { name, file, line, ran: namesakes.some((one) => isNamedAs(one, edit)) }
+      }
       const executed = this.#lines.get(file) ?? new Set()
       const ran = lines.some((_, index) => executed.has(firstLine + index))
-      const unreachedLines = editedLines.filter(
+      const added = editedLines.filter(
         (one) =>
           one > firstLine && !executed.has(one) && STATEMENT.test(lines[one - firstLine] ?? ''),
       )
+      const removed = removals.filter((one) => other?.hasLines && !other.#hasRun(one))
+      const unreachedLines = [...added, ...removed.map((one) => one.line)].sort((a, b) => a - b)
       return { name, file, line, ran, ...(ran && unreachedLines.length > 0 && { unreachedLines }) }
     })
     return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined
+  }
+
+  #hasRun({ path, otherLines }: Removal): boolean {
+    return otherLines.some((line) => this.#lines.get(path)?.has(line))
   }
 
   #linesOf({ lines = new Map() }: CountedFunction): (readonly [string, readonly number[]])[] {
@@ -132,8 +192,16 @@ export class ExecutedSource {
 
 /** Whether a function of the program, or the one around a closure, has this name and type. */
 export function isNamedAs(name: string, edit: Edit): boolean {
+  if (bareName(name) !== bareName(edit.name)) return false
   const [type] = /\w+(?=\)?(?:\.|::)[\w~]+$)/.exec(edit.name) ?? []
-  return bareName(name) === bareName(edit.name) && (type === undefined || name.includes(type))
+  if (type !== undefined) return name.split(/\W+/).includes(type)
+  // Go's methods have a receiver after the package, and Rust's a capitalized type or `<… as …>`.
+  const owner = name.slice(name.lastIndexOf('/') + 1, name.lastIndexOf(bareName(name)))
+  return edit.name.includes(':') || !/(?:\)\.|\.\w+\.|>::|::[A-Z]\w*::)$/.test(owner)
+}
+
+export function firstChangedLine({ editedLines, removals, firstLine }: Edit): number {
+  return editedLines[0] ?? removals?.[0]?.line ?? firstLine
 }
 
 function spans({ firstLine, lines }: Edit, line: number): boolean {

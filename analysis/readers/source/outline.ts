@@ -12,11 +12,11 @@ export type SourceFunction = {
 }
 
 type Language = 'go' | 'rust' | 'c'
-/** What a brace opens. A `type` holds methods, and in `skipped` nothing is a function of its own. */
+/** What a brace opens. A `type` holds methods, and in `skipped` nothing is a function of its own. A `header` goes on after it. */
 type Scope =
   | { readonly kind: 'function'; readonly name: string; readonly start: number }
   | { readonly kind: 'type'; readonly name: string | undefined }
-  | { readonly kind: 'skipped' }
+  | { readonly kind: 'skipped' | 'header' }
 
 const LANGUAGES: readonly (readonly [RegExp, Language])[] = [
   [/\.go$/, 'go'],
@@ -34,24 +34,40 @@ const OPAQUE: Readonly<Record<Language, RegExp>> = {
     'gmu',
   ),
 }
+/** A brace after this is part of a function's header: a type in Go, an error set in Zig, or a member's initializer in C++. */
+const WITHIN_HEADER: Readonly<Record<Language, RegExp>> = {
+  go: /\b(?:interface|struct)$/,
+  rust: /\)\s*error\s*$/,
+  c: /\)\s*(?:noexcept\s*)?:[^:][\s\S]*[\w>]\s*$/,
+}
 /** No declaration is longer. */
 const HEADER_CHARS_MAX = 2000
 const SKIPPED: Scope = { kind: 'skipped' }
 
 export function isOutlined(path: string): boolean {
-  return LANGUAGES.some(([pattern]) => pattern.test(path))
+  return languageOf(path) !== undefined
+}
+
+function languageOf(path: string): Language | undefined {
+  return LANGUAGES.find(([pattern]) => pattern.test(path))?.[1]
+}
+
+/** The lines of a file, without comments and spaces. Empty for another language. */
+export function codeLines(path: string, source: string): string[] {
+  const language = languageOf(path)
+  if (language === undefined) return []
+  return source
+    .replace(OPAQUE[language], (text) => (text.startsWith('/') ? blank(text) : text))
+    .split('\n')
+    .map((line) => line.replace(/\s+/g, ''))
 }
 
 /** Leaves out tests. Empty for another language. */
 export function outline(path: string, source: string): SourceFunction[] {
-  const language = LANGUAGES.find(([pattern]) => pattern.test(path))?.[1]
+  const language = languageOf(path)
   if (language === undefined) return []
-  const blank = (text: string): string => text.replace(/[^\n]/g, ' ')
   const code = source.replace(OPAQUE[language], blank)
-  const lines = source
-    .replace(OPAQUE[language], (text) => (text.startsWith('/') ? blank(text) : text))
-    .split('\n')
-    .map((line) => line.replace(/\s+/g, ''))
+  const lines = codeLines(path, source)
   const functions: SourceFunction[] = []
   const scopes: Scope[] = []
   let [headerStart, line, parentheses] = [0, 1, 0]
@@ -62,17 +78,21 @@ export function outline(path: string, source: string): SourceFunction[] {
     // A brace among parameters is that of a type or a default value.
     if (parentheses > 0 || !'{};'.includes(mark)) continue
     const header = code.slice(Math.max(headerStart, index - HEADER_CHARS_MAX), index)
-    const isGoType = language === 'go' && mark === '{' && /\b(?:interface|struct)$/.test(header)
+    // Each branch of an `#if` may open the same block. A brace in the first column closes the function all the same.
+    if (language === 'c' && mark === '}' && code[index - 1] === '\n')
+      scopes.length = scopes.findIndex(({ kind }) => kind === 'function') + 1 || scopes.length
     const outer = scopes.at(-1)
     if (mark === '{') {
-      const isNested = isGoType || (outer !== undefined && outer.kind !== 'type')
-      scopes.push(isNested ? SKIPPED : scopeOf(language, header, line, outer))
+      if (outer !== undefined && outer.kind !== 'type') scopes.push(SKIPPED)
+      else if (WITHIN_HEADER[language].test(header)) scopes.push({ kind: 'header' })
+      else scopes.push(scopeOf(language, header, line, outer))
     } else if (mark === '}' && scopes.pop()?.kind === 'function' && outer?.kind === 'function') {
       const { name, start } = outer
       functions.push({ name, firstLine: start, lines: lines.slice(start - 1, line) })
     }
-    // Go's `interface{}` may be a function's result, so its header goes on.
-    if (language !== 'go' || outer?.kind === 'function') headerStart = index + 1
+    const isInHeader = outer?.kind === 'header' || scopes.some(({ kind }) => kind === 'header')
+    // Go's declarations end without a mark, so `scopeOf` finds the last one.
+    if (language === 'go' ? outer?.kind === 'function' : !isInHeader) headerStart = index + 1
   }
   return functions
 }
@@ -111,17 +131,22 @@ function scopeOf(
     const name = /\b(?:impl|trait)\b(?:[\s\S]*\bfor\b)?[\s&]*(?:\w+::)*(\w+)/.exec(plain)?.[1]
     return { kind: 'type', name }
   }
-  const declared = /([\w:~]*\boperator\b[^(]*|[\w:~]+)\s*\(/.exec(
-    header.replace(/\b(?:__attribute__|__declspec|alignas)\s*\(+[^;{]*?\)+(?=\s)/g, (text) =>
-      text.replace(/[^\n]/g, ' '),
-    ),
+  const plain = withoutAngles(header).replace(
+    /\b(?:__attribute__|__declspec|alignas)\s*\(+[^;{]*?\)+(?=\s)/g,
+    blank,
   )
-  if (/=\s*$/.test(header) || header.slice(0, declared?.index).includes('=')) return SKIPPED
+  const declared = /([\w:~]*\boperator\b[^(]*|[\w:~]+)\s*\(/.exec(plain)
+  if (/=\s*$/.test(header) || plain.slice(0, declared?.index).includes('=')) return SKIPPED
   if (declared?.[1] !== undefined) return functionAt(declared[1].trim(), declared.index)
-  return { kind: 'type', name: /\b(?:class|struct)\s+(\w+)/.exec(withoutAngles(header))?.[1] }
+  return { kind: 'type', name: /\b(?:class|struct)\s+(\w+)/.exec(plain)?.[1] }
 }
 
+/** Everything else keeps its place. */
 function withoutAngles(text: string): string {
-  const plain = text.replaceAll('->', ' ').replace(/<[^<>]*>/g, '')
+  const plain = text.replace(/->|(?<!operator<?)<(?:[^<>-]|-(?!>))*>/g, blank)
   return plain === text ? text : withoutAngles(plain)
+}
+
+function blank(text: string): string {
+  return text.replace(/[^\n]/g, ' ')
 }

@@ -1,7 +1,10 @@
 /** Reads from git which functions differ between the two sides of a cost measurement. */
 import {
+  type ChangedFile,
+  differsOutsideFunctions,
   editsOf,
   isCompiledSource,
+  isOtherSource,
   type SideSource,
 } from '../../../analysis/metrics/cost/changed-code.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -11,6 +14,8 @@ import type { Build } from '../building/side.ts'
 
 /** Beyond this, a list of changed functions tells a reader nothing. */
 const FILES_MAX = 300
+/** A longer file is generated, and its literals can overflow the stack of a regular expression. */
+const FILE_CHARS_MAX = 1_000_000
 
 /** Undefined unless both sides are commits that git can read here. */
 export async function readChangedSource(
@@ -30,26 +35,32 @@ async function readBetween(
   folder: string,
   base: string,
   candidate: string,
-): Promise<Record<SideName, SideSource> | undefined> {
+): Promise<Record<SideName, SideSource>> {
   const blobsOf = async (commit: string): Promise<Map<string, string>> =>
     new Map((await treeEntries(folder, commit)).map(({ path, id }) => [path, id]))
   const [before, after] = [await blobsOf(base), await blobsOf(candidate)]
-  const paths = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (path) => before.get(path) !== after.get(path) && isCompiledSource(path),
+  const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
+    (path) => before.get(path) !== after.get(path),
   )
-  if (paths.length > FILES_MAX) return undefined
+  const paths = changed.filter(isCompiledSource)
   const textOf = async (id: string | undefined): Promise<string> =>
     id === undefined ? '' : await git(folder, ['cat-file', 'blob', id])
-  const files = []
-  for (const path of paths)
+  const files: ChangedFile[] = []
+  for (const path of paths.length > FILES_MAX ? [] : paths)
     files.push({
       path,
       base: await textOf(before.get(path)),
       candidate: await textOf(after.get(path)),
     })
-  const edits = editsOf(files)
+  const isShort = (text: string): boolean => text.length <= FILE_CHARS_MAX
+  // A part of the changed functions would be taken for all of them.
+  const isListed =
+    paths.length <= FILES_MAX && files.every((one) => isShort(one.base) && isShort(one.candidate))
+  const edits = editsOf(isListed ? files : [])
+  const hasOtherChanges =
+    !isListed || changed.some(isOtherSource) || files.some(differsOutsideFunctions)
   return {
-    base: { paths: new Set(before.keys()), edits: edits.base },
-    candidate: { paths: new Set(after.keys()), edits: edits.candidate },
+    base: { paths: new Set(before.keys()), edits: edits.base, hasOtherChanges },
+    candidate: { paths: new Set(after.keys()), edits: edits.candidate, hasOtherChanges },
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Measures both sides: by instructions, or by CPU time if they cannot be counted, and again with optional features if the
- * commit has changed code that the first profile does not reach.
+ * commit has changed code that the first profile is not known to reach.
  */
 import { basename } from 'node:path'
 import { cellsOf } from '../../../analysis/judgement/cost/cost-cells.ts'
@@ -8,6 +8,7 @@ import { failureCountsOf } from '../../../analysis/judgement/cost/cost-failures.
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { judgedRuns } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { ExecutedSource } from '../../../analysis/metrics/cost/changed-code.ts'
+import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { ChangedFunction } from '../../../analysis/records/cost.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -15,12 +16,12 @@ import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
-import { SIDES } from '../blocks/block-set.ts'
+import { SIDES, type SideName } from '../blocks/block-set.ts'
 import { type CostPlan, Rounds } from './cost-rounds.ts'
 import type { CostFile } from './cost-store.ts'
 import { type CostSetup, protocolOf } from './cost-trials.ts'
 import { functionsBehind } from './explain-cost.ts'
-import { optionalFeaturesOf } from './second-profile.ts'
+import { sharedFeaturesOf } from './second-profile.ts'
 
 type Uncounted = { readonly reason: string; readonly advice: string | null }
 
@@ -66,39 +67,53 @@ async function measureSecondProfile(
   plan: CostPlan,
   file: CostFile,
 ): Promise<void> {
-  const features = optionalFeaturesOf(setup.builds.base.program)
+  const features = sharedFeaturesOf(setup.builds.base.program, setup.builds.candidate.program)
   if (features === undefined || setup.signal.aborted) return
   if (file.measurement.secondProfile === undefined) {
     const { verdict, evidence } = judgeCost(file.measurement, plan.criteria)
     const isAnswered = verdict === 'regression' || (evidence.failures?.candidate.failed ?? 0) > 0
-    const hasUnreached = changedFunctions(setup, file)?.some(
-      ({ ran, unreachedLines }) => !ran || unreachedLines,
-    )
-    if (isAnswered || !hasUnreached) return
+    if (isAnswered || !mayHaveUnreached(setup, file)) return
     await file.save({ secondProfile: { features, runs: [] } })
   }
   setup.observer.note(
-    `Some changed code did not run. Counting again with ${Object.keys(features).join(', ')}.`,
+    `Some changed code may not have run. Counting again with ${Object.keys(features).join(', ')}.`,
   )
   const rounds = new Rounds({ ...setup, features }, plan, file)
   await rounds.count()
   await rounds.repeatFailures()
 }
 
+/** Only the counts of changed functions can show that the first profile has reached the whole commit. */
+function mayHaveUnreached(setup: CostSetup, file: CostFile): boolean {
+  const { source, builds } = setup
+  if (source === undefined || file.measurement.uncountedBecause !== undefined) return false
+  if (relatePrograms(builds.base.executed, builds.candidate.executed).programs !== 'different')
+    return false
+  const { hasOtherChanges = false, edits } = source.candidate
+  const changed = changedFunctions(setup, file)
+  return (
+    hasOtherChanges ||
+    (changed?.some(({ ran, unreachedLines }) => !ran || unreachedLines) ?? edits.length > 0)
+  )
+}
+
 /** Undefined if it cannot be known which of them ran. */
 function changedFunctions({ source }: CostSetup, file: CostFile): ChangedFunction[] | undefined {
   const { uncountedBecause, secondProfile } = file.measurement
+  if (source === undefined || uncountedBecause !== undefined) return undefined
   const ofSecond = secondProfile?.abandonedBecause === undefined ? file.secondRuns.performed : []
-  const counted = [...file.runs.performed, ...ofSecond].filter(
-    ({ run }) => run.side === 'candidate' && run.isCounted && Object.keys(run.phases).length > 0,
-  )
-  const functions = counted.flatMap(({ phases }) =>
-    phases.flatMap((phase) => phase.functions ?? []),
-  )
-  // The counts of a resumed measurement may have been deleted with its traces.
-  const isWhole = functions.length > 0 && counted.every(({ phases }) => phases.length > 0)
-  if (source === undefined || uncountedBecause !== undefined || !isWhole) return undefined
-  return new ExecutedSource(source.candidate, functions).changed()
+  const executedBy = (side: SideName): ExecutedSource | undefined => {
+    const counted = [...file.runs.performed, ...ofSecond].filter(
+      ({ run }) => run.side === side && run.isCounted && Object.keys(run.phases).length > 0,
+    )
+    const functions = counted.flatMap(({ phases }) =>
+      phases.flatMap((phase) => phase.functions ?? []),
+    )
+    // The counts of a resumed measurement may have been deleted with its traces.
+    const isWhole = functions.length > 0 && counted.every(({ phases }) => phases.length > 0)
+    return isWhole ? new ExecutedSource(source[side], functions) : undefined
+  }
+  return executedBy('candidate')?.changed(executedBy('base'))
 }
 
 export async function whyUncountable(setup: CostSetup): Promise<Uncounted | undefined> {

@@ -26,3 +26,15 @@ export function optionalFeaturesOf({
   })
   return chosen.length === 0 ? undefined : Object.fromEntries(chosen)
 }
+
+/** A commit may remove a feature, or one of its values. */
+export function sharedFeaturesOf(
+  base: MemberProgram,
+  candidate: MemberProgram,
+): Features | undefined {
+  const ofCandidate = optionalFeaturesOf(candidate) ?? {}
+  const shared = Object.entries(optionalFeaturesOf(base) ?? {}).filter(
+    ([feature, value]) => ofCandidate[feature] === value,
+  )
+  return shared.length === 0 ? undefined : Object.fromEntries(shared)
+}

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  differsOutsideFunctions,
   ExecutedSource,
   editsOf,
   isCompiledSource,
+  isNamedAs,
+  isOtherSource,
 } from '../../../../analysis/metrics/cost/changed-code.ts'
 import { counted } from '../../../support/counted-functions.ts'
 
@@ -38,7 +41,7 @@ test('a function is changed by its code, and not by comments, spaces or a move',
   assert.deepEqual(
     edits.map(({ name, editedLines }) => [name, editedLines]),
     [
-      ['probe', [3, 4, 6]],
+      ['probe', [3, 4, 5]],
       ['seal', [8]],
     ],
   )
@@ -96,4 +99,86 @@ test('tests, and languages without counted lines, are left out', () => {
     'src/attest.c',
   ]
   assert.deepEqual(paths.filter(isCompiledSource), ['latest.go', 'src/attest.c'])
+})
+
+/** Each side is the lines of one function's body, and the numbers of those that ran. The body begins in line 2. */
+function unreachedAfter(base, candidate) {
+  const text = ([body]) => `func f() {\n${body.join('\n')}\n}`
+  const all = editsOf([{ path: 'a.go', base: text(base), candidate: text(candidate) }])
+  const executed = (side, [, lines]) =>
+    new ExecutedSource({ paths: new Set(['a.go']), edits: all[side] }, [
+      counted('p.f', 9, {}, { lines: { 'a.go': lines } }),
+    ])
+  return executed('candidate', candidate).changed(executed('base', base))[0].unreachedLines
+}
+
+test('a statement that was copied or moved into a branch that did not run is unreached', () => {
+  const base = [
+    ['if key {', 'seal()', '}', 'sort()'],
+    [2, 5],
+  ]
+  assert.deepEqual(
+    unreachedAfter(base, [
+      ['if key {', 'sort()', 'seal()', '}', 'sort()'],
+      [2, 6],
+    ]),
+    [3],
+  )
+  assert.deepEqual(unreachedAfter(base, [['if key {', 'sort()', 'seal()', '}'], [2]]), [3])
+})
+
+test('a removed statement is unreached unless the base ran it', () => {
+  const body = ['if key {', 'seal()', 'release()', '}']
+  const candidate = [['if key {', 'seal()', '}'], [2]]
+  assert.deepEqual(unreachedAfter([body, [2]], candidate), [4])
+  assert.equal(unreachedAfter([body, [2, 3, 4]], candidate), undefined)
+})
+
+test('a function is not mistaken for a namesake of another type', () => {
+  const cases = [
+    ['a.org/p.(*Node).Len', '(*Node).Len', true],
+    ['a.org/p.(*NodeList).Len', '(*Node).Len', false],
+    ['a.org/p.encode.func1', 'encode', true],
+    ['a.org/p.(*Encoder).encode', 'encode', false],
+    ['a.org/p.list.encode', 'encode', false],
+    ['foca::Foca<T,C>::new', 'Foca::new', true],
+    ['foca::wire::read', 'read', true],
+    ['foca::wire::Reader::read', 'read', false],
+    ['<a::B as c::D>::read', 'read', false],
+    ['swim::merge(Peer)', 'merge', true],
+  ]
+  assert.deepEqual(
+    cases.map(([name, edit]) => [name, edit, isNamedAs(name, { name: edit })]),
+    cases,
+  )
+  const source = { paths: new Set(), edits: [{ ...edits[0], name: 'Foca::new' }] }
+  assert.equal(new ExecutedSource(source, [counted('alloc::Vec<T>::new', 9)]).changed(), undefined)
+})
+
+test('of several changed functions that were inlined into one, only that with the hottest line has its cost', () => {
+  const executed = (line) => {
+    const main = counted(
+      'main',
+      9,
+      {},
+      { lines: { 'net.go': [2, 8, 12] }, file: '/tmp/x/tree/net.go', line },
+    )
+    return new ExecutedSource({ paths: new Set(['net.go']), edits }, [main]).editIn(main)?.name
+  }
+  assert.deepEqual([8, 12].map(executed), ['seal', undefined])
+})
+
+test('constants and dependencies are changes outside functions, and imports and documents are not', () => {
+  const base = 'import (\n"net"\n)\nconst size = 1\nfunc f() {\n}'
+  const differs = ([from, to]) =>
+    differsOutsideFunctions({ path: 'a.go', base, candidate: base.replace(from, to) })
+  const changes = [
+    ['= 1', '= 2'],
+    ['"net"', '"net"\n"time"'],
+    ['{\n', '{\ng()\n'],
+    ['= 1', '= 1 // One.'],
+  ]
+  assert.deepEqual(changes.map(differs), [true, false, false, false])
+  const paths = ['go.mod', 'a.py', 'a.go', 'README.md', '.github/ci.yml', 'tests/a.py']
+  assert.deepEqual(paths.filter(isOtherSource), ['go.mod', 'a.py'])
 })

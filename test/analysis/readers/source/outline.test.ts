@@ -86,3 +86,19 @@ test('lines lose their comments and spaces, also with CRLF, and keep their strin
 test('another language has no functions', () => {
   assert.deepEqual(outline('a.py', 'def f(): {}'), [])
 })
+
+test('a block that both branches of an #if open hides no function', () => {
+  const source = 'int f() {\n#if A\n if (a) {\n#else\n if (b) {\n#endif\n }\n}\nint g() {\n}'
+  assert.deepEqual(spans('a.c', source), ['f 1-8', 'g 9-10'])
+})
+
+test("braces and angles in a function's header do not end it", () => {
+  const source = `A::A() : x{1}, y{2} {
+  if (a) { b(); }
+}
+template <typename T, int N = 3> void f() { }
+std::function<void(int)> g() { }
+auto operator<(A a, A b) -> bool { }`
+  assert.deepEqual(spans('a.cc', source), ['A::A 1-3', 'f 4-4', 'g 5-5', 'operator< 6-6'])
+  assert.deepEqual(spans('a.zig', 'fn f() error{A}!void {\n g();\n}'), ['f 1-3'])
+})

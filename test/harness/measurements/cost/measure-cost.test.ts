@@ -8,6 +8,7 @@ import { parseNetworkCounters } from '../../../../harness/machine/network-counte
 import { usesValgrind } from '../../../../harness/measurements/bisect/bisect-cost.ts'
 import { readCost } from '../../../../harness/measurements/cost/cost-store.ts'
 import { aboveRest } from '../../../../harness/measurements/cost/measured-phase.ts'
+import { sharedFeaturesOf } from '../../../../harness/measurements/cost/second-profile.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -252,6 +253,26 @@ describe('the second profile', () => {
       false,
       undefined,
     ])
+  })
+
+  test('runs if the counts cannot show that the whole commit was reached', async () => {
+    const verdictWith = async (changes) => {
+      const options = changing(1)
+      const side = { ...options.setup.source.base, ...changes }
+      const setup = { source: { base: side, candidate: side } }
+      return (await scriptedCost(withFeatures(slower), { ...options, setup })).verdict
+    }
+    assert.equal(await verdictWith({ hasOtherChanges: true }), 'regression')
+    // No counted line is in the repository, as in a program without line numbers.
+    assert.equal(await verdictWith({ paths: new Set() }), 'regression')
+    assert.equal(await verdictWith({ edits: [] }), 'equivalent')
+  })
+
+  test('has only the features that both sides offer', () => {
+    const offering = (features) => ({ adapted: { adapter: { features } } })
+    const base = offering({ key: [true], size: [1, 9] })
+    assert.deepEqual(sharedFeaturesOf(base, offering({ key: [true], size: [1] })), { key: true })
+    assert.equal(sharedFeaturesOf(base, offering(undefined)), undefined)
   })
 
   test('says nothing of code that may have run in the uncounted phase', async () => {
