@@ -27,7 +27,7 @@ export type Edit = SourceFunction & {
   readonly removals?: readonly Removal[]
 }
 
-/** `line` is the place on this side, and `path` and `otherLines` are those of the other side. */
+/** `line` is the place on this side, and `otherLines` of `path` show whether the other side ran it. */
 type Removal = {
   readonly line: number
   readonly path: string
@@ -51,6 +51,10 @@ const INERT_FILE = /\.(?:md|rst)$|(?:^|\/)\./
 const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */
 const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
+/** The line after this is a block by itself. */
+const BRACELESS_BRANCH = /^\}?(?:(?:else)?(?:if|for|while)\(.*\)|else)$|(?:&&|\|\|)$/
+/** A place to which control can jump: a case, a label, or an arm of a match. */
+const LABEL = /^case.*:|^\w+:$|^default:|=>/
 
 export function isCompiledSource(path: string): boolean {
   return isOutlined(path) && !TEST_FILE.test(path)
@@ -95,9 +99,28 @@ function editOf(one: Omit<Edit, 'editedLines'>, other: typeof one): Edit {
   const removals = hunks.flatMap(({ at, removed, added }) => {
     const otherLines = linesIn(other, removed, STATEMENT).filter((line) => line > other.firstLine)
     if (otherLines.length === 0 || linesIn(one, added, STATEMENT).length > 0) return []
-    return [{ line: one.firstLine + at, path: other.path, otherLines }]
+    const proofs = otherLines.flatMap((line) => linesThrough(other, line))
+    return [{ line: one.firstLine + at, path: other.path, otherLines: proofs }]
   })
   return { ...one, editedLines: hunks.flatMap(({ added }) => linesIn(one, added, /./)), removals }
+}
+
+/**
+ * A line, and the later statements of its block, which can be reached only through it. An inlined call has no instructions in
+ * its own line, so they stand in for it.
+ */
+function linesThrough({ firstLine, lines }: SourceFunction, line: number): number[] {
+  const [previous = '', ...following] = lines.slice(line - firstLine - 1)
+  const through = [line]
+  if (BRACELESS_BRANCH.test(previous)) return through
+  let depth = 0
+  for (const [index, text] of following.entries()) {
+    if (depth === 0 && (text.startsWith('}') || LABEL.test(text))) break
+    depth += text.split('{').length - text.split('}').length
+    if (depth < 0) break
+    if (index > 0 && STATEMENT.test(text)) through.push(line + index)
+  }
+  return through
 }
 
 /** Relates the functions that one side has executed to its source. */
@@ -166,7 +189,9 @@ export class ExecutedSource {
       const ran = lines.some((_, index) => executed.has(firstLine + index))
       const added = editedLines.filter(
         (one) =>
-          one > firstLine && !executed.has(one) && STATEMENT.test(lines[one - firstLine] ?? ''),
+          one > firstLine &&
+          STATEMENT.test(lines[one - firstLine] ?? '') &&
+          !linesThrough(edit, one).some((proof) => executed.has(proof)),
       )
       const removed = removals.filter((one) => other?.hasLines && !other.#hasRun(one))
       const unreachedLines = [...added, ...removed.map((one) => one.line)].sort((a, b) => a - b)

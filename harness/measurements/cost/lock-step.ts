@@ -89,26 +89,31 @@ export class LockStep {
 
   /**
    * Returns whether the member has gossiped every delivered change. If it has not, it may be asleep under a lock, so it is
-   * pinged again whenever it has run. Pings by the clock would add work that depends on the machine.
+   * pinged again whenever it has run. Pings by the clock would add work that depends on the machine. It may also have woken
+   * just after the last ping, so it gets one more before it is given up.
    */
   async drain(): Promise<boolean> {
     let progress = { unechoed: Number.POSITIVE_INFINITY, atMs: 0, blockedS: 0 }
+    let isLastPing = false
     for (;;) {
       this.#peers.drain(true)
       await this.require(({ isDraining }) => isDraining, 'did not answer every probe')
       const { unechoed = 0 } = (await this.status()).outstanding ?? {}
       if (unechoed === 0) return true
-      if (unechoed < progress.unechoed)
+      if (unechoed < progress.unechoed) {
         progress = { unechoed, atMs: performance.now(), blockedS: this.blockedS }
+        isLastPing = !this.#echoes
+      }
+      if (isLastPing) break
       this.blockedS += this.#restedS
       this.#restedS = 0
       const { usedS } = this.#meter.activity()
       const isOwing = (): boolean => this.#meter.activity().usedS === usedS
-      this.#echoes &&=
-        performance.now() < progress.atMs + ECHO_MS &&
-        (await this.wait({ isOwing, patienceMs: ECHO_MS }))
-      if (!this.#echoes) break
+      isLastPing =
+        performance.now() >= progress.atMs + ECHO_MS ||
+        !(await this.wait({ isOwing, patienceMs: ECHO_MS }))
     }
+    this.#echoes = false
     this.blockedS = progress.blockedS
     this.#peers.pace({ kind: 'give-up' })
     return false

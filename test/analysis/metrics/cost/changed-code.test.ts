@@ -182,3 +182,12 @@ test('constants and dependencies are changes outside functions, and imports and 
   const paths = ['go.mod', 'a.py', 'a.go', 'README.md', '.github/ci.yml', 'tests/a.py']
   assert.deepEqual(paths.filter(isOtherSource), ['go.mod', 'a.py'])
 })
+
+test('an inlined call has run if a later statement of its block has', () => {
+  const unreachedIn = (body, ran) =>
+    unreachedAfter([body.filter((line) => line !== 'added()'), ran], [body, ran])
+  assert.equal(unreachedIn(['added()', 'if key {', 'seal()', '}'], [4]), undefined)
+  assert.deepEqual(unreachedIn(['if key {', 'added()', '} else {', 'seal()', '}'], [5]), [3])
+  assert.deepEqual(unreachedIn(['case 1:', 'added()', 'case 2:', 'seal()'], [5]), [3])
+  assert.deepEqual(unreachedIn(['if (key)', 'added()', 'seal()'], [4]), [3])
+})

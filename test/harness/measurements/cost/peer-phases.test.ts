@@ -37,10 +37,13 @@ function clusterWith(traits = {}) {
   const apply = (update) => {
     const { member, status, incarnation, key } = update
     if (key !== undefined) return key === traits.drops || received.add(key)
-    if (member === MEMBER)
-      return (
-        traits.neverRefutes || queue.push({ member, status: 'alive', incarnation: incarnation + 1 })
-      )
+    if (member === MEMBER) {
+      const refute = () => {
+        used.usedS += 1e-5
+        queue.push({ member, status: 'alive', incarnation: incarnation + 1 })
+      }
+      return traits.neverRefutes || setTimeout(refute, traits.refuteMs ?? 0)
+    }
     if (
       known.get(member)?.status === status ||
       (status === 'alive' ? traits.ignoresJoins : traits.keepsPeers)
@@ -188,6 +191,13 @@ test('sleeping is blocking, however long each sleep is, and waiting for a CPU is
 
 test('a member that gossips nothing is waited for once, which is not blocking', async () => {
   assert.ok((await perform('turnover', { neverGossips: true })).totals.blockedS < 0.05)
+})
+
+test('a member that sleeps before it refutes has done all the work, whenever it wakes', async () => {
+  const done = []
+  for (const refuteMs of [25, 35, 45, 55, 65, 200])
+    done.push((await perform('suspicion', { refuteMs })).done)
+  assert.deepEqual(done, [1, 1, 1, 1, 1, 1])
 })
 
 test('a goroutine is a leak only if it outlasts the timeouts', async () => {
