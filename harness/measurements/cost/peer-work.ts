@@ -27,16 +27,16 @@ export function usualPeers(format: FormatName): number {
 /** Valgrind counts some 70 million instructions a second, so only a part of the cluster joins or is replaced. */
 export function peerWork(format: FormatName, peers: number): PeerWork {
   if (format === 'dskit') return ringWork(peers)
+  // foca searches a shuffled list for each peer, so only a sum over most of them is the same in every run.
   const isFoca = format.startsWith('foca')
   const joins = Math.round(0.25 * peers)
   return {
     initialPeers: peers - joins,
     joins,
     // In foca, a state sync is a single datagram.
-    syncs: isFoca ? 24 : 3,
+    syncs: isFoca ? 60 : 3,
     steadyUpdates: 4,
-    burstUpdates: 60,
-    // foca searches a shuffled list for each peer, so only a sum over most of them is the same in every run.
+    burstUpdates: isFoca ? 500 : 60,
     suspectedPeers: isFoca ? peers : Math.min(40, Math.round(peers / 2)),
     relays: 20,
     refutations: isFoca ? 48 : 12,
