@@ -27,6 +27,7 @@ describe('the flags of flamegraph', () => {
       backend: undefined,
       durationMs: 10_000,
       frequencyHz: undefined,
+      isMemory: false,
       isOffCpu: false,
       hasControl: true,
       resultsDir: 'results',
