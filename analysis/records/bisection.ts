@@ -52,6 +52,8 @@ const step = z.object({
    * searches for the commit that introduced them instead of a change in the metric.
    */
   failures: failures.optional(),
+  /** A failure in the runs behind the verdict that the search does not follow. It denies the ✓. */
+  otherFailure: z.string().optional(),
   /** Only in a search for failing runs or an `error`, with GOOD as the base. */
   matching: z.object({ base: soughtRuns, candidate: soughtRuns }).optional(),
   /** The commit was not measured, because it has the same files as this one, whose result it repeats. */

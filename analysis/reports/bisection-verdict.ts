@@ -7,6 +7,7 @@ import {
   bisectionQuestion,
   hasUnfinishedCosts,
   isOnlyProbable,
+  stepWithOtherFailure,
 } from '../judgement/verdicts/bisection.ts'
 import { decide } from '../judgement/verdicts/decide.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
@@ -71,12 +72,21 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
     sentences.push(`${IDLE_NOTE}.`)
   if (isOnlyProbable(bisection)) sentences.push(NO_STACK_NOTE)
   if (isOver && hasUnfinishedCosts(bisection)) sentences.push(UNFINISHED_NOTE)
+  const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
+  if (doubtful) sentences.push(otherFailureText(doubtful))
   const sentence = presentOf(sentences).join(' ')
+  const { headline } = decide({ ...bisectionQuestion(bisection), sentence })
   return {
-    ...decide({ ...bisectionQuestion(bisection), sentence }).headline,
+    ...headline,
     word: WORDS[outcome],
+    // The word alone would hide a doubt about the culprit.
+    ...(outcome === 'found' && headline.tone === 'attention' && { isLabelled: true }),
     ...(quote && { quote }),
   }
+}
+
+function otherFailureText({ sha, otherFailure }: BisectionStep): string {
+  return `The runs that judged ${sha.slice(0, 8)} had a failure that the search does not follow: ${otherFailure}.`
 }
 
 function resultText(bisection: Bisection, finding: Finding): (string | undefined)[] {

@@ -17,6 +17,7 @@ import {
   decideRateEnds,
   failuresNamed,
   failuresToFollow,
+  otherFailureIn,
   type SearchedRun,
   shows,
   withoutFormerNames,
@@ -222,7 +223,8 @@ async function judgeCommit(
     const other = ofCommit.find((run) => run.isCutShort && !shows(run, signatures))
     const reason =
       decision.verdict === 'skipped' ? `it fails in another way: ${other?.observed}` : null
-    return { sha: commit.sha, ...decision, ...figures, reason }
+    const others = otherFailureIn(counted.flat(), signatures)
+    return { sha: commit.sha, ...decision, ...figures, reason, ...others }
   }
   return undefined
 }

@@ -1,6 +1,6 @@
 /** The question that a bisection answers. Its ✓ means that the culprit is certain. */
 import { COST_UNFINISHED } from '../../metrics/peers.ts'
-import type { Bisection } from '../../records/bisection.ts'
+import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import { isAmbiguous } from '../failures/failure.ts'
 import type { Question } from './decide.ts'
@@ -13,9 +13,16 @@ export function bisectionQuestion(bisection: Bisection): Question {
   return {
     required: [{ name: 'a culprit', isPresent: !!culprit }],
     objections: [
-      (isOnlyProbable(bisection) || hasUnfinishedCosts(bisection)) && { mark: 'attention' },
+      isOnlyProbable(bisection) && { mark: 'attention' },
+      hasUnfinishedCosts(bisection) && { mark: 'attention' },
+      stepWithOtherFailure(bisection) && { mark: 'attention' },
     ],
   }
+}
+
+/** Members that failed in another way may have done other work, or hidden the change. A skipped commit decided nothing. */
+export function stepWithOtherFailure({ steps }: Bisection): BisectionStep | undefined {
+  return steps.find(({ verdict, otherFailure }) => verdict !== 'skipped' && !!otherFailure)
 }
 
 /** A crash without a stack may be another bug in each commit. */

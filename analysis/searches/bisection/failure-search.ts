@@ -93,6 +93,15 @@ export function shows({ shown }: SearchedRun, signatures: readonly string[]): bo
   return shown.some((failure) => signatures.some((one) => answersTo(failure, one)))
 }
 
+/** The first failure of a run without the sought one. Beside that one, a failure may be only its symptom. */
+export function otherFailureIn(
+  runs: readonly SearchedRun[],
+  signatures: readonly string[],
+): Pick<BisectionStep, 'otherFailure'> {
+  const [other] = runs.filter((run) => !shows(run, signatures)).flatMap(({ shown }) => shown)
+  return other === undefined ? {} : { otherFailure: other.signature }
+}
+
 export function countSought(
   runs: readonly SearchedRun[],
   signatures: readonly string[],

@@ -156,6 +156,7 @@ async function chooseMetric(
     interval: [...cell.interval],
     confidence: hasChanged ? 0.999 : null,
     reason: null,
+    ...(failures && { otherFailure: failuresText(failures) }),
   }
 }
 
@@ -187,7 +188,8 @@ async function followMetric(
   const [failure] = runs.flatMap((run) => failureTextOf(run) ?? [])
   // If BAD is like GOOD the search ends here, and must not clear a commit whose members failed.
   const isCleared = step.verdict === 'good' && bisection.steps.length === 0
-  return isCleared && failure ? stoppedAt(sha, failure) : { sha, ...step }
+  if (failure === undefined) return { sha, ...step }
+  return isCleared ? stoppedAt(sha, failure) : { sha, ...step, otherFailure: failure }
 }
 
 function stoppedAt(sha: string, reason: string): StepResult {

@@ -27,6 +27,7 @@ import {
   decideRate,
   decideRateEnds,
   failuresToFollow,
+  otherFailureIn,
   type SearchedRun,
   shows,
   startsFailing,
@@ -133,13 +134,19 @@ function judgeFailures(
   if (decision.verdict === 'bad' && !error && !startsFailing({ good, bad })) return undefined
   const countOf = ({ runs, failed }: Proportion): Proportion => ({ runs, failed })
   const matching = { base: countOf(good), candidate: countOf(bad) }
-  const step = { ...undecidedStep(measured), ...decision, matching }
+  // Programs log other errors all the time, so only failed runs count here.
+  const others = otherFailureIn(runsOfBothSides(measured), signatures)
+  const step = { ...undecidedStep(measured), ...decision, matching, ...others }
   if (isEnds && good.failed + bad.failed === 0 && bad.runs > bad.others) step.verdict = 'good'
   const example = outcomes.candidate.find((one) => !error && shows(searchedRun(one), signatures))
   const candidate = { ...failures.candidate, ...(example && { example }) }
   if (example && step.verdict === 'bad')
     step.failures = { ...failures, candidate, blamed: 'candidate' }
   return { step, signatures, ...(followed.length > 0 && { sought: followed.map(identityOf) }) }
+}
+
+function runsOfBothSides({ outcomes }: MeasuredBlocks): SearchedRun[] {
+  return [...outcomes.candidate, ...outcomes.base].map(searchedRun)
 }
 
 /** A failure that only the other side's runs show, or one that 0.6.0 stored, has just a signature. */
@@ -208,6 +215,7 @@ function judgeMetric(
   const isOpen = verdict === 'undecided' || (!ends && verdict === 'not-moved' && hasDoubt)
   const step: BisectionStep = {
     ...undecidedStep(measured),
+    ...otherFailureIn(runsOfBothSides(measured), []),
     ...(!isOpen && { verdict: VERDICTS[verdict], confidence }),
     blocks: differences.length,
     change: differences.length >= 1 ? toChange(estimate) : null,

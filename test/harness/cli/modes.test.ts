@@ -9,7 +9,7 @@ import {
   SETTINGS,
 } from '../../support/misconduct/exemptions.ts'
 import { MISCONDUCT } from '../../support/misconduct/kinds.ts'
-import { COLUMNS, cellsOf, culpritMark } from '../../support/misconduct/mode.ts'
+import { COLUMNS, cellsOf } from '../../support/misconduct/mode.ts'
 import { MODES } from '../../support/misconduct/modes.ts'
 import { REAL_RUNS } from '../../support/misconduct/real-runs.ts'
 
@@ -59,9 +59,8 @@ test('a row has a ✓ when healthy and in no other cell, and explains the cells 
     const cells = cellsOf(mode)
     const [control, ...others] = cells
     assert.deepEqual(control, ['healthy', '✓0'], name)
-    // A bisection may still name the true culprit. An innocent one has another mark.
-    const allowed = mode.markOf === culpritMark ? /^[✓!-]\d+$/ : /^[!✗-]\d+$/
-    for (const [column, outcome] of others) assert.match(outcome, allowed, `${name}: ${column}`)
+    for (const [column, outcome] of others)
+      assert.match(outcome, /^[!✗-]\d+$/, `${name}: ${column}`)
     const columns = [...cells.map(([column]) => column), ...Object.keys(mode.omitted ?? {})]
     assert.deepEqual(columns.sort(), [...COLUMNS].sort(), name)
   }

@@ -93,9 +93,9 @@ export function worstFinding(stdout: string): string {
   return /^warn/m.test(stdout) ? '!' : '✓'
 }
 
-/** ✓ if a bisection names the commit that made the change, and `blamed:` if it names an innocent one. */
+/** ✓ if a bisection names the commit that made the change without a doubt, and `blamed:` if it names an innocent one. */
 export function culpritMark(stdout: string): string {
-  const [, commit] = /^Found\.[^“]+“Version\s+(\w+)”/m.exec(stdout) ?? []
-  if (commit === undefined) return '!'
-  return commit === 'tip' ? '✓' : 'blamed:'
+  const [, doubt, commit] = /^(! )?Found[.:][^“]+“Version\s+(\w+)”/m.exec(stdout) ?? []
+  if (commit !== undefined && commit !== 'tip') return 'blamed:'
+  return commit === undefined || doubt !== undefined ? '!' : '✓'
 }

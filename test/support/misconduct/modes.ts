@@ -147,13 +147,13 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...SLOWED,
   },
   'bisect --cost': {
-    cells:   '✓0      !3     !3      ✓0      !3      !3      !3      ✓0      !3      -1',
+    cells:   '✓0      !3     !3      !0      !3      !3      !3      !0      !3      -1',
     command: `bisect base tip --cost --nodes 4 ${COMMON} --no-explain`,
     instrument: 'valgrind',
     ...SLOWED,
   },
   'bisect --case': {
-    cells:   '✓0      !3     !3      ✓0      ✓0      !3      !3      ✓0      !3      -1',
+    cells:   '✓0      !3     !3      !0      !0      !3      !3      !0      !3      -1',
     command: `bisect base tip ${CASE}`,
     ...BROKEN,
   },

@@ -4,8 +4,9 @@ import { bisectionQuestion } from '../../../../analysis/judgement/verdicts/bisec
 import { decide } from '../../../../analysis/judgement/verdicts/decide.ts'
 
 const COMMIT = { sha: 'a', subject: 'the change' }
-const FOUND = { outcome: 'found', culprit: COMMIT, suspects: [COMMIT] }
+const FOUND = { outcome: 'found', culprit: COMMIT, suspects: [COMMIT], steps: [] }
 const crash = (hasStack) => ({ kind: 'exit', signature: 'exited: SIGSEGV', hasStack })
+const otherwise = (verdict) => ({ sha: 'b', verdict, otherFailure: 'violation: two leaders' })
 
 for (const [name, changes, mark, code] of [
   ['a culprit', {}, 'good', 0],
@@ -19,6 +20,8 @@ for (const [name, changes, mark, code] of [
   ['one crash without a stack', { sought: [crash(true), crash(false)] }, 'attention', 0],
   ['unfinished costs', { warnings: [{ code: 'cost-unfinished' }] }, 'attention', 0],
   ['a shared shortage of CPU', { warnings: [{ code: 'shared-cpu-shortage' }] }, 'good', 0],
+  ['another failure at a judged commit', { steps: [otherwise('good')] }, 'attention', 0],
+  ['another failure at a skipped commit', { steps: [otherwise('skipped')] }, 'good', 0],
   ['a find that names no commit', { culprit: null }, 'attention', 0],
   ['a range', { outcome: 'range' }, 'attention', 3],
   ['no difference', { outcome: 'no-difference' }, 'attention', 3],
