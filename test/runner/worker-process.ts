@@ -1,13 +1,16 @@
 /** Starts a worker, gives it test files, and turns a crash or a hang into a failed result. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { setPriority } from 'node:os'
+import { getPriority, setPriority } from 'node:os'
 import { resolve } from 'node:path'
 import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
-/** Several times the longest test. A test that hangs fails, and the others still run. */
-const TEST_MS_MAX = 300_000
+/**
+ * Several times the longest test. A test that hangs fails, and the others still run. A suite that was started at a low
+ * priority may get only a tenth of a core.
+ */
+const TEST_MS_MAX = getPriority() > 0 ? 3_000_000 : 300_000
 /** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
 const EXIT_MS_MAX = 90_000
 /** Unit tests only compute, so they use the CPU time that tests with real timeouts leave. */
