@@ -205,6 +205,7 @@ async function besideSimulated(subject: string): Promise<void> {
         const datagrams =
           bytesOf(ofLasting, ['udp']) / lasting.size + bytesOf(all, ['udp']) / members
         series.push({ atS, cpuS: 0, sent, received, datagrams })
+        if (atS % 10 === 0) console.error(`simulated until ${atS} s of ${windowS} s`)
       }
     },
   }

@@ -69,32 +69,39 @@ var (
 	backlogs = map[route]backlog{}
 	// In order of time, then of scheduling. Go runs timers with equal times in any order.
 	tasks []task
-	alarm *time.Timer
+	// When the pending timers fire, the latest first.
+	alarms []time.Time
 )
-
-func startScheduler() {
-	alarm = time.NewTimer(0)
-	go func() {
-		for range alarm.C {
-			world.Lock()
-			for len(tasks) > 0 && !tasks[0].at.After(time.Now()) {
-				next := tasks[0]
-				tasks = tasks[1:]
-				next.run()
-			}
-			if len(tasks) > 0 {
-				alarm.Reset(time.Until(tasks[0].at))
-			}
-			world.Unlock()
-		}
-	}()
-}
 
 func schedule(at time.Time, run func()) {
 	index := sort.Search(len(tasks), func(i int) bool { return tasks[i].at.After(at) })
 	tasks = slices.Insert(tasks, index, task{at, run})
-	if index == 0 {
-		alarm.Reset(time.Until(at))
+	wakeBy(at)
+}
+
+// Each alarm has a new timer. Resetting a pending one makes Go rebuild its heap, which holds the timers of all members.
+func wakeBy(at time.Time) {
+	if len(alarms) > 0 && !alarms[len(alarms)-1].After(at) {
+		return
+	}
+	alarms = append(alarms, at)
+	time.AfterFunc(time.Until(at), runDueTasks)
+}
+
+func runDueTasks() {
+	world.Lock()
+	defer world.Unlock()
+	now := time.Now()
+	for len(alarms) > 0 && !alarms[len(alarms)-1].After(now) {
+		alarms = alarms[:len(alarms)-1]
+	}
+	for len(tasks) > 0 && !tasks[0].at.After(now) {
+		next := tasks[0]
+		tasks = tasks[1:]
+		next.run()
+	}
+	if len(tasks) > 0 {
+		wakeBy(tasks[0].at)
 	}
 }
 

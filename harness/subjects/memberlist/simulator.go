@@ -74,7 +74,6 @@ func main() {
 // Time passes only while this goroutine sleeps, not while it reads stdin.
 func serve(*testing.T) {
 	printed = make(chan struct{}, 1)
-	startScheduler()
 	for input := json.NewDecoder(os.Stdin); ; {
 		var next command
 		if input.Decode(&next) != nil {
@@ -92,6 +91,11 @@ func serve(*testing.T) {
 }
 
 func perform(c command) (event, error) {
+	// Under load, a heap that may only double spends two thirds of the CPU time on garbage collection.
+	if c.SpareBytes > 0 {
+		debug.SetMemoryLimit(debug.SetMemoryLimit(-1) + c.SpareBytes)
+		debug.SetGCPercent(400)
+	}
 	switch c.Command {
 	case "describe":
 		config, err := configOf(c)
@@ -118,11 +122,6 @@ func perform(c command) (event, error) {
 	defer lock()()
 	switch c.Command {
 	case "publish":
-		// Under load, a heap that may only double spends two thirds of the CPU time on garbage collection.
-		if c.SpareBytes > 0 {
-			debug.SetMemoryLimit(debug.SetMemoryLimit(-1) + c.SpareBytes)
-			debug.SetGCPercent(400)
-		}
 		p := hosts[c.Member].process
 		p.whenRunning(func() { check(p.updates.publish([]byte(c.Payload))) })
 	case "exercise":

@@ -64,6 +64,7 @@ export class SimulatorCluster implements Cluster {
   readonly #identities = new IdentityViews()
   readonly #incarnations = new Incarnations()
   #isFormed = false
+  #hasSpareMemory = false
   #published = 0
   #faultCount = 0
 
@@ -154,8 +155,7 @@ export class SimulatorCluster implements Cluster {
   }
 
   publish(member: string, payload: string): boolean {
-    const { simulator, nodes } = this.#options
-    const spare = this.#published === 0 && { spareBytes: spareBytes(simulator.memoryBytes(nodes)) }
+    const spare = this.#grantSpareMemory()
     this.#published += 1
     // An error can be ignored here, because the next command fails with the same error.
     this.#simulator.send({ command: 'publish', member, payload, ...spare }).catch(() => {})
@@ -275,7 +275,16 @@ export class SimulatorCluster implements Cluster {
       seeds,
       key: key?.base64,
       advertise,
+      ...this.#grantSpareMemory(),
     })
+  }
+
+  /** Updates and new members outgrow the memory of an idle cluster. The first of them raises the simulator's limit. */
+  #grantSpareMemory(): { readonly spareBytes?: number } {
+    if (this.#hasSpareMemory) return {}
+    this.#hasSpareMemory = true
+    const { simulator, nodes } = this.#options
+    return { spareBytes: spareBytes(simulator.memoryBytes(nodes)) }
   }
 
   async until(...wait: Parameters<SimulatorClock['until']>): Promise<boolean> {
