@@ -4,7 +4,7 @@
  *
  *     run       `run -d 5s`; 1 minute
  *     trace     `trace-syscalls`; 1 minute
- *     probes    as many probes as in 20 default runs, from 20 agents, beside the C echo; 5 minutes
+ *     probes    as many probes as in 20 default runs, from 20 agents, both checkouts and the C echo at once; 3 minutes
  *     early     the first five seconds after the shortest warm-up, in this checkout; 40 seconds
  *     explain   `explain` on ten lines
  *     compare   a first comparison
@@ -62,12 +62,18 @@ function buildRelease(): string {
 }
 
 type Figures = Record<string, number>
-type Measure = { rounds: number; isAlone?: true; of(cli: string): Promise<Figures> }
+type Measure = {
+  rounds: number
+  /** Only this checkout runs, or both run at the same time. Otherwise they take turns. */
+  mode?: 'alone' | 'at-once'
+  of(cli: string): Promise<Figures>
+}
 
 const PROBES = values.quick ? { nodes: 4, seconds: 6 } : { nodes: 20, seconds: 120 }
 const EARLY_S = 5
-/** The C probers start when the agents have, and end before they stop. */
-const C_MARGIN_S = values.quick ? 1 : 20
+/** Samples begin when the agents of both checkouts have started, and end before those of either one stop. */
+const MARGIN_S = values.quick ? 1 : 15
+const C_START_S = values.quick ? 1 : 45
 
 function rttFigures(name: string, rttS: number[]): Figures {
   return {
@@ -79,10 +85,11 @@ function rttFigures(name: string, rttS: number[]): Figures {
 }
 
 async function echoInC(): Promise<number[]> {
-  const program = await compileCProgram(folder.path)
+  await using own = await temporaryFolder()
+  const program = await compileCProgram(own.path)
   const probers = Array.from({ length: PROBES.nodes }, async () => {
-    await sleep((C_MARGIN_S + Math.random()) * 1000)
-    return await probeInC(program, 1000, PROBES.seconds - C_MARGIN_S)
+    await sleep((C_START_S + Math.random()) * 1000)
+    return await probeInC(program, 1000, PROBES.seconds - MARGIN_S)
   })
   return (await Promise.all(probers)).flat()
 }
@@ -105,18 +112,21 @@ const MEASURES: Record<string, Measure> = {
       return { 'trace-syscalls: seconds beyond the 10 s until the exit': exitS - 10 }
     },
   },
-  // Each agent probes and is probed once a second, as in a default run.
+  // Each agent probes and is probed once a second, as in a default run. The machine's own latency drifts
+  // by a fifth within minutes, so taking turns would compare two machines.
   probes: {
     rounds: 1,
+    mode: 'at-once',
     async of(cli) {
+      const timing = ['--warmup', `${MARGIN_S}s`, '--duration', `${PROBES.seconds + MARGIN_S}s`]
       const [{ record, probes, collections, probesInCollections }, inC] = await Promise.all([
-        run(cli, '--nodes', `${PROBES.nodes}`, '--duration', `${PROBES.seconds}s`),
+        run(cli, '--nodes', `${PROBES.nodes}`, ...timing),
         echoInC(),
       ])
       return {
         ...rttFigures(
           'agents',
-          probes.map(({ rttS }) => rttS),
+          probes.filter(({ sentAtS }) => sentAtS < PROBES.seconds).map(({ rttS }) => rttS),
         ),
         ...rttFigures('C echo meanwhile', inC),
         'garbage collections': collections,
@@ -129,7 +139,7 @@ const MEASURES: Record<string, Measure> = {
   // A longer run would have a longer warm-up, and a baseline that extends it.
   early: {
     rounds: 2,
-    isAlone: true,
+    mode: 'alone',
     async of(cli) {
       const { probes } = await run(cli, '--duration', '15s', '--warmup', '500ms', '--no-bare-rtt')
       const p50Of = (isEarly: boolean) =>
@@ -150,7 +160,7 @@ const MEASURES: Record<string, Measure> = {
   },
   defaults: {
     rounds: 1,
-    isAlone: true,
+    mode: 'alone',
     async of(cli) {
       const runs = []
       while (runs.length < (values.quick ? 1 : 20)) runs.push(await run(cli))
@@ -172,13 +182,20 @@ const cliOf = (checkout: string) => join(checkout, 'dist/harness/cli/main.js')
 for (const measure of rows.flatMap((row) => MEASURES[row] ?? [])) {
   const here: Figures[] = []
   const there: Figures[] = []
-  const sides = [[root, here] as const, ...(measure.isAlone ? [] : [[other, there] as const])]
+  const sides = [
+    [root, here] as const,
+    ...(measure.mode === 'alone' ? [] : [[other, there] as const]),
+  ]
   for (
     let round = 0;
     round < Number(values.rounds ?? (values.quick ? 1 : measure.rounds));
     round++
   ) {
-    for (const [checkout, results] of sides) results.push(await measure.of(cliOf(checkout)))
+    const measurements = sides.map(([checkout, results]) => async () => {
+      results.push(await measure.of(cliOf(checkout)))
+    })
+    if (measure.mode === 'at-once') await Promise.all(measurements.map((take) => take()))
+    else for (const take of measurements) await take()
     sides.reverse()
   }
   const table = Object.keys(here[0]).map((metric) => ({
