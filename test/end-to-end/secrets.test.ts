@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { compileCache } from '../../harness/machine/files/user-cache.ts'
 import { cli } from '../support/cli.ts'
 import { loadCommands } from '../support/command-surface.ts'
 import { networkMissing } from '../support/network-missing.ts'
@@ -128,7 +129,8 @@ describe('planted secrets', { concurrency: 2, skip: await networkMissing() }, ()
           cwd: repository.path,
           environment: {
             XDG_CACHE_HOME: join(folder.path, 'cache'),
-            NODE_DISABLE_COMPILE_CACHE: '1',
+            // Compiled code is large and has no arguments in it, so it stays outside the folder that is searched.
+            NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? compileCache(),
             TMPDIR: temporary,
             SWIMBENCH_CPU_CHECK: 'off',
             COLUMNS: '1000',
