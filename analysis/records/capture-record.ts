@@ -22,7 +22,7 @@ const CAPTURE_SCHEMA_VERSION = 1
 /** A value measured without and with the tool; null if unavailable. */
 const pair = z.object({ control: z.number().nullable(), watched: z.number().nullable() })
 
-/** Tool overhead, relative to an equally long control period just before the capture. */
+/** Tool overhead, relative to a control period just before the capture, which may be shorter. */
 const cost = z.object({
   durationS: pair,
   /** CPU use of the process, where 1 is one busy core. */

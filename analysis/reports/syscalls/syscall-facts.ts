@@ -82,8 +82,16 @@ export function overheadFacts({ cost, tool }: SyscallFindings): Block | undefine
   return factsOf([
     [`RTT p50 ${under}`, changeText(cost.rttP50S, formatDuration) ?? 'unknown'],
     [`CPU use ${under}`, changeText(cost.cpuCores, formatPercent) ?? 'unknown'],
+    ['Baseline', baselineText(cost)],
     ['RTT source', cost.rttSource ?? ''],
   ])
+}
+
+/** The baseline is usually shorter than the capture, so the ratios are only as good as it is. */
+function baselineText({ durationS, rttSamples }: CaptureCost): string {
+  if (durationS.control === null) return ''
+  const samples = rttSamples.control === null ? '' : `, ${plural(rttSamples.control, 'RTT sample')}`
+  return `${formatDuration(durationS.control)}${samples}`
 }
 
 /** The lines of the tracer's output by kind, which add up to all lines. */

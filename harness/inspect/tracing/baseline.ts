@@ -21,31 +21,48 @@ export type Control = {
   readonly rtt?: CallTiming | undefined
 }
 
+/** What the user asked of the capture. */
+type BaselinePlan = {
+  readonly durationMs: number
+  readonly probeIntervalMs?: number | undefined
+}
+
 const CONTROL_NAME = 'control.txt'
-/** CPU time is read in nanoseconds, so two cycles of a member that probes once a second are enough for it. */
-const CPU_MS = 2000
+const MS_MIN = 2000
+/** CPU time is read in nanoseconds, so a few cycles are enough for it. */
+const CPU_CYCLES = 2
 /** The median RTT of this many cycles is within about a tenth. */
 const CYCLES = 30
-/** A median's interval needs six samples, which takes a member with the usual interval this long. */
-const RTT_MS_MAX = 6000
+/** More than this is spent only to get `CYCLES_MIN`. */
+const RTT_MS_USUAL = 6000
+/** A median needs six samples, and the first and the last cycle of a period may be incomplete. */
+const CYCLES_MIN = 8
+/** The interval of most implementations. */
+const INTERVAL_MS_ASSUMED = 1000
+/** A user who asks for a long capture may have a process that seldom works, which a short baseline would miss. */
+const SHARE_OF_CAPTURE = 1 / 5
 
 /** How long the baseline takes at most. `timesCalls`: a tracer reads the RTTs of a process that reports none. */
 export function baselineMs(
   { probes, cluster }: Pick<Target, 'probes' | 'cluster'>,
   timesCalls: boolean,
+  { durationMs, probeIntervalMs }: BaselinePlan,
 ): number {
   const hasRtts = timesCalls || (probes !== undefined && cluster?.peers === undefined)
-  if (!hasRtts) return CPU_MS
-  const rttMs = CYCLES * (cluster?.probeIntervalMs ?? Number.POSITIVE_INFINITY)
-  return Math.max(CPU_MS, Math.min(RTT_MS_MAX, rttMs))
+  const intervalMs = cluster?.probeIntervalMs ?? probeIntervalMs ?? INTERVAL_MS_ASSUMED
+  const neededMs = hasRtts
+    ? Math.max(CYCLES_MIN * intervalMs, Math.min(RTT_MS_USUAL, CYCLES * intervalMs))
+    : CPU_CYCLES * intervalMs
+  return Math.max(MS_MIN, neededMs, SHARE_OF_CAPTURE * durationMs)
 }
 
 export async function measureControl(
   capture: Capturing,
   target: Target,
   tool: ToolName,
-  signal: AbortSignal,
+  plan: BaselinePlan & { readonly signal: AbortSignal },
 ): Promise<Control> {
+  const { signal } = plan
   const capturePath = join(capture.folders.traces, CONTROL_NAME)
   const needsBpftrace = target.agent === undefined && tool === 'strace'
   const options = { pids: [target.pid], calls: NETWORK_CALLS, capturePath, signal }
@@ -54,7 +71,8 @@ export async function measureControl(
     needsBpftrace && (await bpftrace.availability(thisMachine())).ok
       ? await bpftrace.attach(options).catch(() => undefined)
       : undefined
-  const usage = await capture.measureBaseline(target, baselineMs(target, attachment !== undefined))
+  const msMax = baselineMs(target, attachment !== undefined, plan)
+  const usage = await capture.measureBaseline(target, msMax)
   if (attachment === undefined) return { usage }
   await attachment.stop()
   const { report } = await analyzeFiles([capturePath])

@@ -125,7 +125,7 @@ async function trace(
   await capture.warmUp(target, target.program?.isOurs === false ? undefined : OWN_WARM_UP_MS)
   const control =
     hasControl && !target.faults?.hasScenario
-      ? await measureControl(capture, target, preferredTool.tool.name, signal)
+      ? await measureControl(capture, target, preferredTool.tool.name, options)
       : undefined
   const threadNames = new Map<number, string>()
   const noteThreads = (): void => {

@@ -43,6 +43,14 @@ describe('the document of captured system calls', () => {
     assert.match(warningsIn(document).join('\n'), /^strace stops the process twice/m)
   })
 
+  test('says how short the baseline of its overhead was', () => {
+    const capture = sampleCapture()
+    const durationS = { control: 2, watched: 10 }
+    const cost = { ...capture.cost, durationS, rttSamples: { control: 38, watched: 200 } }
+    const facts = factsIn(partIn(syscallDocument({ ...capture, cost }), 'capture'))
+    assert.equal(facts.Baseline, '2.00 s, 38 RTT samples')
+  })
+
   test('shows no times, rather than zeros, for a capture without durations', () => {
     const calls = [{ tookUs: Number.NaN, name: 'read', atUs: 1 }]
     const report = feed(new SyscallSummary(), calls).summary()
