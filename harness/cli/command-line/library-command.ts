@@ -41,6 +41,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
     let early: { readonly report: Report; readonly warningCount: number } | undefined
     const printEarly = async (stored: RunOutcome): Promise<void> => {
       session.closeDisplay()
+      session.onInterruption = () => this.logToStderr(renderingNote(stored))
       const report = await runReport(stored, PAGES)
       await print(report)
       early = { report, warningCount: stored.result.warnings.length }
@@ -48,6 +49,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
     // A failure must not cost the run its pages. It recurs below.
     session.onStored = (stored) => printEarly(stored).catch(() => {})
     const outcome = await libraryFunction(input, session).finally(() => session.closeDisplay())
+    session.onInterruption = () => {}
     const report = early?.report ?? ('folders' in outcome ? await runReport(outcome) : outcome)
     if (early === undefined) await print(report)
     else if ('folders' in outcome) {
@@ -61,6 +63,11 @@ export abstract class LibraryCommand extends ScenarioCommand {
     if (open) await this.openPage(report.page)
     return outcome.result
   }
+}
+
+/** The summary has named pages that a second Ctrl-C would leave unwritten. */
+function renderingNote({ result }: RunOutcome): string {
+  return `The record is saved, and its pages are being rendered. Press Ctrl-C again to exit; swimbench report ${result.id} renders them later.`
 }
 
 /** `coming`: the names of files that are listed although they are still to be written. */

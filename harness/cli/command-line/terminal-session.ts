@@ -23,14 +23,15 @@ type Display = { note(text: Text): void; close(): void }
 export class TerminalSession implements Session, AsyncDisposable {
   page: LivePage | undefined
   onStored: Session['onStored']
+  /** Answers the first Ctrl-C. */
+  onInterruption = (): void =>
+    this.note('Stopping; the results so far are kept. Press Ctrl-C again to exit immediately.')
   readonly isLive: boolean
   readonly #command: string
   readonly #options: TerminalOptions
   readonly #runDisplay: ProgressDisplay
   #display: Display
-  readonly #interruption = listenForInterruption(() =>
-    this.note('Stopping; the results so far are kept. Press Ctrl-C again to exit immediately.'),
-  )
+  readonly #interruption = listenForInterruption(() => this.onInterruption())
   readonly signal = this.#interruption.signal
 
   constructor(command: string, options: TerminalOptions) {
