@@ -51,7 +51,7 @@ export function costBlocks(
         : `${legend}${features && ` Phases with + had these features: ${features}.`}`,
     ),
     part('detail', 'changed', 'Changed functions', [changedTable(cost)]),
-    part('detail', 'cost', 'All costs', [valueTable(cellsOf(cost))]),
+    part('detail', 'cost', 'All costs', valueBlocks(cellsOf(cost))),
   ])
 }
 
@@ -155,6 +155,20 @@ function changedTable({ changed = [] }: Cost): Block | undefined {
     { columns: ['function', 'place', 'ran'], rows },
     { texts: [0, 1, 2] },
   )
+}
+
+/** Most members never block or leak, so those measures would fill a third of the table with zeros. */
+function valueBlocks(cells: readonly CostCell[]): (Block | undefined)[] {
+  const isZero = ({ base, candidate, verdict }: CostCell): boolean =>
+    base === 0 && candidate === 0 && verdict === 'equivalent'
+  const zeros = [...Map.groupBy(cells, ({ measure }) => measure)]
+    .filter(([, ofMeasure]) => ofMeasure.every(isZero))
+    .map(([measure]) => measure)
+  const names = zeros.map((measure) => MEASURES[measure].heading).join(', ')
+  return [
+    valueTable(cells.filter(({ measure }) => !zeros.includes(measure))),
+    asideOf(names && `Zero on both sides in every phase: ${names}.`),
+  ]
 }
 
 function valueTable(cells: readonly CostCell[]): Block | undefined {

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
+import { costBlocks } from '../../../../analysis/reports/comparison/cost-blocks.ts'
+import { measuredCost } from '../../../support/cost-runs.ts'
+import { partIn, rowsIn, saidIn } from '../../../support/in-document.ts'
+
+test('a measure that is zero in every phase is named instead of listed', () => {
+  const { cost } = judgeCost(measuredCost(), { margin: 0.05 })
+  const zero = { ...cost.phases[0].instructions, base: 0, candidate: 0, verdict: 'equivalent' }
+  const leak = { ...zero, candidate: 2, verdict: 'regression' }
+  const phases = cost.phases.map((phase, index) => ({
+    ...phase,
+    threads: zero,
+    descriptors: index === 0 ? leak : zero,
+  }))
+  const all = partIn({ blocks: costBlocks({ ...cost, phases }, {}) }, 'cost')
+  const countOf = (name: string) => rowsIn(all, 'All costs').filter((row) => row[1] === name).length
+  assert.deepEqual([countOf('threads'), countOf('descriptors')], [0, phases.length])
+  assert.match(saidIn(all), /^Zero on both sides in every phase: threads\.$/)
+})
