@@ -9,9 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
 import { clusterKeys } from '../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../agent/wire/codec.ts'
-import { takePorts } from '../../harness/machine/ports.ts'
 import { readRunData } from '../../harness/records/read-run.ts'
 import { message } from '../support/arbitrary-messages.ts'
+import { quietPorts } from '../support/quiet-ports.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -73,7 +73,7 @@ async function attack(
 
 test('invalid datagrams on every port throughout a run affect only the malformed-message counts', async () => {
   await using base = await temporaryFolder()
-  const [basePort = 0] = await takePorts('127.0.0.1', 0, 1)
+  const basePort = await quietPorts(NODES)
   const ports = Array.from({ length: NODES }, (_, index) => basePort + index)
   const { protocol } = shortRun(base.path)
   const options = shortRun(base.path, {

@@ -11,22 +11,30 @@ import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { cli } from '../support/cli.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { quietPorts } from '../support/quiet-ports.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const ACCUSATIONS_MIN = 15
+const CLUSTERS_MAX = 7
 
 const noMemberlist = await implementationMissing(memberlist)
 
 test('packet analysis of real members attributes nearly every suspicion to the slow receiver', {
   skip: noMemberlist,
 }, async () => {
-  // One cluster has about six suspicions, too few for a share.
+  // One cluster has about six suspicions, too few for a share, and their number varies. The number alone decides whether
+  // more clusters are needed, so they do not favour a high share.
   const clusters = await Promise.all([1, 2, 3].map(diagnoseStarvedCluster))
-  const all = clusters.reduce((sum, { accusations }) => sum + accusations, 0)
+  const count = () => clusters.reduce((sum, { accusations }) => sum + accusations, 0)
+  while (count() < ACCUSATIONS_MIN && clusters.length < CLUSTERS_MAX)
+    clusters.push(await diagnoseStarvedCluster())
+  const all = count()
   const right = clusters.reduce((sum, one) => sum + one.right, 0)
-  for (const { accusations } of clusters) assert.ok(accusations >= 3, `${accusations} accusations`)
+  assert.ok(all >= ACCUSATIONS_MIN, `${all} accusations in ${clusters.length} clusters`)
   assert.ok(right >= 0.8 * all, `${right} of ${all}`)
   assert.ok(
-    clusters.every(({ knowsCpu }) => knowsCpu),
+    clusters.every(({ accusations, knowsCpu }) => accusations === 0 || knowsCpu),
     'it is known how accusers fared on their CPU',
   )
 })
@@ -56,7 +64,7 @@ const skip = noTcpdump && process.env['CI'] === undefined && 'tcpdump is not ins
 
 test('swimbench watch reports the suspected member of a running cluster', { skip }, async () => {
   await using base = await temporaryFolder()
-  const [port = 0] = await takePorts('127.0.0.1', 0, 3)
+  const port = await quietPorts(3)
   const crash = [
     'run',
     '--scenario',
@@ -99,7 +107,7 @@ test('swimbench watch reports the suspected member of a running cluster', { skip
 
 test('swimbench watch soon reports that it can read nothing', { skip }, async (t) => {
   await using base = await temporaryFolder()
-  const [port = 0] = await takePorts('127.0.0.1', 0, 1)
+  const port = await quietPorts()
   const socket = createSocket('udp4')
   const chatter = setInterval(() => socket.send(Buffer.alloc(80, 0xff), port, '127.0.0.1'), 200)
   t.after(() => {

@@ -17,6 +17,7 @@ import {
   buildProfiled,
   PROFILED_MEMBERS,
 } from '../support/profiled-members.ts'
+import { quietPorts } from '../support/quiet-ports.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** A high probe rate, so that the datagram handlers are certain to be sampled. */
@@ -33,11 +34,16 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
   return parsed.record as ProfileRecord
 }
 
-/** Starts a member and its seed, without any profiling options. */
+/** Starts a member and its seed, with no profiler switched on. */
 async function startPair(t: TestContext) {
   const seed = startAgent(t)
   const seeds = await seed.addresses()
-  const member = startAgent(t, { seeds, knobs: { probeIntervalMs: 5, probeTimeoutMs: 4 } })
+  const member = startAgent(t, {
+    seeds,
+    knobs: { probeIntervalMs: 5, probeTimeoutMs: 4 },
+    // Another test may be using the inspector's default port.
+    variables: { NODE_OPTIONS: '--inspect-port=0' },
+  })
   const [address = ''] = await member.addresses()
   return { seed, member, address }
 }
@@ -116,7 +122,7 @@ describe('swimbench flamegraph', () => {
     await using out = await temporaryFolder()
     const seed = startAgent(t)
     const [join1 = ''] = await seed.addresses()
-    const at = (Number(join1.split(':').at(-1)) % 20_000) + 11_000
+    const at = await quietPorts()
     const args = [
       ...['flamegraph', `:${at}`, '--join', join1, '--probe-interval', '5ms'],
       ...['--duration', '1s', '--no-control', '--out', out.path],

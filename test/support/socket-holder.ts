@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { TestContext } from 'node:test'
+import { quietPorts } from './quiet-ports.ts'
 
 const SCRIPT = `
   const { protocol, host, port, reusePort } = JSON.parse(process.argv[1])
@@ -31,7 +32,9 @@ export async function holdSocket(
   t: TestContext,
   { apart = false, ...bound }: Bound = {},
 ): Promise<{ readonly pid: number; readonly port: number; readonly child: ChildProcess }> {
-  const place = { protocol: 'udp', host: '127.0.0.1', port: 0, reusePort: false, ...bound }
+  // The kernel would choose a number that another process may have for the other protocol, or on another address.
+  const port = bound.port ?? (await quietPorts())
+  const place = { protocol: 'udp', host: '127.0.0.1', reusePort: false, ...bound, port }
   const node = [process.execPath, '-e', SCRIPT, JSON.stringify(place)]
   const [file = '', ...args] = apart ? [...APART, ...node] : node
   const child = spawn(file, args, {
@@ -41,6 +44,5 @@ export async function holdSocket(
   const exited = once(child, 'exit').then(() => undefined)
   const told = await Promise.race([once(createInterface({ input: child.stdout }), 'line'), exited])
   if (told === undefined) throw new Error(`${JSON.stringify(place)} could not be bound`)
-  const [port] = told
-  return { pid: child.pid ?? 0, port: Number(port), child }
+  return { pid: child.pid ?? 0, port, child }
 }
