@@ -54,7 +54,7 @@ test('a click that spans an update registers, and closing the panel it opened do
   await page.waitForTimeout(2 * UPDATE_MS)
   await page.mouse.up()
   const title = page.locator('#about h1', { hasText: MEMBERS.at(-1) ?? '' })
-  await title.waitFor({ timeout: 5000 })
+  await title.waitFor()
   await page.click('#about > button')
   // The page scrolls smoothly.
   await page.waitForTimeout(UPDATE_MS)

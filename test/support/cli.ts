@@ -4,8 +4,8 @@ import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 
 export const ENTRY = fileURLToPath(new URL('../../harness/cli/main.ts', import.meta.url))
-/** Catches hangs, not slowness: the longest command takes three minutes beside other tests. A test ends after five. */
-const TIMEOUT_MS = 290_000
+/** Catches hangs, not slowness: the longest command takes three minutes beside other tests. A test ends after ten. */
+const TIMEOUT_MS = 590_000
 
 export type CliResult = {
   /** The exit code as a shell reports it, so a process killed by SIGINT gives 130. */

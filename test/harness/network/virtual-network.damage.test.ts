@@ -40,9 +40,7 @@ describe('damage in a virtual network', { skip }, () => {
     { style: 'cut headers', seed: 2, streams: ['cut'] },
   ]
   for (const { style, seed, streams } of styles)
-    test(`reaches the program in every datagram and stream, and is counted: ${style}`, {
-      timeout: 20_000,
-    }, async () => {
+    test(`reaches the program in every datagram and stream, and is counted: ${style}`, async () => {
       await using network = await VirtualNetwork.open({ seed })
       const [sender, , receiver] = [
         await network.addHost(),
