@@ -1,6 +1,5 @@
 /** A run always terminates and keeps its measurements, whenever it is interrupted and even if its files are deleted. */
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -68,7 +67,8 @@ test('Ctrl-C during fault injection leaves no member and no network behind', {
   skip: noNetwork,
 }, async () => {
   await using base = await temporaryFolder()
-  const seed = String(randomInt(1e9, 4e9))
+  // The seed marks this run's processes, so it must differ from that of any other test process.
+  const seed = String(3e9 + process.pid)
   const scenario = ['--scenario', 'partition', '--duration', '60s', '--seed', seed]
   let before: readonly string[] = []
   const { code, stderr } = await cli([...PLAIN_RUN, ...scenario, '--out', base.path], {

@@ -8,6 +8,7 @@ import { describe } from 'node:test'
 import { pathToFileURL } from 'node:url'
 // esbuild keeps the working directory in which it is loaded, which must not be one test's temporary folder.
 import 'esbuild'
+import { fixDefaultSeeds } from './default-seeds.ts'
 import type { WorkerMessage } from './results.ts'
 import { hasStandIns } from './suites.ts'
 
@@ -19,6 +20,7 @@ for (;;) {
   if (file === '') break
   const beforeMs = cpuMs()
   using injected = new DisposableStack()
+  injected.use(fixDefaultSeeds())
   if (hasStandIns(file)) {
     standIns ??= await import('./stand-ins.ts')
     injected.use(await standIns.injectStandIns(file))
