@@ -131,11 +131,15 @@ export class DatagramWatch {
       dead > 0
         ? `was declared dead (in ${plural(dead, 'datagram')}${suspect > 0 ? `; suspected in ${formatCount(suspect)}` : ''})`
         : `was suspected (in ${plural(suspect, 'datagram')})`
+    const remedy =
+      tool === 'bpftrace'
+        ? 'Trace on an idle machine, or use a longer --probe-interval.'
+        : 'Use --tool bpftrace or a shorter --duration.'
     return [
       {
         code: 'member-doubted',
         message: `${this.#tracedMember} ${outcomeText} during the capture`,
-        advice: `${tool} may have slowed it down. Use --tool bpftrace or a shorter --duration.`,
+        advice: `${tool} may have slowed it down. ${remedy}`,
       },
     ]
   }

@@ -40,5 +40,9 @@ describe('DatagramWatch', () => {
       '127.0.0.1:9000 was declared dead (in 1 datagram; suspected in 1) during the capture',
     )
     assert.match(warning?.advice ?? '', /^strace may have slowed it down/)
+    assert.equal(
+      watch.warnings('bpftrace')[0]?.advice,
+      'bpftrace may have slowed it down. Trace on an idle machine, or use a longer --probe-interval.',
+    )
   })
 })
