@@ -4,14 +4,7 @@ import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
 import { longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
-import {
-  filesOf,
-  filesToRepeat,
-  type Kind,
-  kindOf,
-  outgrownFiles,
-  SUITES,
-} from './runner/suites.ts'
+import { filesOf, type Kind, kindOf, outgrownFiles, SUITES } from './runner/suites.ts'
 import { WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
@@ -30,7 +23,7 @@ if (positionals.length === 0 || unknown !== undefined) {
 }
 const chosen = new Set(positionals.flatMap(filesOf).map((file) => relative('.', file)))
 const files = longestFirst([...chosen], readDurations())
-let results: Result[] = []
+const results: Result[] = []
 const durations: Record<string, number> = {}
 const testsCpuMs: Record<string, number> = {}
 
@@ -42,31 +35,16 @@ process.on('SIGINT', () => {
 
 await Promise.all([runAll(['process', 'end-to-end'], PROCESS_WORKERS), runAll(['unit'], CORES)])
 await runAll(['conformance', 'timed'], 1)
-const isOfSuites = positionals.every((word) => Object.hasOwn(SUITES, word))
-const repeated = isOfSuites && !isInterrupted ? await repeatFailedFiles() : []
 
 if (values.name === undefined && !isInterrupted) storeDurations(durations)
 if (results.length === 0) console.error('No test has this name.')
-console.log(summary(results, outgrownFiles(testsCpuMs), repeated))
+console.log(summary(results, outgrownFiles(testsCpuMs)))
 if (isInterrupted || results.length === 0 || results.some(({ outcome }) => outcome === 'failed'))
   process.exitCode = 1
 
 async function runAll(kinds: readonly Kind[], workers: number): Promise<void> {
   const queue = files.filter((file) => kinds.includes(kindOf(file)))
   await Promise.all(Array.from({ length: workers }, () => work(queue)))
-}
-
-/** Replaces the results of the files that it repeats, and returns their first failures. */
-async function repeatFailedFiles(): Promise<Result[]> {
-  const failures = results.filter(({ outcome }) => outcome === 'failed')
-  const again = filesToRepeat(failures.map(({ file }) => file))
-  if (again.length === 0) return []
-  results = results.filter(({ file }) => !again.includes(file))
-  for (const file of again) {
-    console.log(`Repeating ${file} alone.`)
-    await work([file])
-  }
-  return failures
 }
 
 /** Takes the next file whenever it is free. An end-to-end file has a process of its own. */

@@ -22,20 +22,13 @@ const SLOWEST = 10
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`.padStart(7)
 export const titleOf = ({ file, name }: Result): string => (name ? `${file} > ${name}` : file)
-const inFull = (one: Result): string => `\n✖ ${titleOf(one)}\n${one.detail.replace(/^/gm, '    ')}`
 
-/** `repeated` has the failures of the files that got a second attempt. `results` has only that attempt. */
-export function summary(
-  results: readonly Result[],
-  outgrown: readonly string[] = [],
-  repeated: readonly Result[] = [],
-): string {
+export function summary(results: readonly Result[], outgrown: readonly string[] = []): string {
   const having = (wanted: Result['outcome']) => results.filter(({ outcome }) => outcome === wanted)
   const [passed, failed, skipped] = [having('passed'), having('failed'), having('skipped')]
   const slowest = [...passed, ...failed].sort((a, b) => b.durationMs - a.durationMs)
   const section = (title: string, lines: string[]) =>
     lines.length > 0 ? ['', title, ...lines] : []
-  const repeats = repeated.length > 0 ? `, ${repeated.length} repeated` : ''
   return [
     ...section(
       'Slowest tests:',
@@ -49,9 +42,11 @@ export function summary(
       'Skipped:',
       skipped.map((one) => `  ${titleOf(one)}${one.detail && ` (${one.detail})`}`),
     ),
-    ...section('Failed at the first attempt, and repeated alone:', repeated.map(inFull)),
-    ...section('Failures:', failed.map(inFull)),
+    ...section(
+      'Failures:',
+      failed.map((one) => `\n✖ ${titleOf(one)}\n${one.detail.replace(/^/gm, '    ')}`),
+    ),
     '',
-    `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped${repeats}`,
+    `${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`,
   ].join('\n')
 }

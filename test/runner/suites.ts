@@ -93,19 +93,6 @@ function onlyComputes(file: string): boolean {
   return kindOf(file) === 'unit' || matches(file, ON_VIRTUAL_TIME)
 }
 
-/** More failing files than this are no accident. */
-const REPEATED_FILES_MAX = 3
-
-/**
- * The failed files that get a second attempt, alone. Beside other tests, real members can be stalled or lose a port.
- * There are none if any failure cannot be of that kind, because the run fails anyway.
- */
-export function filesToRepeat(failed: readonly string[]): string[] {
-  const files = [...new Set(failed)]
-  const mayBeChance = (file: string) => file.endsWith('.test.ts') && !onlyComputes(file)
-  return files.length <= REPEATED_FILES_MAX && files.every(mayBeChance) ? files : []
-}
-
 /** The files of the quick suite that cost too much for it, given each file's CPU time in milliseconds. */
 export function outgrownFiles(cpuMs: Readonly<Record<string, number>>): string[] {
   return Object.entries(cpuMs)

@@ -4,7 +4,6 @@ import { openSimulated } from '../../harness/cluster/simulation/library/simulate
 import { check, simulate } from '../../harness/library/api.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'
-import { repeatOnce } from '../support/repeat-once.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const NODES = 5
@@ -20,7 +19,7 @@ for (const [name, shortPause] of Object.entries(SHORT_PAUSE)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue
   try {
     await openSimulated(name, { nodes: NODES })
-    await repeatOnce(`advice for ${name}`, () => verify(name, shortPause))
+    await verify(name, shortPause)
     console.log(`passed  advice and simulated check of ${name}`)
   } catch (error) {
     const isSkipped =

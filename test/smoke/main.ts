@@ -18,7 +18,6 @@ import { findImplementation, KNOWN } from '../../harness/subjects/registry.ts'
 import { library as serf } from '../../harness/subjects/serf/library.ts'
 import { chooseSettings } from '../../harness/subjects/settings.ts'
 import { cli } from '../support/cli.ts'
-import { repeatOnce } from '../support/repeat-once.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { COLUMNS, MAIN_COMMANDS } from './main-job.ts'
 
@@ -107,7 +106,7 @@ async function prepare(implementation: KnownImplementation): Promise<Target | un
 async function tryEach(attempts: readonly Attempt[], atOnce: number): Promise<void> {
   await inParallel(attempts, atOnce, async ([name, attempt]) => {
     try {
-      report('passed', name, await repeatOnce(name, attempt))
+      report('passed', name, await attempt())
     } catch (error) {
       report('failed', name, messageOf(error))
     }

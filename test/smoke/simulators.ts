@@ -13,7 +13,6 @@ import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'
 import { KNOWN } from '../../harness/subjects/registry.ts'
-import { repeatOnce } from '../support/repeat-once.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Run = (options: Omit<SimulateOptions, 'sweep' | 'resume' | 'advise'>) => Promise<RunRecord>
@@ -30,7 +29,7 @@ for (const { name, simulated } of KNOWN) {
   if (simulated === undefined || (wanted.length > 0 && !wanted.includes(name))) continue
   try {
     await openSimulated(name, { nodes: NODES, note: console.log })
-    await repeatOnce(`simulate ${name}`, () => verify(name))
+    await verify(name)
     if (name === 'foca') await verifyFoca()
     console.log(`passed  simulate ${name}`)
   } catch (error) {
