@@ -1,6 +1,6 @@
 /**
  * Takes the manual's pictures of a run's report and of flame graphs, and prints the run's summary. The machine should
- * be idle: `npm run build && node test/benchmarks/pictures.ts`. `npm run bench -- film` records the animation.
+ * be idle: `npm run build && node test/benchmarks/pictures.ts [NAME...]`. `npm run bench -- film` records the animation.
  */
 import { execFileSync } from 'node:child_process'
 import { globSync } from 'node:fs'
@@ -19,7 +19,9 @@ const PICTURES = [
   },
 ]
 
+const wanted = process.argv.slice(2)
 for (const { name, heightPx, args } of PICTURES) {
+  if (wanted.length > 0 && !wanted.includes(name)) continue
   await using folder = await temporaryFolder()
   const cli = resolve('dist/harness/cli/main.js')
   execFileSync(process.execPath, [cli, ...args], { cwd: folder.path, stdio: 'inherit' })

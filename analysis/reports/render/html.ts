@@ -21,7 +21,7 @@ export function documentHtml(document: Document): Html {
   return html`<header class="top">
 <p class="kicker">swimbench ${command}</p>
 <h1>${unbroken(title)}</h1>
-${verdict === undefined ? undefined : html`<p class="verdict ${verdict.tone}"><span>${verdict.word === undefined ? undefined : html`<strong>${verdict.word}.</strong> `}${unbroken(verdict.text)}</span></p>`}
+${verdict === undefined ? undefined : html`<p class="verdict ${verdict.tone}"><span>${verdict.word === undefined ? undefined : html`<strong>${verdict.word}:</strong> `}${unbroken(verdict.text)}</span></p>`}
 ${verdict?.quote?.length ? codeHtml(verdict.quote) : undefined}
 <p class="muted about">${unbroken(about.join(' · '))}</p>
 ${parts.length < 2 ? undefined : html`<nav aria-label="Sections"><ul>${parts.map(({ id, title: name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>`}

@@ -22,7 +22,7 @@ const MARKS = { good: '✅', attention: '⚠️', bad: '❌' } as const
 const ROWS_MAX = 32
 
 export function renderMarkdown({ title, verdict, about, blocks }: Document): string {
-  const word = verdict?.word === undefined ? '' : `**${markdownText(verdict.word)}.** `
+  const word = verdict?.word === undefined ? '' : `**${markdownText(verdict.word)}:** `
   const parts = [
     `## swimbench: ${markdownText(title)}`,
     verdict === undefined

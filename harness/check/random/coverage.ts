@@ -114,7 +114,8 @@ export function caveatOf(coverage: Coverage, replays: number | undefined): strin
   const hasEnoughRuns = replays === undefined ? judged >= JUDGED_MIN : judged + ended >= replays
   if (hasEnoughRuns) return undefined
   const cause = ended > 0 ? `, because failures ended ${ended} early` : ' within the --budget'
-  return `Only ${plural(judged, 'random run')} could be judged in full${cause}`
+  const runs = judged === 0 ? 'No random run' : `Only ${plural(judged, 'random run')}`
+  return `${runs} could be judged in full${cause}`
 }
 
 /** The runs that the end of the search cut short after they had taken far longer than the median run. */

@@ -28,7 +28,7 @@ describe('a document as HTML', () => {
     assert.match(page.text, /<p class="kicker">swimbench run<\/p>\n<h1>4 agents<\/h1>/)
     assert.match(
       page.text,
-      /<p class="verdict bad"><span><strong>Regression\.<\/strong> It is 5\u00a0% slower\.</,
+      /<p class="verdict bad"><span><strong>Regression:<\/strong> It is 5\u00a0% slower\.</,
     )
     assert.match(page.text, /<p class="muted about">run-1 · seed 7</)
     assert.match(page.text, /<footer><p>Read on\.<\/p><\/footer>$/)

@@ -27,7 +27,7 @@ describe('a document in Markdown', () => {
     const about = ['run-1', 'seed 7']
     assert.equal(
       renderMarkdown({ ...DOCUMENT, verdict, about, blocks: [TEXT], note: 'For pages.' }),
-      '## swimbench: 4 agents\n\n❌ **Regression.** It is slower.\n\nNothing happened.\n\nrun-1 · seed 7\n',
+      '## swimbench: 4 agents\n\n❌ **Regression:** It is slower.\n\nNothing happened.\n\nrun-1 · seed 7\n',
     )
     const good = renderMarkdown({ ...DOCUMENT, verdict: { tone: 'good', text: 'Fine.' } })
     assert.match(good, /^✅ Fine\.$/m)

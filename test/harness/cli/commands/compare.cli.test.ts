@@ -26,7 +26,7 @@ describe('swimbench compare on stored runs', () => {
     )
     assert.match(stdout, /^base: 10 runs of commit \w{8} · candidate: 10 runs of commit \w{8} /m)
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
-    assert.match(await readFile(page, 'utf8'), /<strong>Regression\.<\/strong>/)
+    assert.match(await readFile(page, 'utf8'), /<strong>Regression:<\/strong>/)
     const listed = await cliInProcess(['runs', '--out', folder.path])
     const id = basename(dirname(page))
     assert.ok(listed.stdout.includes(id))
