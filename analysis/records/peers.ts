@@ -105,10 +105,12 @@ export const peers = z.object({
   dropped: count.nullable(),
   /** One a second, or fewer in a long run. There is one at 0 s, and the last is at the end of the measurement. */
   samples: z.array(sample),
-  /** When a peer last joined, went, paused or resumed. Null if none did. This and the next five are absent up to 0.7.0. */
+  /** When a peer last joined, went, paused or resumed. Null if none did. This and the next six are absent up to 0.7.0. */
   changedAtS: seconds.nullable().exactOptional(),
   /** From then until gossip was at rest; 0 without a change. Null if it never was. */
   backlogS: seconds.nullable().exactOptional(),
+  /** From then until the joiners' own queues are empty too, as an estimate. Null unless that is later. */
+  joinersBacklogS: seconds.nullable().exactOptional(),
   /** The pace of replacements that gossip carries at this size. Null unless it was saturated. */
   changesPerSecondMax: z.number().nullable().exactOptional(),
   /** The periodic state syncs that a member takes part in at this size, on average. */

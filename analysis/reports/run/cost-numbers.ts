@@ -85,6 +85,7 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
   return presentOf([
     replacementNumber(cost),
     backlogNumber(peers),
+    joinersNumber(peers),
     acks ? ackNumber(acks) : undefined,
     sentByKind ? sentNumber(sentByKind) : undefined,
     syncNumber(cost, peers),
@@ -117,6 +118,15 @@ function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
   return peers.backlogS === null
     ? numberOf('Backlog', 'unfinished', 'gossip was not at rest when the run ended')
     : numberOf('Backlog', backlogText(peers), 'from the last change until gossip was at rest')
+}
+
+function joinersNumber({ joinersBacklogS }: PeersRecord): HeadlineNumber | undefined {
+  if (typeof joinersBacklogS !== 'number') return undefined
+  return numberOf(
+    'With joiners',
+    `~${formatDurationShort(Math.round(joinersBacklogS))}`,
+    'until each has also gossiped its member list; estimated',
+  )
 }
 
 function ackNumber({ count, p50, p99, max, late, unanswered, slowest }: Acks): HeadlineNumber {

@@ -18,6 +18,8 @@ export type Outlook = {
   readonly offeredS: number
   /** Its periodic state syncs over a connection, whichever side starts them. */
   readonly syncsPerS: number
+  /** How long a joiner needs to gossip every member that it has learnt in its state sync. 0 if it does not do that. */
+  readonly memberListS: number
 }
 
 /** What paced peers have yet to send in the present stage, and what they await from the member. */

@@ -1,5 +1,9 @@
 /** Samples what the real members spend among scripted peers, from the warm-up on, for the record's `peers`. */
-import { backlogOf, paceMaxOf } from '../../../analysis/metrics/capacity/backlog.ts'
+import {
+  backlogOf,
+  joinersBacklogOf,
+  paceMaxOf,
+} from '../../../analysis/metrics/capacity/backlog.ts'
 import type {
   Acks,
   BytesByKind,
@@ -116,6 +120,10 @@ export class PeerLog implements Disposable {
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
       ...this.backlog,
+      joinersBacklogS: joinersBacklogOf(
+        { ...this.backlog, samples, changes },
+        first?.status?.outlook?.memberListS ?? 0,
+      ),
       changesPerSecondMax: paceMaxOf({ samples, changes }),
       syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
       acks: this.#acks,

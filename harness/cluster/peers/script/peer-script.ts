@@ -138,7 +138,12 @@ export class PeerScript {
     )
     const syncIntervalMs = this.#dialect.syncIntervalMs(protocol, this.#table.activeCount)
     const hasSyncs = !this.#dialect.syncsByDatagram && Number.isFinite(syncIntervalMs)
+    const learntAtOnce =
+      this.#dialect.gossipsLearntMembers && !this.#dialect.syncsByDatagram
+        ? this.#table.activeCount
+        : 0
     return {
+      memberListS: (learntAtOnce * this.#transmitsMax() * staleBytes) / bytesPerMs / 1000,
       queuedS: Math.max(0, ...dueBytes) / bytesPerMs / 1000,
       offeredS: this.#offeredBytes / bytesPerMs / 1000,
       // It starts one in each interval, and is chosen for another.

@@ -7,7 +7,11 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/flaws/assess-sides.ts'
 import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
+import {
+  backlogOf,
+  joinersBacklogOf,
+  paceMaxOf,
+} from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import {
@@ -84,6 +88,21 @@ test('the backlog lasts until gossip is quiet and the member lists the right pee
   assert.equal(rollout().backlogS, 30)
   assert.equal(rollout({ busyS: 10, outdatedUntilS: 25 }).backlogS, 15)
   assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
+})
+
+test("joiners are at rest when they have sent an ordinary member's gossip and their member list", () => {
+  // The member sends for 15 s after the last change, and receives for 30 s.
+  const peers = rollout()
+  peers.samples = peers.samples.map((one) => ({
+    ...one,
+    gossip: { ...one.gossip, sent: Math.min(one.gossip.sent, 25_000) },
+  }))
+  assert.deepEqual(
+    [40, 15, 0].map((memberListS) => joinersBacklogOf(peers, memberListS)),
+    [55, null, null],
+  )
+  assert.equal(joinersBacklogOf(rollout({ endS: 30 }), 40), null)
+  assert.equal(joinersBacklogOf({ ...peers, changes: { ...peers.changes, joins: 0 } }, 40), null)
 })
 
 test('a member that still gossiped in the warm-up does not make a backlog pass for rest', () => {

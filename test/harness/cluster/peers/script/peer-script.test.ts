@@ -236,6 +236,14 @@ test('the outlook gives the time that the queued gossip will take', () => {
   assert.equal(Math.round(script.outlook.offeredS), 19)
 })
 
+test('the outlook gives the time that a joiner needs to gossip its member list', () => {
+  const memberListS = (dialect) => Math.round(joined(dialect).script.outlook.memberListS)
+  // 1,000 updates are sent 16 times each, and 17 datagrams a second carry ten each.
+  assert.equal(memberListS({ gossipsLearntMembers: true }), 94)
+  assert.equal(memberListS({ gossipsLearntMembers: false }), 0)
+  assert.equal(memberListS({ gossipsLearntMembers: true, syncsByDatagram: true }), 0)
+})
+
 test('joins at a pace that gossip carries leave no growing backlog, although the queue is never empty', () => {
   const queuedAfter = (everyMs) => {
     const { script, change, pass } = joined({ gossipsLearntMembers: true })
