@@ -46,8 +46,11 @@ export type TraceOptions = CaptureOptions &
 const MARGIN_NS_MAX = 60e9
 /** strace can hold a member for longer than our agents' usual 10 ms between probes, and its peers would then suspect it. */
 const UNDER_STRACE: Load = { probeIntervalMsMin: 50 }
-/** Our agents compile their code before they join. This outlasts the gossip about the joins. */
-const OWN_WARM_UP_MS = 500
+/**
+ * The shorter wait outlasts the gossip about the joins. At a trace's probe rate, V8 goes on optimizing our agent for three
+ * more seconds. A baseline in that time would have twice the CPU use, and the tracer would seem to save some.
+ */
+const OWN_WARM_UP_MS = { beforeTrace: 500, beforeBaseline: 3500 }
 
 export async function recordTrace(
   options: TraceOptions,
@@ -122,11 +125,12 @@ async function trace(
     ...(preferredTool.tool.name === 'strace' && { load: UNDER_STRACE }),
   })
   const { address, probes } = target
-  await capture.warmUp(target, target.program?.isOurs === false ? undefined : OWN_WARM_UP_MS)
-  const control =
-    hasControl && !target.faults?.hasScenario
-      ? await measureControl(capture, target, preferredTool.tool.name, options)
-      : undefined
+  const hasBaseline = hasControl && !target.faults?.hasScenario
+  const ownWarmUpMs = hasBaseline ? OWN_WARM_UP_MS.beforeBaseline : OWN_WARM_UP_MS.beforeTrace
+  await capture.warmUp(target, target.program?.isOurs === false ? undefined : ownWarmUpMs)
+  const control = hasBaseline
+    ? await measureControl(capture, target, preferredTool.tool.name, options)
+    : undefined
   const threadNames = new Map<number, string>()
   const noteThreads = (): void => {
     for (const { tid, name } of target.threads()) threadNames.set(tid, name)
