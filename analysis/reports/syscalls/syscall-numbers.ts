@@ -96,10 +96,13 @@ function overheadNumber(
 ): HeadlineNumber | undefined {
   if (pair === undefined || pair.control === null || pair.watched === null) return undefined
   const slowdown = pair.control > 0 ? pair.watched / pair.control : null
+  const note = `${format(pair.control)} without ${tool ?? 'the tool'}, ${format(pair.watched)} with it`
+  // A tracer saves nothing, so something else changed between the two periods.
+  if (slowdown !== null && slowdown < 1) return numberOf(label, 'unclear', note)
   return {
     label,
     value: slowdown === null ? format(pair.watched) : `${formatNumber(slowdown)} ×`,
-    note: `${format(pair.control)} without ${tool ?? 'the tool'}, ${format(pair.watched)} with it`,
+    note,
     alarming: slowdown !== null && slowdown >= ALARMING_RATIO,
   }
 }

@@ -43,6 +43,13 @@ describe('the document of captured system calls', () => {
     assert.match(warningsIn(document).join('\n'), /^strace stops the process twice/m)
   })
 
+  test('does not claim that a tracer saves CPU time', () => {
+    const capture = sampleCapture()
+    const cost = { ...capture.cost, cpuCores: { control: 0.07, watched: 0.04 } }
+    const shown = numberIn(syscallDocument({ ...capture, cost }), 'CPU while traced')
+    assert.match(shown, /^unclear \(7\.00 % without strace, 4\.00 % with it/)
+  })
+
   test('says how short the baseline of its overhead was', () => {
     const capture = sampleCapture()
     const durationS = { control: 2, watched: 10 }
