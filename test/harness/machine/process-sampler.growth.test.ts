@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { startCommand } from '../../../harness/machine/command.ts'
 import { ProcessSampler } from '../../../harness/machine/process-sampler.ts'
+import { pidsOfTree } from '../../../harness/machine/process-tree.ts'
 
 const skip = !existsSync('/proc/self/stat') && 'this system has no /proc'
 /** The shell's child opens three descriptors for each line that it reads. */
@@ -12,6 +14,8 @@ test("a leak in a member's child process is sampled", { skip }, async (context) 
   await using member = await startCommand('sh', ['-c', LEAK], { stdin: 'pipe', wholeTree: true })
   const lines = member.lines()
   await lines.next()
+  // A recent scan of /proc is reused, and may be older than the child.
+  while (pidsOfTree(member.pid).length < 2) await sleep(10)
   let nowNs = 0n
   context.mock.timers.enable({ apis: ['setInterval'] })
   context.mock.method(process.hrtime, 'bigint', () => nowNs)
