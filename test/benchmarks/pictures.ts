@@ -1,6 +1,7 @@
 /**
  * Takes the manual's pictures of a run's report and of flame graphs, and prints the run's summary. The machine should
  * be idle: `npm run build && node test/benchmarks/pictures.ts [NAME...]`. `npm run bench -- film` records the animation.
+ * The package contains the manual, so reduce a new picture to a palette: `pngquant --nofs --ext .png --force FILE`.
  */
 import { execFileSync } from 'node:child_process'
 import { globSync } from 'node:fs'
