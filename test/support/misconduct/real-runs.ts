@@ -60,8 +60,8 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
     outcome: '✗1',
     needs: 'valgrind',
   },
-  // The commit that panics is the culprit here.
-  bisect: { command: `bisect base tip --nodes 3 ${SHORT} --no-explain`, outcome: '✓0' },
+  // The commit that panics is the culprit here. The panic has no stack, so it is only probably one bug.
+  bisect: { command: `bisect base tip --nodes 3 ${SHORT} --no-explain`, outcome: '!0' },
   'bisect --cost': {
     command: 'bisect base tip --cost --nodes 4 --out OUT --no-explain',
     outcome: '!3',
@@ -69,7 +69,7 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
   },
   'bisect --case': {
     command: 'bisect base tip --case random --schedule schedule.json --out OUT',
-    outcome: '✓0',
+    outcome: '!0',
   },
   check: { file: 'end-to-end/check-planted-bugs.test.ts', test: ' catches ' },
   'check --against': { command: `check . --against base ${CASE}`, outcome: '✗99' },
