@@ -108,6 +108,7 @@ export class PeerLog implements Disposable {
       ...(!isCounted && { sent: null, received: null }),
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
+    const { backlog } = this
     return {
       count,
       known,
@@ -119,9 +120,9 @@ export class PeerLog implements Disposable {
       dropped:
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
-      ...this.backlog,
+      ...backlog,
       joinersBacklogS: joinersBacklogOf(
-        { ...this.backlog, samples, changes },
+        { ...backlog, samples, changes },
         first?.status?.outlook?.memberListS ?? 0,
       ),
       changesPerSecondMax: paceMaxOf({ samples, changes }),
