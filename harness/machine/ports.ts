@@ -7,12 +7,12 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { systemCode, UserError } from './errors.ts'
 import { refuse } from './option.ts'
+import { PortClaims } from './port-claims.ts'
 import { portOwner } from './port-owner.ts'
 
 const PORT_MAX = 65_535
 /** Below the kernel's ephemeral range, so that no outgoing connection takes one of these ports. */
-const FREE_PORT_FIRST = 10_000
-const FREE_PORT_LAST = 32_000
+const FREE_PORTS = new PortClaims(10_000, 32_000)
 const FREE_PORT_ATTEMPTS = 10_000
 
 /** If the default range is in use, free ports are chosen instead, because the user did not ask for this range. */
@@ -68,10 +68,9 @@ export async function takePorts(
 
 async function freePorts(host: string, count: number): Promise<number[]> {
   const ports = new Set<number>()
-  const span = FREE_PORT_LAST - FREE_PORT_FIRST
   for (let attempt = 0; attempt < FREE_PORT_ATTEMPTS && ports.size < count; attempt++) {
-    const port = FREE_PORT_FIRST + Math.floor(Math.random() * span)
-    if (!ports.has(port) && (await bindProblem(host, port)) === undefined) ports.add(port)
+    const port = await FREE_PORTS.next()
+    if (port !== undefined && (await bindProblem(host, port)) === undefined) ports.add(port)
   }
   if (ports.size < count) {
     throw new UserError(`cannot find ${count} free ports on ${host}`, {
