@@ -31,7 +31,9 @@ export function progressDisplay(stream: LiveStream): ProgressDisplay {
     progress(progress) {
       live.redraw((paint, columns) => progressLine(progress, paint, columns))
       const waitedMs = progress.elapsedMs - (lastLogged?.elapsedMs ?? 0)
-      if (progress.phase === lastLogged?.phase && waitedMs < PLAIN_LINE_EVERY_MS) return
+      // A phase that begins again counts its time from zero.
+      const isSamePhase = progress.phase === lastLogged?.phase && waitedMs >= 0
+      if (isSamePhase && waitedMs < PLAIN_LINE_EVERY_MS) return
       lastLogged = progress
       if (!live.isRedrawn) live.note(progressLine(progress, plain))
     },

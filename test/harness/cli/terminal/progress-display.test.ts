@@ -45,6 +45,7 @@ describe('the progress of a run', () => {
     for (let elapsedMs = 0; elapsedMs <= 11_000; elapsedMs += 250) {
       display.progress(at('measuring', elapsedMs))
     }
+    for (const elapsedMs of [0, 250, 5000]) display.progress(at('measuring', elapsedMs))
     display.progress(at('stopping', 0))
     display.note('killed 127.0.0.1:9001')
     display.close()
@@ -52,6 +53,8 @@ describe('the progress of a run', () => {
       'measuring  0.0s  4/4 alive',
       'measuring  5.0s  4/4 alive',
       'measuring  10.0s  4/4 alive',
+      'measuring  0.0s  4/4 alive',
+      'measuring  5.0s  4/4 alive',
       'stopping  0.0s  4/4 alive',
       'killed 127.0.0.1:9001',
       '',
