@@ -2,7 +2,13 @@
 import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import type { PeersRecord, SlowAck } from '../records/peers.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
-import { isSaturated, isUnfinished, paceOf, replacedIn } from './capacity/backlog.ts'
+import {
+  isBacklogShortened,
+  isSaturated,
+  isUnfinished,
+  paceOf,
+  replacedIn,
+} from './capacity/backlog.ts'
 import { when } from './record-warnings.ts'
 
 /** The codes of the warnings. The first two are failures of swimbench. */
@@ -84,9 +90,11 @@ function paceText(perS: number): string {
   return perS >= 100 ? formatCount(Math.round(perS)) : String(Number(perS.toPrecision(2)))
 }
 
-/** Whole seconds, like the samples that it comes from. If gossip never came to rest, a lower bound. */
-export function backlogText({ backlogS, changedAtS, samples }: PeersRecord): string {
-  if (typeof backlogS === 'number') return formatDurationShort(Math.round(backlogS))
+/** Whole seconds, like the samples that it comes from. It says so if it is a lower bound. */
+export function backlogText(peers: PeersRecord): string {
+  const { backlogS, changedAtS, samples } = peers
+  if (typeof backlogS === 'number')
+    return `${isBacklogShortened(peers) ? 'at least ' : ''}${formatDurationShort(Math.round(backlogS))}`
   const { atS = 0, queuedS = 0 } = samples.at(-1) ?? {}
   return `at least ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
 }

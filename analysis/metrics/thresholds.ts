@@ -6,7 +6,7 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { isUnfinished } from './capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished } from './capacity/backlog.ts'
 import {
   CATALOGUE,
   includesBacklog,
@@ -123,6 +123,8 @@ function obstacleTo(metric: string, record: Checked): string | undefined {
     return 'no member ever reported a suspicion, and probes may have failed'
   if (includesBacklog(metric) && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
+  if (metric === 'peers.backlog' && record.peers && isBacklogShortened(record.peers))
+    return 'real joiners would gossip for longer at this size, so the backlog is only a lower bound'
   if (isAmongUnanswered(metric, record))
     return 'some pings were never answered, so the latency is unknown'
   return record.updates && updateObstacle(record.updates, metric, record)

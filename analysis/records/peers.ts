@@ -109,7 +109,7 @@ export const peers = z.object({
   changedAtS: seconds.nullable().exactOptional(),
   /** From then until gossip was at rest; 0 without a change. Null if it never was. */
   backlogS: seconds.nullable().exactOptional(),
-  /** From then until the joiners' own queues are empty too, as an estimate. Null unless that is later. */
+  /** The estimated backlog in a cluster too large to wait for the joiners' member lists. `backlogS` is then a lower bound. */
   joinersBacklogS: seconds.nullable().exactOptional(),
   /** The pace of replacements that gossip carries at this size. Null unless it was saturated. */
   changesPerSecondMax: z.number().nullable().exactOptional(),

@@ -3,10 +3,11 @@
 import { ABSENT, formatBytes, formatCount, formatNumber, plural } from '../formatting/format.ts'
 import { standingFlaws } from '../judgement/flaws/use-of-run.ts'
 import { decide } from '../judgement/verdicts/decide.ts'
-import { isUnfinished } from '../metrics/capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished } from '../metrics/capacity/backlog.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
+import type { PeersRecord } from '../records/peers.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
 import { asSentence, type Block, part, presentOf, tableOf, type VerdictBlock } from './document.ts'
 
@@ -138,7 +139,9 @@ function costTable(
 /** The backlog is unknown for an unfinished run, so the mean of the others is too low as well. */
 function isLowerBound({ records }: MeasuredPoint, figure: RunsFigureName): boolean {
   const isAffected = figure === 'cpuPerReplaced' || figure === 'backlog'
-  return isAffected && records.some(({ peers }) => peers && isUnfinished(peers))
+  const isShort = (peers: PeersRecord): boolean =>
+    isUnfinished(peers) || (figure === 'backlog' && isBacklogShortened(peers))
+  return isAffected && records.some(({ peers }) => peers && isShort(peers))
 }
 
 function seriesOf(points: readonly MeasuredPoint[]): Series[] {

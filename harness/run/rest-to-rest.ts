@@ -15,7 +15,7 @@ import type { RunPhases } from './run-phases.ts'
 export type Waiting = {
   readonly cluster: Pick<Cluster, 'wait' | 'nowNs'>
   readonly peers: Pick<Peers, 'sync' | 'misconduct'>
-  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'restart' | 'hasLostMember'>
+  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'restS' | 'restart' | 'hasLostMember'>
   readonly phases: Pick<RunPhases, 'enter' | 'describe'>
   readonly signal: AbortSignal
 }
@@ -49,7 +49,7 @@ export async function awaitRest({ cluster, peers, log, phases, signal }: Waiting
   const isOver = (): boolean =>
     cluster.nowNs() >= endNs || signal.aborted || log.hasLostMember || peers.misconduct().length > 0
   while (log.backlog.backlogS === null && !isOver()) {
-    const leftS = Math.round(log.samples.at(-1)?.queuedS ?? 0)
+    const leftS = Math.round(log.restS)
     const estimate = leftS > 1 ? `, about ${formatDurationShort(leftS)} of gossip left` : ''
     phases.describe(`waiting for rest${estimate}`)
     await cluster.wait(POLL_MS, signal)

@@ -103,14 +103,10 @@ function compareTotals(
     const detail = `${ours.toPrecision(3)} against ${theirs.toPrecision(3)}`
     report(`${subject} ${key}`, ours / theirs, 0.7, 1.3, detail)
   }
-  const measured = mean(scripted.map(({ peers }) => peers?.backlogS ?? Number.NaN))
-  // The reference includes what the joiners send.
-  const ours = mean(
-    scripted.map(({ peers }) => peers?.joinersBacklogS ?? peers?.backlogS ?? Number.NaN),
-  )
+  const ours = mean(scripted.map(({ peers }) => peers?.backlogS ?? Number.NaN))
   const theirs = backlogOf(reference, pace)
   const paces = scripted.map(({ peers }) => peers?.changesPerSecondMax?.toFixed(2)).join(', ')
-  const detail = `${ours.toFixed(0)} s with the joiners and ${measured.toFixed(0)} s without, against ${theirs.toFixed(0)} s; gossip carries ${paces}`
+  const detail = `${ours.toFixed(0)} s against ${theirs.toFixed(0)} s; gossip carries ${paces}`
   report(`${subject} backlog`, ours / theirs, 1 / 1.5, 1.5, detail)
 }
 

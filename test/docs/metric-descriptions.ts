@@ -86,7 +86,10 @@ export const GROUPS: readonly Group[] = [
         'Use of one core at rest, plus all CPU time above that, spread over the planned duration',
         '/proc',
       ],
-      'peers.backlog': ['From the last change until gossip is at rest', 'Peers'],
+      'peers.backlog': [
+        'From the last change until gossip is at rest. A [lower bound](scripted-peers.md#from-rest-to-rest) in a large cluster',
+        'Peers',
+      ],
       'peers.changesPerSecondMax': [
         'The pace of replacements that gossip carries; only if it was saturated',
         'Peers',

@@ -16,6 +16,11 @@ const PLATEAU_S = 5
 /** The longest that a run waits for rest. */
 export const BACKLOG_S_MAX = 300
 
+/** Gossip is at rest after this long without any. It spans several probes, because they may be all that carries gossip. */
+export function quietSOf(probeIntervalMs: number): number {
+  return Math.max(3, (3 * probeIntervalMs) / 1000)
+}
+
 /** The peers that left or crashed, and whose place another took. */
 export function replacedIn({ joins, leaves, crashes }: PeerChanges): number {
   return Math.min(joins, leaves + crashes)
@@ -49,7 +54,8 @@ export function backlogOf(
   changedAtS: number,
   quietS: number,
 ): number | null {
-  const restBytesPerS = restLimitOf(samples)
+  const warmUp = samples.filter(({ atS }) => atS <= 0)
+  const restBytesPerS = REST_FACTOR * gossipRate(warmUp[0], warmUp.at(-1), 'received')
   const resting = samples.find((first) => {
     if (first.atS < changedAtS || first.outdated !== 0 || isSaturated([first])) return false
     const last = samples.find(({ atS }) => atS >= first.atS + quietS)
@@ -58,28 +64,9 @@ export function backlogOf(
   return resting === undefined ? null : resting.atS - changedAtS
 }
 
-/**
- * The time from the last change until the joiners are at rest too. Null unless that is later than the measured backlog.
- *
- * A joiner has the news of an ordinary member to send, and then its whole member list, which takes `memberListS`. The
- * peers deliver their share of those lists at gossip's full rate, so that a run ends. Real joiners are a minority, from whom
- * the same bytes trickle in for longer.
- */
-export function joinersBacklogOf(
-  peers: Pick<PeersRecord, 'samples' | 'changes' | 'changedAtS' | 'backlogS'>,
-  memberListS: number,
-): number | null {
-  const { samples, changes, changedAtS, backlogS } = peers
-  if (changes.joins === 0 || memberListS === 0) return null
-  if (typeof changedAtS !== 'number' || typeof backlogS !== 'number') return null
-  const restBytesPerS = restLimitOf(samples)
-  const lastBusy = samples.findLast(
-    (sample, index) =>
-      sample.atS <= changedAtS + backlogS &&
-      gossipRate(samples[index - 1], sample, 'sent') > restBytesPerS,
-  )
-  const newsS = Math.max(0, (lastBusy?.atS ?? changedAtS) - changedAtS)
-  return newsS + memberListS > backlogS ? newsS + memberListS : null
+/** Whether real joiners would have gone on gossiping after the run, so that its backlog is only a lower bound. */
+export function isBacklogShortened({ joinersBacklogS }: PeersRecord): boolean {
+  return typeof joinersBacklogS === 'number'
 }
 
 /**
@@ -118,12 +105,6 @@ export function paceOf({ samples, changes }: PeersRecord): number | undefined {
   const [first, last] = [during[0], during.at(-1)]
   if (first === undefined || last === undefined || first === last) return undefined
   return (departures(last.changes) - departures(first.changes)) / (last.atS - first.atS)
-}
-
-/** The bytes of gossip per second up to which it is at rest. */
-function restLimitOf(samples: readonly PeersSample[]): number {
-  const warmUp = samples.filter(({ atS }) => atS <= 0)
-  return REST_FACTOR * gossipRate(warmUp[0], warmUp.at(-1), 'received')
 }
 
 function gossipRate(

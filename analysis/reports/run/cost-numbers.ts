@@ -8,6 +8,7 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import { isBacklogShortened } from '../../metrics/capacity/backlog.ts'
 import { type MemberCost, memberCost, type Usage } from '../../metrics/capacity/member-cost.ts'
 import { ackCauseText, backlogText } from '../../metrics/peers.ts'
 import type { Acks, BytesByKind, PeersRecord } from '../../records/peers.ts'
@@ -85,7 +86,6 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
   return presentOf([
     replacementNumber(cost),
     backlogNumber(peers),
-    joinersNumber(peers),
     acks ? ackNumber(acks) : undefined,
     sentByKind ? sentNumber(sentByKind) : undefined,
     syncNumber(cost, peers),
@@ -115,18 +115,13 @@ function replacementNumber(cost: MemberCost): HeadlineNumber | undefined {
 
 function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
   if (typeof peers.changedAtS !== 'number') return undefined
-  return peers.backlogS === null
-    ? numberOf('Backlog', 'unfinished', 'gossip was not at rest when the run ended')
-    : numberOf('Backlog', backlogText(peers), 'from the last change until gossip was at rest')
-}
-
-function joinersNumber({ joinersBacklogS }: PeersRecord): HeadlineNumber | undefined {
-  if (typeof joinersBacklogS !== 'number') return undefined
-  return numberOf(
-    'With joiners',
-    `~${formatDurationShort(Math.round(joinersBacklogS))}`,
-    'until each has also gossiped its member list; estimated',
-  )
+  if (peers.backlogS === null)
+    return numberOf('Backlog', 'unfinished', 'gossip was not at rest when the run ended')
+  const withJoiners = formatDurationShort(Math.round(peers.joinersBacklogS ?? 0))
+  const note = isBacklogShortened(peers)
+    ? `an estimated ${withJoiners} until the joiners have gossiped their member lists`
+    : 'from the last change until gossip was at rest'
+  return numberOf('Backlog', backlogText(peers), note)
 }
 
 function ackNumber({ count, p50, p99, max, late, unanswered, slowest }: Acks): HeadlineNumber {

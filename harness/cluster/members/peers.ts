@@ -18,8 +18,10 @@ export type Outlook = {
   readonly offeredS: number
   /** Its periodic state syncs over a connection, whichever side starts them. */
   readonly syncsPerS: number
-  /** How long a joiner needs to gossip every member that it has learnt in its state sync. 0 if it does not do that. */
-  readonly memberListS: number
+  /** How long the peers will go on gossiping, including what joiners trickle in. */
+  readonly restS: number
+  /** How long real joiners would go on with the member lists that the peers send early. 0 if there are none. */
+  readonly joinersS: number
 }
 
 /** What paced peers have yet to send in the present stage, and what they await from the member. */

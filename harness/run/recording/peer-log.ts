@@ -1,9 +1,5 @@
 /** Samples what the real members spend among scripted peers, from the warm-up on, for the record's `peers`. */
-import {
-  backlogOf,
-  joinersBacklogOf,
-  paceMaxOf,
-} from '../../../analysis/metrics/capacity/backlog.ts'
+import { backlogOf, paceMaxOf, quietSOf } from '../../../analysis/metrics/capacity/backlog.ts'
 import type {
   Acks,
   BytesByKind,
@@ -33,8 +29,6 @@ type Edge = {
 
 const SAMPLE_MS = 1000
 const SAMPLES_MAX = 600
-/** Gossip is at rest after this many probe intervals without any, because probes may be all that carries it. */
-const QUIET = { probeIntervals: 3, msMin: 3000 }
 
 export class PeerLog implements Disposable {
   readonly #started: StartedCluster
@@ -67,8 +61,12 @@ export class PeerLog implements Disposable {
     const { changedAtNs, probeIntervalMs } = this.#peers
     if (changedAtNs === undefined) return { changedAtS: null, backlogS: 0 }
     const changedAtS = (changedAtNs - (this.#first?.reading?.atNs ?? changedAtNs)) / 1e9
-    const quietS = Math.max(QUIET.msMin, QUIET.probeIntervals * probeIntervalMs) / 1000
-    return { changedAtS, backlogS: backlogOf(this.samples, changedAtS, quietS) }
+    return { changedAtS, backlogS: backlogOf(this.samples, changedAtS, quietSOf(probeIntervalMs)) }
+  }
+
+  /** How long the peers expect to go on gossiping. */
+  get restS(): number {
+    return this.#readings.at(-1)?.status?.outlook?.restS ?? 0
   }
 
   /** After a member's exit there are no samples, because the means would no longer be running totals. */
@@ -109,6 +107,8 @@ export class PeerLog implements Disposable {
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
     const { backlog } = this
+    const sinceChangeS = (samples.at(-1)?.atS ?? 0) - (backlog.changedAtS ?? 0)
+    const joinersS = last?.status?.outlook?.joinersS
     return {
       count,
       known,
@@ -121,10 +121,7 @@ export class PeerLog implements Disposable {
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
       ...backlog,
-      joinersBacklogS: joinersBacklogOf(
-        { ...backlog, samples, changes },
-        first?.status?.outlook?.memberListS ?? 0,
-      ),
+      joinersBacklogS: joinersS ? sinceChangeS + joinersS : null,
       changesPerSecondMax: paceMaxOf({ samples, changes }),
       syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
       acks: this.#acks,

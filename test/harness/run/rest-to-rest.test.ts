@@ -16,7 +16,6 @@ async function waited(
         atS,
         cpuS: Math.min(atS, busyS) / 4 + atS / 1000,
         rssBytes: 1000,
-        queuedS: 70,
       }))
     },
     get backlog() {
@@ -25,6 +24,7 @@ async function waited(
     get hasLostMember() {
       return nowS >= exitsS
     },
+    restS: 70,
     restart() {},
   }
   const cluster = {

@@ -16,9 +16,11 @@ import type { Random } from '../../../../agent/protocol/random-choice.ts'
 import { nackDelayMs } from '../../../../agent/protocol/relaying.ts'
 import { suspicionTimeoutMs } from '../../../../agent/protocol/suspicion-timeout.ts'
 import { Timers } from '../../../../agent/protocol/timers.ts'
+import { quietSOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import type { ScriptCounts } from '../../../../analysis/records/peers.ts'
 import type { Outlook, Outstanding, PacedInput } from '../../members/peers.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
+import { JoinerLists } from './joiner-lists.ts'
 import { MemberTable } from './member-table.ts'
 import {
   type Broadcast,
@@ -65,8 +67,7 @@ export type Script = Pick<
 type RealMember = {
   readonly address: Address
   readonly queue: BroadcastQueue
-  /** The updates about long-known members that joiners have yet to send to it. */
-  staleUpdates: number
+  readonly joiners: JoinerLists
   isDraining: boolean
   /** The peers that have yet to ping it while it drains. */
   strangers: Address[]
@@ -81,6 +82,8 @@ type Outage = { suspectedAtMs: number; reporters: number }
 
 /** The pings in flight while a queue is drained. */
 const DRAIN_WINDOW = 4
+/** If a joiner needs longer to gossip its member list, a run does not wait for it; see `JoinerLists`. */
+const MEMBER_LIST_S_MAX = 60
 
 export class PeerScript {
   readonly counts: ScriptCounts = { pings: 0, acks: 0, pingsAnswered: 0, syncs: 0, refutations: 0 }
@@ -127,25 +130,29 @@ export class PeerScript {
   }
 
   get outlook(): Outlook {
-    const protocol = this.#protocol
-    const { gossipIntervalMs, gossipFanout, probeIntervalMs } = protocol
-    const bytesPerMs =
-      (gossipIntervalMs > 0 ? (gossipFanout * this.#roomBytes('gossip')) / gossipIntervalMs : 0) +
-      (this.#roomBytes('ping') + this.#roomBytes('ack')) / probeIntervalMs
-    const staleBytes = this.#staleBytes()
-    const dueBytes = this.#activeMembers().map(
-      ({ queue, staleUpdates }) => queue.dueBytes(this.#transmitsMax()) + staleUpdates * staleBytes,
-    )
-    const syncIntervalMs = this.#dialect.syncIntervalMs(protocol, this.#table.activeCount)
+    const bytesPerS = this.#bytesPerS()
+    // With no more joiners than this, their datagrams are so far apart that gossip counts as at rest.
+    const unnoticed =
+      this.#roomBytes('gossip') /
+      (this.#share() * bytesPerS * quietSOf(this.#protocol.probeIntervalMs))
+    const ahead = this.#activeMembers().map(({ queue, joiners }) => {
+      const newsBytes = queue.dueBytes(this.#transmitsMax())
+      const earlyBytes = joiners.bytesUntilAtMost(unnoticed, true)
+      return {
+        queued: newsBytes + joiners.owedBytes,
+        rest: newsBytes + Math.max(joiners.owedBytes, joiners.bytesUntilAtMost(unnoticed, false)),
+        joiners: earlyBytes > 0 ? newsBytes + earlyBytes : 0,
+      }
+    })
+    const longestS = (key: keyof (typeof ahead)[number]): number =>
+      Math.max(0, ...ahead.map((bytes) => bytes[key])) / bytesPerS
+    const syncIntervalMs = this.#dialect.syncIntervalMs(this.#protocol, this.#table.activeCount)
     const hasSyncs = !this.#dialect.syncsByDatagram && Number.isFinite(syncIntervalMs)
-    const learntAtOnce =
-      this.#dialect.gossipsLearntMembers && !this.#dialect.syncsByDatagram
-        ? this.#table.activeCount
-        : 0
     return {
-      memberListS: (learntAtOnce * this.#transmitsMax() * staleBytes) / bytesPerMs / 1000,
-      queuedS: Math.max(0, ...dueBytes) / bytesPerMs / 1000,
-      offeredS: this.#offeredBytes / bytesPerMs / 1000,
+      queuedS: longestS('queued'),
+      restS: longestS('rest'),
+      joinersS: longestS('joiners'),
+      offeredS: this.#offeredBytes / bytesPerS,
       // It starts one in each interval, and is chosen for another.
       syncsPerS: hasSyncs && syncIntervalMs > 0 ? 2000 / syncIntervalMs : 0,
     }
@@ -305,7 +312,7 @@ export class PeerScript {
     const member = {
       address,
       queue: new BroadcastQueue(),
-      staleUpdates: 0,
+      joiners: new JoinerLists(),
       isDraining: false,
       strangers: [],
       unintroduced: [],
@@ -364,13 +371,10 @@ export class PeerScript {
    * A joiner's queue holds the whole cluster, so its datagrams are full. Once enough of its updates are due for one, they
    * fill the room that the other broadcasts leave.
    */
-  #takeStale(member: RealMember, roomBytes: number, queued: readonly Broadcast[]): MemberUpdate[] {
-    if (member.staleUpdates === 0) return []
-    const datagramBytes = this.#roomBytes('gossip')
-    if (member.staleUpdates * this.#staleBytes() < datagramBytes) return []
-    const leftBytes = queued.reduce((left, one) => left - this.#dialect.sizeOf(one), roomBytes)
-    const updates = this.#fitting(leftBytes, member.staleUpdates, () => this.#randomPeer())
-    member.staleUpdates -= updates.length
+  #takeStale(joiners: JoinerLists, spareBytes: number): MemberUpdate[] {
+    if (joiners.owedBytes < this.#roomBytes('gossip')) return []
+    const updates = this.#fitting(spareBytes, Number.POSITIVE_INFINITY, () => this.#randomPeer())
+    for (const update of updates) joiners.owedBytes -= this.#dialect.sizeOf(update)
     return updates
   }
 
@@ -427,6 +431,7 @@ export class PeerScript {
     }
     const outage = { suspectedAtMs: 0, reporters: 0 }
     this.#outages.set(peer, outage)
+    if (change !== 'pause') for (const { joiners } of this.#members.values()) joiners.delete(peer)
     if (change === 'leave') this.#leave(peer, outage)
     else {
       this.#table.stop(peer)
@@ -436,11 +441,15 @@ export class PeerScript {
 
   #join(peer: Address): void {
     this.#broadcast(this.#dialect.announce?.('join', peer))
-    if (this.#dialect.gossipsLearntMembers)
-      this.#offeredBytes += this.#staleBytes() * this.#transmitsMax()
+    const listBytes = this.#dialect.gossipsLearntMembers
+      ? this.#table.activeCount * this.#transmitsMax() * this.#staleBytes()
+      : 0
+    const isEarly = listBytes > MEMBER_LIST_S_MAX * this.#bytesPerS()
+    this.#offeredBytes += this.#share() * listBytes
     for (const member of this.#activeMembers()) {
-      // The joiner sends each of n updates this often, to n members.
-      if (this.#dialect.gossipsLearntMembers) member.staleUpdates += this.#transmitsMax()
+      // A joiner has its member list to send in place of the news that the others have queued so far.
+      const newsBytes = member.queue.dueBytes(this.#transmitsMax())
+      member.joiners.add(peer, listBytes - newsBytes, this.#share(), isEarly)
       if (this.#dialect.learntState && this.#chance(this.#transmitsMax())) {
         this.#send(peer, member.address, { kind: 'gossip' }, [this.#dialect.learntState()])
       }
@@ -544,11 +553,26 @@ export class PeerScript {
     const [member, roomBytes] = [this.#members.get(to), this.#roomBytes(kind)]
     if (member === undefined) return []
     const queued = member.queue.take(roomBytes, this.#transmitsMax())
-    return [...queued, ...this.#takeStale(member, roomBytes, queued)]
+    const spareBytes = queued.reduce((left, one) => left - this.#dialect.sizeOf(one), roomBytes)
+    member.joiners.pass(Math.max(0, spareBytes), this.#share())
+    return [...queued, ...this.#takeStale(member.joiners, spareBytes)]
   }
 
   #roomBytes(kind: PeerSignal['kind']): number {
     return this.#dialect.roomBytes(kind, this.#protocol)
+  }
+
+  /** What a member's datagrams have room for. */
+  #bytesPerS(): number {
+    const { gossipIntervalMs, gossipFanout, probeIntervalMs } = this.#protocol
+    const inGossip =
+      gossipIntervalMs > 0 ? (gossipFanout * this.#roomBytes('gossip')) / gossipIntervalMs : 0
+    return 1000 * (inGossip + (this.#roomBytes('ping') + this.#roomBytes('ack')) / probeIntervalMs)
+  }
+
+  /** The part of a peer's datagrams that goes to one given member. */
+  #share(): number {
+    return 1 / Math.max(1, this.#table.activeCount - 1)
   }
 
   #transmitsMax(): number {

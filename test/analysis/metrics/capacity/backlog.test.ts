@@ -7,18 +7,14 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/flaws/assess-sides.ts'
 import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import {
-  backlogOf,
-  joinersBacklogOf,
-  paceMaxOf,
-} from '../../../../analysis/metrics/capacity/backlog.ts'
+import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import {
   methodsOf,
   methodWarnings,
 } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
-import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
+import { backlogText, peerWarnings } from '../../../../analysis/metrics/peers.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
@@ -90,19 +86,27 @@ test('the backlog lasts until gossip is quiet and the member lists the right pee
   assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
 })
 
-test("joiners are at rest when they have sent an ordinary member's gossip and their member list", () => {
-  // The member sends for 15 s after the last change, and receives for 30 s.
-  const peers = rollout()
-  peers.samples = peers.samples.map((one) => ({
-    ...one,
-    gossip: { ...one.gossip, sent: Math.min(one.gossip.sent, 25_000) },
-  }))
-  assert.deepEqual(
-    [40, 15, 0].map((memberListS) => joinersBacklogOf(peers, memberListS)),
-    [55, null, null],
+test('a backlog without the whole gossip of the joiners is a lower bound, and meets no threshold', () => {
+  const thresholds = ['peers.backlog<1m', 'peers.cpuPerReplaced<1s'].map(
+    (text) => parseThreshold(text).threshold,
   )
-  assert.equal(joinersBacklogOf(rollout({ endS: 30 }), 40), null)
-  assert.equal(joinersBacklogOf({ ...peers, changes: { ...peers.changes, joins: 0 } }, 40), null)
+  const shown = (joinersBacklogS) => {
+    const peers = { ...rollout(), joinersBacklogS }
+    const run = { ...SAMPLE, peers, warnings: recordOf(peers).warnings }
+    const points = [100, 1000].map((count) => ({
+      side: 'serf',
+      settings: { peers: String(count) },
+      records: [run, run],
+    }))
+    const [{ rows }] = surveyDocument({ command: 'compare', id: 'sweep', points }).blocks
+    return [
+      backlogText(peers),
+      rows.slice(0, 2).map(([, cell]) => cell),
+      checkThresholds(recordOf(peers), thresholds).map(({ isMet }) => isMet),
+    ]
+  }
+  assert.deepEqual(shown(null), ['30 s', ['2.00 ms', '30.0 s'], [true, true]])
+  assert.deepEqual(shown(200), ['at least 30 s', ['2.00 ms', '≥ 30.0 s'], [false, true]])
 })
 
 test('a member that still gossiped in the warm-up does not make a backlog pass for rest', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { max, sum } from 'simple-statistics'
 import { configFrom } from '../../../../../agent/protocol/presets.ts'
 import { seededRandom } from '../../../../../agent/runtime/random.ts'
 import { PeerScript } from '../../../../../harness/cluster/peers/script/peer-script.ts'
@@ -74,10 +75,9 @@ test('gossip saturates, and sends every change once before it repeats any', () =
 })
 
 test("a joiner's gossip of what it has learnt arrives in full datagrams", () => {
-  const { change, pass } = joined({ gossipsLearntMembers: true }, 500)
-  for (let index = 0; index < 3; index++) change('join', `pNew${index}`)
   // Of their 36 updates, those that would not fill a datagram wait for the next joiner.
-  assert.equal(heard(pass(10_000)).filter(({ member }) => !member.startsWith('pNew')).length, 28)
+  const { count, most } = staleGossip(withJoiners(3, 500), 60)
+  assert.deepEqual([count, most], [30, 10])
 })
 
 test('a running peer answers directly and through a relay, and a crashed one does not', () => {
@@ -229,19 +229,61 @@ test('without streams, a state sync is an announce', () => {
 test('the outlook gives the time that the queued gossip will take', () => {
   const { script, change, pass } = joined({ gossipsLearntMembers: true })
   for (let count = 0; count < 100; count++) change('join', `p${1000 + count}`)
-  // Each join is 16 updates about the joiner and 16 from it, and 17 datagrams a second carry ten each.
-  assert.equal(Math.round(script.outlook.queuedS), 19)
+  // Each join is 16 updates about the joiner and up to 16 from it, and 17 datagrams a second carry ten each.
+  assert.equal(Math.round(script.outlook.queuedS), 18)
   pass(22_000)
   assert.ok(script.outlook.queuedS < 0.1)
   assert.equal(Math.round(script.outlook.offeredS), 19)
 })
 
-test('the outlook gives the time that a joiner needs to gossip its member list', () => {
-  const memberListS = (dialect) => Math.round(joined(dialect).script.outlook.memberListS)
-  // 1,000 updates are sent 16 times each, and 17 datagrams a second carry ten each.
-  assert.equal(memberListS({ gossipsLearntMembers: true }), 94)
-  assert.equal(memberListS({ gossipsLearntMembers: false }), 0)
-  assert.equal(memberListS({ gossipsLearntMembers: true, syncsByDatagram: true }), 0)
+/** The seconds in which updates about long-known peers arrive, and their number. */
+function staleGossip({ pass }, durationS) {
+  const bySecond = Array.from(
+    { length: durationS },
+    () => heard(pass(1000)).filter(({ member }) => !member.startsWith('pNew')).length,
+  )
+  return { count: sum(bySecond), lastS: bySecond.findLastIndex(Boolean) + 1, most: max(bySecond) }
+}
+
+function withJoiners(count, peers) {
+  const cluster = joined({ gossipsLearntMembers: true }, peers)
+  for (let index = 0; index < count; index++) cluster.change('join', `pNew${index}`)
+  return cluster
+}
+
+const isNear = (value, expected) => Math.abs(value / expected - 1) < 0.06
+
+test("joiners' member lists trickle in for as long as a joiner needs to send its own", () => {
+  // The last of 50 joiners sends 550 updates 12 times each, and 16 datagrams a second carry ten each.
+  const cluster = withJoiners(50, 499)
+  const { queuedS, restS, joinersS } = cluster.script.outlook
+  assert.deepEqual([Math.round(queuedS), isNear(restS, 41), joinersS], [4, true, 0])
+  const { count, lastS, most } = staleGossip(cluster, 60)
+  assert.ok(isNear(lastS, 41), `${lastS} s`)
+  // An eleventh of the peers are joiners, so the member gets fewer than two of their datagrams a second.
+  // Of their 550 updates, 50 are about joiners.
+  assert.ok(isNear(count, 500) && most <= 20, `${count} updates, up to ${most} a second`)
+})
+
+test('a joiner that has gone sends no more of its member list', () => {
+  const cluster = withJoiners(50, 499)
+  for (let index = 0; index < 50; index++) cluster.change('leave', `pNew${index}`)
+  assert.equal(staleGossip(cluster, 60).count, 0)
+})
+
+test('member lists that take over a minute come early, and the outlook has their real time', () => {
+  // The last of 100 joiners sends 2,100 updates 16 times each, which takes 198 s.
+  const cluster = withJoiners(100, 1999)
+  const { count, lastS } = staleGossip(cluster, 30)
+  assert.ok(isNear(count, 1500) && isNear(lastS, 20), `${count} updates until ${lastS} s`)
+  const { restS, joinersS } = cluster.script.outlook
+  assert.ok(restS < 0.1 && isNear(joinersS, 198 - 28), `${restS} s and ${joinersS} s`)
+})
+
+test('joiners whose datagrams would be further apart than a rest of gossip do not prolong it', () => {
+  // 17 datagrams a second from 39 of 2,000 peers are 3 s apart.
+  const joinersS = (count) => withJoiners(count, 1999).script.outlook.joinersS
+  assert.deepEqual([joinersS(35) > 0, joinersS(45) > 0], [false, true])
 })
 
 test('joins at a pace that gossip carries leave no growing backlog, although the queue is never empty', () => {
