@@ -124,8 +124,13 @@ export function changeText(
   format: (value: number) => string,
 ): string | undefined {
   if (control === null || watched === null) return undefined
-  const times = control > 0 ? ` (${formatNumber(watched / control)} ×)` : ''
+  const times = control > 0 ? ` (${slowdownText(watched / control)})` : ''
   return `from ${format(control)} to ${format(watched)}${times}`
+}
+
+/** A tracer saves nothing, so below 1 something else changed between the two periods. */
+export function slowdownText(ratio: number): string {
+  return ratio < 1 ? 'unclear' : `${formatNumber(ratio)} ×`
 }
 
 function unlessZero(count: number): string {

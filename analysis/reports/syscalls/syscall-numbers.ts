@@ -13,6 +13,7 @@ import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import { type HeadlineNumber, numberOf, presentOf } from '../document.ts'
+import { slowdownText } from './syscall-facts.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
 export function syscallNumbers({ report, cost, tool, updates }: SyscallFindings): HeadlineNumber[] {
@@ -97,11 +98,9 @@ function overheadNumber(
   if (pair === undefined || pair.control === null || pair.watched === null) return undefined
   const slowdown = pair.control > 0 ? pair.watched / pair.control : null
   const note = `${format(pair.control)} without ${tool ?? 'the tool'}, ${format(pair.watched)} with it`
-  // A tracer saves nothing, so something else changed between the two periods.
-  if (slowdown !== null && slowdown < 1) return numberOf(label, 'unclear', note)
   return {
     label,
-    value: slowdown === null ? format(pair.watched) : `${formatNumber(slowdown)} ×`,
+    value: slowdown === null ? format(pair.watched) : slowdownText(slowdown),
     note,
     alarming: slowdown !== null && slowdown >= ALARMING_RATIO,
   }

@@ -46,7 +46,10 @@ describe('the document of captured system calls', () => {
   test('does not claim that a tracer saves CPU time', () => {
     const capture = sampleCapture()
     const cost = { ...capture.cost, cpuCores: { control: 0.07, watched: 0.04 } }
-    const shown = numberIn(syscallDocument({ ...capture, cost }), 'CPU while traced')
+    const document = syscallDocument({ ...capture, cost })
+    const facts = factsIn(partIn(document, 'capture'))
+    assert.equal(facts['CPU use under strace'], 'from 7.00 % to 4.00 % (unclear)')
+    const shown = numberIn(document, 'CPU while traced')
     assert.match(shown, /^unclear \(7\.00 % without strace, 4\.00 % with it/)
   })
 
