@@ -77,7 +77,7 @@ for (const name of ['inspector', 'perf', '0x'] as const) {
       const page = await browser.newPage()
       await page.goto(pathToFileURL(join(out.path, 'results', id, 'flamegraph.html')).href)
       const text = await page.locator('body').innerText()
-      assert.match(text, /agent\/[\w/-]+\.ts/)
+      assert.match(text, /agent\/[\w/-]+\.[jt]s/)
     })
   })
 }

@@ -9,7 +9,7 @@ import v8 from 'node:v8'
 import { start } from '../../harness/cli/command-line/start.ts'
 import { TerminalSession } from '../../harness/cli/command-line/terminal-session.ts'
 import type { Executor } from '../../harness/experiment/executors.ts'
-import { type CliOptions, type CliResult, ENTRY, plainEnvironment } from './cli.ts'
+import { type CliOptions, type CliResult, plainEnvironment, SOURCE_ENTRY } from './cli.ts'
 import { replaceProperty } from './replace-property.ts'
 
 export type InProcessOptions = Pick<CliOptions, 'cwd' | 'environment' | 'onOutput'> & {
@@ -71,7 +71,7 @@ async function call(args: readonly string[], options: InProcessOptions): Promise
   replace(TerminalSession.prototype, 'experimentContext', async function (this: TerminalSession) {
     return { ...(await experimentContext.call(this)), ...(executor && { executor }) }
   })
-  replace(process, 'argv', [process.execPath, ENTRY, ...args])
+  replace(process, 'argv', [process.execPath, SOURCE_ENTRY, ...args])
   restore.adopt({ ...process.env }, setEnvironment)
   setEnvironment({ ...plainEnvironment(), ...environment })
   restore.adopt(process.cwd(), (folder) => process.chdir(folder))

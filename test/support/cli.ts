@@ -1,9 +1,17 @@
 /** Runs the real CLI in a child process, as a user would, and collects its output. */
 import { spawn } from 'node:child_process'
 import { constants } from 'node:os'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
+import {
+  changedSources,
+  readSources,
+  sourcesOfBuild,
+} from '../../harness/machine/own-build/sources.ts'
 
-export const ENTRY = fileURLToPath(new URL('../../harness/cli/main.ts', import.meta.url))
+const ROOT = join(import.meta.dirname, '../..')
+export const SOURCE_ENTRY = join(ROOT, 'harness/cli/main.ts')
+/** The build and its members start with less CPU time, so it runs whenever it was made from the current sources. */
+export const ENTRY = isBuildCurrent() ? join(ROOT, 'dist/harness/cli/main.js') : SOURCE_ENTRY
 /** Catches hangs, not slowness: the longest command takes three minutes beside other tests. A test ends after ten. */
 const TIMEOUT_MS = 590_000
 
@@ -15,6 +23,8 @@ export type CliResult = {
 }
 
 export type CliOptions = {
+  /** Default: `ENTRY`. */
+  readonly entry?: string
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: string
   readonly cwd?: string
@@ -30,7 +40,8 @@ export type CliOptions = {
 }
 
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-  const [file = '', ...rest] = [...(options.under ?? []), process.execPath, ENTRY, ...args]
+  const { under = [], entry = ENTRY } = options
+  const [file = '', ...rest] = [...under, process.execPath, entry, ...args]
   const child = spawn(file, rest, {
     cwd: options.cwd,
     env: { ...plainEnvironment(), ...options.environment },
@@ -64,4 +75,9 @@ export function plainEnvironment(): NodeJS.ProcessEnv {
   const { NO_COLOR, FORCE_COLOR, COLUMNS, DEBUG, NODE_OPTIONS, ...rest } = process.env
   const own = Object.entries(rest).filter(([name]) => !/^(?:OTEL|OCLIF|NODE_TEST)_/.test(name))
   return Object.fromEntries(own)
+}
+
+function isBuildCurrent(): boolean {
+  const built = sourcesOfBuild(join(ROOT, 'dist'))
+  return changedSources(built, readSources(ROOT, built)).length === 0
 }
