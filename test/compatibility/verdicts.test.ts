@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { cliInProcess } from '../support/cli-in-process.ts'
+import { emptyCharts } from '../support/empty-charts.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { RELEASES, type Release, readSnapshot } from './releases.ts'
 import { prepareFolder, type Row, rowOf } from './verdicts.ts'
@@ -44,6 +45,7 @@ for (const [index, release] of RELEASES.entries()) {
       test(command, async () => {
         let current = shared.get(command)
         if (current === undefined) {
+          using _charts = emptyCharts()
           const args = [...command.split(' '), '--json']
           const { code, stdout } = await cliInProcess(args, { cwd: folder.path })
           current = rowOf(command, code, stdout)

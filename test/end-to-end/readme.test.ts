@@ -18,7 +18,10 @@ describe('README', () => {
     const [, command = ''] = /npx swimbench (run [^\n#]*\w)/.exec(README) ?? []
     // Use free ports and a separate folder, because other clusters may be running on this machine.
     const args = [...command.split(' '), '--base-port', '0', '--out', folder.path]
-    const { code, stdout, stderr } = await cli(args, { environment: { COLUMNS: '80' } })
+    const { code, stdout, stderr } = await cli(args, {
+      environment: { COLUMNS: '80' },
+      drawsCharts: true,
+    })
     assert.equal(code, 0, stderr)
     assert.deepEqual(shapeOf(stdout), shapeOf(shown))
   })

@@ -127,6 +127,7 @@ describe('planted secrets', { concurrency: 2, skip: await networkMissing() }, ()
         let isStopped = false
         const { code, stdout, stderr } = await cli([...id.split(':'), ...words, ...flags], {
           cwd: repository.path,
+          drawsCharts: true,
           environment: {
             XDG_CACHE_HOME: join(folder.path, 'cache'),
             // Compiled code is large and has no arguments in it, so it stays outside the folder that is searched.

@@ -13,9 +13,9 @@ import { readEnvironment } from '../../harness/machine/environment.ts'
 import { interrupted } from '../../harness/machine/errors.ts'
 import { gitRunner } from '../../harness/machine/git.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
-import { ChartRenderer } from '../../harness/records/chart-renderers.ts'
 import { simulateRun } from '../../harness/run/simulation/simulate-run.ts'
 import { Simulator } from '../../harness/run/simulation/simulator.ts'
+import { emptyCharts } from '../support/empty-charts.ts'
 import { replaceProperty } from '../support/replace-property.ts'
 import { Launcher } from './launcher.ts'
 
@@ -63,18 +63,6 @@ export async function injectStandIns(file: string): Promise<Disposable> {
   for (const { inject, only = /./, except } of STAND_INS)
     if (only.test(file) && !except?.test(file)) injected.use(await inject())
   return injected
-}
-
-/** Each report would start two processes, which load echarts and rasterize every chart. */
-function emptyCharts(): Disposable {
-  const replaced = new DisposableStack()
-  replaced.use(replaceProperty(ChartRenderer.prototype, 'prepare', () => {}))
-  replaced.use(
-    replaceProperty(ChartRenderer.prototype, 'draw', async function* () {
-      yield '<svg xmlns="http://www.w3.org/2000/svg"/>'
-    }),
-  )
-  return replaced
 }
 
 /** The simulation is the real one. A new thread would spend longer loading and optimizing its code than running it. */

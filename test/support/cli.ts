@@ -12,8 +12,9 @@ const ROOT = join(import.meta.dirname, '../..')
 export const SOURCE_ENTRY = join(ROOT, 'harness/cli/main.ts')
 /** The build and its members start with less CPU time, so it runs whenever it was made from the current sources. */
 export const ENTRY = isBuildCurrent() ? join(ROOT, 'dist/harness/cli/main.js') : SOURCE_ENTRY
+const EMPTY_CHARTS = join(ROOT, 'test/fixtures/stand-ins/empty-charts.cjs')
 /** Catches hangs, not slowness: the longest command takes three minutes beside other tests. A test ends after ten. */
-const TIMEOUT_MS = 590_000
+export const TIMEOUT_MS = 590_000
 
 export type CliResult = {
   /** The exit code as a shell reports it, so a process killed by SIGINT gives 130. */
@@ -23,8 +24,8 @@ export type CliResult = {
 }
 
 export type CliOptions = {
-  /** Default: `ENTRY`. */
-  readonly entry?: string
+  /** By default charts are empty, because drawing them takes a quarter of a short run's CPU time. */
+  readonly drawsCharts?: boolean
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: string
   readonly cwd?: string
@@ -40,8 +41,8 @@ export type CliOptions = {
 }
 
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-  const { under = [], entry = ENTRY } = options
-  const [file = '', ...rest] = [...under, process.execPath, entry, ...args]
+  const node = [process.execPath, ...(options.drawsCharts ? [] : ['--require', EMPTY_CHARTS])]
+  const [file = '', ...rest] = [...(options.under ?? []), ...node, ENTRY, ...args]
   const child = spawn(file, rest, {
     cwd: options.cwd,
     env: { ...plainEnvironment(), ...options.environment },
