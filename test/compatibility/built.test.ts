@@ -8,6 +8,7 @@ import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { explain } from '../../harness/index.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
+import { emptyCharts } from '../support/empty-charts.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { missingFrom, RELEASES, readSnapshot, releasedFile, unpackStored } from './releases.ts'
 import { keyPaths } from './surface.ts'
@@ -28,6 +29,12 @@ function metricNames(path: string): string[] {
   return [...new Set(readFileSync(path, 'utf8').match(/(?<="name":")swim\.[\w.]+/g))]
 }
 
+/**
+ * Some keys exist only with 6 to 71 round trips. The releases' run aims at 60, and has more if it ends a fifth of a second
+ * late. This one aims at 40, and needs a stall of three seconds to leave that range.
+ */
+const SAMPLING = ['-d 1s --probe-interval 50ms', '-d 4s --probe-interval 300ms'] as const
+
 /** These only read stored data. */
 const READS =
   /^(?:runs|history|report|visualize|explain|compare|field --from|analyze-trace|\S+ diff)\b/
@@ -42,8 +49,9 @@ for (const release of RELEASES) {
       )
     // Starting the package costs more than most commands, so only the latest release starts it for every one.
     const swimbench = async (line: string) => {
-      const args = [...line.split(' '), '--json']
+      const args = [...line.replace(...SAMPLING).split(' '), '--json']
       if (release === RELEASES.at(-1) || !READS.test(line)) return await node(CLI, ...args)
+      using _charts = emptyCharts()
       const { code, stdout, stderr } = await cliInProcess(args, { cwd: folder.path })
       assert.equal(code, 0, stderr)
       return JSON.parse(stdout)

@@ -6,6 +6,7 @@ import { delimiter, join } from 'node:path'
 import { afterEach, beforeEach, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { runCommand } from '../../harness/machine/command.ts'
+import { TIMEOUT_MS } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SETUP = fileURLToPath(new URL('../../setup.sh', import.meta.url))
@@ -47,11 +48,12 @@ async function project(folder: string, dependencies: Readonly<Record<string, str
     BASH_ENV: at('workstation.sh'),
     CI: '',
   }
+  const options = { environment, timeoutMs: TIMEOUT_MS }
   return {
     at,
-    npm: (...args: string[]) => runCommand('npm', args, { environment, cwd: folder }),
-    setup: (...args: string[]) => runCommand('bash', [at('setup.sh'), ...args], { environment }),
-    npx: () => runCommand('npx', ['swimbench'], { environment, cwd: folder }),
+    npm: (...args: string[]) => runCommand('npm', args, { ...options, cwd: folder }),
+    setup: (...args: string[]) => runCommand('bash', [at('setup.sh'), ...args], options),
+    npx: () => runCommand('npx', ['swimbench'], { ...options, cwd: folder }),
   }
 }
 

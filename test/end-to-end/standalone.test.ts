@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
+import { TIMEOUT_MS } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const MAKE = fileURLToPath(new URL('../../harness/cli/standalone.sh', import.meta.url))
@@ -28,7 +29,7 @@ test('the single-file build runs on a host without Node', {
   await using folder = await temporaryFolder()
   const root = join(folder.path, 'root')
   for (const name of ['bin', 'tmp', 'proc']) mkdirSync(join(root, name), { recursive: true })
-  const made = await runCommand(MAKE, [join(root, 'swimbench')])
+  const made = await runCommand(MAKE, [join(root, 'swimbench')], { timeoutMs: TIMEOUT_MS })
   assert.equal(made.exit.code, 0, made.stderr)
   for (const name of PROGRAMS) {
     const path = findProgram(name) ?? assert.fail(`${name} is missing here`)
@@ -44,6 +45,7 @@ test('the single-file build runs on a host without Node', {
   const explain = ['/swimbench', 'explain', `/${basename(CAPTURE)}`]
   const { stdout, stderr, exit } = await runCommand('env', [...nobody, ...own, ...explain], {
     environment: { XDG_CACHE_HOME: '/tmp', PATH: `/bin:${process.env['PATH']}` },
+    timeoutMs: TIMEOUT_MS,
   })
   assert.equal(exit.code, 0, stderr)
   assert.equal(stderr, '')

@@ -19,7 +19,7 @@ const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
 /** These flags keep the test short. */
 const SHORTER: Readonly<Record<string, readonly string[]>> = {
   check: ['--case', 'interface-down', '--json'],
-  compare: ['--blocks', '1', '--duration', '5s', '--warmup', '0', '--nodes', '4', '--json'],
+  compare: ['--duration', '5s', '--warmup', '0', '--nodes', '4', '--json'],
 }
 
 function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
@@ -56,7 +56,10 @@ test('the tutorial finds its bug, and ends with a job that passes', { skip }, as
     calls.map(({ line, cwd }) => {
       const words = wordsOf(line)
       const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
-      return cli([...words, ...once, ...(SHORTER[words[0] ?? ''] ?? [])], { cwd, environment })
+      // One death that the harness notices a second late must not move the median of the detection times.
+      const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
+      const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
+      return cli([...words, ...shorter], { cwd, environment })
     }),
   )
   for (const [index, { code, stdout, stderr }] of outputs.entries()) {

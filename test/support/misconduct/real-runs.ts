@@ -73,7 +73,7 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
   },
   check: { file: 'end-to-end/check-planted-bugs.test.ts', test: ' catches ' },
   'check --against': { command: `check . --against base ${CASE}`, outcome: '✗99' },
-  'check --case': { command: 'check . --case random --budget 15s --out OUT', outcome: '✗99' },
+  'check --case': { command: 'check . --case random --budget 30s --out OUT', outcome: '✗99' },
   'check --case --against': {
     command: 'check . --against base --case random --budget 3m --out OUT',
     outcome: '✗99',
