@@ -320,9 +320,12 @@ export class TelemetryThread {
   /** Ends after `timeoutMs` even if the protocol thread has not stopped. */
   #endWithin(timeoutMs: number): void {
     clearTimeout(this.#deadline)
-    this.#deadline = setTimeout(() => {
+    const giveUp = (): void => {
+      if (this.#shutdownMode === 'now') return
       this.#fail('stop-timeout', 'the protocol thread did not stop in time')
-    }, timeoutMs)
+    }
+    // This thread may itself have waited for a CPU, so it first reads the messages that have come meanwhile.
+    this.#deadline = setTimeout(() => setImmediate(giveUp), timeoutMs)
   }
 
   #onCrash(error: unknown): void {
