@@ -16,20 +16,30 @@ const MEASURABLE_MS = 4
 /** Noise only adds time, so the minimum over several rounds is the best estimate. */
 const ROUNDS = 6
 
-/** Describes why `read` is too slow, or returns undefined if it is not. `inputOf` builds an input of about that size. */
+type Read = (input: Buffer) => void
+type Meter = (read: Read, input: Buffer) => number
+
+/**
+ * Describes why `read` is too slow, or returns undefined if it is not. `inputOf` builds an input of about that size, and
+ * `msOf` measures one reading.
+ */
 export function slowness(
   inputOf: (sizeBytes: number) => Buffer,
-  read: (input: Buffer) => void,
+  read: Read,
+  msOf: Meter = cpuMs,
 ): string | undefined {
   let [small, smallMs] = [inputOf(0), 0]
   for (let sizeBytes = FIRST_BYTES; sizeBytes <= LAST_BYTES; sizeBytes *= FACTOR) {
     const large = inputOf(sizeBytes)
-    let largeMs = cpuMs(read, large)
+    let largeMs = msOf(read, large)
     for (let round = 1; round < ROUNDS && isSteep(smallMs, largeMs); round++) {
-      smallMs = Math.min(smallMs, cpuMs(read, small))
-      largeMs = Math.min(largeMs, cpuMs(read, large))
+      smallMs = Math.min(smallMs, msOf(read, small))
+      largeMs = Math.min(largeMs, msOf(read, large))
     }
-    if (isSteep(smallMs, largeMs) && cpuMs(read, inputOf(2 * sizeBytes)) > largeMs * DOUBLING_MAX) {
+    if (
+      isSteep(smallMs, largeMs) &&
+      alwaysExceeds(largeMs * DOUBLING_MAX, read, inputOf(2 * sizeBytes), msOf)
+    ) {
       return `${FACTOR} times as much takes ${(largeMs / smallMs).toFixed(1)} times as long`
     }
     ;[small, smallMs] = [large, largeMs]
@@ -42,7 +52,7 @@ export function slowness(
 }
 
 /** A busy neighbour can double CPU time, so the scan and the reader take turns, and the best time of each counts. */
-function costSideBySide(read: (input: Buffer) => void, input: Buffer): number {
+function costSideBySide(read: Read, input: Buffer): number {
   let scanMs = Number.POSITIVE_INFINITY
   let readMs = Number.POSITIVE_INFINITY
   for (let round = 0; round < ROUNDS; round++) {
@@ -52,14 +62,25 @@ function costSideBySide(read: (input: Buffer) => void, input: Buffer): number {
   return readMs / scanMs
 }
 
+function alwaysExceeds(limitMs: number, read: Read, input: Buffer, msOf: Meter): boolean {
+  for (let round = 0; round < ROUNDS; round++) if (msOf(read, input) <= limitMs) return false
+  return true
+}
+
 function isSteep(smallMs: number, largeMs: number): boolean {
   return smallMs > MEASURABLE_MS && largeMs > smallMs * GROWTH_MAX
 }
 
-function cpuMs(read: (input: Buffer) => void, input: Buffer): number {
-  const before = process.threadCpuUsage()
+function cpuMs(read: Read, input: Buffer): number {
+  const beforeMs = threadCpuMs()
   read(input)
-  const { user, system } = process.threadCpuUsage(before)
+  return threadCpuMs() - beforeMs
+}
+
+function threadCpuMs(): number {
+  // Linux advances a thread's CPU time in ticks of up to 4 ms, but brings it up to date when asked about the process.
+  process.cpuUsage()
+  const { user, system } = process.threadCpuUsage()
   return (user + system) / 1000
 }
 
