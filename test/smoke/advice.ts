@@ -9,10 +9,11 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const NODES = 5
 /**
  * The usual result of the `short-pause` case, which is the same as with real processes (docs/evidence/bugs.md).
- * memberlist fails about one run in a hundred, and a seed does not repeat its runs, so the majority decides.
+ * memberlist fails about one run in a hundred, and a seed does not repeat its runs, so the majority decides:
+ * four failures in seven runs have a probability below 1e-6.
  */
 const SHORT_PAUSE = { memberlist: 'passed', foca: 'failed' }
-const SHORT_PAUSE_RUNS = 5
+const SHORT_PAUSE_RUNS = 7
 
 const wanted = process.argv.slice(2)
 for (const [name, shortPause] of Object.entries(SHORT_PAUSE)) {

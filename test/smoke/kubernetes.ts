@@ -25,11 +25,13 @@ const UNSHARE = ['--map-root-user', '--net']
 const NODE_IP = '10.77.0.1'
 const PODS = ['ingester-0', 'ingester-1', 'ingester-2', 'ingester-3']
 const SECRET = 'madeUpValue'
-const WAIT_S_MAX = 180
+const WAIT_MS_MAX = 300_000
 
 const children: ChildProcess[] = []
 /** By pod: the lines of each of its containers, oldest container first. */
 const logs = new Map<string, string[][]>()
+/** Pairs of an observer and a member that it has reported dead. */
+const deaths = new Set<string>()
 const ipOf = (pod: string): string => `10.77.1.${10 + PODS.indexOf(pod)}`
 
 const [member] = process.argv.slice(2)
@@ -83,8 +85,8 @@ async function smokeTest(program: string, folder: string): Promise<void> {
   const victim = 'ingester-2'
   members.get(victim)?.kill('SIGKILL')
   const ended = { reason: 'OOMKilled', exitCode: 137, finishedAt: new Date().toISOString() }
-  await until('a peer to mark the member as failed', () =>
-    [...logs.values()].flat(2).some((line) => line.includes(`Marking ${victim}`)),
+  await until('all peers to declare the member dead', () =>
+    PODS.every((pod) => pod === victim || deaths.has(`${pod} ${ipOf(victim)}:7946`)),
   )
   await step("the members' own pages show the stale instance", async () => {
     for (const accept of ['text/html', 'application/json']) {
@@ -145,10 +147,11 @@ async function explain(...args: string[]): Promise<ExplainResult> {
   return JSON.parse(stdout)
 }
 
-async function until(what: string, isDone: () => boolean): Promise<void> {
-  for (let waitedS = 0; !isDone(); waitedS++) {
-    assert.ok(waitedS < WAIT_S_MAX, `timed out waiting for ${what}`)
-    await sleep(1000)
+async function until(what: string, isDone: () => boolean, pollMs = 100): Promise<void> {
+  const endMs = performance.now() + WAIT_MS_MAX
+  while (!isDone()) {
+    assert.ok(performance.now() < endMs, `timed out waiting for ${what}`)
+    await sleep(pollMs)
   }
 }
 
@@ -207,7 +210,11 @@ async function startControlPlane(folder: string): Promise<void> {
       { stdio: 'ignore' },
     ),
   )
-  await until('the API server', () => spawnSync('kubectl', ['get', '--raw=/readyz']).status === 0)
+  await until(
+    'the API server',
+    () => spawnSync('kubectl', ['get', '--raw=/readyz']).status === 0,
+    1000,
+  )
 }
 
 function createPods(): void {
@@ -270,7 +277,7 @@ async function startMember(program: string, pod: string): Promise<ChildProcess> 
       '-ring.heartbeat-period=1s',
       '-ring.heartbeat-timeout=15s',
     ],
-    { stdio: ['pipe', 'ignore', 'pipe'] },
+    { stdio: 'pipe' },
   )
   const lines: string[] = []
   children.push(child)
@@ -278,6 +285,10 @@ async function startMember(program: string, pod: string): Promise<ChildProcess> 
   createInterface(child.stderr).on('line', (line) =>
     lines.push(`${new Date().toISOString()} ${line}\n`),
   )
+  createInterface(child.stdout).on('line', (line) => {
+    const { event, state, peer } = JSON.parse(line)
+    if (event === 'member' && state === 'dead') deaths.add(`${pod} ${peer}`)
+  })
   await until(`${pod} to join`, () => lines.some((line) => line.includes('cluster succeeded')))
   return child
 }

@@ -1,8 +1,8 @@
 /**
  * For each built-in adapter: forms a cluster, crashes a member under load if it can publish, and checks the record; then runs the four main commands
  * and prints a table of their results. An adapter whose packages are unavailable is skipped. Any other problem is a
- * failure, and so is running nothing. With --available, it only sets the exit code to say whether the named adapters'
- * programs are installed.
+ * failure, and so is running nothing. With --missing, it only prints the names of the adapters whose programs are not
+ * installed.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -43,14 +43,15 @@ type Target = {
 type Attempt = readonly [string, () => Promise<string>]
 
 const { values, positionals } = parseArgs({
-  options: { available: { type: 'boolean' } },
+  options: { missing: { type: 'boolean' } },
   allowPositionals: true,
 })
 const chosen = KNOWN.filter(({ name }) => positionals.length === 0 || positionals.includes(name))
 const counts = { passed: 0, failed: 0, skipped: 0 }
 
-if (values.available) {
-  process.exitCode = (await Promise.all(chosen.map(whyUnavailable))).some(Boolean) ? 1 : 0
+if (values.missing) {
+  const reasons = await Promise.all(chosen.map(whyUnavailable))
+  console.log(chosen.flatMap(({ name }, index) => (reasons[index] ? name : [])).join(' '))
 } else {
   for (const name of positionals) {
     if (!chosen.some((one) => one.name === name)) report('failed', name, 'no such adapter')

@@ -27,7 +27,7 @@ INSTALL_TIMEOUT=10m
 
 say() { printf 'smoke: %s\n' "$*"; }
 has() { command -v "$1" >/dev/null 2>&1; }
-is_available() { "$NODE" test/smoke/main.ts --available "$1"; }
+is_missing() { [[ " $missing " == *" $1 "* ]]; }
 
 install_from_conda() {
   [[ $# -gt 0 ]] || return
@@ -55,12 +55,14 @@ if [[ ! -x $NODE ]]; then
   exit 1
 fi
 
+missing=$("$NODE" test/smoke/main.ts --missing)
+
 if [[ ${1:-} == --download ]]; then
   # The test itself tries again, and reports what is still missing.
   for entry in "${PACKAGES[@]}"; do
     IFS='|' read -r name conda _ <<<"$entry"
     # shellcheck disable=SC2086 # This is a list of packages.
-    is_available "$name" || install_from_conda $conda || true
+    if is_missing "$name"; then install_from_conda $conda || true; fi
   done
   has kube-apiserver || install_from_conda "${KUBERNETES[@]}" || true
   exit 0
@@ -68,7 +70,7 @@ fi
 
 for entry in "${PACKAGES[@]}"; do
   IFS='|' read -r name conda debian <<<"$entry"
-  if [[ $# -gt 0 && " $* " != *" $name "* ]] || is_available "$name"; then continue; fi
+  if [[ $# -gt 0 && " $* " != *" $name "* ]] || ! is_missing "$name"; then continue; fi
   # Debian starts this service on installation, which is acceptable only on a CI runner.
   if [[ $name == alertmanager && ${CI:-} == true ]]; then debian=prometheus-alertmanager; fi
   # shellcheck disable=SC2086 # These are lists of packages.
@@ -77,19 +79,20 @@ for entry in "${PACKAGES[@]}"; do
 done
 
 "$NODE" test/smoke/main.ts "$@"
-if [[ $# -eq 0 ]]; then "$NODE" test/smoke/planted-profiles.ts; fi
 
 simulate() { "$NODE" test/smoke/simulators.ts "$@" && "$NODE" test/smoke/advice.ts "$@"; }
 if [[ $# -gt 0 ]]; then
   simulate "$@"
   exit
 fi
-# The simulations only compute, and the Kubernetes test mostly downloads and waits.
+# The simulations only compute, and the other two mostly wait.
 simulate &
 simulations=$!
+"$NODE" test/smoke/planted-profiles.ts &
+profiles=$!
 has kube-apiserver || install_from_conda "${KUBERNETES[@]}" ||
   say "cannot install a Kubernetes API server; continuing without it"
 status=0
 "$NODE" test/smoke/kubernetes.ts || status=$?
-wait "$simulations"
+for pid in "$simulations" "$profiles"; do wait "$pid" || status=$?; done
 exit "$status"
