@@ -22,6 +22,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
 
   describe(`three agent processes on ${transport}`, { skip }, () => {
     test('find each other, probe, and leave gracefully', async (t) => {
+      const startMs = performance.now()
       const first = start(t)
       const [seed = ''] = await first.addresses()
       const others = [start(t, { seeds: [seed] }), start(t, { seeds: [seed] })]
@@ -75,8 +76,9 @@ for (const transport of ['dgram', 'ffi'] as const) {
         ackNs === null ? [] : ackNs - sentNs,
       )
       assert.equal(rttsNs.length, counters.probesAcked + counters.probesAckedIndirect)
-      // On loopback, an RTT is at least a microsecond and below the timeout.
-      assert.ok(rttsNs.every((rttNs) => 1000 < rttNs && rttNs < 1e9))
+      // On loopback, an RTT is at least a microsecond.
+      const elapsedNs = 1e6 * (performance.now() - startMs)
+      assert.ok(rttsNs.every((rttNs) => 1000 < rttNs && rttNs < elapsedNs))
     })
   })
 
@@ -217,7 +219,12 @@ for (const transport of ['dgram', 'ffi'] as const) {
       const child = start(t, { knobs, variables })
       const [seed = ''] = await child.addresses()
       const peer = start(t, { seeds: [seed], knobs, variables })
-      await peer.until('stats', ({ counters }) => counters.probesAcked > 5)
+      for (const one of [child, peer]) {
+        await one.until(
+          'stats',
+          ({ counters, telemetry }) => counters.probesAcked > 5 && telemetry.spansExported > 0,
+        )
+      }
       for (const one of [child, peer]) one.signal('SIGTERM')
       for (const one of [child, peer]) assert.equal((await one.ended).code, 0)
 

@@ -12,13 +12,13 @@ import { configFrom } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
 import { memberLines } from '../../harness/cluster/members/member-rows.ts'
 
-/** Settings that keep tests fast, with deadlines that still tolerate a busy machine. */
+/** Probes are fast, but no wait for a CPU is long enough to fail a join or to get a member declared dead. */
 const KNOBS: Partial<ProtocolConfig> = {
   probeIntervalMs: 100,
   probeTimeoutMs: 50,
-  suspicionMs: 1000,
+  suspicionMs: 60_000,
   leaveMs: 200,
-  joinTimeoutMs: 5000,
+  joinTimeoutMs: 60_000,
 }
 
 /** Longer than any expected wait, but below the test timeout, so that the failure can name the missing event. */

@@ -1,10 +1,13 @@
 /** Small programs for the hosts of a virtual network, given as Node arguments. All of them use port 9000. */
 
+/** The default buffer would overflow if a program were not scheduled while 300 datagrams arrive. */
+const ROOMY = "{ type: 'udp4', recvBufferSize: 2 ** 20 }"
+
 /** Echoes UDP and TCP. Prints `ready` once it listens. */
 export const ECHO = [
   '-e',
-  `const udp = require('dgram').createSocket('udp4')
-   udp.on('message', (text, from) => udp.send(text, from.port, from.address))
+  `const udp = require('dgram').createSocket(${ROOMY})
+  udp.on('message', (text, from) => udp.send(text, from.port, from.address))
    const tcp = require('net').createServer((socket) => socket.on('error', () => {}).pipe(socket))
    udp.bind(9000, () => tcp.listen(9000, () => console.log('ready')))`,
 ]
@@ -29,8 +32,8 @@ export const HELLO = [
 export const COUNT = [
   '-e',
   `const [address, count, gapMs, patienceMs, awaited = 0] = process.argv.slice(1)
-   const udp = require('dgram').createSocket('udp4')
-   const sentMs = [], echoes = []
+   const udp = require('dgram').createSocket(${ROOMY})
+  const sentMs = [], echoes = []
    udp.on('message', (n) => {
      echoes.push([Number(n), performance.now() - sentMs[n]])
      if (echoes.length === Number(awaited)) endSoon()

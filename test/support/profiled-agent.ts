@@ -19,6 +19,9 @@ export type Watching = {
   readonly folder: string
   /** All functions that were seen, as `agent/protocol/probing.ts:acked`. */
   readonly functions: readonly string[]
+  /** The seconds from the start of the profiler until it was asked to stop, and until it had stopped. */
+  readonly stoppingS: number
+  readonly stoppedS: number
 }
 
 /** Profiles one of two members, and calls `check` while that member is still running. */
@@ -35,7 +38,9 @@ export async function watchAgent(
   const pair = { request, join: [], nodes: 2, probeIntervalMs: 1, signal: NEVER }
   await using target = await openTargetOrCluster(pair, { tool: backend, folder })
   const watchOptions = { frequencyHz: 997, isOffCpu, folder, signal: NEVER }
-  let watched = SHOWN
+  const startMs = performance.now()
+  const elapsedS = () => (performance.now() - startMs) / 1000
+  let [watched, stoppingS] = [SHOWN, 0]
   {
     await using watch = await backend.watch(target, watchOptions)
     const isOver = () => watch.ended !== undefined || !target.isAlive()
@@ -47,10 +52,11 @@ export async function watchAgent(
       isOver,
       observer,
     })
+    stoppingS = elapsedS()
     watched = await watch.stop()
   }
   const functions = watched.profiles.flatMap(functionsOf)
-  await check({ target, watched, folder, functions })
+  await check({ target, watched, folder, functions, stoppingS, stoppedS: elapsedS() })
 }
 
 export function functionsOf({ frames }: Pick<Profile, 'frames'>): string[] {

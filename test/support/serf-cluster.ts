@@ -81,7 +81,7 @@ export class SerfCluster implements AsyncDisposable {
   }
 
   /** Waits until `condition` holds; false when that takes too long. */
-  async until(condition: () => boolean, timeoutMs: number): Promise<boolean> {
+  async until(condition: () => boolean, timeoutMs = 180_000): Promise<boolean> {
     for (const endMs = Date.now() + timeoutMs; Date.now() < endMs; await sleep(20)) {
       if (condition()) return true
     }

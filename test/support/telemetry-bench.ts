@@ -9,6 +9,8 @@ import { OtlpReceiver } from './otlp-receiver.ts'
 
 export const AGENT = '127.0.0.1:9000'
 export const clock = monotonicClock()
+/** For a shutdown that must export everything. It includes loading the SDK, which takes seconds on a busy machine. */
+export const FLUSH_MS = 120_000
 
 /** The SDK reads `process.env`, so the variables are set there and removed after the test. */
 export async function telemetryBench(

@@ -6,6 +6,7 @@ import { openNodeTransport } from '../../agent/transport/node-transport.ts'
 import type { Transport } from '../../agent/transport/transport.ts'
 import { clusterKeys } from '../../agent/wire/cluster-keys.ts'
 import { FAST_PATH_MISSING, linuxThread } from './linux-thread.ts'
+import { quietPorts } from './quiet-ports.ts'
 import { RecordingReceiver } from './recording-receiver.ts'
 
 export type Kind = {
@@ -44,14 +45,26 @@ export const FFI: Kind = {
 export const KINDS: readonly Kind[] = [DGRAM, FFI]
 
 /** Opens a transport on a free port that records what it receives. It is closed when the test ends. */
-export async function side(t: TestContext, kind: Kind, host = '127.0.0.1'): Promise<Side> {
+export async function side(
+  t: TestContext,
+  kind: Kind,
+  host = '127.0.0.1',
+  port = 0,
+): Promise<Side> {
   const told = new RecordingReceiver(kind.letTestRun)
-  const transport = await kind.open(host, 0)
+  const transport = await kind.open(host, port)
   t.after(() => transport.close())
   transport.start(told)
   if (kind === FFI) linuxThread().loop.start()
   const shown = host.includes(':') ? `[${host}]` : host
   return { transport, told, address: `${shown}:${transport.port}` }
+}
+
+/** A transport that has been closed. The kernel gives its port to no other socket, not even to one that connects to it. */
+export async function goneSide(t: TestContext, kind: Kind, host?: string): Promise<Side> {
+  const gone = await side(t, kind, host, await quietPorts())
+  await gone.transport.close()
+  return gone
 }
 
 /** Queues a datagram, which is sent by the next `flush` at the latest. */

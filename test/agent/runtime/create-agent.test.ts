@@ -4,7 +4,14 @@ import { EventEmitter, once } from 'node:events'
 import { describe, test } from 'node:test'
 import { type Agent, type AgentEvent, configFrom, createAgent } from '../../../agent/index.ts'
 
-const config = configFrom('default', { probeIntervalMs: 50, leaveMs: 50, joinTimeoutMs: 300 })
+/** No wait for a CPU reaches these timeouts. */
+const config = configFrom('default', {
+  probeIntervalMs: 3000,
+  probeTimeoutMs: 2900,
+  suspicionMs: 60_000,
+  leaveMs: 50,
+  joinTimeoutMs: 60_000,
+})
 
 /** The events of one agent, to wait for. */
 class Log {
@@ -61,7 +68,7 @@ describe('embedded agents', () => {
     const agent = await createAgent({
       bind: '127.0.0.1:0',
       join: ['127.0.0.1:1'],
-      config,
+      config: { ...config, joinTimeoutMs: 300 },
       onEvent: log.add,
     })
     const error = await log.until(({ event }) => event === 'error')

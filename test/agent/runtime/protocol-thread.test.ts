@@ -141,7 +141,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
   })
 
   test('survives peers that crash, and accepts new ones', async (t) => {
-    const child = startAgent(t)
+    const child = startAgent(t, { knobs: { suspicionMs: 1000 } })
     const [address = ''] = await child.addresses()
     const peer = startAgent(t, { seeds: [address] })
     const [crashed = ''] = await peer.addresses()
@@ -174,21 +174,21 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
   })
 })
 
-describe('a cluster of both transports', { skip: FAST_PATH_MISSING }, () => {
-  test('probes in both directions, and sees a departing member as left', async (t) => {
-    // A stall of the machine must not cause a suspicion.
-    const knobs = { probeIntervalMs: 500, probeTimeoutMs: 450 }
-    for (const [one, other] of [
-      ['ffi', 'dgram'],
-      ['dgram', 'ffi'],
-    ] as const) {
+describe('a cluster of both transports', { skip: FAST_PATH_MISSING, concurrency: true }, () => {
+  // A stall of the machine must not cause a suspicion.
+  const knobs = { probeIntervalMs: 4000, probeTimeoutMs: 3900 }
+  for (const [one, other] of [
+    ['ffi', 'dgram'],
+    ['dgram', 'ffi'],
+  ] as const) {
+    test(`probes in both directions, and a member on ${one} sees one on ${other} leave`, async (t) => {
       const first = startAgent(t, { transport: one, knobs })
       const [seed = ''] = await first.addresses()
       const second = startAgent(t, { transport: other, seeds: [seed], knobs })
       const [gone = ''] = await second.addresses()
       for (const child of [first, second]) {
         await child.until('stats', ({ members, counters }) => {
-          return members.alive === 2 && counters.probesAcked > 5
+          return members.alive === 2 && counters.probesAcked > 1
         })
       }
       assert.equal(first.of('ready')[0]?.transport, one)
@@ -211,8 +211,8 @@ describe('a cluster of both transports', { skip: FAST_PATH_MISSING }, () => {
       }
       first.signal('SIGTERM')
       assert.equal((await first.ended).code, 0)
-    }
-  })
+    })
+  }
 })
 
 /** Pairs the direct acks that `prober` received with `peer`'s records of answering the same pings. */

@@ -22,15 +22,17 @@ const OPTIONS: GroupOptions = Object.freeze({
   reportMs: 1000,
 })
 
-function openSockets(): number {
-  return readdirSync('/proc/self/fd').filter((name) => {
+/** Each is named by its inode. */
+function openSockets(): Set<string> {
+  const links = readdirSync('/proc/self/fd').flatMap((name) => {
     try {
-      return readlinkSync(`/proc/self/fd/${name}`).startsWith('socket:')
+      return readlinkSync(`/proc/self/fd/${name}`)
     } catch {
       // The descriptor of the listing itself.
-      return false
+      return []
     }
-  }).length
+  })
+  return new Set(links.filter((link) => link.startsWith('socket:')))
 }
 
 const drivers = {
@@ -50,7 +52,8 @@ for (const [name, chosen] of Object.entries(drivers)) {
       await warmUp(OPTIONS, driver(), true)
       const before = openSockets()
       await warmUp(OPTIONS, driver(), true)
-      assert.equal(openSockets(), before)
+      // Connections of earlier test files may close meanwhile.
+      assert.deepEqual(openSockets().difference(before), new Set())
     })
 
     test('does not affect the counters of the real agents', async () => {

@@ -4,13 +4,18 @@ import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Telemetry } from '../../../agent/telemetry/telemetry.ts'
 import { scriptedCollector } from '../../support/scripted-collector.ts'
-import { AGENT, ackedCycle, telemetryBench } from '../../support/telemetry-bench.ts'
+import { AGENT, ackedCycle, FLUSH_MS, telemetryBench } from '../../support/telemetry-bench.ts'
 
 /** Short, so that requests without an answer do not outlive the test for long. */
 const IMPATIENT = { OTEL_EXPORTER_OTLP_TIMEOUT: '200' }
 
 function record(telemetry: Telemetry, cycles: number): void {
   for (let cycle = 0; cycle < cycles; cycle++) telemetry.record(AGENT, ackedCycle(cycle))
+}
+
+/** Waits until the SDK has loaded, and has taken the first events. */
+async function untilStarted(telemetry: Telemetry): Promise<void> {
+  while (telemetry.totals().spansStarted === 0) await sleep(1)
 }
 
 function assertBalanced(telemetry: Telemetry): void {
@@ -21,7 +26,7 @@ function assertBalanced(telemetry: Telemetry): void {
 test('a burst many times the size of the queue is exported whole', async (t) => {
   const { telemetry, receiver } = await telemetryBench(t, { OTEL_BSP_MAX_QUEUE_SIZE: '1024' })
   record(telemetry, 20_000)
-  await telemetry.shutdown(60_000)
+  await telemetry.shutdown(FLUSH_MS)
   assert.deepEqual(telemetry.totals(), {
     spansStarted: 40_000,
     spansExported: 40_000,
@@ -36,7 +41,7 @@ test('a collector that answers 500 leaves every span counted as dropped, and is 
   const { telemetry, receiver, problems } = await telemetryBench(t)
   receiver.status = 500
   record(telemetry, 700)
-  await telemetry.shutdown(10_000)
+  await telemetry.shutdown(FLUSH_MS)
   assertBalanced(telemetry)
   assert.equal(telemetry.totals().spansStarted, 1400)
   assert.equal(telemetry.totals().spansDropped, 1400)
@@ -53,7 +58,7 @@ test('spans rejected in a partial success count as dropped; a missing metrics en
   })
   receiver.status = undefined
   record(telemetry, 10)
-  await telemetry.shutdown(10_000)
+  await telemetry.shutdown(FLUSH_MS)
   assert.partialDeepStrictEqual(telemetry.totals(), { spansExported: 17, spansDropped: 3 })
   assert.equal(problems.length, 1)
 })
@@ -62,6 +67,7 @@ test('a collector that does not respond blocks nothing', async (t) => {
   const { telemetry, receiver, problems } = await telemetryBench(t, IMPATIENT)
   receiver.status = undefined
   record(telemetry, 10_000)
+  await untilStarted(telemetry)
   // Timers fire in order, however busy the machine is.
   const first = await Promise.race([telemetry.shutdown(100), sleep(200, 'later timer')])
   assert.equal(first, undefined)
@@ -78,6 +84,7 @@ test('an unreachable collector is reported before the exporter gives up', async 
   receiver.status = undefined
   await receiver[Symbol.asyncDispose]()
   record(telemetry, 10)
+  await untilStarted(telemetry)
   await telemetry.shutdown(1500)
   assertBalanced(telemetry)
   assert.match(problems.join(), /traces to http:\S+:\d+: connect ECONNREFUSED \S+$/)
@@ -94,7 +101,7 @@ test('events that overflow the queue in front of the SDK are counted', async (t)
 
 test('events recorded after shutdown are counted too', async (t) => {
   const { telemetry } = await telemetryBench(t)
-  await telemetry.shutdown(5000)
+  await telemetry.shutdown(FLUSH_MS)
   record(telemetry, 3)
   assert.equal(telemetry.totals().eventsDropped, 3)
 })

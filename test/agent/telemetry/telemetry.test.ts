@@ -5,7 +5,13 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import { ATTRIBUTES, SPAN_EVENTS, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import { plain, type ReceivedSpan } from '../../support/otlp-receiver.ts'
-import { AGENT, ackedCycle, clock, telemetryBench } from '../../support/telemetry-bench.ts'
+import {
+  AGENT,
+  ackedCycle,
+  clock,
+  FLUSH_MS,
+  telemetryBench,
+} from '../../support/telemetry-bench.ts'
 
 const CONTEXT = {
   traceId: '0af7651916cd43dd8448eb211c80319c',
@@ -60,7 +66,7 @@ describe('a probe cycle', () => {
       endedMs: atMs + 9400,
       nacks: 4,
     })
-    await telemetry.shutdown(5000)
+    await telemetry.shutdown(FLUSH_MS)
     const { spanId } = only(receiver.named(SPAN_NAMES.probe))
     const ping = only(receiver.named(SPAN_NAMES.tcpPing))
     const check = only(receiver.named(SPAN_NAMES.witnessCheck))
@@ -78,7 +84,7 @@ describe('a probe cycle', () => {
     const { telemetry, receiver } = await telemetryBench(t, { SWIMBENCH_COMMIT: 'abc123' })
     const event = ackedCycle(7, { context: CONTEXT })
     telemetry.record(AGENT, event)
-    await telemetry.shutdown(5000)
+    await telemetry.shutdown(FLUSH_MS)
     const root = only(receiver.named(SPAN_NAMES.probe))
     const ping = only(receiver.named(SPAN_NAMES.ping))
     assert.equal(root.traceId, CONTEXT.traceId)
@@ -150,7 +156,7 @@ describe('a probe cycle', () => {
         { by: '127.0.0.1:9002', atMs: nowMs + 5, evidence: 'gossip', context: CONTEXT },
       ],
     })
-    await telemetry.shutdown(5000)
+    await telemetry.shutdown(FLUSH_MS)
     const root = only(receiver.named(SPAN_NAMES.probe))
     const [nacked, silent] = receiver.named(SPAN_NAMES.pingReq)
     assert.equal(nacked?.spanId, RELAY_SPAN)
@@ -186,7 +192,7 @@ describe('arrival times', () => {
     const arrival = { kernelMs: sentMs + 0.1, awakeMs: sentMs + 0.15 }
     telemetry.record(AGENT, { ...event, arrival })
     telemetry.record(AGENT, ackedCycle(8))
-    await telemetry.shutdown(5000)
+    await telemetry.shutdown(FLUSH_MS)
     const [known, unknown] = receiver.named(SPAN_NAMES.ping)
     const fromSentNs = (ms: number) => nanoseconds(ms) - nanoseconds(sentMs)
     assert.deepEqual(known && moments(known), [
@@ -210,7 +216,7 @@ describe('arrival times', () => {
     const arrival = { kernelMs: receivedMs - 0.25, awakeMs: receivedMs - 0.125 }
     telemetry.record(AGENT, { ...event, arrival })
     telemetry.record(AGENT, event)
-    await telemetry.shutdown(5000)
+    await telemetry.shutdown(FLUSH_MS)
     const [known, unknown] = receiver.named(SPAN_NAMES.ack)
     const toReceivedNs = (ms: number) => nanoseconds(ms) - nanoseconds(receivedMs)
     assert.deepEqual(known && moments(known), [
@@ -242,7 +248,7 @@ test('the target and the relay join the trace whose context was sent', async (t)
     ...times,
     context: { ...CONTEXT, sampled: false },
   })
-  await telemetry.shutdown(5000)
+  await telemetry.shutdown(FLUSH_MS)
   assert.deepEqual(receiver.spans.map(({ name }) => name).sort(), [
     SPAN_NAMES.ack,
     SPAN_NAMES.relay,
@@ -262,7 +268,7 @@ test('the standard variables name the service and the sampler', async (t) => {
     OTEL_TRACES_SAMPLER_ARG: '0.5',
   })
   for (let cycle = 0; cycle < 200; cycle++) telemetry.record(AGENT, ackedCycle(cycle))
-  await telemetry.shutdown(5000)
+  await telemetry.shutdown(FLUSH_MS)
   assert.equal(receiver.resources[0]?.['service.name'], 'mine')
   assert.equal(receiver.resources[0]['deployment.environment.name'], 'lab')
   const roots = receiver.named(SPAN_NAMES.probe).length
@@ -290,7 +296,7 @@ test('metrics report RTT in fine buckets, traffic, members and dropped telemetry
   telemetry.droppedElsewhere(13)
   telemetry.delayed(0.125)
   telemetry.paused('protocol', ['minor', 0.5])
-  await telemetry.shutdown(5000)
+  await telemetry.shutdown(FLUSH_MS)
   const body = receiver.metrics.at(-1) ?? '{}'
   const metrics = metricsIn(body)
   const units = Object.fromEntries(metrics.map(({ name, unit }) => [name, unit]))
@@ -325,7 +331,7 @@ test('metrics report thread pauses, including those from before the SDK loaded',
   }
   telemetry.delayed(500)
   telemetry.paused('telemetry', ['major', 8])
-  await telemetry.shutdown(5000)
+  await telemetry.shutdown(FLUSH_MS)
   const metrics = metricsIn(receiver.metrics.at(-1) ?? '{}')
   const points = (wanted: string) =>
     metrics

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import { createServer } from 'node:net'
 import { describe, test } from 'node:test'
 import { BindError } from '../../../agent/transport/transport.ts'
+import { quietPorts } from '../../support/quiet-ports.ts'
 import { KINDS, type Kind } from '../../support/transport-sides.ts'
 
 for (const kind of KINDS) {
@@ -17,10 +18,11 @@ for (const kind of KINDS) {
     })
 
     test('that is taken for streams is named in the error, and the datagram port is given back', async (t) => {
-      const other = createServer().listen(0, '127.0.0.1')
+      const port = await quietPorts()
+      const other = createServer().listen(port, '127.0.0.1')
       t.after(() => other.close())
       await once(other, 'listening')
-      const { port } = other.address() as AddressInfo
+
       await refusedAs(kind, 'port-taken', /TCP port \d+ .*in use/, port)
       const again = createSocket('udp4').bind(port, '127.0.0.1')
       t.after(() => again.close())
@@ -40,7 +42,7 @@ for (const kind of KINDS) {
     })
 
     test('is separate for IPv4 and IPv6', async (t) => {
-      const wide = await kind.open('::', 0)
+      const wide = await kind.open('::', await quietPorts())
       t.after(() => wide.close())
       const other = await kind.open('0.0.0.0', wide.port)
       t.after(() => other.close())
@@ -48,7 +50,7 @@ for (const kind of KINDS) {
     })
 
     test('is free again after closing', async () => {
-      const transport = await kind.open('127.0.0.1', 0)
+      const transport = await kind.open('127.0.0.1', await quietPorts())
       await transport.close()
       const again = await kind.open('127.0.0.1', transport.port)
       await again.close()

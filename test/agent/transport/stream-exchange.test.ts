@@ -8,6 +8,7 @@ import { UNAUTHENTICATED_MAX } from '../../../agent/transport/admission.ts'
 import { SealedStream } from '../../../agent/transport/sealed-stream.ts'
 import { StreamExchange } from '../../../agent/transport/stream-exchange.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
+import { quietPorts } from '../../support/quiet-ports.ts'
 import { RecordingReceiver } from '../../support/recording-receiver.ts'
 
 const KEY = clusterKeys('test', 'secret').streams
@@ -19,24 +20,15 @@ type Side = {
   readonly port: number
 }
 
-async function side(t: TestContext, { deadlineMs = 5000, key = KEY } = {}): Promise<Side> {
+async function side(t: TestContext, { deadlineMs = 120_000, key = KEY } = {}): Promise<Side> {
   const told = new RecordingReceiver()
   // The exchange is given its port, as the transport does after binding UDP.
-  const port = await freePort()
+  const port = await quietPorts()
   const addresses = new AddressBook()
   const streams = await StreamExchange.listen('127.0.0.1', port, { addresses, key, deadlineMs })
   streams.start(told)
   t.after(() => streams.close())
   return { streams, told, port }
-}
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  probe.close()
-  await once(probe, 'close')
-  return port
 }
 
 async function stranger(t: TestContext, port: number): Promise<Socket> {
@@ -72,7 +64,7 @@ describe('an exchange', () => {
 
   test('with a closed port fails with the error code', async (t) => {
     const a = await side(t)
-    a.streams.exchange(`127.0.0.1:${await freePort()}`, Uint8Array.of(1))
+    a.streams.exchange(`127.0.0.1:${await quietPorts()}`, Uint8Array.of(1))
     const [failed] = await a.told.until('exchangeFailed')
     assert.equal(failed?.reason, 'ECONNREFUSED')
   })
@@ -167,7 +159,7 @@ describe('an inbound stream', () => {
 
   test('that announces a state far larger than the local one is closed at once', async (t) => {
     const b = await side(t)
-    const stream = new SealedStream(await stranger(t, b.port), KEY, 5000)
+    const stream = new SealedStream(await stranger(t, b.port), KEY, 120_000)
     await stream.handshakeAsClient()
     stream.send(new Uint8Array(5_000_000))
     await assert.rejects(stream.receiveSize())

@@ -8,6 +8,7 @@ import {
   DGRAM,
   FFI,
   give,
+  goneSide,
   KINDS,
   nowMs,
   type Side,
@@ -133,8 +134,8 @@ for (const kind of KINDS) {
     })
 
     test('fail with a reason if they are refused or the port is closed', async (t) => {
-      const [a, b, gone] = [await side(t, kind), await side(t, kind), await side(t, kind)]
-      await gone.transport.close()
+      const gone = await goneSide(t, kind)
+      const [a, b] = [await side(t, kind), await side(t, kind)]
       a.transport.streams().exchange(gone.address, Uint8Array.of(1))
       a.transport.streams().exchange('localhost:9', Uint8Array.of(1))
       const failed = await a.told.until('exchangeFailed', 2)
@@ -200,15 +201,13 @@ for (const kind of KINDS) {
 
     for (const host of ['127.0.0.1', '::1']) {
       test(`find both ports of a closed transport on ${host} closed`, async (t) => {
-        const [a, gone] = [await side(t, kind, host), await side(t, kind, host)]
-        await gone.transport.close()
+        const [gone, a] = [await goneSide(t, kind, host), await side(t, kind, host)]
         assert.deepEqual(await ping(a, gone.address, 2), ['refused', 'port-closed'])
       })
     }
 
     test('report only a refusal where the UDP port is open', async (t) => {
-      const [a, gone] = [await side(t, kind), await side(t, kind)]
-      await gone.transport.close()
+      const [gone, a] = [await goneSide(t, kind), await side(t, kind)]
       const udp = createSocket('udp4').bind(gone.transport.port, '127.0.0.1')
       t.after(() => udp.close())
       await once(udp, 'listening')

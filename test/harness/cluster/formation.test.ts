@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
+import { open } from 'node:fs/promises'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { runVerdict } from '../../../analysis/reports/run/run-verdict.ts'
+import { runCommand } from '../../../harness/machine/command.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { listRuns } from '../../../harness/records/store/store.ts'
 import type { MeasuredProgram } from '../../../harness/run/run-options.ts'
@@ -39,10 +42,25 @@ test('a member that exits during start-up leaves a failed record with its stderr
   assert.match(message, /out-of-ports/)
 })
 
+/** The member starts `load`, and gives up when its CPU use has been watched for three seconds. */
+async function failedJoin(load: string) {
+  await using folder = await temporaryFolder()
+  const pipe = `${folder.path}/pipe`
+  await runCommand('mkfifo', [pipe])
+  const failing = failedRun(`${load} & ${READY}; read line <'${pipe}'; kill $!; ${GIVE_UP}`)
+  {
+    // It opens when the member is ready. The harness shares this event loop, so its samples precede a later timer.
+    await using _ = await open(pipe, 'w')
+    await sleep(100)
+    await sleep(3200)
+  }
+  return await failing
+}
+
 test('a failed join is attributed to CPU saturation only if a member was busy, and never to the key', async () => {
   const [busy, idle] = await Promise.all([
-    failedRun(`${READY}; timeout 3.5 sh -c 'while :; do :; done'; ${GIVE_UP}`),
-    failedRun(`${READY}; sleep 3.5; ${GIVE_UP}`),
+    failedJoin('while :; do :; done'),
+    failedJoin('sleep 600'),
   ])
   assert.deepEqual([busy.isSaturated, idle.isSaturated], [true, false])
   assert.doesNotMatch(busy.message + idle.message, /wrong key/)

@@ -13,7 +13,7 @@ process.stdin.once('data', () => {
   collectGarbage()
   process.exit(0)
 })
-setTimeout(() => process.exit(1), 30_000)`
+setTimeout(() => process.exit(1), 300_000)`
 
 test('garbage can be collected while V8 is doing so by itself', async () => {
   const args = ['--trace-memory-reducer', '--input-type=module', '-e', WASTEFUL]
@@ -22,7 +22,7 @@ test('garbage can be collected while V8 is doing so by itself', async () => {
   child.stdout.on('data', (chunk) => {
     told += chunk
     // V8's memory reducer collects twice, so it is still active after its first collection.
-    if (told.includes('finished GC #1')) child.stdin.write('now\n')
+    if (told.includes('finished GC #1') && child.stdin.writable) child.stdin.end('now\n')
   })
   const [code, signal] = await once(child, 'exit')
   assert.match(told, /finished GC #1/)

@@ -1,9 +1,18 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { after, test } from 'node:test'
 import { findProgram, runCommand } from '../../../harness/machine/command.ts'
 import { readCommit } from '../../../harness/machine/commit.ts'
+import { gitRunner } from '../../../harness/machine/git.ts'
+import { replaceProperty } from '../../support/replace-property.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
+
+// On a busy machine, git can miss the short timeout of `readCommit`.
+const { run } = gitRunner
+const patient = replaceProperty(gitRunner, 'run', (file, args, options) =>
+  run(file, args, { ...options, timeoutMs: 120_000 }),
+)
+after(() => patient[Symbol.dispose]())
 
 test('the commit is the one that is checked out', {
   skip: findProgram('git') === undefined && 'git is missing: apt-get install git',

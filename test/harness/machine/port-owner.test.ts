@@ -4,10 +4,11 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { test } from 'node:test'
 import { portOwner } from '../../../harness/machine/port-owner.ts'
+import { quietPorts } from '../../support/quiet-ports.ts'
 
 test('the owner of a UDP port is found', async () => {
   const socket = createSocket('udp4')
-  socket.bind(0, '127.0.0.1')
+  socket.bind(await quietPorts(), '127.0.0.1')
   await once(socket, 'listening')
   const owner = await portOwner(socket.address().port)
   socket.close()
@@ -17,7 +18,7 @@ test('the owner of a UDP port is found', async () => {
 })
 
 test('the owner of a TCP port is found, also when it listens on IPv6', async () => {
-  const server = createServer().listen(0, '::')
+  const server = createServer().listen(await quietPorts(), '::')
   await once(server, 'listening')
   const owner = await portOwner((server.address() as { port: number }).port)
   server.close()
@@ -26,7 +27,7 @@ test('the owner of a TCP port is found, also when it listens on IPv6', async () 
 
 test('an unused port has no owner', async () => {
   const socket = createSocket('udp4')
-  socket.bind(0, '127.0.0.1')
+  socket.bind(await quietPorts(), '127.0.0.1')
   await once(socket, 'listening')
   const { port } = socket.address()
   await new Promise<void>((resolve) => socket.close(resolve))

@@ -5,6 +5,7 @@ import { createServer } from 'node:net'
 import { test } from 'node:test'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { reserveDefaultPorts, takePorts } from '../../../harness/machine/ports.ts'
+import { quietPorts } from '../../support/quiet-ports.ts'
 
 const HOST = '127.0.0.1'
 
@@ -27,10 +28,12 @@ test('ports from an explicit base port are consecutive', async () => {
 })
 
 test('without a base port, other ports are used if the default one is taken', async () => {
-  const [usual = 0] = await takePorts(HOST, undefined, 1)
-  const server = createServer().listen(usual, HOST)
+  // The clusters of other tests compete for the default port of 127.0.0.1.
+  const host = '127.0.0.77'
+  const [usual = 0] = await takePorts(host, undefined, 1)
+  const server = createServer().listen(usual, host)
   await once(server, 'listening')
-  const [other] = await takePorts(HOST, undefined, 1)
+  const [other] = await takePorts(host, undefined, 1)
   assert.notEqual(other, usual)
   server.close()
 })
@@ -51,7 +54,7 @@ test('one of several simultaneous clusters gets the default ports, until it ends
 
 test('a port in use for UDP is an error that names its owner and a remedy', async () => {
   const socket = createSocket('udp4')
-  socket.bind(0, HOST)
+  socket.bind(await quietPorts(), HOST)
   await once(socket, 'listening')
   const { port } = socket.address()
   await assert.rejects(takePorts(HOST, port, 1), (error) => {
@@ -67,7 +70,7 @@ test('a port in use for UDP is an error that names its owner and a remedy', asyn
 })
 
 test('a port in use only for TCP counts as taken', async () => {
-  const server = createServer().listen(0, HOST)
+  const server = createServer().listen(await quietPorts(), HOST)
   await once(server, 'listening')
   const { port } = server.address() as { port: number }
   await assert.rejects(takePorts(HOST, port, 1), /in use \(tcp\) by pid \d+/)

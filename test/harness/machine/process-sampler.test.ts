@@ -8,14 +8,19 @@ const skip = !existsSync('/proc/self/stat') && 'this system has no /proc'
 
 test('a busy process shows the CPU time it took, and its memory', { skip }, async () => {
   const ticks = await readTicksPerSecond()
-  await using busy = await startCommand(process.execPath, [
-    '-e',
-    'console.log(1); for (;;) if (process.cpuUsage().user > 600000) { console.log(2); setInterval(() => {}, 1000); break }',
-  ])
+  await using busy = await startCommand(
+    process.execPath,
+    [
+      '-e',
+      'process.stdin.on("data", () => { for (const start = process.cpuUsage(); process.cpuUsage(start).user < 300e3; ); console.log(2) }); console.log(1)',
+    ],
+    { stdin: 'pipe' },
+  )
   const lines = busy.lines()
   await lines.next()
   const sampler = new ProcessSampler(() => [busy.pid, 2 ** 22], ticks)
   sampler.start()
+  busy.stdin?.write('work\n')
   await lines.next()
   sampler.stop()
   const usage = sampler.usageOf(busy)
@@ -28,7 +33,11 @@ test('a busy process shows the CPU time it took, and its memory', { skip }, asyn
 })
 
 test('a process that has exited keeps its last sample', { skip }, async () => {
-  const short = await startCommand(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
+  const short = await startCommand(process.execPath, [
+    '-e',
+    'console.log(1); setInterval(() => {}, 1000)',
+  ])
+  await short.lines().next()
   const sampler = new ProcessSampler(() => [short.pid], 100)
   sampler.start()
   await short.stop()
@@ -41,17 +50,20 @@ test('CPU time is finer than the ticks that the kernel counts in', {
 }, async () => {
   await using process = await startCommand(
     globalThis.process.execPath,
-    ['-e', 'process.stdin.once("data", () => console.log(2)); console.log(1)'],
+    ['-e', 'process.stdin.on("data", () => console.log(2)); console.log(1)'],
     { stdin: 'pipe' },
   )
   const lines = process.lines()
   await lines.next()
   const sampler = new ProcessSampler(() => [process.pid], 100)
   sampler.start()
-  process.stdin?.write('work\n')
-  await lines.next()
+  // The kernel adds to the CPU time of a process when it sleeps, which may be after its answer was read.
+  for (let line = 0; line < 10; line++) {
+    process.stdin?.write('work\n')
+    await lines.next()
+  }
   sampler.stop()
   const { cpuS = 0 } = sampler.usageOf(process) ?? {}
-  assert.ok(cpuS > 0, 'a line that was read and one that was written')
+  assert.ok(cpuS > 0, 'lines were read and written')
   assert.notEqual((cpuS * 100) % 1, 0)
 })

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { describe, test } from 'node:test'
 import { addressOf, isWildcard, socketsIn } from '../../../harness/machine/socket-table.ts'
+import { quietPorts } from '../../support/quiet-ports.ts'
 
 const TABLE = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops
   711: 0100007F:2328 00000000:0000 07 00000000:00000000 00:00000000 00000000  1000        0 88121 2 0000000000000000 0
@@ -47,7 +48,7 @@ test('this machine’s socket tables are parsed for both address families', asyn
   ] as const
   for (const { type, host, table, shown } of cases) {
     const socket = createSocket(type)
-    socket.bind(0, host)
+    socket.bind(await quietPorts(), host)
     await once(socket, 'listening')
     const { port } = socket.address()
     const found = socketsIn(await readFile(table, 'utf8'), 'udp').filter((one) => one.port === port)

@@ -32,6 +32,14 @@ function isAlive(pid: number): boolean {
   )
 }
 
+/** Waits until the switch has seen the packets that a fault is to drop. */
+async function untilCut(
+  fault: Awaited<ReturnType<VirtualNetwork['disturb']>>,
+  packets: number,
+): Promise<void> {
+  while ((await fault.counts()).cut < packets) await sleep(10)
+}
+
 describe('a virtual network', { skip }, () => {
   test('carries UDP and TCP between hosts that all use the same port', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
@@ -66,6 +74,7 @@ describe('a virtual network', { skip }, () => {
     await send(100)
     assert.equal((await network.usage()).lost, 0)
     await send(101)
+    await untilCut(filters[1], 1)
     assert.equal((await network.usage()).lost, 1)
     for (const filter of filters) await filter.end()
 
@@ -83,6 +92,7 @@ describe('a virtual network', { skip }, () => {
     await using _ = await startEcho(other)
     const cut = await network.disturb({ from: other.address, to: one.address, cut: true })
     assert.deepEqual(await echoes(one, other, { count: 3 }), [])
+    await untilCut(cut, 3)
     assert.ok((await cut.end()) > cut.atNs)
     assert.equal((await echoes(one, other, { count: 3, awaited: 3 })).length, 3)
   })
@@ -103,19 +113,18 @@ describe('a virtual network', { skip }, () => {
   })
 
   test('loses the same packets again with the same seed', async () => {
-    const arrived = async (seed: number) => {
+    /** `awaited` is the number of echoes that the seed lets through. */
+    const arrived = async (seed: number, awaited: number) => {
       await using network = await VirtualNetwork.open({ seed })
       const [one, other] = [await network.addHost(), await network.addHost()]
       await using _ = await startEcho(other)
       await network.disturb({ loss: 0.3 })
-      return (await echoes(one, other, { count: 100, awaited: 21, patienceMs: 1000 })).map(
-        ([number]) => number,
-      )
+      return (await echoes(one, other, { count: 100, awaited })).map(([number]) => number)
     }
-    const first = await arrived(1)
-    assert.ok(first.length > 20 && first.length < 80)
-    assert.deepEqual(await arrived(1), first)
-    assert.notDeepEqual(await arrived(2), first)
+    const first = await arrived(1, 46)
+    assert.equal(first.length, 46)
+    assert.deepEqual(await arrived(1, 46), first)
+    assert.notDeepEqual(await arrived(2, 45), first)
   })
 
   test('captures every packet, and reports those beyond the file’s limit', async () => {
@@ -126,7 +135,7 @@ describe('a virtual network', { skip }, () => {
       const [one, other] = [await network.addHost(), await network.addHost()]
       await using _ = await startEcho(other)
       await network.disturb({ from: one.address, delayMs: 5 })
-      await echoes(one, other, { count: 10 })
+      await echoes(one, other, { count: 10, awaited: 10 })
       return network.usage()
     }
     assert.equal((await counted()).unrecorded, 0)
@@ -142,10 +151,10 @@ describe('a virtual network', { skip }, () => {
     await using folder = await temporaryFolder()
     const packetsPath = join(folder.path, 'packets.pcapng')
     const ways: (5 | 0 | null)[] = []
+    const startNs = Number(process.hrtime.bigint())
     const onPacket = ({ sentNs, arrivesNs }: SeenPacket) => {
       ways.push(arrivesNs === null ? null : arrivesNs - sentNs < 5e6 ? 0 : 5)
-      const agoMs = (Number(process.hrtime.bigint()) - sentNs) / 1e6
-      assert.ok(0 < agoMs && agoMs < 10_000, `sent ${agoMs} ms ago`)
+      assert.ok(startNs < sentNs && sentNs < Number(process.hrtime.bigint()), `sent at ${sentNs}`)
     }
     {
       const options = { seed: 1, packetsPath, packetBytesMax: 400, onPacket }
@@ -153,10 +162,11 @@ describe('a virtual network', { skip }, () => {
       const [one, other] = [await network.addHost(), await network.addHost()]
       await using _ = await startEcho(other)
       const delay = await network.disturb({ delayMs: 5 })
-      await echoes(one, other, { count: 10 })
+      await echoes(one, other, { count: 10, awaited: 10 })
       await delay.end()
-      await network.disturb({ from: other.address, cut: true })
+      const cut = await network.disturb({ from: other.address, cut: true })
       await echoes(one, other, { count: 10 })
+      await untilCut(cut, 10)
     }
     assert.deepEqual(
       [5, 0, null].map((way) => ways.filter((each) => each === way).length),
@@ -182,6 +192,7 @@ describe('a virtual network', { skip }, () => {
       assert.ok(answers.every(([, tookMs]) => tookMs >= 60))
       const cut = await network.disturb({ from: one.address, to: other.address, cut: true })
       assert.deepEqual(await echoes(one, other, { count: 3 }), [])
+      await untilCut(cut, 3)
       assert.ok((await cut.end()) > cut.atNs)
       const { lost, delayed, overrun } = await network.usage()
       assert.deepEqual([lost, delayed, overrun], [3, 10, 0])

@@ -15,7 +15,13 @@ import { runShort, shortRun } from '../../support/short-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const PLANTED = join(import.meta.dirname, '../../fixtures/planted/adapter.ts')
-const SHORT = { network: 'virtual', nodes: 2, durationMs: 500, isCold: true } as const
+const SHORT = {
+  network: 'virtual',
+  nodes: 2,
+  durationMs: 500,
+  untilSamples: { samples: 4, maxMs: 60_000 },
+  isCold: true,
+} as const
 const pathOf = async (folder: string, some: Partial<RunOptions>) => {
   const record = await runShort(shortRun(folder, { ...SHORT, ...some }))
   assert.equal(record.outcome, 'complete')

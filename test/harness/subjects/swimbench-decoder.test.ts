@@ -14,7 +14,8 @@ import { swimbenchDecoder } from '../../../harness/subjects/swimbench-decoder.ts
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-const PROBES_MS = 100
+/** Long enough that a busy machine rarely delays an ack beyond its cycle. */
+const PROBES_MS = 250
 /** The tolerated difference between the clocks of two processes. */
 const CLOCK_NS = 100e3
 /** The usual scheduling delay of a thread on a busy machine. */
@@ -55,7 +56,11 @@ test("the probe cycles decoded from our agents' packets match their own reports"
         transport: 'auto',
         environment: {},
         place: virtualHosts(network),
-        protocol: configFrom('default', { probeIntervalMs: PROBES_MS, probeTimeoutMs: 50 }),
+        protocol: configFrom('default', {
+          probeIntervalMs: PROBES_MS,
+          probeTimeoutMs: 240,
+          suspicionMs: 60_000,
+        }),
         signal: new AbortController().signal,
       },
       { line() {}, event: (_, event) => said.push(event), ended() {} },

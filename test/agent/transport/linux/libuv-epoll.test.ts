@@ -59,7 +59,8 @@ describe('the epoll instance found for libuv', { skip: FAST_PATH_MISSING }, () =
     const epoll = await found()
     const descriptors = readdirSync('/proc/self/fd')
     for (let round = 0; round < 20; round++) assert.equal(await found(), epoll)
-    assert.equal(readdirSync('/proc/self/fd').length, descriptors.length)
+    // Connections of earlier test files may close meanwhile.
+    assert.ok(readdirSync('/proc/self/fd').length <= descriptors.length)
   })
 
   test('differs between threads', async (t) => {

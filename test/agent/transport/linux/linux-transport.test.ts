@@ -19,6 +19,17 @@ function sendTogether(from: Side, texts: readonly string[], to: string): void {
   from.transport.flush()
 }
 
+/** A kernel thread turns timestamps on some time after a socket asks for them. Until then, they give the time of reading. */
+async function untilStamped(from: Side, to: Side): Promise<void> {
+  for (let count = 1; ; count++) {
+    send(from, 'stamped?', to.address)
+    const sentMs = nowMs()
+    stall(1)
+    const last = (await to.told.until('datagram', count)).at(-1)
+    if (last !== undefined && last.kernelMs <= sentMs + CLOCK_ERROR_MS) return
+  }
+}
+
 const numbered = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => `message ${index}`)
 
@@ -42,6 +53,7 @@ describe('the arrival times of a datagram', { skip: FFI.skip }, () => {
 
   test('distinguish a wait in the kernel from one in the thread', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
+    await untilStamped(a, await side(t, FFI))
     send(a, 'hello', b.address)
     const sentMs = nowMs()
     stall(30)

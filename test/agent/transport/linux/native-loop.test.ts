@@ -153,8 +153,9 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     const order: string[] = []
     const { send } = watched(t, () => order.push('datagram'))
     const alarm = linuxThread().loop.alarm(() => order.push('alarm'))
-    const ringing = rung(nowMs() + 20)
-    alarm.set(nowMs() + 10)
+    const dueMs = nowMs() + 10
+    const ringing = rung(dueMs + 10)
+    alarm.set(dueMs)
     send()
     // The send call itself is libuv's, a turn later.
     await nextTurn()

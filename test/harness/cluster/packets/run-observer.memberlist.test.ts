@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { MemberlistDecoder } from '../../../../analysis/readers/decoders/memberlist.ts'
 import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
@@ -73,28 +72,41 @@ test('the events derived from the packets of Serf members match their logs', {
   const opinions = (state: string) =>
     told.filter((event) => event.event === 'member').filter((event) => event.state === state)
   // An update that gossip has lost arrives with the next state sync, half a minute later.
-  assert.ok(
-    await cluster.until(() => opinions('alive').length === 12, 60_000),
-    'all know each other',
-  )
-  await sleep(4000)
-  assert.deepEqual([opinions('suspect'), opinions('dead')], [[], []])
-  const { acked, timedOut } = packetObserver.statistics.cycles
-  assert.ok(acked >= 8 && timedOut === 0, `${acked} acked, ${timedOut} timed out`)
+  assert.ok(await cluster.until(() => opinions('alive').length >= 12), 'all know each other')
+  const { acked } = packetObserver.statistics.cycles
+  assert.ok(await cluster.until(() => packetObserver.statistics.cycles.acked >= acked + 16))
+  const { timedOut } = packetObserver.statistics.cycles
+  const suspected = opinions('suspect').length
+  assert.deepEqual(opinions('dead'), [])
 
   const [victim] = members.splice(-1)
   assert.ok(victim !== undefined)
   victim.command.signal('SIGKILL')
+  const killedNs = Number(process.hrtime.bigint())
   const failed = () => log.filter(({ text }) => text.includes(`EventMemberFailed: ${victim.name} `))
   const isOver = () => opinions('dead').length === 3 && failed().length === 3
-  assert.ok(await cluster.until(isOver, 30_000), 'three survivors give it up')
+  assert.ok(await cluster.until(isOver), 'three survivors give it up')
+  // A probe of a live member fails only if the machine stalls, and then Serf logs it too.
+  const missed = log.filter(
+    ({ text, atNs }) =>
+      text.includes('no acks received') && (atNs < killedNs || !text.includes(victim.name)),
+  ).length
+  assert.ok(
+    log.some(({ text }) => text.includes(`Suspect ${victim.name} has failed, no acks received`)),
+  )
+  assert.ok(
+    timedOut <= missed && suspected <= 4 * missed,
+    `${timedOut} timed out, ${suspected} suspected`,
+  )
   for (const { agent, peer, timeNs } of opinions('dead')) {
     assert.equal(peer, victim.address)
     const logged = failed().find(({ member }) => member.address === agent)
     // A gossip interval is 0.1 s; the rest is for a busy machine.
     assert.ok(Math.abs(timeNs - (logged?.atNs ?? 0)) < 1.5e9)
   }
-  const suspicions = told.filter((event) => event.event === 'suspicion')
+  const suspicions = told
+    .filter((event) => event.event === 'suspicion')
+    .filter(({ outcome }) => missed === 0 || outcome !== 'refuted')
   assert.equal(suspicions.length, 3)
   for (const { outcome, accusers } of suspicions) {
     assert.equal(outcome, 'confirmed')

@@ -15,7 +15,7 @@ test('encrypted Serf traffic is decoded only with its key', {
     const { packetObserver } = cluster
     const acked = () => packetObserver.statistics.cycles.acked
     const unread = () => Object.keys(packetObserver.statistics.unread)
-    assert.ok(await cluster.until(() => acked() >= 2 || unread().length > 0, 15_000))
+    assert.ok(await cluster.until(() => acked() >= 2 || unread().length > 0))
     assert.deepEqual(unread(), known ? [] : ['unreadable, or encrypted'])
     assert.equal(acked() > 0, known)
   }

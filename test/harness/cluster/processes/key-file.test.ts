@@ -10,7 +10,7 @@ import { ProcessCluster } from '../../../../harness/cluster/processes/process-cl
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const NOBODY = { line() {}, event() {}, ended() {} }
-const PATIENCE_MS = 20_000
+const PATIENCE_MS = 120_000
 
 test('a key file is new, only for this user, and gone afterwards', async () => {
   const [one, other] = [await makeKeyFile(), await makeKeyFile()]
@@ -31,7 +31,7 @@ test('an agent with the key joins a cluster, one without does not, and ps shows 
   const protocol = configFrom('default', {
     probeIntervalMs: 100,
     leaveMs: 100,
-    joinTimeoutMs: 1500,
+    joinTimeoutMs: PATIENCE_MS,
   })
   await using cluster = await ProcessCluster.start(
     {
@@ -61,6 +61,7 @@ test('an agent with the key joins a cluster, one without does not, and ps shows 
   const failed = Promise.withResolvers<string>()
   const stranger = await createAgent({
     ...join,
+    config: { ...protocol, joinTimeoutMs: 1500 },
     onEvent: (event) => {
       if (event.event === 'error') failed.resolve(event.code)
     },

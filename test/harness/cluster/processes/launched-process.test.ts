@@ -16,6 +16,7 @@ import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 import { FFI_MISSING } from '../../../support/bare-echo.ts'
 
 const ODD_AGENT = fileURLToPath(new URL('../../../support/odd-agent.ts', import.meta.url))
+const PATIENCE_MS = 120_000
 const NOBODY = { line() {}, event() {}, ended() {} }
 
 async function options(mode?: string): Promise<LaunchOptions> {
@@ -44,7 +45,7 @@ test('an agent becomes ready, obeys commands and shuts down cleanly', async () =
     ended: () => {},
   })
   assert.equal(agent.condition, 'starting')
-  await agent.ready(20_000)
+  await agent.ready(PATIENCE_MS)
   assert.equal(agent.condition, 'running')
   agent.send({ command: 'report' })
   await agent.stop()
@@ -60,7 +61,7 @@ test('an agent becomes ready, obeys commands and shuts down cleanly', async () =
 
 test('an exit before ready is an error with the exit code and the last output', async () => {
   const agent = await LaunchedProcess.start(await options('dies'), NOBODY)
-  await assert.rejects(agent.ready(20_000), (error) => {
+  await assert.rejects(agent.ready(PATIENCE_MS), (error) => {
     assert.ok(error instanceof UserError)
     assert.match(error.message, /during startup \(exit code 3: the reason why\)/)
     return true
@@ -120,7 +121,7 @@ test('lines that are not events are counted, and otherwise ignored', async () =>
     event: (_, event) => events.push(event),
     ended: () => {},
   })
-  await agent.ready(20_000)
+  await agent.ready(PATIENCE_MS)
   await agent.stop()
   assert.deepEqual(
     events.map(({ event }) => event),
@@ -137,7 +138,7 @@ test('a process that ignores the shutdown command is killed', async () => {
     { ...(await options('deaf')), protocol: configFrom('default', { leaveMs: 0 }) },
     NOBODY,
   )
-  await agent.ready(20_000)
+  await agent.ready(PATIENCE_MS)
   await agent.stop(200)
   assert.equal(agent.exit?.signal, 'SIGKILL')
   assert.equal(agent.condition, 'stopped')
@@ -153,7 +154,7 @@ for (const [transport, skip] of [
       { ...(await options()), transport },
       { ...NOBODY, event: (_, event) => events.push(event) },
     )
-    await agent.ready(20_000)
+    await agent.ready(PATIENCE_MS)
     await agent.stop()
     const ready = events.find(({ event }) => event === 'ready')
     assert.equal(ready?.event === 'ready' && ready.transport, transport)
@@ -181,7 +182,7 @@ test("a slow start is blamed on plain logs only for a user's program", async () 
 
 test('a paused agent can be resumed, and still shuts down cleanly', async () => {
   const agent = await LaunchedProcess.start(await options(), NOBODY)
-  await agent.ready(20_000)
+  await agent.ready(PATIENCE_MS)
   agent.pause()
   assert.equal(agent.condition, 'paused')
   agent.resume()
@@ -203,7 +204,7 @@ test('the end of a process is reported after all of its output has been read', a
       isOver = true
     },
   })
-  await agent.ready(20_000)
+  await agent.ready(PATIENCE_MS)
   const killedAtNs = await agent.kill()
   assert.equal(isOver, true)
   assert.equal(afterEnd, 0)

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
 import { configFrom } from '../../../../agent/index.ts'
 import { statusOf } from '../../../../harness/cluster/processes/agent-status.ts'
 import type { ClusterOptions } from '../../../../harness/cluster/processes/cluster-options.ts'
@@ -10,7 +12,8 @@ import { UserError } from '../../../../harness/machine/errors.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const NOBODY = { line() {}, event() {}, ended() {} }
-const PATIENCE_MS = 20_000
+const PATIENCE_MS = 120_000
+const FAST = { probeIntervalMs: 50, gossipIntervalMs: 50, leaveMs: 200 }
 const never = new AbortController().signal
 
 function options(some: Partial<ClusterOptions> = {}): ClusterOptions {
@@ -19,12 +22,7 @@ function options(some: Partial<ClusterOptions> = {}): ClusterOptions {
     nodes: 3,
     agentsPerProcess: 1,
     basePort: 0,
-    protocol: configFrom('default', {
-      probeIntervalMs: 50,
-      suspicionMs: 200,
-      gossipIntervalMs: 50,
-      leaveMs: 200,
-    }),
+    protocol: configFrom('default', { ...FAST, suspicionMs: 60_000 }),
     seed: 1,
     spans: false,
     transport: 'auto',
@@ -44,12 +42,24 @@ function converge(cluster: ProcessCluster): Promise<boolean> {
   return cluster.until(() => cluster.views.agreedSinceNs !== undefined, PATIENCE_MS, never)
 }
 
+/** A member that waits for a CPU is suspected for a moment, so the views are read until they have settled. */
+async function assertSettlesAt(read: () => unknown, expected: unknown): Promise<void> {
+  const endMs = performance.now() + PATIENCE_MS
+  let actual = await read()
+  while (!isDeepStrictEqual(actual, expected) && performance.now() < endMs) {
+    await sleep(20)
+    actual = await read()
+  }
+  assert.deepEqual(actual, expected)
+}
+
 describe('a cluster', () => {
   test('converges, loses a member, gets it back, and grows', async () => {
-    await using cluster = await ProcessCluster.start(options(), NOBODY)
+    const protocol = configFrom('default', { ...FAST, suspicionMs: 1000 })
+    await using cluster = await ProcessCluster.start(options({ protocol }), NOBODY)
     assert.equal(await converge(cluster), true)
-    assert.ok((cluster.views.agreedSinceNs ?? 0) > cluster.startedAtNs)
-    assert.equal(cluster.views.membersAlive, 3)
+    await assertSettlesAt(() => (cluster.views.agreedSinceNs ?? 0) > cluster.startedAtNs, true)
+    await assertSettlesAt(() => cluster.views.membersAlive, 3)
     const [first = '', victim = '', third = ''] = cluster.addresses
 
     await cluster.kill(victim)
@@ -57,8 +67,9 @@ describe('a cluster', () => {
     const isDead = () =>
       [first, third].every((agent) => cluster.views.of(agent, victim)?.state === 'dead')
     assert.equal(await cluster.until(isDead, PATIENCE_MS, never), true)
-    assert.deepEqual(
-      (await statusOf(cluster)).map(({ condition, seenAliveBy }) => [condition, seenAliveBy]),
+    await assertSettlesAt(
+      async () =>
+        (await statusOf(cluster)).map(({ condition, seenAliveBy }) => [condition, seenAliveBy]),
       [
         ['running', 1],
         ['killed', 0],
@@ -73,8 +84,13 @@ describe('a cluster', () => {
 
     assert.equal(await cluster.join(), cluster.addresses[3])
     assert.equal(await converge(cluster), true)
-    assert.equal(cluster.views.membersAlive, 4)
-    assert.deepEqual((await statusOf(cluster))[3]?.sees, { alive: 3, suspect: 0, dead: 0, left: 0 })
+    await assertSettlesAt(() => cluster.views.membersAlive, 4)
+    await assertSettlesAt(async () => (await statusOf(cluster))[3]?.sees, {
+      alive: 3,
+      suspect: 0,
+      dead: 0,
+      left: 0,
+    })
   })
 
   test('sees a member that leaves gracefully as left', async () => {
@@ -90,10 +106,7 @@ describe('a cluster', () => {
   })
 
   test('suspects a member that is paused, and takes it back when it is resumed', async () => {
-    await using cluster = await ProcessCluster.start(
-      options({ protocol: configFrom('default', { probeIntervalMs: 50, suspicionMs: 60_000 }) }),
-      NOBODY,
-    )
+    await using cluster = await ProcessCluster.start(options(), NOBODY)
     await converge(cluster)
     const [first = '', , paused = ''] = cluster.addresses
     cluster.pause(paused)

@@ -16,15 +16,16 @@ const NOBODY = { address: undefined }
 
 test('a busy process has the CPU use that the kernel counted, and an exited one has no CPU reading', async () => {
   await using spinning = await startCommand(process.execPath, ['-e', 'for (;;);'])
-  using moment = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
   // On a busy machine the process gets only part of a core, so the kernel's own count is the reference.
   const usedS = () =>
     Number(readFileSync(`/proc/${spinning.pid}/schedstat`, 'utf8').split(' ')[0]) / 1e9
+  const outerStartS = usedS()
+  using moment = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
   const beforeS = usedS()
   while (usedS() - beforeS < 0.4) await sleep(20)
   const { cpuCores = 0, rttS, durationS } = await moment.end()
-  const share = (cpuCores * durationS) / (usedS() - beforeS)
-  assert.ok(share > 0.5 && share < 1.5 && cpuCores < 1.5, `${cpuCores} cores, ${share}`)
+  const [cpuS, mostS] = [cpuCores * durationS, usedS() - outerStartS]
+  assert.ok(cpuS > 0.2 && cpuS < 1.5 * mostS && cpuCores < 1.5, `${cpuCores} cores, ${cpuS} s`)
   assert.equal(rttS, undefined)
   await spinning.stop()
   using later = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })

@@ -23,7 +23,7 @@ async function freeAddress(): Promise<string> {
 }
 
 async function getsAcks({ agent }: Target): Promise<boolean> {
-  for (let attempt = 0; attempt < 200; attempt++) {
+  for (let attempt = 0; attempt < 2000; attempt++) {
     if ((await agent?.report())?.counters.probesAcked) return true
     await sleep(50)
   }
@@ -50,7 +50,7 @@ test('updates are published in a new cluster, and refused for a running or joine
   const options = { ...OPTIONS, updates: { rate: 50, bytes: 64 } }
   await using target = await openTargetOrCluster(options)
   target.workload?.begin()
-  for (let attempt = 0; attempt < 200 && !target.workload?.result()?.latency.count; attempt++)
+  for (let attempt = 0; attempt < 2000 && !target.workload?.result()?.latency.count; attempt++)
     await sleep(50)
   assert.ok(target.workload?.result()?.latency.count)
   const joining = { request: { address: await freeAddress() }, join: [target.address ?? ''] }

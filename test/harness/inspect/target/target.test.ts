@@ -243,7 +243,8 @@ describe('at a free address', () => {
     target.agent?.listen({
       line: (text) => lines.push(text),
       event(event) {
-        if (event.event === 'probes') acked.resolve(event.rows[0]?.[4])
+        const row = event.event === 'probes' && event.rows.find((one) => one[5] === 'acked')
+        if (row) acked.resolve(row[4])
       },
     })
     assert.equal(typeof (await acked.promise), 'number')

@@ -64,7 +64,7 @@ describe('bpftrace', () => {
     const beforeNs = Number(globalThis.process.hrtime.bigint())
     const sockets = udpSockets([process.pid])
     const attached = await bpftrace.attach({ pids: [process.pid], calls, capturePath, signal })
-    await chat()
+    await chat(40)
     assert.deepEqual(await attached.stop(), [])
     const afterNs = Number(globalThis.process.hrtime.bigint())
     await chat()

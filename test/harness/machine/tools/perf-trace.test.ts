@@ -35,9 +35,7 @@ describe('perf as a tracer', () => {
     const { signal } = new AbortController()
     const beforeNs = Number(globalThis.process.hrtime.bigint())
     const attached = await perfTrace.attach({ pids: [process.pid], calls, capturePath, signal })
-    // The calls that the program reported while perf was attaching come first.
-    const attachedMs = performance.now()
-    while (performance.now() < attachedMs + 400) await chat(10)
+    await chat(80)
     assert.deepEqual(await attached.stop(), [])
     const afterNs = Number(globalThis.process.hrtime.bigint())
     await chat()

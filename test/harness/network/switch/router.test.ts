@@ -19,6 +19,9 @@ const FLOOD = `const udp = require('dgram').createSocket('udp4')
   const send = () => (left-- > 0 ? udp.send('x', 9, process.argv[1], send) : udp.close())
   send()`
 
+/** How many of 50 datagrams seed 1 lets through in both directions, at 30 % loss. */
+const SEEDED_ECHOES = 20
+
 async function twoHosts(options: Partial<NetworkOptions> = {}) {
   const resources = new AsyncDisposableStack()
   const network = resources.use(
@@ -139,13 +142,14 @@ describe('forwarding by the kernel', { skip: await networkMissing(), concurrency
       await using hosts = await twoHosts({ forwarding })
       await hosts.network.disturb({ loss: 0.3 })
       const numbers = (
-        await echoes(hosts.one, hosts.other, { count: 50, awaited: 11, patienceMs: 1000 })
+        await echoes(hosts.one, hosts.other, { count: 50, awaited: SEEDED_ECHOES })
       ).map(([number]) => number)
       const usage = await hosts.network.usage()
       return { numbers, path: usage.forwarding, cause: usage.fallback?.cause }
     }
     const [changed, unchanged] = await Promise.all([arrived('kernel'), arrived('switch')])
-    assert.ok(unchanged.numbers.length > 10 && unchanged.numbers.length < 40)
+    assert.equal(unchanged.numbers.length, SEEDED_ECHOES)
+
     assert.deepEqual(unchanged.cause, undefined)
     assert.deepEqual(changed, { numbers: unchanged.numbers, path: 'switch', cause: 'conditions' })
   })

@@ -49,9 +49,11 @@ function saying(message: RegExp, exitCode = 1): (error: unknown) => boolean {
 
 describe('measuring the baseline RTT', { skip: FFI_MISSING }, () => {
   test('gives one RTT for each round trip, and leaves no process', async () => {
+    const startMs = performance.now()
     const { rttS, lost } = await measureBareRtt({ gapMs: 5, count: 40, signal })
     assert.equal(rttS.length + lost, 40)
-    assert.ok(rttS.every((seconds) => seconds > 0 && seconds < 1))
+    assert.ok(rttS.every((seconds) => seconds > 0))
+    assert.ok(1000 * rttS.reduce((sum, seconds) => sum + seconds) < performance.now() - startMs)
     assert.deepEqual(ends(), new Map())
   })
 

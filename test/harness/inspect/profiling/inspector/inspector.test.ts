@@ -1,6 +1,8 @@
 /** V8's profiler in running processes: its samples, and that it leaves nothing behind. */
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Watch } from '../../../../../harness/inspect/capture/record-capture.ts'
 import type { Profiled } from '../../../../../harness/inspect/profiling/backend.ts'
 import { BACKENDS, chooseProfiler } from '../../../../../harness/inspect/profiling/backends.ts'
@@ -109,7 +111,7 @@ describe('the inspector backend', () => {
     await running.lines().next()
     const watching = await watch(running.pid)
     running.stdin?.write('end\n')
-    while (watching.ended === undefined) await new Promise((resolve) => setTimeout(resolve, 10))
+    while (watching.ended === undefined) await sleep(10)
     const { profiles } = await watching.stop()
     assert.equal((await running.exited).code, 0)
     assert.ok(profiles.length > 0)
@@ -170,6 +172,7 @@ describe('the inspector backend', () => {
     await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
     running.signal('SIGSTOP')
     try {
+      while (!/\) T /.test(readFileSync(`/proc/${running.pid}/stat`, 'utf8'))) await sleep(5)
       await assert.rejects(watch(running.pid), (error) => {
         return error instanceof UserError && /is stopped and cannot answer/.test(error.message)
       })

@@ -16,12 +16,6 @@ import { temporaryFolder } from '../../../../support/temporary-folder.ts'
 
 const signal = new AbortController().signal
 
-/** Output that the process wrote while perf attached is read first. */
-async function chatFor(ms: number, chat: (datagrams: number) => Promise<void>): Promise<void> {
-  const startedMs = performance.now()
-  while (performance.now() < startedMs + ms) await chat(10)
-}
-
 /** Passes for a JVM by its memory map. Like one, it handles SIGQUIT. */
 const LIKE_A_JVM = `
 import mmap, os, signal, sys, time
@@ -51,13 +45,13 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
   })
 
   test('shows what threads wait for', async () => {
-    await watchAgent(perf, { isOffCpu: true }, ({ watched }) => {
+    await watchAgent(perf, { isOffCpu: true }, ({ watched, stoppedS }) => {
       const offCpu = watched.profiles.find(({ kind }) => kind === 'off-cpu')
       const protocol = offCpu?.threads.find(({ name }) => name === 'protocol')
       assert.ok(protocol !== undefined)
       const waitedS = protocol.tree.self.reduce((all, one) => all + one, 0)
       // An agent mostly waits, and no thread can wait for longer than the capture lasted.
-      assert.ok(waitedS > 0.5 && waitedS < 10, `${waitedS} s`)
+      assert.ok(waitedS > 0.5 && waitedS < stoppedS, `${waitedS} s`)
       assert.ok(watched.profiles.some(({ kind }) => kind === 'on-cpu'))
     })
   })
@@ -69,7 +63,7 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
     const target = await openTarget({ pid: chatting.pid }, { join: [], signal })
     const options = { frequencyHz: 997, isOffCpu: false, folder: folder.path, signal }
     await using watch = await perf.watch(target, options)
-    await chatFor(400, chat)
+    await chat(80)
     const { warnings, raw } = await watch.stop()
     assert.ok(warnings.some(({ code }) => code === 'javascript-unnamed'))
     assert.deepEqual(raw, [])
@@ -112,7 +106,7 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
     const target = await openTarget({ pid: chatting.pid }, { join: [], signal })
     const options = { frequencyHz: 997, isOffCpu: false, folder: folder.path, signal }
     await using watch = await perf.watch(target, options)
-    await chatFor(400, chat)
+    await chat(80)
     chatting.signal('SIGKILL')
     await chatting.exited
     const { profiles, warnings } = await watch.stop()

@@ -14,13 +14,13 @@ import {
 describe('the 0x backend', { skip: await backendMissing(zeroX) }, () => {
   test('sees protocol and transport of an agent that it started, and keeps its own page', async () => {
     const here = await readdir('.')
-    await watchAgent(zeroX, {}, ({ watched, functions, folder, target }) => {
+    await watchAgent(zeroX, {}, ({ watched, functions, folder, target, stoppingS }) => {
       assertAgentIsSeen(functions)
       const [profile] = watched.profiles
       assert.equal(profile?.kind, 'wall')
       // The profile covers the capture's window, not the agent's start-up.
       assert.ok(functions.every((one) => !one.endsWith(':shutdown')))
-      assert.ok((profile?.durationS ?? 0) < 5, `${profile?.durationS} s`)
+      assert.ok((profile?.durationS ?? 0) < stoppingS + 2, `${profile?.durationS} s`)
       assert.ok(existsSync(join(folder, '0x', 'flamegraph.html')))
       const left = readdirSync(join(folder, '0x'))
       assert.ok(left.every((name) => !name.endsWith('.json')))
