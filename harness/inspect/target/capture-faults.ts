@@ -150,7 +150,8 @@ export class CaptureFaults {
     const { cluster, survivor } = this.#entered
     const { request, subject, scenario } = this.#plan
     const { timeline } = this.#measurement
-    this.#measurement.begin(cluster.nowNs())
+    const beganAtNs = cluster.nowNs()
+    this.#measurement.begin(beganAtNs)
     const parts = {
       cluster,
       timeline,
@@ -159,7 +160,7 @@ export class CaptureFaults {
       protocol: subject.protocol,
       program: subject.program,
       random: seededRandom(request.seed, 0),
-      endsAtNs: cluster.nowNs() + durationMs * 1e6,
+      endsAtNs: beganAtNs + durationMs * 1e6,
       warn: (warning: Warning) => this.#warnings.push(warning),
     }
     const onSkipped = (): void => {

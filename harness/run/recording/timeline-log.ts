@@ -100,7 +100,11 @@ export class TimelineLog {
   }
 
   nowS(): number {
-    return this.#measurement.secondsAt(this.#cluster?.nowNs() ?? 0)
+    return this.secondsAt(this.#cluster?.nowNs() ?? 0)
+  }
+
+  secondsAt(atNs: number): number {
+    return this.#measurement.secondsAt(atNs)
   }
 
   mark(name: string, members: readonly string[]): void {

@@ -2,7 +2,7 @@
 import { refuseForPeers } from './peer-stage.ts'
 import { SCENARIOS } from './registry.ts'
 import { churn } from './restarts.ts'
-import type { Scenario } from './scenario.ts'
+import type { DrivenStage, Scenario } from './scenario.ts'
 
 /** Their faults make a member misbehave, which the script does not model. */
 const UNSUPPORTED = [
@@ -37,8 +37,7 @@ export function forPeers(scenario: Scenario, peers: number): Scenario {
  */
 const rollOut: Scenario<'every' | 'awayFor'>['run'] = async (stage, { every, awayFor }) => {
   const startMs = stage.nowMs()
-  // Rounded, because the scenario starts a moment after the measurement.
-  const departures = Math.max(1, Math.round((startMs + stage.leftMs()) / every))
+  const departures = Math.max(1, Math.round((stage as DrivenStage).plannedMs() / every))
   const oldestFirst = [...stage.members]
   let lastJoin: Promise<unknown> | undefined
   for (let count = 0; count < departures; count++) {

@@ -66,6 +66,7 @@ export function stageOn(parts: StageParts, act: Act): DrivenStage {
     wait: (durationMs) => act(() => cluster.wait(durationMs, signal)),
     nowMs: () => timeline.nowS() * 1000,
     leftMs: () => (endsAtNs - cluster.nowNs()) / 1e6,
+    plannedMs: () => timeline.secondsAt(endsAtNs) * 1000,
     random,
     pick: (from, count) => sample(from, count, random),
     crash: (member) => act(() => stopMember(context, 'crash', member)),
