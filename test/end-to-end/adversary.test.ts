@@ -7,9 +7,11 @@ import { connect } from 'node:net'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
+import { configFrom } from '../../agent/index.ts'
 import { clusterKeys } from '../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../agent/wire/codec.ts'
 import { readRunData } from '../../harness/records/read-run.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { message } from '../support/arbitrary-messages.ts'
 import { quietPorts } from '../support/quiet-ports.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
@@ -20,6 +22,7 @@ const STRANGER = '127.0.0.1:1'
 const NODES = 3
 const DATAGRAMS_PER_BURST = 20
 const BURST_EVERY_MS = 10
+const MEASURED_DATAGRAMS_MIN = 3000
 
 /** Corrupted messages, and well-formed ones from a sender that knows the cluster's name but not its key. */
 function junk(clusterName: string): Uint8Array[] {
@@ -44,12 +47,13 @@ function junk(clusterName: string): Uint8Array[] {
   return fc.sample(damaged, { seed: SEED, numRuns: 2000 }).filter((bytes) => bytes.length <= 1500)
 }
 
-/** Sends datagrams until it is aborted, and returns how many were sent. */
+/** Sends and counts datagrams until it is aborted. */
 async function attack(
   ports: readonly number[],
   name: string,
   signal: AbortSignal,
-): Promise<number> {
+  count: { sent: number },
+): Promise<void> {
   const socket = createSocket('udp4')
   socket.bind(0, '127.0.0.1')
   await once(socket, 'listening')
@@ -61,6 +65,7 @@ async function attack(
       socket.send(bytes, ports[sent % ports.length] ?? 0, '127.0.0.1')
       sent += 1
     }
+    count.sent = sent
     const stream = connect(ports[sent % ports.length] ?? 0, '127.0.0.1')
     stream.on('error', () => {}).on('data', () => {})
     stream.end(ammunition[(sent * 31) % ammunition.length] ?? '')
@@ -68,28 +73,35 @@ async function attack(
     await sleep(BURST_EVERY_MS)
   }
   await new Promise<void>((resolve) => socket.close(resolve))
-  return sent
 }
 
 test('invalid datagrams on every port throughout a run affect only the malformed-message counts', async () => {
   await using base = await temporaryFolder()
   const basePort = await quietPorts(NODES)
   const ports = Array.from({ length: NODES }, (_, index) => basePort + index)
-  const { protocol } = shortRun(base.path)
+  const count = { sent: 0 }
+  using scenario = registerScenario({
+    summary: 'Lasts until enough junk has been sent.',
+    async run({ wait }) {
+      const enough = count.sent + MEASURED_DATAGRAMS_MIN
+      while (count.sent < enough) await wait(100)
+    },
+  })
   const options = shortRun(base.path, {
     nodes: NODES,
     basePort,
+    scenario: scenario.key,
     durationMs: 3000,
-    // A long suspicion timeout, so that a half-second stall of a busy machine is not mistaken for an effect of the junk.
-    protocol: { ...protocol, suspicionMs: 2000 },
+    // No stall of a busy machine gets a member declared dead. A forged death would take effect at once.
+    protocol: configFrom('default', { probeIntervalMs: 150, suspicionMs: 60_000, leaveMs: 200 }),
   })
   const controller = new AbortController()
   const running = runShort(options)
   const [name = ''] = await firstNames(options.tracesDir)
-  const attacking = attack(ports, name, controller.signal)
+  const attacking = attack(ports, name, controller.signal, count)
   const record = await running
   controller.abort()
-  const sent = await attacking
+  await attacking
 
   assert.equal(record.outcome, 'complete')
   assert.equal(record.id, name)
@@ -113,7 +125,9 @@ test('invalid datagrams on every port throughout a run affect only the malformed
       (sum, count) => sum + count,
       0,
     )
-    assert.ok(malformed > 100, `${agent} counted ${malformed} of ${sent}`)
+    assert.ok(malformed > 100, `${agent} counted ${malformed} of ${count.sent}`)
+    // Junk must not stop an agent from probing or answering.
+    assert.ok((messages?.received['ack']?.count ?? 0) > 0, `${agent} got no ack`)
   }
   assert.ok(
     Object.keys(record.messages.malformed).length >= 3,

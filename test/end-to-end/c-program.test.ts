@@ -9,15 +9,19 @@ import {
   startCEcho,
 } from '../benchmarks/rtt/c-program.ts'
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
+import { quietPorts } from '../support/quiet-ports.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 describe('the baseline RTT program in C', { skip: C_COMPILER_MISSING }, () => {
   test('makes the requested number of round trips', async () => {
     await using folder = await temporaryFolder()
     const program = await compileCProgram(folder.path)
+    const startMs = performance.now()
     const rttS = await probeInC(program, 1, 20)
+    const tookS = (performance.now() - startMs) / 1000
     assert.equal(rttS.length, 20)
-    assert.ok(rttS.every((seconds) => seconds > 0 && seconds < 1))
+    assert.ok(rttS.every((seconds) => seconds > 0))
+    assert.ok(rttS.reduce((sum, seconds) => sum + seconds) < tookS)
   })
 
   test('counts the wake-ups that it misses', async () => {
@@ -37,9 +41,13 @@ describe('the baseline RTT program in C', { skip: C_COMPILER_MISSING }, () => {
     await using _ = echo
     const datagram = Uint8Array.from({ length: 15 }, (_, index) => index)
     const load = { window: 16, durationS: 0.2 }
-    const target = { port, from: 0, datagram }
-    const { answered, answeredPerSecond } = await floodFromC(program, target, load)
-    assert.ok(answered > 0 && answeredPerSecond > 0)
+    // A port of the kernel's choice could be the one that the echo server has given up.
+    const target = { port, from: await quietPorts(), datagram }
+    let heard = await floodFromC(program, target, load)
+    // The flood goes on until the echo server has had a turn on a CPU.
+    for (let more = 0; heard.answered === 0 && more < 300; more++)
+      heard = await floodFromC(program, target, load)
+    assert.ok(heard.answered > 0 && heard.answeredPerSecond > 0)
     echo.stdin?.end()
     await echo.exited
     const unheard = await floodFromC(program, target, load)

@@ -56,7 +56,14 @@ describe('a capture with faults', { skip }, () => {
   test('drops packets, and is kept if the scenario fails', async () => {
     const { code, faults, warnings } = await trace(
       ['--nodes', '2', '--scenario', './mine.mjs', '--loss', '100%'],
-      `export default { summary: 'Fails.', run() { throw new Error('planted') } }`,
+      `export default {
+        summary: 'Fails once the members miss each other.',
+        async run({ until, members, view }) {
+          const missesPeer = (member) => view(member).some(({ status }) => status !== 'alive')
+          await until(() => members.some(missesPeer), 300_000)
+          throw new Error('planted')
+        },
+      }`,
     )
     assert.equal(code, 1)
     assert.ok((faults?.[0]?.packets ?? 0) > 0)

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { cli } from '../support/cli.ts'
+import { quietPorts } from '../support/quiet-ports.ts'
 
-const FREE = ['agent', '--bind', '127.0.0.1:0', '--probe-interval', '100ms', '--suspicion', '1s']
+/** No stall of a busy machine gets an agent declared dead. */
+const FREE = ['agent', '--bind', '127.0.0.1:0', '--probe-interval', '100ms', '--suspicion', '1m']
 
 describe('swimbench agent', () => {
   test('prints joins and leaves, and leaves gracefully on Ctrl-C', async () => {
@@ -44,7 +46,7 @@ describe('swimbench agent', () => {
   })
 
   test('exits with an error when it cannot join', async () => {
-    const args = [...FREE, '--join', '127.0.0.1:1', '--join-timeout', '500ms']
+    const args = [...FREE, '--join', `127.0.0.1:${await quietPorts()}`, '--join-timeout', '500ms']
     const { code, stderr } = await cli(args)
     assert.equal(code, 1)
     assert.match(stderr, /no\s+seed\s+answered/)

@@ -4,6 +4,7 @@ import { describe, test } from 'node:test'
 import type { Distribution } from '../../analysis/index.ts'
 import { FFI_MISSING } from '../support/bare-echo.ts'
 import { cli } from '../support/cli.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
 import { OTHER_PLATFORM } from '../support/other-platform.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -31,9 +32,7 @@ describe('swimbench bare-rtt', { skip: FFI_MISSING }, () => {
 
   test('exits with 130 on Ctrl-C', async () => {
     const { code, stdout, stderr } = await cli(['bare-rtt', '--duration', '1h'], {
-      onOutput: (soFar, kill) => {
-        if (/Ctrl-C.*\n$/.test(soFar.stderr)) kill('SIGINT')
-      },
+      onOutput: interruptAt(/Ctrl-C.*\n/),
     })
     assert.equal(code, 130)
     assert.equal(stdout, '')

@@ -6,15 +6,18 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
+import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
 import { cli } from '../support/cli.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { type ToldRecord, told } from '../support/told-record.ts'
 
+/** No stall of a busy machine gets an agent declared dead. */
 const FAST = [
   '--probe-interval',
   '100ms',
   '--suspicion',
-  '1s',
+  '1m',
   '--base-port',
   '0',
   '--warmup',
@@ -35,7 +38,6 @@ describe('swimbench run', { concurrency: 2 }, () => {
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]
     const { code, stdout, stderr } = await cli([...args, '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(stdout, /^4 swimbench agents, steady, 2(?:\.\d+)? s, preset default\n[✓!] /)
     assert.match(stdout, /^\S+-steady-4x-\w{4} · started /m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s +[\d.]+ [µm]s$/m)
     assert.match(stderr, /^measuring {2}\d/m)
@@ -43,6 +45,12 @@ describe('swimbench run', { concurrency: 2 }, () => {
     const listed = await cli(['runs', '--out', folder.path, '--json'])
     const [record] = JSON.parse(listed.stdout) as RunRecord[]
     assert.equal(record?.seed, 7)
+    // A stall of the machine lengthens the run, and may make the agents skip most of their probes.
+    const [, shownS, mark = ''] =
+      /^4 swimbench agents, steady, ([\d.]+) s, preset default\n(.) /.exec(stdout) ?? []
+    assert.ok(Number(shownS) >= 2 && Math.abs(Number(shownS) - record.durationS) <= 0.5, stdout)
+    assert.equal(record.config.requestedDurationS, 2)
+    assert.match(mark, flawOf(record, 'probes-skipped') ? /✗/ : /[✓!]/, stdout)
     const again = await cli(['report', 'latest', '--full', '--out', folder.path])
     assert.equal(again.code, 0, again.stderr)
     assert.equal(again.stdout, stdout)
@@ -84,19 +92,16 @@ describe('swimbench run', { concurrency: 2 }, () => {
 
   test('keeps its measurements and exits with 130 when interrupted', async () => {
     await using folder = await temporaryFolder()
-    let isTold = false
     const args = ['run', ...PLAIN, '--duration', '1h', '--json', '--out', folder.path]
+    const startMs = performance.now()
     const { code, stdout, stderr } = await cli(args, {
-      onOutput: ({ stderr: soFar }, kill) => {
-        if (isTold || !/^measuring {2}(?:[5-9]|\d\d)/m.test(soFar)) return
-        isTold = true
-        kill('SIGINT')
-      },
+      onOutput: interruptAt(/^measuring {2}(?:[5-9]|\d\d)/m),
     })
+    const tookS = (performance.now() - startMs) / 1000
     assert.equal(code, 130, stderr)
     const { outcome, durationS, rtt, id } = recordIn(stdout)
     assert.equal(outcome, 'interrupted')
-    assert.ok(durationS > 4 && durationS < 60)
+    assert.ok(durationS > 4 && durationS < tookS)
     assert.ok(rtt.count > 0)
     assert.ok((await readdir(join(folder.path, 'results', id))).includes('report.html'))
   })

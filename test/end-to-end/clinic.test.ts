@@ -1,6 +1,6 @@
 /** `swimbench clinic` as a user runs it: every tool on an agent in a small cluster under load. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -8,7 +8,10 @@ import type { CaptureRecord } from '../../analysis/index.ts'
 import { CLINIC_TOOLS } from '../../harness/inspect/clinic/clinic-tools.ts'
 import { findClinic } from '../../harness/inspect/clinic/find-clinic.ts'
 import { assertReleasedKeys } from '../compatibility/releases.ts'
-import { cli } from '../support/cli.ts'
+import { type CliOptions, cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
+import { processesWith } from '../support/processes-with.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PAGE_BYTES_MIN = 100_000
@@ -24,20 +27,38 @@ function clinicMissing(): string | false {
   }
 }
 
-/** Processes that have `word` in their command line. */
-function processesWith(word: string): string[] {
-  const lines = execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' }).split('\n')
-  return lines.filter((line) => line.includes(word))
+/**
+ * Runs the command, and asserts that the profiled agent's processes are gone when it has ended. Other tests may use the same
+ * address, so only processes with this command's marker count.
+ */
+async function runClinic(args: readonly string[], onOutput?: CliOptions['onOutput']) {
+  const marker = randomUUID()
+  const commandLines = () => [...processesWith(`CLINIC_TEST=${marker}`).values()]
+  const { code, stdout, stderr } = await cli(['clinic', ...args, '--nodes', '2', '--json'], {
+    environment: { CLINIC_TEST: marker },
+    ...(onOutput && { onOutput }),
+  })
+  const record = JSON.parse(stdout || assert.fail(stderr)) as CaptureRecord
+  const address = record.target?.address ?? assert.fail(stdout)
+  assert.deepEqual(
+    commandLines().filter((line) => line.includes(address)),
+    [],
+  )
+  return { code, stderr, record }
 }
 
 describe('swimbench clinic', { skip: clinicMissing() }, () => {
   for (const tool of Object.keys(CLINIC_TOOLS)) {
     test(`${tool} writes a page and leaves no process running`, async () => {
       await using base = await temporaryFolder()
-      const args = ['clinic', tool, '--nodes', '2', '--duration', '1s', '--json']
-      const { code, stdout, stderr } = await cli([...args, '--out', base.path])
+      const { code, stderr, record } = await runClinic([
+        tool,
+        '--duration',
+        '1s',
+        '--out',
+        base.path,
+      ])
       assert.equal(code, 0, stderr)
-      const record = JSON.parse(stdout) as CaptureRecord
       // Only clinic doctor draws a conclusion.
       assertReleasedKeys('clinic', record, tool === 'doctor' ? [] : ['.clinic.conclusion'])
       assert.ok(record.kind === 'clinic')
@@ -46,27 +67,21 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
       assert.ok(statSync(page).size > PAGE_BYTES_MIN)
       assert.match(readFileSync(page, 'utf8').slice(0, 2000), /<html/)
       assert.ok(record.files.includes(record.clinic.page))
-      assert.deepEqual(processesWith(record.target.address ?? ''), [])
     })
   }
 
   test('still writes its page after Ctrl-C', async () => {
     await using base = await temporaryFolder()
-    const args = ['clinic', 'heapprofiler', '--nodes', '2', '--duration', '10m', '--json']
-    const { code, stdout } = await cli([...args, '--out', base.path], {
-      onOutput: (soFar, kill) => {
-        if (/\nprofiling with clinic heapprofiler for 10m\n$/.test(soFar.stderr)) kill('SIGINT')
-      },
-    })
-    assert.equal(code, 130)
-    const record = JSON.parse(stdout) as CaptureRecord
-    assert.equal(record.outcome, 'interrupted')
-    assert.deepEqual(processesWith(record.target.address ?? ''), [])
+    const { code, record } = await runClinic(
+      ['heapprofiler', '--duration', '10m', '--out', base.path],
+      interruptAt(/^profiling with clinic heapprofiler for 10m$/m),
+    )
+    assert.deepEqual([code, record.outcome], [130, 'interrupted'])
   })
 })
 
 test('swimbench clinic rejects an unknown tool', async () => {
-  const { code, stderr } = await cli(['clinic', 'surgeon'])
+  const { code, stderr } = await cliInProcess(['clinic', 'surgeon'])
   assert.equal(code, 2)
   assert.match(stderr, /doctor, flame, bubbleprof, heapprofiler/)
 })

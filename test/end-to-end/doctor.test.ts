@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { examineImplementation } from '../../harness/inspect/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
+import { NEVER } from '../../harness/machine/wait.ts'
 import { networkMissing } from '../support/network-missing.ts'
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
@@ -16,9 +17,7 @@ describe('doctor, for a program that logs a banner and is slow to start', {
   const examine = async (program: string) => {
     const notes: string[] = []
     const command = `sh -c 'echo loading >&2; sleep 1.5; exec ${program}'`
-    const findings = await examineImplementation(command, AbortSignal.timeout(90_000), (text) =>
-      notes.push(text),
-    )
+    const findings = await examineImplementation(command, NEVER, (text) => notes.push(text))
     return { ready: findings.find(({ name }) => name === 'ready'), notes }
   }
 

@@ -2,18 +2,38 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { configFrom } from '../../agent/index.ts'
 import type { Comparison } from '../../analysis/index.ts'
 import { measureBlocks } from '../../harness/measurements/blocks/measure-blocks.ts'
-import { cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
 import { mockContext } from '../support/mock-executor.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { TINY_FLAGS, TinyRepository, tinyRuns } from '../support/tiny-repository.ts'
+import { TinyRepository, tinyRuns } from '../support/tiny-repository.ts'
+
+/** A run is discarded if a stall reaches its probe timeout. So the timeouts are long, and the agents probe at their own pace. */
+const TIMERS = { probeIntervalMs: 20_000, probeTimeoutMs: 15_000, suspicionMs: 60_000, leaveMs: 0 }
+const BUSY = { probeEveryMs: 10 }
+const FLAGS = [
+  ...[
+    '--nodes',
+    '2',
+    '--duration',
+    '1s',
+    '--warmup',
+    '0',
+    '--no-spans',
+    '--no-bare-rtt',
+    '--no-explain',
+  ],
+  ...['--probe-interval', '20s', '--probe-timeout', '15s', '--suspicion', '1m', '--leave', '0'],
+]
 
 test('both sides of a duet are complete, and marked as such', async () => {
   await using base = await temporaryFolder()
   process.env['XDG_CACHE_HOME'] = join(base.path, 'cache')
   const repository = await TinyRepository.create(base.path)
-  repository.commit({}, {})
+  repository.commit(BUSY, BUSY)
   const { signal, observer } = mockContext()
   const { blocks } = await measureBlocks({
     base: repository.shas[0],
@@ -21,7 +41,11 @@ test('both sides of a duet are complete, and marked as such', async () => {
     repositoryFolder: repository.path,
     blocks: 1,
     seed: 5,
-    runOptions: tinyRuns(base.path, { isDuet: true, durationMs: 2000 }),
+    runOptions: tinyRuns(base.path, {
+      isDuet: true,
+      durationMs: 2000,
+      protocol: configFrom('default', TIMERS),
+    }),
     signal,
     observer,
   })
@@ -35,23 +59,19 @@ test('both sides of a duet are complete, and marked as such', async () => {
 test('a comparison that chooses its own design is resumed after Ctrl-C', async () => {
   await using base = await temporaryFolder()
   const repository = await TinyRepository.create(base.path)
-  repository.commit({}, {})
-  const args = ['compare', 'main~1', 'main', '--blocks', '3', ...TINY_FLAGS, '--out', base.path]
+  repository.commit(BUSY, BUSY)
+  const args = ['compare', 'main~1', 'main', '--blocks', '3', ...FLAGS, '--out', base.path]
   const options = {
     cwd: repository.path,
     environment: { XDG_CACHE_HOME: join(base.path, 'cache') },
   }
-  let isSent = false
-  const first = await cli(args, {
-    ...options,
-    onOutput({ stderr }, kill) {
-      if (isSent || !/^1\/3 /m.test(stderr)) return
-      isSent = true
-      kill('SIGINT')
-    },
-  })
+  // In this process the signal arrives at once, and so before the other blocks have ended.
+  const first = await cliInProcess(args, { ...options, onOutput: interruptAt(/^1\/3 /m) })
   assert.equal(first.code, 130, first.stderr)
-  const { code, stdout, stderr } = await cli([...args, '--resume', 'latest', '--json'], options)
+  const { code, stdout, stderr } = await cliInProcess(
+    [...args, '--resume', 'latest', '--json'],
+    options,
+  )
   assert.equal(code, 0, stderr)
   const { metrics } = JSON.parse(stdout) as Comparison
   assert.equal(metrics.find(({ metric }) => metric === 'rtt.p50')?.blocks.length, 3)

@@ -2,59 +2,85 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { PRESETS } from '../../agent/index.ts'
+import { configFrom, PRESETS } from '../../agent/index.ts'
 import { diagnoseInputs } from '../../harness/inspect/explain/explain-inputs.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { takePorts } from '../../harness/machine/ports.ts'
+import type { LiveSource } from '../../harness/run/live/spectator.ts'
 import { recordRun } from '../../harness/run/run.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import type { Stage } from '../../harness/run/scenarios/scenario.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { cli } from '../support/cli.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { interruptAt } from '../support/interrupt-at.ts'
 import { quietPorts } from '../support/quiet-ports.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const ACCUSATIONS_MIN = 15
-const CLUSTERS_MAX = 7
+const SUSPICIONS_MIN = 3
+const WHOLE_CRASH = /is suspect.* is dead.* is alive/s
+const SILENT = { progress() {}, note() {} }
 
 const noMemberlist = await implementationMissing(memberlist)
 
 test('packet analysis of real members attributes nearly every suspicion to the slow receiver', {
   skip: noMemberlist,
 }, async () => {
-  // One cluster has about six suspicions, too few for a share, and their number varies. The number alone decides whether
-  // more clusters are needed, so they do not favour a high share.
+  // One cluster has about six suspicions, too few for a share.
   const clusters = await Promise.all([1, 2, 3].map(diagnoseStarvedCluster))
-  const count = () => clusters.reduce((sum, { accusations }) => sum + accusations, 0)
-  while (count() < ACCUSATIONS_MIN && clusters.length < CLUSTERS_MAX)
-    clusters.push(await diagnoseStarvedCluster())
-  const all = count()
+  const all = clusters.reduce((sum, { accusations }) => sum + accusations, 0)
   const right = clusters.reduce((sum, one) => sum + one.right, 0)
-  assert.ok(all >= ACCUSATIONS_MIN, `${all} accusations in ${clusters.length} clusters`)
+  for (const { accusations, knowsCpu } of clusters) {
+    assert.ok(accusations >= SUSPICIONS_MIN, `${accusations} accusations`)
+    assert.ok(knowsCpu, 'it is known how accusers fared on their CPU')
+  }
   assert.ok(right >= 0.8 * all, `${right} of ${all}`)
-  assert.ok(
-    clusters.every(({ accusations, knowsCpu }) => accusations === 0 || knowsCpu),
-    'it is known how accusers fared on their CPU',
-  )
 })
 
 async function diagnoseStarvedCluster() {
   await using base = await temporaryFolder()
+  let starved = ''
+  // A suspicion between two other members comes from a stall of the machine, and the slow receiver is not its cause.
+  const isInvolved = ({ member, by }: { member: string; by?: string | null }) =>
+    member === starved || by === starved
+  // The members do not report suspicions. The live view has those that their packets show.
+  let live: LiveSource | undefined
+  const suspects = () => {
+    const changes = live?.look().story.changes ?? []
+    return new Set(
+      changes
+        .filter((one) => one.status === 'suspect' && isInvolved(one))
+        .map(({ member }) => member),
+    )
+  }
+  using scenario = registerScenario({
+    summary: 'One member reads its packets late, until that has got several members suspected.',
+    needs: ['network'],
+    async run({ members, disturb, wait }: Stage) {
+      starved = members[1] ?? ''
+      await disturb({ to: starved, starvedMs: 1500 })
+      while (suspects().size < SUSPICIONS_MIN) await wait(500)
+    },
+  })
   const options = shortRun(base.path, {
-    scenario: 'starve',
+    scenario: scenario.key,
     nodes: 6,
     durationMs: 8000,
     preset: 'local' as const,
     protocol: PRESETS.local,
     program: { ...(await memberlist.open('local', () => {})), commit: null },
   })
-  const { id, faults } = await recordRun(options, { progress() {}, note() {} })
-  const starved = new Set(faults.flatMap(({ kind, to }) => (kind === 'starve' ? to : [])))
+  const enter = (source: LiveSource) => {
+    live = source
+  }
+  const { id } = await recordRun(options, { ...SILENT, spectator: { enter } })
   const { diagnosis, details } = await diagnoseInputs([id], options)
+  const suspicions = diagnosis.suspicions.filter(isInvolved)
   return {
-    accusations: diagnosis.suspicions.length,
-    right: diagnosis.suspicions.filter(({ finding }) => starved.has(finding?.member ?? '')).length,
+    accusations: suspicions.length,
+    right: suspicions.filter(({ finding }) => finding?.member === starved).length,
     knowsCpu: details?.accusers?.some(({ cpu }) => (cpu?.usedS ?? 0) > 0),
   }
 }
@@ -65,40 +91,44 @@ const skip = noTcpdump && process.env['CI'] === undefined && 'tcpdump is not ins
 test('swimbench watch reports the suspected member of a running cluster', { skip }, async () => {
   await using base = await temporaryFolder()
   const port = await quietPorts(3)
-  const crash = [
-    'run',
-    '--scenario',
-    'crash',
-    '--crashes',
-    '2',
-    '--nodes',
-    '3',
-    '--no-bare-rtt',
-    '--no-spans',
-  ]
-  const running = cli([...crash, '--base-port', String(port), '--out', base.path])
   const [server = 0] = await takePorts('127.0.0.1', 0, 1)
+  const watch = ['watch', `:${port}`, '--out', base.path]
   let metrics: Promise<string> | undefined
-  const killer = Promise.withResolvers<(signal: NodeJS.Signals) => void>()
-  const watch = ['watch', `:${port}`, '--duration', '1m', '--prometheus', `:${server}`]
-  const asJson = cli(['watch', `:${port}`, '--duration', '1m', '--json', '--out', base.path], {
-    onOutput: (_, kill) => killer.resolve(kill),
+  const watchers = Promise.all([
+    cli([...watch, '--prometheus', `:${server}`], {
+      onOutput({ stderr }, kill) {
+        if (!WHOLE_CRASH.test(stderr)) return
+        metrics ??= fetch(`http://127.0.0.1:${server}/metrics`)
+          .then((answer) => answer.text())
+          .finally(() => kill('SIGINT'))
+      },
+    }),
+    cli([...watch, '--json'], { onOutput: interruptAt(WHOLE_CRASH) }),
+  ])
+  let isWatched = true
+  void watchers.finally(() => {
+    isWatched = false
   })
-  const watched = await cli([...watch, '--out', base.path], {
-    onOutput({ stderr }, kill) {
-      if (!stderr.includes('is suspect')) return
-      metrics ??= fetch(`http://127.0.0.1:${server}/metrics`)
-        .then((answer) => answer.text())
-        .finally(() => kill('SIGINT'))
+  using scenario = registerScenario({
+    summary: 'Crashes a member again and again, until both watchers have seen it.',
+    async run({ members: [, , victim = ''], crash, declaredDead, agreed, until }: Stage) {
+      while (isWatched) {
+        const restart = await crash(victim)
+        await declaredDead(victim)
+        await restart()
+        await agreed()
+        await until(() => !isWatched, 3000)
+      }
     },
   })
-  const { code } = await running
-  const stop = await killer.promise
-  stop('SIGINT')
-  assert.equal(code, 0)
+  const protocol = configFrom('default', { probeIntervalMs: 500 })
+  const run = { scenario: scenario.key, basePort: port, protocol }
+  const { outcome } = await recordRun(shortRun(base.path, run), SILENT)
+  const [watched, asJson] = await watchers
+  assert.equal(outcome, 'complete')
   assert.equal(watched.code, 0, watched.stderr)
   assert.match(watched.stderr, /is suspect/)
-  assertReleasedKeys('watch', JSON.parse((await asJson).stdout))
+  assertReleasedKeys('watch', JSON.parse(asJson.stdout))
   const told = (await metrics) ?? ''
   assert.match(told, /^swim_accusations_total\{.*swim_member_state="suspect".*\} [1-9]/m)
   assert.match(told, /^swim_probe_duration_count\{.*swim_probe_outcome="acked".*\} [1-9]/m)
@@ -114,13 +144,8 @@ test('swimbench watch soon reports that it can read nothing', { skip }, async (t
     clearInterval(chatter)
     socket.close()
   })
-  let isTold = false
   const { code, stderr } = await cli(['watch', `:${port}`, '--out', base.path], {
-    onOutput({ stderr }, kill) {
-      if (isTold || !stderr.includes('No packet can be read so far')) return
-      isTold = true
-      kill('SIGINT')
-    },
+    onOutput: interruptAt(/No packet can be read so far/),
   })
   assert.equal(code, 1)
   assert.match(stderr, /add --key-file/)

@@ -1,7 +1,7 @@
 /** Commits whose real members panic, exit later, hang or do not converge. The comparisons mostly wait, and run at once. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { compare } from '../../harness/index.ts'
@@ -10,7 +10,11 @@ import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PANIC = 'panic: integer divide by zero'
-const START = 'python3 -S member.py {address} {seeds}'
+/** A version manager's shim would cost more CPU time than the member. */
+const PYTHON = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
+/** The member ignores its timeouts. They only set the stall of the machine for which a run is discarded. */
+const START = `env TIMEOUTS={probeTimeoutMs},{suspicionMs} ${PYTHON} -S member.py {address} {seeds}`
+const TIMEOUTS = ['--probe-timeout', '950ms', '--suspicion', '1m']
 const RUNS = ['--nodes', '3', '--warmup', '0', '--join-timeout', '1s', '--no-explain']
 
 const repository = await temporaryFolder()
@@ -40,6 +44,7 @@ async function gate(base: string, candidate: string, duration = '1s') {
     '--start',
     START,
     ...RUNS,
+    ...TIMEOUTS,
     '-d',
     duration,
     '--out',
@@ -92,6 +97,8 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
       base: 'none',
       candidate: 'exit',
       start: START,
+      probeTimeout: '950ms',
+      suspicion: '1m',
       nodes: 3,
       warmup: 0,
       duration: '2s',

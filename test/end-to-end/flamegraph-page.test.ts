@@ -320,11 +320,13 @@ async function colorsOf(page: Page): Promise<Set<string>> {
 
 /** Records V8's profile of every thread of an agent that probes at a high rate. */
 async function sampledAgent(t: Parameters<typeof startAgent>[0], folder: string): Promise<Profile> {
-  const peer = startAgent(t)
+  // No stall of a busy machine gets an agent declared dead, which would end the probes.
+  const suspicionMs = 60_000
+  const peer = startAgent(t, { knobs: { suspicionMs } })
   const options = `--cpu-prof --cpu-prof-dir=${folder} --cpu-prof-interval=200`
   const agent = startAgent(t, {
     seeds: await peer.addresses(),
-    knobs: { probeIntervalMs: 10, probeTimeoutMs: 5 },
+    knobs: { probeIntervalMs: 10, probeTimeoutMs: 9, localHealthMax: 0, suspicionMs },
     // Enable the agent's warm-up, which exercises most of its code.
     variables: { NODE_OPTIONS: options, SWIMBENCH_COLD: '' },
   })

@@ -11,6 +11,7 @@ import type { ProfileRecord } from '../../harness/inspect/profiling/record-profi
 import { startAgent } from '../support/agent-child.ts'
 import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
 import { backendMissing } from '../support/profiled-agent.ts'
 import {
   assertPlantedIsFound,
@@ -36,15 +37,18 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
 
 /** Starts a member and its seed, with no profiler switched on. */
 async function startPair(t: TestContext) {
-  const seed = startAgent(t)
+  // Timeouts on a busy machine neither slow the probes down nor get a member declared dead.
+  const knobs = { probeIntervalMs: 2, probeTimeoutMs: 1.9, localHealthMax: 0, suspicionMs: 60_000 }
+  const seed = startAgent(t, { knobs })
   const seeds = await seed.addresses()
   const member = startAgent(t, {
     seeds,
-    knobs: { probeIntervalMs: 5, probeTimeoutMs: 4 },
+    knobs,
     // Another test may be using the inspector's default port.
     variables: { NODE_OPTIONS: '--inspect-port=0' },
   })
   const [address = ''] = await member.addresses()
+  await member.met(seed)
   return { seed, member, address }
 }
 
@@ -106,12 +110,16 @@ describe('swimbench flamegraph', () => {
     assert.deepEqual([target.pid, target.startedByUs], [member.pid, false])
     assert.equal(outcome, 'complete')
     assert.ok(profile.views[0]?.functions.some(({ layer }) => layer === 'transport'))
-    member.command({ command: 'report' })
-    const { length } = member.of('stats')
-    const stats = await member.until('stats', () => true, length + 1)
-    // With a probe timeout of 4 ms, a busy machine can cause a brief suspicion.
-    const { alive, suspect } = stats.at(-1)?.members ?? { alive: 0, suspect: 0 }
-    assert.equal(alive + suspect, 2)
+    // The member still probes and answers, and any suspicion from a stall of the machine is refuted.
+    for (const agent of [member, seed]) {
+      const { length } = agent.of('stats')
+      const stats = await agent.until('stats', () => true, length + 1)
+      const acked = stats.at(-1)?.counters.probesAcked ?? 0
+      await agent.until(
+        'stats',
+        ({ counters, members }) => counters.probesAcked > acked && members.alive === 2,
+      )
+    }
     assert.deepEqual(
       seed.of('member').filter(({ state }) => state === 'dead'),
       [],
@@ -133,7 +141,7 @@ describe('swimbench flamegraph', () => {
     assert.deepEqual(before.cost?.cpuCores.control, null)
     const to = join(out.path, 'diff')
     const diff = ['flamegraph', 'diff', before.id, after.id, '--out', out.path, '--to', to]
-    const { code, stdout, stderr } = await cli([...diff, '--full'])
+    const { code, stdout, stderr } = await cliInProcess([...diff, '--full'])
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^ {2}Wall-clock time {2}as a share/m)
     assert.deepEqual(readdirSync(to).sort(), ['flamegraph-diff.html', 'flamegraph-diff.md'])
@@ -166,7 +174,7 @@ describe('swimbench flamegraph', () => {
   ] as const) {
     test(`rejects asking ${what}`, async () => {
       await using out = await temporaryFolder()
-      const { code, stderr } = await cli(['flamegraph', ...args, '--out', out.path])
+      const { code, stderr } = await cliInProcess(['flamegraph', ...args, '--out', out.path])
       assert.equal(code, 2, stderr)
       assert.match(stderr, message)
       assert.deepEqual(

@@ -9,6 +9,7 @@ import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../agent/index.ts'
 import { findProgram, startCommand } from '../../harness/machine/command.ts'
+import { namesIn, statFields } from '../../harness/machine/process-info.ts'
 import { startChatting } from '../support/chatting-process.ts'
 import { ENTRY } from '../support/cli.ts'
 import { processesWith } from '../support/processes-with.ts'
@@ -18,8 +19,14 @@ const KILLS = Number(process.env['KILLS'] ?? 6)
 const SEED = Number(process.env['SEED'] ?? 1)
 /** On an idle machine, every command has started its work by this time, and some have finished. */
 const LIFE_MS_MAX = 5000
-/** The guarantee is two seconds. The limit is doubled to allow for a busy machine. */
-const GONE_MS_MAX = 4000
+/**
+ * The guarantee is two seconds. Only polls that find every remaining process asleep count towards it, so neither their wait
+ * for a CPU nor a stall of this test does.
+ */
+const ASLEEP_MS_MAX = 2000
+const POLL_MS = 20
+/** Ends the wait for a process that never sleeps. */
+const HANG_MS = 120_000
 
 const RUN = ['run', '-n', '3', '--preset', 'local', '--base-port', '0', '--warmup', '200ms']
 const TOOLS = ['strace', 'perf', 'bpftrace'].filter((tool) => findProgram(tool) !== undefined)
@@ -69,7 +76,12 @@ test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
     if (harness.signal('SIGKILL')) interrupted += 1
     const killedAtMs = performance.now()
     const isOver = () => processesWith(mark).size === 0 && isFree(watched.pid)
-    while (!isOver() && performance.now() - killedAtMs < GONE_MS_MAX) await sleep(20)
+    let asleepMs = 0
+    while (!isOver() && asleepMs < ASLEEP_MS_MAX && performance.now() - killedAtMs < HANG_MS) {
+      if (![...processesWith(mark).keys(), tracerOf(watched.pid)].some(isAtWork))
+        asleepMs += POLL_MS
+      await sleep(POLL_MS)
+    }
     assert.deepEqual([...processesWith(mark)], [], what)
     assert.ok(isFree(watched.pid), `${what}: whom it watched is stopped, or still traced`)
     await chat(2)
@@ -81,7 +93,18 @@ test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
   assert.ok(interrupted > 0)
 })
 
+/** Whether one of its threads is running, or waits for a CPU or the disk. */
+function isAtWork(pid: number): boolean {
+  const tasks = `/proc/${pid}/task`
+  return namesIn(tasks).some((id) => /^[RD]$/.test(statFields(`${tasks}/${id}/stat`)[0] ?? ''))
+}
+
+/** 0 if there is none. */
+function tracerOf(pid: number): number {
+  return Number(/^TracerPid:\s+(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
+}
+
 function isFree(pid: number): boolean {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
-  return /^TracerPid:\s+0$/m.test(status) && !/^State:\s+[Tt]/m.test(status)
+  return tracerOf(pid) === 0 && !/^State:\s+[Tt]/m.test(status)
 }

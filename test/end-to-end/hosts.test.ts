@@ -6,6 +6,8 @@ import { configFrom, PRESETS } from '../../agent/index.ts'
 import { Hosts } from '../../harness/cluster/hosts/hosts.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunObserver } from '../../harness/run/run-options.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import type { Stage } from '../../harness/run/scenarios/scenario.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { cli } from '../support/cli.ts'
 import { shortRun } from '../support/short-run.ts'
@@ -16,7 +18,8 @@ const NEVER = new AbortController().signal
 const SILENT: RunObserver = { progress() {}, note() {} }
 /** Runners must exit when their connection closes. This is below their 20 s idle timeout, which would hide a failure. */
 const GONE_MS_MAX = 15_000
-/** No stall of a busy machine gets a member declared dead, and every cut outlasts the suspicion timeout. */
+const HANG_MS = 300_000
+/** Every cut outlasts the suspicion timeout. */
 const protocol = configFrom('default', {
   probeIntervalMs: 300,
   probeTimeoutMs: 200,
@@ -60,7 +63,12 @@ describe('on other hosts', { skip }, () => {
   test('all survivors detect a crash, spans arrive, and the record lists every host', async () => {
     await using base = await temporaryFolder()
     const run = { nodes: 8, scenario: 'crash', scenarioOptions: { crashes: 1 }, spans: true }
-    const record = await recordRun(shortRun(base.path, { ...run, protocol, hosts: bySsh }), SILENT)
+    // No stall of a busy machine gets a running member declared dead.
+    const patient = { ...protocol, suspicionMs: 6000 }
+    const record = await recordRun(
+      shortRun(base.path, { ...run, protocol: patient, hosts: bySsh }),
+      SILENT,
+    )
     const [crash] = record.detection
     assert.equal(crash?.detectedBy, 7)
     assert.equal(record.falsePositives.deaths, 0)
@@ -107,6 +115,8 @@ describe('on other hosts', { skip }, () => {
       shortRun(base.path, {
         ...settings,
         nodes: 4,
+        // Each member probes once a second.
+        durationMs: 4000,
         hosts: choice,
         updates: { rate: 5, bytes: 64 },
       }),
@@ -123,22 +133,27 @@ describe('on other hosts', { skip }, () => {
 
   test('a temporarily unreachable host is recorded as cut off, and a permanently unreachable one as lost', async () => {
     await using base = await temporaryFolder()
-    const cables: Promise<void>[] = []
-    const record = await recordRun(
-      shortRun(base.path, { nodes: 4, protocol, hosts: bySsh, durationMs: 25_000 }),
-      {
-        ...SILENT,
-        progress({ phase }) {
-          if (phase !== 'measuring' || cables.length > 0) return
-          hosts?.cut('h2')
-          hosts?.cut('h3')
-          // A host counts as cut off after 2 s of silence, and as lost after 15 s.
-          cables.push(sleep(6000).then(() => hosts?.mend('h2')))
-        },
+    using scenario = registerScenario({
+      summary: 'Cuts h3 off for good, and h2 until its member is declared dead.',
+      async run(stage: Stage) {
+        const { members, until, view, wait } = stage
+        const [observer = '', away = '', gone = ''] = [1, 2, 3].map((host) =>
+          members.find((member) => member.startsWith(`10.78.0.${host}:`)),
+        )
+        hosts?.cut('h3')
+        hosts?.cut('h2')
+        // A host counts as cut off after 2 s of silence, and as lost after 15 s. TCP's back-off can double the silence.
+        const isDead = () =>
+          view(observer).some(({ member, status }) => member === away && status === 'dead')
+        await Promise.all([wait(4000), until(isDead, HANG_MS)])
+        hosts?.mend('h2')
+        await until(() => !stage.members.includes(gone), HANG_MS)
       },
+    })
+    const run = { nodes: 4, protocol, hosts: bySsh, scenario: scenario.key }
+    const record = await recordRun(shortRun(base.path, run), SILENT).finally(() =>
+      hosts?.mend('h3'),
     )
-    hosts?.mend('h3')
-    await Promise.all(cables)
     assert.equal(record.outcome, 'complete')
     const cut = record.faults.filter(({ kind }) => kind === 'cut')
     assert.ok(cut.some(({ to }) => to?.some((member) => member.startsWith('10.78.0.2:'))))

@@ -14,10 +14,7 @@ const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
     /(end-to-end|compatibility)\/(tutorial|scenarios|flamegraph|failing-commits|verdicts|clinic|jobs)\.test/,
     130_000,
   ],
-  [
-    /end-to-end\/(main-commands|executed-programs|implementations|check-random|rebuild)\.test/,
-    90_000,
-  ],
+  [/end-to-end\/(main-commands|executed-programs|implementations|rebuild)\.test/, 90_000],
   [/\/(compare\.updates|run-blocks\.failures|action|build-agent|measure-blocks)\.test/, 60_000],
   [/^test\/(end-to-end|simulation|compatibility)\//, 20_000],
   [/^test\/harness\/(library|measurements|inspect|run|cli\/commands)\//, 3000],

@@ -15,6 +15,8 @@ const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
 export type TinySettings = {
   /** How long its agent is busy before it answers a ping. */
   readonly delayUs?: number
+  /** Replaces the protocol's probe interval, which can then be long enough for a timeout that no stall reaches. */
+  readonly probeEveryMs?: number
   readonly contract?: number
   readonly failsToStart?: boolean
   readonly failsToBuild?: boolean

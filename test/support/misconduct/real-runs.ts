@@ -78,7 +78,7 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun>> = {
     command: 'check . --against base --case random --budget 3m --out OUT',
     outcome: '✗99',
   },
-  'check --schedule': { file: 'end-to-end/check-random.test.ts', test: 'fails an exit' },
+  'check --schedule': { file: 'end-to-end/check-planted-bugs.test.ts', test: 'fails an exit' },
   'check --simulate': SIMULATOR_PANICS,
   field: {
     command: 'field . --rounds 1 --defaults-only --nodes 5 --time-limit 1m --full --out OUT',
