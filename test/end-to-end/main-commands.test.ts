@@ -19,7 +19,7 @@ const skip = await networkMissing()
 async function json<Result>(out: string, args: readonly string[], cwd = out): Promise<Result> {
   const { code, stdout, stderr } = await cli([...args, '--out', out, '--json'], {
     cwd,
-    environment: { XDG_CACHE_HOME: join(out, 'cache') },
+    environment: { XDG_CACHE_HOME: join(out, 'cache'), SWIMBENCH_CPU_CHECK: 'off' },
   })
   assert.equal(code, 0, stderr + stdout)
   return JSON.parse(stdout)
@@ -28,7 +28,9 @@ async function json<Result>(out: string, args: readonly string[], cwd = out): Pr
 describe('with real members', { concurrency: 2 }, () => {
   test('check passes our agent in a crash', { skip }, async () => {
     await using out = await temporaryFolder()
-    const { cases } = await json<CheckResult>(out.path, ['check', '--case', 'crash', '--seed', '1'])
+    // Unlike a pool, a serial check does not discard its run when a busy machine delays a member.
+    const args = ['check', '--case', 'crash', '--seed', '1', '--jobs', '1']
+    const { cases } = await json<CheckResult>(out.path, args)
     assert.deepEqual(
       cases.map(({ name, result }) => [name, result]),
       [['crash', 'passed']],

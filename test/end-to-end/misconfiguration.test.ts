@@ -1,10 +1,12 @@
 /** Misconfigures one member of a real cluster, and checks the recorded fault and the recovery. */
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { recordRun } from '../../harness/run/run.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import type { Implementation, MemberProgram } from '../../harness/subjects/implementation.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { swimbench } from '../../harness/subjects/own-agent.ts'
@@ -14,22 +16,47 @@ import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const scenario = join(import.meta.dirname, '../fixtures/scenarios/misconfigured.ts')
+const SYMPTOM_MS_MAX = 120_000
 const VICTIM = '10.77.0.3:9000'
 const FAULTS = [
   { kind: 'wrong-key', value: undefined },
   { kind: 'wrong-name', value: '10.77.0.1:9000' },
   { kind: 'wrong-address', value: '192.0.2.1:9000' },
 ]
+const SETTINGS = [
+  { key: 'random' },
+  { name: '10.77.0.1:9000' },
+  { advertise: '192.0.2.1:9000' },
+] as const
 const [noNetwork, noSerf, noMemberlist] = await Promise.all([
   networkMissing(),
   implementationMissing(serf),
   implementationMissing(memberlist),
 ])
 
-/** Checks the recorded fault, the recovery and that no key was stored. Returns everything the members wrote. */
-async function misconfigure(implementation: Implementation, setting: number): Promise<string> {
+/**
+ * Checks the recorded fault, the recovery and that no key was stored. Returns everything the members wrote. The fault
+ * lasts until that has `symptom`, and the run until it has `cure`.
+ */
+async function misconfigure(
+  implementation: Implementation,
+  setting: number,
+  { symptom = /^/, cure = /^/ },
+): Promise<string> {
   await using base = await temporaryFolder()
+  const written = () => readFileSync(join(base.path, 'traces/misconfigured/events.jsonl'), 'utf8')
+  using scenario = registerScenario({
+    summary: 'Gives the last member a wrong key, name or advertise address, then repairs it.',
+    needs: ['processes', 'network'],
+    async run(stage) {
+      const repair = await stage.misconfigure(VICTIM, SETTINGS[setting] ?? {})
+      await stage.wait(2000)
+      await stage.until(() => symptom.test(written()), SYMPTOM_MS_MAX)
+      await repair()
+      await stage.agreed()
+      await stage.until(() => cure.test(written()), SYMPTOM_MS_MAX)
+    },
+  } satisfies Scenario)
   const opened = await implementation.open('local', () => {})
   const keys: string[] = []
   const program: MemberProgram = {
@@ -40,8 +67,8 @@ async function misconfigure(implementation: Implementation, setting: number): Pr
     },
   }
   const options = shortRun(base.path, {
-    scenario,
-    scenarioOptions: { setting },
+    name: 'misconfigured',
+    scenario: scenario.key,
     program,
     preset: 'local',
     protocol: PRESETS.local,
@@ -50,7 +77,7 @@ async function misconfigure(implementation: Implementation, setting: number): Pr
   const { kind, value, to, agreedAtS } = record.faults[0] ?? assert.fail('no fault')
   assert.deepEqual({ kind, value, to }, { ...FAULTS[setting], to: [VICTIM] })
   assert.notEqual(agreedAtS, null)
-  const output = await readFile(join(options.tracesDir, record.id, 'events.jsonl'), 'utf8')
+  const output = written()
   const stored = output + JSON.stringify(record)
   assert.deepEqual(
     keys.map((key) => stored.includes(key)),
@@ -69,7 +96,7 @@ describe('a misconfigured member is recorded, and rejoins when repaired', {
   ]
   for (const [setting, symptom] of serfSymptoms.entries()) {
     test(`serf: ${FAULTS[setting]?.kind}`, { skip: noSerf }, async () => {
-      assert.match(await misconfigure(serf, setting), symptom)
+      assert.match(await misconfigure(serf, setting, { symptom }), symptom)
     })
   }
 
@@ -78,7 +105,8 @@ describe('a misconfigured member is recorded, and rejoins when repaired', {
     [memberlist, noMemberlist],
   ] as const) {
     test(`${implementation.name}: wrong-key`, { skip }, async () => {
-      const lines = (await misconfigure(implementation, 0)).trim().split('\n')
+      const cure = /"process":4,.*"event":"joined"/
+      const lines = (await misconfigure(implementation, 0, { cure })).trim().split('\n')
       const events = lines.map(
         (text) => JSON.parse(text) as { process: number; line: { event?: string } },
       )

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { configFrom } from '../../agent/index.ts'
 import { parseRunRecord } from '../../analysis/index.ts'
+import { clusterExecutor, type Executor } from '../../harness/experiment/executors.ts'
 import { measureOverhead, type OverheadOptions } from '../../harness/measurements/overhead.ts'
 import { mockContext } from '../support/mock-executor.ts'
+import { PATIENT, withSamples } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { toolMissing } from '../support/tool-missing.ts'
 
@@ -18,11 +19,20 @@ function options(some: Partial<OverheadOptions> = {}): OverheadOptions {
     durationMs: 600,
     warmupMs: 0,
     preset: 'default',
-    protocol: configFrom('default', { probeIntervalMs: 50, leaveMs: 100 }),
+    protocol: { ...PATIENT, probeIntervalMs: 50, probeTimeoutMs: 40, leaveMs: 100 },
     transport: 'auto',
     seed: 3,
     keepDir: undefined,
     ...some,
+  }
+}
+
+/** Real clusters, which run until their median RTT is known. No test reads their reports. */
+function patientExecutor(): Executor {
+  const executor = clusterExecutor()
+  return {
+    ...executor,
+    run: (run, ...rest) => executor.run({ ...run, ...withSamples(10), report: false }, ...rest),
   }
 }
 
@@ -37,6 +47,7 @@ describe('measuring overhead', { concurrency: 2 }, () => {
     const measured = await measureOverhead(options({ arms, rounds: 2, keepDir: folder.path }), {
       ...silent,
       observer,
+      executor: patientExecutor(),
     })
     assert.equal(measured.outcome, 'complete')
     assert.deepEqual(
@@ -71,10 +82,10 @@ describe('measuring overhead', { concurrency: 2 }, () => {
   }, async () => {
     await using folder = await temporaryFolder()
     const arms = ['spans-off', 'strace']
-    const { arms: measured } = await measureOverhead(
-      options({ arms, keepDir: folder.path }),
-      silent,
-    )
+    const { arms: measured } = await measureOverhead(options({ arms, keepDir: folder.path }), {
+      ...silent,
+      executor: patientExecutor(),
+    })
     assert.deepEqual(
       measured.map(({ name, comparisons }) => [name, comparisons.map((one) => one.baseline)]),
       [

@@ -6,8 +6,10 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
 import { run } from '../../harness/library/api.ts'
-import { findProgram } from '../../harness/machine/command.ts'
+import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { REALTIME_MISSING } from '../support/realtime.ts'
+import { agentPids } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
@@ -19,10 +21,20 @@ const adapter = (flags, more = {}) => ({
   ...more,
 })
 
-async function measure(implementation) {
+/** Inference needs prompt replies, which only real-time priority ensures on a busy machine. The members mostly sleep. */
+async function prioritize(tracesDir, members) {
+  if (REALTIME_MISSING) return
+  const pids = await agentPids(tracesDir, members)
+  await Promise.all(pids.map((pid) => runCommand('chrt', ['-f', '-p', '1', String(pid)])))
+}
+
+async function measure(implementation, more = {}) {
   await using out = await temporaryFolder()
-  const options = { nodes: 3, warmup: '1s', duration: '4s', bareRtt: false, out: out.path }
-  const record = await run({ implementation, ...options })
+  const options = { nodes: 3, warmup: '1s', duration: '4s', bareRtt: false, ...more }
+  const [record] = await Promise.all([
+    run({ implementation, ...options, out: out.path }),
+    prioritize(join(out.path, 'traces'), options.nodes),
+  ])
   const lines = await readFile(join(out.path, 'traces', record.id, 'spans.jsonl'), 'utf8')
   const cycles = lines
     .split('\n')
@@ -53,7 +65,9 @@ describe('probe cycles', { skip, concurrency: true }, () => {
   })
 
   test('are inferred if the decoder understands no packet, which is reported', async () => {
-    const { record, source, last } = await measure(adapter([], { decoder: 'memberlist' }))
+    // More members and a longer period make a late reply less likely to be taken for a probe.
+    const slow = adapter(['--period=0.4'], { decoder: 'memberlist' })
+    const { record, source, last } = await measure(slow, { nodes: 4, duration: '6s' })
     assert.deepEqual([source, last['swim.probe.source']], ['inferred', 'inferred'])
     assert.ok(record.warnings.some(({ code }) => code === 'decoder-unmatched'))
     assert.equal(record.rtt.p99, null)

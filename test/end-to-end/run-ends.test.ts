@@ -6,9 +6,17 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { parseRunRecord } from '../../analysis/index.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../harness/machine/errors.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
-import { agentPids, isGone, runShort, shortRun } from '../support/short-run.ts'
+import {
+  agentPids,
+  isGone,
+  PATIENT,
+  runShort,
+  shortRun,
+  withSamples,
+} from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const noNetwork = await networkMissing()
@@ -17,6 +25,8 @@ const RUN = [
   '--no-spans',
 ]
 const PLAIN_RUN = [...RUN, '--no-bare-rtt']
+/** The agents skip their JIT warm-up, which is most of a short run's CPU time. */
+const environment = { SWIMBENCH_COLD: '1' }
 /** The delay before a second Ctrl-C. Signals in quick succession count as one, because npm delivers each twice. */
 const AGAIN_AFTER_MS = 700
 
@@ -33,7 +43,11 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
       await using base = await temporaryFolder()
       let isSent = false
       const run = phase === 'baseline RTT' ? RUN : PLAIN_RUN
-      const { code, stderr } = await cli([...run, '--duration', '1s', '--out', base.path], {
+      // However late the signal comes, it finds the run still going. Only the last two phases can end before it.
+      const isEnding = phase === 'stopping' || phase === 'recording'
+      const duration = ['--duration', isEnding ? '1s' : '5m']
+      const { code, stderr } = await cli([...run, ...duration, '--out', base.path], {
+        ...(phase !== 'starting' && { environment }),
         onOutput({ stderr: soFar }, kill) {
           if (isSent || !soFar.includes(phase)) return
           isSent = true
@@ -41,7 +55,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
         },
       })
       assert.ok(isSent, stderr)
-      assert.ok(code === INTERRUPTED_EXIT_CODE || (isMeasured && code === 0), `${code}: ${stderr}`)
+      assert.ok(code === INTERRUPTED_EXIT_CODE || (isEnding && code === 0), `${code}: ${stderr}`)
       const runs = await readdir(join(base.path, 'results')).catch(() => [])
       const records = runs.filter((id) => existsSync(join(base.path, 'results', id, 'record.json')))
       if (isMeasured) assert.equal(records.length, 1, stderr)
@@ -51,7 +65,8 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
   test('pressed twice ends the run immediately', async () => {
     await using base = await temporaryFolder()
     let firstAtMs = 0
-    const { code } = await cli([...PLAIN_RUN, '--duration', '60s', '--out', base.path], {
+    const { code } = await cli([...PLAIN_RUN, '--duration', '5m', '--out', base.path], {
+      environment,
       onOutput({ stderr }, kill) {
         if (firstAtMs > 0 || !stderr.includes('measuring')) return
         firstAtMs = performance.now()
@@ -72,16 +87,17 @@ test('Ctrl-C during fault injection leaves no member and no network behind', {
   const scenario = ['--scenario', 'partition', '--duration', '60s', '--seed', seed]
   let before: readonly string[] = []
   const { code, stderr } = await cli([...PLAIN_RUN, ...scenario, '--out', base.path], {
+    environment,
     onOutput({ stderr: soFar }, kill) {
       if (before.length > 0 || !soFar.includes('cut: ')) return
-      before = processesWith(seed)
+      before = commandsWith(seed)
       kill('SIGINT')
     },
   })
   assert.equal(code, INTERRUPTED_EXIT_CODE, stderr)
   // The command itself, and the virtual switch's process.
   assert.equal(before.length, 2)
-  assert.deepEqual(processesWith(seed), [])
+  assert.deepEqual(commandsWith(seed), [])
   const members = await agentPids(join(base.path, 'traces'), 3)
   assert.deepEqual(
     members.filter((pid) => !isGone(pid)),
@@ -89,22 +105,33 @@ test('Ctrl-C during fault injection leaves no member and no network behind', {
   )
 })
 
-/** The pids of processes whose command line contains `word`. */
-function processesWith(word: string): string[] {
-  return readdirSync('/proc').filter((pid) => {
-    if (!/^\d+$/.test(pid)) return false
+/** The distinct command lines that contain `word`. A child that has just been forked still has its parent's. */
+function commandsWith(word: string): string[] {
+  const commands = readdirSync('/proc').flatMap((pid) => {
     try {
-      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(word)
+      return /^\d+$/.test(pid) ? readFileSync(`/proc/${pid}/cmdline`, 'utf8') : []
     } catch {
-      return false
+      return []
     }
   })
+  return [...new Set(commands)].filter((command) => command.includes(word))
 }
 
 test('a run whose captures are deleted mid-run still writes its record, which says what is missing', async () => {
   await using base = await temporaryFolder()
-  const options = shortRun(base.path, { report: true, spans: true })
-  const record = await runShort(options, () => rm(options.tracesDir, { recursive: true }))
+  using scenario = registerScenario({
+    summary: 'Deletes the captures.',
+    run: () => rm(join(base.path, 'traces'), { recursive: true }),
+  })
+  const options = shortRun(base.path, {
+    scenario: scenario.key,
+    protocol: PATIENT,
+    report: true,
+    spans: true,
+    isCold: true,
+    ...withSamples(11),
+  })
+  const record = await runShort(options)
   assert.equal(record.outcome, 'complete')
   assert.ok(record.rtt.count > 10)
   const missing = record.warnings.filter(({ code }) => code === 'part-missing')

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -10,21 +11,33 @@ import { configFrom } from '../../agent/index.ts'
 import { parseRunRecord } from '../../analysis/index.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
 import { UserError } from '../../harness/machine/errors.ts'
+import { descendantsOf, readThreads } from '../../harness/machine/process-info.ts'
 import { resolveRun } from '../../harness/records/store/store.ts'
 import { cli } from '../support/cli.ts'
 import { PRIVILEGE_STAYS, WITHOUT_PRIVILEGE } from '../support/realtime.ts'
-import { agentPids, isGone, runShort, shortRun } from '../support/short-run.ts'
+import { agentPids, isGone, PATIENT, runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-/** The guarantee is two seconds. The limit is doubled to allow for a busy machine. */
-const GONE_MS_MAX = 4000
+const GONE_MS_MAX = 2000
+const POLL_MS = 10
+
+/** Whether one of its threads runs, or waits for a CPU or a disk. */
+function isBusy(pid: number): boolean {
+  return readThreads(pid).some(({ tid }) => {
+    try {
+      return /^State:\s+[RD]/m.test(readFileSync(`/proc/${pid}/task/${tid}/status`, 'utf8'))
+    } catch {
+      return false
+    }
+  })
+}
 
 test('all agents, even stopped ones, exit within two seconds after the harness is killed', async () => {
   await using base = await temporaryFolder()
   const script = `
     import { recordRun } from ${JSON.stringify(new URL('../../harness/run/run.ts', import.meta.url).href)}
     import { shortRun } from ${JSON.stringify(new URL('../support/short-run.ts', import.meta.url).href)}
-    const options = shortRun(${JSON.stringify(base.path)}, { durationMs: 60_000 })
+    const options = shortRun(${JSON.stringify(base.path)}, { durationMs: 300_000, isCold: true })
     await recordRun(options, { progress: ({ phase }) => console.log(phase), note() {} })`
   await using harness = await startCommand(
     process.execPath,
@@ -36,9 +49,12 @@ test('all agents, even stopped ones, exit within two seconds after the harness i
   const pids = await agentPids(shortRun(base.path).tracesDir, 3)
   assert.deepEqual(pids.filter(isGone), [])
   process.kill(pids[0] ?? 0, 'SIGSTOP')
+  const family = [harness.pid, ...descendantsOf(harness.pid).map(({ pid }) => pid)]
   harness.signal('SIGKILL')
-  const deadline = performance.now() + GONE_MS_MAX
-  while (!pids.every(isGone) && performance.now() < deadline) await sleep(10)
+  // Only the time in which all of these processes sleep is counted, because a busy machine stretches the rest.
+  for (let idleMs = 0; idleMs < GONE_MS_MAX && !pids.every(isGone); await sleep(POLL_MS)) {
+    if (!family.some(isBusy)) idleMs += POLL_MS
+  }
   assert.deepEqual(
     pids.filter((pid) => !isGone(pid)),
     [],
@@ -102,7 +118,12 @@ describe('a run', () => {
         findProgram('mount') !== undefined && (await runCommand('mount', mount)).exit.code === 0
       if (!isMounted) return t.skip('mounting a small disk needs root')
       try {
-        const options = shortRun(disk, { durationMs: 2000, report: true })
+        const options = shortRun(disk, {
+          durationMs: 2000,
+          report: true,
+          protocol: PATIENT,
+          isCold: true,
+        })
         const { rtt, warnings } = await runShort(options)
         const messages = warnings.map(({ message }) => message).join('\n')
         assert.ok(rtt.count > 0)

@@ -12,7 +12,7 @@ const PYTHON = 'python3 harness/subjects/examples/member.py --bind {address} --j
 
 describe('after SIGKILL', { concurrency: true }, () => {
   for (const [name, subject, awaited] of [
-    ['our agent', PROBING.split(' '), /checkpointNs.*(?:"event":"stats".*){2}/s],
+    ['our agent', PROBING.split(' '), /checkpointNs.*"acked"\].*"event":"stats"/s],
     ['another program', [PYTHON], /(?:checkpointNs.*){3}/s],
   ]) {
     test(`a killed run of ${name} is reported as incomplete`, async () => {
@@ -21,9 +21,10 @@ describe('after SIGKILL', { concurrency: true }, () => {
       const journal = join(folder.path, 'traces/killed/journal.jsonl')
       const measured = () =>
         /beganAtNs.*checkpointNs/s.exec(readFileSync(journal, 'utf8'))?.[0] ?? ''
-      const isFarEnough = () => existsSync(journal) && awaited.test(measured())
+      const isFarEnough = () =>
+        existsSync(journal) && [awaited, /"rssBytes":[1-9]/].every((line) => line.test(measured()))
       let timer: NodeJS.Timeout | undefined
-      const args = ['run', ...subject, '-n', '2', '-d', '150s', '--name', 'killed']
+      const args = ['run', ...subject, '-n', '2', '-d', '5m', '--name', 'killed']
       const killed = await cli([...args, ...FAST.split(' '), ...out], {
         onOutput(_, kill) {
           timer ??= setInterval(() => isFarEnough() && kill('SIGKILL'), 100)

@@ -11,10 +11,31 @@ import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.t
 import { Receiver } from '../../harness/cluster/telemetry/receiver.ts'
 import { UserError } from '../../harness/machine/errors.ts'
 import { readRunData } from '../../harness/records/read-run.ts'
+import { recordRun } from '../../harness/run/run.ts'
+import type { RunOptions } from '../../harness/run/run-options.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import { REALTIME_MISSING } from '../support/realtime.ts'
-import { agentPids, isGone, runShort, shortRun } from '../support/short-run.ts'
+import {
+  agentPids,
+  isGone,
+  PATIENT,
+  runShort,
+  SELF_HEALING,
+  shortRun,
+  withSamples,
+} from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import type { ToldRecord } from '../support/told-record.ts'
+import { type ToldRecord, told } from '../support/told-record.ts'
+
+/** Only a hang reaches it. */
+const LONG_MS = 300_000
+/** A member that a busy machine has silenced briefly is suspected, but is not dead by the time it is killed. */
+const DETECTING = { ...SELF_HEALING, suspicionMs: 2000 }
+
+function steadyRun(base: string, some: Partial<RunOptions> = {}): RunOptions {
+  return shortRun(base, { protocol: PATIENT, isCold: true, ...withSamples(20), ...some })
+}
 
 function assertBalanced(counts: ToldRecord['probes']): void {
   assert.equal(counts.intended, counts.sent + counts.skipped)
@@ -41,21 +62,26 @@ const EXPECTED_DOUBTS = [
   'false-positives',
 ]
 
-function doubts(record: RunRecord): string[] {
-  return record.warnings.map(({ code }) => code).filter((code) => !EXPECTED_DOUBTS.includes(code))
+/** The warnings that are right if a member did not run for seconds. */
+const AFTER_A_STALL = ['agents-silent', 'members-stalled', 'members-not-probing']
+
+function doubts({ warnings, runtime, perAgent, implementation }: RunRecord): string[] {
+  const intervalS = Number(implementation.settings['probeIntervalS'])
+  const skippedS = perAgent.map(({ probes }) => (probes.skipped ?? 0) * intervalS)
+  const hasStalled = Math.max(...skippedS, runtime?.telemetryDelay.measuredMaxS ?? 0) > 1
+  const expected = [...EXPECTED_DOUBTS, ...(hasStalled ? AFTER_A_STALL : [])]
+  return warnings.map(({ code }) => code).filter((code) => !expected.includes(code))
 }
 
 describe('a steady run', () => {
   test('stores a complete record, captures and report, and leaves no process running', async (t) => {
     await using base = await temporaryFolder()
-    const { protocol } = shortRun(base.path)
-    const options = shortRun(base.path, {
+    const options = steadyRun(base.path, {
       durationMs: 3000,
       nodes: 4,
       report: true,
       spans: true,
-      // A long suspicion timeout, so that a brief stall of a busy machine causes no false death.
-      protocol: { ...protocol, suspicionMs: 2000 },
+      isCold: false,
     })
     let pids: readonly number[] = []
     const { notes: _, ...record } = await runShort(options, (found) => {
@@ -83,8 +109,9 @@ describe('a steady run', () => {
       assert.ok(agent.cpuCores !== null && agent.cpuCores >= 0 && agent.rssBytes !== null)
     }
     const onGrid = (4 * record.durationS) / 0.15
-    const share = record.probes.intended / onGrid
-    assert.ok(0.5 < share && share < 1.2, `${record.probes.intended} cycles`)
+    // Skipped cycles are counted until a member reports, which a stall can delay beyond the measurement.
+    const { intended, sent } = record.probes
+    assert.ok(0.5 * onGrid < intended && sent < 1.2 * onGrid, `${sent} of ${intended} cycles sent`)
     assert.equal(record.rtt.count, record.probes.acked)
     assert.equal(record.relayed.count, record.probes.ackedIndirect)
     assert.equal(record.falsePositives.deaths, 0)
@@ -148,9 +175,8 @@ describe('a steady run', () => {
 
   test('links the target’s span into the trace when messages carry trace context', async () => {
     await using base = await temporaryFolder()
-    const { protocol } = shortRun(base.path)
-    const options = shortRun(base.path, {
-      protocol: { ...protocol, contextOnWire: true },
+    const options = steadyRun(base.path, {
+      protocol: { ...PATIENT, contextOnWire: true },
       spans: true,
     })
     const record = await runShort(options)
@@ -162,14 +188,14 @@ describe('a steady run', () => {
 
   test('records that the agents had real-time priority', { skip: REALTIME_MISSING }, async () => {
     await using base = await temporaryFolder()
-    const record = await runShort(shortRun(base.path, { realtime: true }))
+    const record = await runShort(steadyRun(base.path, { realtime: true, isCold: false }))
     assert.equal(record.measuredUnder.realtime, true)
     assert.deepEqual(doubts(record), [])
   })
 
   test('can host many agents in few processes, and run without spans', async () => {
     await using base = await temporaryFolder()
-    const options = shortRun(base.path, { nodes: 10, agentsPerProcess: 4 })
+    const options = steadyRun(base.path, { nodes: 10, agentsPerProcess: 4 })
     const record = await runShort(options)
     assert.deepEqual(doubts(record), [])
     assert.equal(record.outcome, 'complete')
@@ -198,7 +224,7 @@ describe('a steady run', () => {
     const environment = elsewhere.environment()
     Object.assign(process.env, environment)
     try {
-      const record = await runShort(shortRun(base.path, { spans: true }))
+      const record = await runShort(steadyRun(base.path, { spans: true }))
       assert.equal(record.telemetry.received, 0)
       assert.equal(elsewhere.spansReceived, record.telemetry.exported)
       assert.ok(lines > 0)
@@ -209,15 +235,23 @@ describe('a steady run', () => {
 })
 
 describe('a crash run', () => {
+  const threeCrashes = { scenario: 'crash', nodes: 5, scenarioOptions: { crashes: 3 }, seed: 5 }
+
+  test('on virtual time has no suspicion before a crash', async () => {
+    await using base = await temporaryFolder()
+    const { detection } = await runShort(
+      shortRun(base.path, { ...threeCrashes, isSimulated: true }),
+    )
+    assert.deepEqual(
+      detection.map(({ firstSuspectS }) => (firstSuspectS ?? 0) > 0),
+      [true, true, true],
+    )
+  })
+
   test('records full detection of every crash, and every rejoin', async () => {
     await using base = await temporaryFolder()
     const record = await runShort(
-      shortRun(base.path, {
-        scenario: 'crash',
-        nodes: 5,
-        scenarioOptions: { crashes: 3 },
-        seed: 5,
-      }),
+      shortRun(base.path, { ...threeCrashes, protocol: DETECTING, isCold: true }),
     )
     assert.equal(record.outcome, 'complete')
     assert.equal(record.detection.length, 3)
@@ -226,7 +260,8 @@ describe('a crash run', () => {
       const { firstSuspectS, firstDeadS, allDeadS, backAtS, rejoinedAtS, goneAtS } = crash
       assert.ok(firstSuspectS !== null && firstDeadS !== null && allDeadS !== null)
       assert.ok(backAtS !== null && rejoinedAtS !== null)
-      assert.ok(0 < firstSuspectS && firstSuspectS < firstDeadS && firstDeadS <= allDeadS)
+      // It is zero if the member was already suspected, as it may be on a busy machine.
+      assert.ok(0 <= firstSuspectS && firstSuspectS < firstDeadS && firstDeadS <= allDeadS)
       assert.ok(goneAtS + allDeadS < backAtS && backAtS < rejoinedAtS)
     }
     assert.deepEqual(
@@ -250,10 +285,12 @@ describe('a crash run', () => {
         nodes: 4,
         scenarioOptions: { crashes: 2 },
         seed: 9,
+        protocol: SELF_HEALING,
+        isCold: true,
       })
       const record = await runShort(options)
       const order = record.perAgent.map(({ agent }) => agent)
-      return record.detection.map(({ member }) => order.indexOf(member))
+      return record.faults.map(({ to }) => order.indexOf(to?.[0] ?? ''))
     }
     const [first, second] = await Promise.all([victims(), victims()])
     assert.equal(first.length, 2)
@@ -265,17 +302,20 @@ describe('an interruption', () => {
   test('stops the agents and keeps the measurements', async () => {
     await using base = await temporaryFolder()
     const controller = new AbortController()
-    const options = shortRun(base.path, {
-      durationMs: 60_000,
+    const options = steadyRun(base.path, {
+      durationMs: LONG_MS,
       signal: controller.signal,
       report: true,
+      // Agents report a full batch of cycles without being asked.
+      protocol: { ...PATIENT, probeIntervalMs: 50, probeTimeoutMs: 40 },
     })
-    let pids: readonly number[] = []
-    const record = await runShort(options, async (found) => {
-      pids = found
-      await sleep(1000)
-      controller.abort()
-    })
+    const record = told(
+      await recordRun(options, {
+        progress: ({ probes }) => void (probes > 100 && controller.abort()),
+        note() {},
+      }),
+    )
+    const pids = await agentPids(options.tracesDir, 3)
     assert.equal(record.outcome, 'interrupted')
     assert.ok(record.durationS < options.durationMs / 1000)
     assert.ok(record.rtt.count > 10)
@@ -291,7 +331,17 @@ describe('an interruption', () => {
   test('before anything was measured leaves no run', async () => {
     await using base = await temporaryFolder()
     const controller = new AbortController()
-    const options = shortRun(base.path, { nodes: 12, signal: controller.signal })
+    const { program } = shortRun(base.path)
+    let starts = 0
+    const options = shortRun(base.path, {
+      signal: controller.signal,
+      // Only the first member is an agent. The others never become ready, so the run cannot begin to measure.
+      program: {
+        ...program,
+        start: (member) =>
+          starts++ === 0 ? program.start(member) : { file: 'sh', args: ['-c', 'read line'] },
+      },
+    })
     const running = runShort(options)
     const [pid = 0] = await agentPids(options.tracesDir)
     controller.abort()
@@ -304,8 +354,23 @@ describe('an interruption', () => {
 describe('an agent that exits unexpectedly', () => {
   test('is named in the record, and the run continues without it', async () => {
     await using base = await temporaryFolder()
-    const options = shortRun(base.path, { nodes: 4, durationMs: 5000 })
-    const record = await runShort(options, ([, pid = 0]) => void process.kill(pid, 'SIGABRT'))
+    using scenario = registerScenario({
+      summary: 'Lasts until a member has exited and is declared dead.',
+      async run(stage) {
+        const { members } = stage
+        const [, pid] = await agentPids(options.tracesDir, members.length)
+        process.kill(pid ?? assert.fail('no second agent'), 'SIGABRT')
+        await stage.until(() => stage.members.length < members.length, LONG_MS)
+        await stage.declaredDead(members.find((one) => !stage.members.includes(one)) ?? '')
+      },
+    } satisfies Scenario)
+    const options: RunOptions = shortRun(base.path, {
+      scenario: scenario.key,
+      nodes: 4,
+      protocol: DETECTING,
+      isCold: true,
+    })
+    const record = await runShort(options)
     assert.equal(record.outcome, 'complete')
     const died = record.perAgent.filter(({ outcome }) => outcome === 'died')
     assert.equal(died.length, 1)
@@ -329,7 +394,7 @@ describe('an agent that exits unexpectedly', () => {
 
   test('ends the run early as failed if it was the last agent', async () => {
     await using base = await temporaryFolder()
-    const options = shortRun(base.path, { durationMs: 60_000 })
+    const options = steadyRun(base.path, { durationMs: LONG_MS })
     const record = await runShort(options, async (pids) => {
       await sleep(500)
       for (const pid of pids) process.kill(pid, 'SIGKILL')

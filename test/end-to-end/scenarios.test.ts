@@ -7,7 +7,7 @@ import type { FaultKind } from '../../analysis/index.ts'
 import type { RunOptions } from '../../harness/run/run-options.ts'
 import { SCENARIOS } from '../../harness/run/scenarios/registry.ts'
 import { networkMissing } from '../support/network-missing.ts'
-import { isGone, runShort, shortRun } from '../support/short-run.ts'
+import { isGone, runShort, SELF_HEALING, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const withoutNetwork = await networkMissing()
@@ -17,6 +17,8 @@ const own = fileURLToPath(new URL('../fixtures/scenarios/half-deaf.ts', import.m
 const SUPPORTED = Object.entries(SCENARIOS).filter(
   ([, { needs = [] }]) => !needs.includes('name') && !needs.includes('advertise'),
 )
+
+const SMALL_CLUSTER = { nodes: 4, protocol: SELF_HEALING, isCold: true }
 
 /** By this time, the scenario has injected a fault. */
 const AMID_MS = 400
@@ -45,13 +47,14 @@ const SHORT: Readonly<
 }
 
 describe('a scenario finishes cleanly and records its faults:', { concurrency: 2 }, () => {
-  for (const name of [...SUPPORTED.map(([builtIn]) => builtIn), own]) {
+  // The custom scenario waits for 20 s, so it starts first.
+  for (const name of [own, ...SUPPORTED.map(([builtIn]) => builtIn)]) {
     const isDisturbing = SCENARIOS[name]?.needs?.includes('network') ?? name === own
     test(name, { skip: isDisturbing && withoutNetwork }, async () => {
       await using base = await temporaryFolder()
       const { options = {}, does } = SHORT[name] ?? assert.fail(`${name} is not tried`)
       const record = await runShort(
-        shortRun(base.path, { scenario: name, scenarioOptions: options, nodes: 4, spans: false }),
+        shortRun(base.path, { ...SMALL_CLUSTER, scenario: name, scenarioOptions: options }),
       )
       assert.equal(record.outcome, 'complete', JSON.stringify(record.warnings))
       const doubts = record.warnings.map(({ code }) => code)
@@ -73,10 +76,9 @@ describe('a scenario that is interrupted leaves no member behind:', { concurrenc
       const members: number[] = []
       const record = await runShort(
         shortRun(base.path, {
+          ...SMALL_CLUSTER,
           scenario: name,
-          nodes: 4,
-          durationMs: 60_000,
-          spans: false,
+          durationMs: 300_000,
           signal: interruption.signal,
         }),
         async (pids) => {

@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { captureDocument } from '../../analysis/reports/captures/capture-document.ts'
 import { recordCapture } from '../../harness/inspect/capture/record-capture.ts'
@@ -23,6 +24,8 @@ const PLANTED = fileURLToPath(new URL('../fixtures/planted/adapter.ts', import.m
 const { signal } = new AbortController()
 const skip = await networkMissing()
 
+/** The index of the member that a capture inspects. */
+const INSPECTED = 2
 const READY = `echo '{"event":"ready"}'`
 const PANIC = 'echo "panic: divide by zero" >&2; exit 7'
 /** Runs the real member as a child, and lists its pid in a file. */
@@ -31,6 +34,8 @@ const IDLE = `${READY}; read line`
 
 /** Writes an adapter whose members run `script`, with a working member's command as its arguments. */
 async function adapterIn(folder: string, script: string) {
+  // Only a cluster that never converges waits until its deadline.
+  const joinTimeoutMs = script === IDLE ? 1 : 300_000
   const path = join(folder, 'adapter.mjs')
   const mark = randomUUID()
   await writeFile(
@@ -38,7 +43,7 @@ async function adapterIn(folder: string, script: string) {
     `import planted from ${JSON.stringify(PLANTED)}
     export default {
       name: 'faulty',
-      defaults: { joinTimeoutMs: 1 },
+      defaults: { joinTimeoutMs: ${joinTimeoutMs} },
       command: (member) => ['sh', '-c', ${JSON.stringify(script)}, 'sh', ...planted.command(member)],
       environment: ({ index }) => ({ INDEX: String(index), FOLDER: ${JSON.stringify(folder)}, MARK: '${mark}' }),
     }`,
@@ -130,7 +135,7 @@ describe('a started cluster', { concurrency: true, skip }, () => {
   })
 
   for (const [who, index, outcome] of [
-    ['the inspected member', 2, 'target-ended'],
+    ['the inspected member', INSPECTED, 'target-ended'],
     ['a peer', 1, 'complete'],
   ] as const) {
     test(`a capture during which ${who} exits has that in its headline`, async () => {
@@ -151,7 +156,7 @@ describe('a started cluster', { concurrency: true, skip }, () => {
   test('a capture whose member exits before the tool attaches names the exit, and keeps the output', async () => {
     await using folder = await temporaryFolder()
     await assert.rejects(
-      captureWithExit(folder.path, 2, true),
+      captureWithExit(folder.path, INSPECTED, true),
       /exited \(code 7\).*divide by zero/s,
     )
     assert.match(await outputIn(join(folder.path, 'traces')), /panic: divide by zero/)
@@ -169,7 +174,8 @@ async function captureWithExit(folder: string, index: number, isEarly = false) {
   const { path: subject } = await adapterIn(folder, script)
   const options = {
     ...shortRun(folder),
-    durationMs: 2000,
+    // The exit of the inspected member ends the capture. That of a peer is awaited before it begins.
+    durationMs: index === INSPECTED ? 300_000 : 100,
     request: { subject },
     join: [],
     probeIntervalMs: undefined,
@@ -177,12 +183,16 @@ async function captureWithExit(folder: string, index: number, isEarly = false) {
   return recordCapture('clinic', options, { progress() {}, note() {} }, async (capture) => {
     await using target = await capture.open(options)
     const pid = Number(await readFile(join(folder, `pid-${index}`), 'utf8'))
-    if (isEarly) {
+    const crash = async () => {
       process.kill(pid, 'SIGKILL')
+      while (!target.conduct().exits?.length) await sleep(10)
+    }
+    if (isEarly) {
+      await crash()
       await capture.warmUp(target)
     }
     const attach = async () => {
-      process.kill(pid, 'SIGKILL')
+      await crash()
       return { async stop() {}, async [Symbol.asyncDispose]() {} }
     }
     const { seen: _, ...facts } = await capture.watch('watching', target, attach, undefined)

@@ -3,7 +3,7 @@
  * no process is left stopped, traced or running by mistake.
  */
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { configFrom } from '../../agent/index.ts'
@@ -22,6 +22,9 @@ import { toolMissing } from '../support/tool-missing.ts'
 
 type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
+/** Only a hang reaches it. */
+const LONG_MS = 300_000
+const DATAGRAMS_MIN = 50
 const TOOL_NAMES: readonly ToolName[] = ['bpftrace', 'perf', 'strace']
 const missing = new Map<ToolName, string | false>()
 for (const name of TOOL_NAMES) missing.set(name, await toolMissing(name))
@@ -47,7 +50,32 @@ function options(base: string, some: Partial<TraceOptions>): TraceOptions {
   }
 }
 
-/** Starts three agents that probe ten times a second, and tracks which are ever declared dead. */
+/** Whether strace has recorded some datagrams of the only capture in `tracesDir`. */
+function hasTraced(tracesDir: string): boolean {
+  return globSync(join(tracesDir, '*/strace.txt')).some(
+    (path) => readFileSync(path, 'latin1').split('sendmsg(').length > DATAGRAMS_MIN,
+  )
+}
+
+/** Traces a process until the capture has some datagrams, and then calls `end`, or interrupts it. */
+function traceDatagrams(base: string, some: Partial<TraceOptions>, end?: () => void) {
+  const interruption = new AbortController()
+  const wanted = { ...some, durationMs: LONG_MS, signal: interruption.signal }
+  const tracesDir = mkdtempSync(join(base, 'traces-'))
+  return recordTrace(options(base, { ...wanted, tracesDir }), {
+    ...silent,
+    progress({ phase }) {
+      if (phase !== 'tracing' || !hasTraced(tracesDir)) return
+      if (end === undefined) interruption.abort()
+      else end()
+    },
+  })
+}
+
+/**
+ * Starts three agents that probe ten times a second on any machine, and tracks which are ever declared dead. That takes
+ * a silence of most of a capture, which a tool can cause but a busy machine does not.
+ */
 async function startCluster(): Promise<{
   readonly cluster: ProcessCluster
   readonly dead: string[]
@@ -60,11 +88,15 @@ async function startCluster(): Promise<{
       nodes: 3,
       agentsPerProcess: 1,
       basePort: 0,
-      protocol: configFrom('default', { probeIntervalMs: 100 }),
+      protocol: configFrom('default', {
+        probeIntervalMs: 100,
+        suspicionMs: 8000,
+        localHealthMax: 0,
+      }),
       seed: 1,
       spans: false,
       transport: 'auto',
-      environment: {},
+      environment: { SWIMBENCH_COLD: '1' },
       signal,
     },
     {
@@ -75,7 +107,7 @@ async function startCluster(): Promise<{
       ended() {},
     },
   )
-  await cluster.until(() => cluster.views.agreedSinceNs !== undefined, 20_000, signal)
+  await cluster.until(() => cluster.views.agreedSinceNs !== undefined, LONG_MS, signal)
   return { cluster, dead }
 }
 
@@ -196,15 +228,10 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting
-    const wanted = { request: { pid: chatting.pid }, durationMs: 60_000 }
-    const { record } = await recordTrace(options(base.path, wanted), {
-      ...silent,
-      progress({ phase, elapsedMs }) {
-        if (phase === 'tracing' && elapsedMs > 500) chatting.signal('SIGKILL')
-      },
-    })
+    const wanted = { request: { pid: chatting.pid } }
+    const { record } = await traceDatagrams(base.path, wanted, () => chatting.signal('SIGKILL'))
     assert.equal(record.outcome, 'target-ended')
-    assert.ok(record.durationS < wanted.durationMs / 1000)
+    assert.ok(record.durationS < LONG_MS / 1000)
     assert.ok(record.syscalls.calls > 0)
     assert.equal(record.syscalls.lines?.unrecognized, 0)
     assert.deepEqual(
@@ -218,10 +245,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting
-    const { record } = await recordTrace(
-      options(base.path, { request: { pid: chatting.pid } }),
-      silent,
-    )
+    const { record } = await traceDatagrams(base.path, { request: { pid: chatting.pid } })
     assert.equal(record.syscalls.protocol, null)
     assert.ok(record.syscalls.sent.datagrams > 0)
   })
@@ -230,18 +254,21 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await using base = await temporaryFolder()
     const { process: chatting, chat } = await startChatting()
     await using _ = chatting
-    let isTold = false
+    let timer: NodeJS.Timeout | undefined
     const args = ['trace-syscalls', '--pid', String(chatting.pid), '--tool', 'strace']
     const { code, stdout, stderr } = await cli(
       [...args, '--no-control', '--duration', '1h', '--full', '--out', base.path],
       {
         onOutput: ({ stderr: soFar }, kill) => {
-          if (isTold || !/^tracing/m.test(soFar)) return
-          isTold = true
-          setTimeout(() => kill('SIGINT'), 700)
+          if (!/^tracing/m.test(soFar)) return
+          timer ??= setInterval(() => {
+            if (!hasTraced(join(base.path, 'traces'))) return
+            clearInterval(timer)
+            kill('SIGINT')
+          }, 100)
         },
       },
-    )
+    ).finally(() => clearInterval(timer))
     assert.equal(code, 130, stderr)
     assert.match(stderr, /Stopping/)
     assert.match(stdout, /^System calls of /)
@@ -255,9 +282,9 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting
-    const wanted = { request: { pid: chatting.pid }, durationMs: 1000 }
-    const one = await recordTrace(options(base.path, wanted), silent)
-    const other = await recordTrace(options(base.path, { ...wanted, calls: undefined }), silent)
+    const wanted = { request: { pid: chatting.pid } }
+    const one = await traceDatagrams(base.path, wanted)
+    const other = await traceDatagrams(base.path, { ...wanted, calls: undefined })
     const diff = await cli([
       ...['trace-syscalls', 'diff', one.record.id, other.folders.results, '--out', base.path],
     ])

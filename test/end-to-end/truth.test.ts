@@ -13,7 +13,7 @@ import { TOOLS } from '../../harness/machine/tools/registry.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
 import { realtimeAheadNs, wasSuspended } from '../support/clock-offset.ts'
 import { CallIndex, lostByBpftrace, readBpftrace, readStrace } from '../support/datagram-calls.ts'
-import { runShort, shortRun } from '../support/short-run.ts'
+import { runShort, shortRun, withSamples } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { readTold, type Told } from '../support/told-cycles.ts'
 import { toolMissing } from '../support/tool-missing.ts'
@@ -78,12 +78,12 @@ async function observe(tool: Watching, transport: TransportChoice): Promise<Obse
     tool,
     transport,
     durationMs: 4000,
-    untilSamples: { samples: 110, maxMs: 60_000 },
+    ...withSamples(110),
     warmupMs: 500,
     protocol: configFrom('default', {
       probeIntervalMs: 100,
       probeTimeoutMs: 90,
-      suspicionMs: 10_000,
+      suspicionMs: 60_000,
     }),
   })
   const before = realtimeAheadNs()

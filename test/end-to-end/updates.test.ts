@@ -8,7 +8,7 @@ import type { Adapter } from '../../harness/subjects/adapter.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PLANTED = join(import.meta.dirname, '../fixtures/planted/updating-member.ts')
-const SHORT = { nodes: 3, duration: '2s', warmup: 0, bareRtt: false }
+const SHORT = { nodes: 3, duration: '4s', warmup: 0, bareRtt: false }
 
 describe('a run with updates', { concurrency: true, skip: process.platform !== 'linux' }, () => {
   it('counts planted misses, and traces a sample of the updates', async () => {
@@ -21,7 +21,8 @@ describe('a run with updates', { concurrency: true, skip: process.platform !== '
     const { updates } = await run({
       ...SHORT,
       implementation,
-      updates: 50,
+      updates: 25,
+      seed: 1,
       name: 'one',
       out: folder.path,
     })

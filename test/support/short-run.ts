@@ -13,8 +13,27 @@ import type { RunObserver, RunOptions, RunProgress } from '../../harness/run/run
 import { soleAgent } from '../../harness/run/run-options.ts'
 import { type ToldRecord, told } from './told-record.ts'
 
-const PATIENCE_MS = 30_000
+const PATIENCE_MS = 300_000
 const AGENT = soleAgent(await readCommit())
+
+const FAST = {
+  probeIntervalMs: 150,
+  probeTimeoutMs: 100,
+  suspicionMs: 500,
+  gossipIntervalMs: 50,
+  leaveMs: 200,
+}
+
+/** For runs without faults. However busy the machine is, members keep their probe rate and declare no peer dead. */
+export const PATIENT = configFrom('default', { ...FAST, suspicionMs: 60_000, localHealthMax: 0 })
+
+/** For runs with faults. A state sync repairs the views long before a scenario stops waiting for them. */
+export const SELF_HEALING = configFrom('default', { ...FAST, antiEntropyMs: 1000 })
+
+/** Options that extend a run until it has this many RTTs. */
+export function withSamples(samples: number): Pick<RunOptions, 'untilSamples'> {
+  return { untilSamples: { samples, maxMs: PATIENCE_MS } }
+}
 
 export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptions {
   return {
@@ -25,13 +44,7 @@ export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptio
     durationMs: 1500,
     warmupMs: 200,
     preset: 'default',
-    protocol: configFrom('default', {
-      probeIntervalMs: 150,
-      probeTimeoutMs: 100,
-      suspicionMs: 500,
-      gossipIntervalMs: 50,
-      leaveMs: 200,
-    }),
+    protocol: configFrom('default', FAST),
     seed: 42,
     scenarioOptions: {},
     program: AGENT,
@@ -47,17 +60,18 @@ export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptio
   }
 }
 
-/** Performs the run, and calls `meanwhile` once when the measurement starts. */
+/** Performs the run, and calls `meanwhile` once when the measurement starts, with the pids of all members. */
 export async function runShort(
   options: RunOptions,
-  meanwhile: (pids: readonly number[]) => void | Promise<void> = () => {},
+  meanwhile?: (pids: readonly number[]) => void | Promise<void>,
 ): Promise<ToldRecord & { readonly notes: readonly string[] }> {
   const notes: string[] = []
   let begun: Promise<void> | undefined
   const observer: RunObserver = {
     progress({ phase }: RunProgress) {
-      if (phase !== 'measuring') return
-      begun ??= agentPids(options.tracesDir).then(meanwhile)
+      if (phase !== 'measuring' || meanwhile === undefined) return
+      const processes = Math.ceil(options.nodes / options.agentsPerProcess)
+      begun ??= agentPids(options.tracesDir, processes).then(meanwhile)
     },
     note: (text) => notes.push(text),
   }
@@ -72,7 +86,8 @@ export async function agentPids(tracesDir: string, agents = 1): Promise<number[]
   for (;;) {
     const [id = ''] = await readdir(tracesDir).catch(() => [])
     const text = await readFile(join(tracesDir, id, 'events.jsonl'), 'utf8').catch(() => '')
-    const lines = text.split('\n').filter((line) => line.endsWith('}'))
+    // The last line may be incomplete.
+    const lines = text.split('\n').slice(0, -1)
     const pids = new Set(lines.map((line) => (JSON.parse(line) as { pid: number }).pid))
     if (pids.size >= agents) return [...pids]
     if (performance.now() > deadline) throw new Error('no agent has said anything')
