@@ -62,9 +62,11 @@ const WITHOUT_STAND_INS = [
   'test/harness/measurements/blocks/measure-blocks.test.ts',
 ]
 
+const MISCONDUCT = ['test/end-to-end/misconduct{,.compare}.test.ts']
+
 /** Like unit tests, they never depend on real time, so they can run at a low priority beside any other work. */
 const ON_VIRTUAL_TIME = [
-  'test/end-to-end/misconduct.test.ts',
+  ...MISCONDUCT,
   'test/compatibility/verdicts.test.ts',
   'test/harness/experiment/storage.test.ts',
 ]
@@ -109,7 +111,8 @@ export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {
   quick: (file) => !isSlow(file),
   slow: isSlow,
   'slow-real': (file) => isSlow(file) && !onlyComputes(file),
-  'slow-virtual': (file) => isSlow(file) && onlyComputes(file),
+  'slow-virtual': (file) => isSlow(file) && onlyComputes(file) && !matches(file, MISCONDUCT),
+  'slow-misconduct': (file) => matches(file, MISCONDUCT),
   full: () => true,
   unit: (file) => kindOf(file) === 'unit',
   process: (file) => kindOf(file) === 'process',

@@ -11,10 +11,12 @@ import 'esbuild'
 import { fixDefaultSeeds } from './default-seeds.ts'
 import type { WorkerMessage } from './results.ts'
 import { hasStandIns } from './suites.ts'
+import { findTestTracking } from './test-tracking.ts'
 
 /** Loaded on demand, because it imports most of the harness. */
 let standIns: typeof import('./stand-ins.ts') | undefined
 
+findTestTracking()
 for (;;) {
   const [file] = await once(process, 'message')
   if (file === '') break

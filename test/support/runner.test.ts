@@ -13,9 +13,9 @@ test('every test file is in exactly one of the quick and slow suites', () => {
   )
 })
 
-test('the two parts that CI runs are the whole slow suite', () => {
+test('the three parts that CI runs are the whole slow suite', () => {
   assert.deepEqual(
-    [...filesOf('slow-real'), ...filesOf('slow-virtual')].sort(),
+    ['slow-real', 'slow-virtual', 'slow-misconduct'].flatMap(filesOf).sort(),
     filesOf('slow').sort(),
   )
 })
@@ -38,7 +38,7 @@ test('a file that is slow only for its cost keeps its stand-ins', () => {
 })
 
 test('the longest file of the slow suite starts first on a new machine', () => {
-  assert.equal(longestFirst(filesOf('slow-virtual'), {})[0], 'test/end-to-end/misconduct.test.ts')
+  assert.equal(longestFirst(filesOf('slow-virtual'), {})[0], 'test/compatibility/verdicts.test.ts')
 })
 
 test('every listed pattern still matches a file', () => {
