@@ -35,6 +35,9 @@ function metricNames(path: string): string[] {
  */
 const SAMPLING = ['-d 1s --probe-interval 50ms', '-d 4s --probe-interval 300ms'] as const
 
+/** The releases' runs had a warning, whose keys are required. A run on an idle machine has none. */
+const BUSY_MACHINE = ['--require', join(ROOT, 'test/fixtures/stand-ins/busy-machine.cjs')]
+
 /** These only read stored data. */
 const READS =
   /^(?:runs|history|report|visualize|explain|compare|field --from|analyze-trace|\S+ diff)\b/
@@ -50,6 +53,7 @@ for (const release of RELEASES) {
     // Starting the package costs more than most commands, so only the latest release starts it for every one.
     const swimbench = async (line: string) => {
       const args = [...line.replace(...SAMPLING).split(' '), '--json']
+      if (args[0] === 'run') return await node(...BUSY_MACHINE, CLI, ...args)
       if (release === RELEASES.at(-1) || !READS.test(line)) return await node(CLI, ...args)
       using _charts = emptyCharts()
       const { code, stdout, stderr } = await cliInProcess(args, { cwd: folder.path })
