@@ -73,6 +73,8 @@ test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
     // Only `cluster` reads this input. It pauses an agent, which then cannot exit by itself.
     harness.stdin?.write('pause 1\nwait 1h\n')
     await sleep(lifeMs)
+    // On a busy machine a command may still be loading, so every second kill waits until it has started a process.
+    while (kill % 2 === 0 && !harness.exit && processesWith(mark).size < 2) await sleep(POLL_MS)
     if (harness.signal('SIGKILL')) interrupted += 1
     const killedAtMs = performance.now()
     const isOver = () => processesWith(mark).size === 0 && isFree(watched.pid)
