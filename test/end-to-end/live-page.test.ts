@@ -5,6 +5,7 @@ import { request } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import type { RunRecord } from '../../analysis/index.ts'
+import { evidencePath } from '../../analysis/reports/live/live-state.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { cli } from '../support/cli.ts'
@@ -41,7 +42,10 @@ test('the live page kills a member, shows it declared dead, and then turns into 
     await page.selectOption('#member', victim)
     await page.click('[data-deed=crash]')
     await page.locator('#news', { hasText: `declares` }).waitFor()
-    await page.locator('#news a').first().click()
+    await page
+      .locator(`#news a[href$="${encodeURIComponent(evidencePath(victim))}"]`)
+      .first()
+      .click()
     await page.locator('#about', { hasText: `suspected ${victim}` }).waitFor()
     await page.locator('#about a', { hasText: victim }).click()
     await page.locator('#about', { hasText: 'Resource use' }).waitFor()
@@ -50,7 +54,7 @@ test('the live page kills a member, shows it declared dead, and then turns into 
     assert.equal(await statusFor(address, { host: 'rebound.example' }), 404)
     assert.equal(await statusFor(address, { origin: 'http://rebound.example' }), 404)
     assert.equal(await statusFor(new URL('/0000/', address).href, {}), 404)
-    assert.match((await page.locator('#remaining').textContent()) ?? '', /^[01]:\d\d/)
+    assert.match((await page.locator('#remaining').textContent()) ?? '', /^[0-8]:\d\d/)
     await page.locator('#injected', { hasText: victim }).waitFor()
     await page
       .locator('#members tr', { hasText: victim })
@@ -62,13 +66,15 @@ test('the live page kills a member, shows it declared dead, and then turns into 
     assert.match((await page.locator('h1').textContent()) ?? '', /serf/)
     assert.deepEqual(errors, [])
   }
-  const run = ['run', 'serf', '--ui', '--nodes', '4', '--preset', 'local', '--duration', '2m']
+  const run = ['run', 'serf', '--ui', '--nodes', '4', '--preset', 'local', '--duration', '9m']
   const { code, stdout, stderr } = await cli(
     [...run, '--no-bare-rtt', '--json', '--out', base.path],
     {
-      onOutput({ stderr: soFar }) {
+      onOutput({ stderr: soFar }, kill) {
         const [address] = /http:\S+\/(?=\s)/.exec(soFar) ?? []
-        if (address !== undefined) visit ??= look(address)
+        if (address === undefined || visit !== undefined) return
+        visit = look(address)
+        visit.catch(() => kill('SIGINT'))
       },
     },
   )

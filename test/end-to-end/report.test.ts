@@ -18,7 +18,7 @@ import {
   visualize,
 } from '../../analysis/index.ts'
 import { readPageAssets } from '../../harness/records/page-assets.ts'
-import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
+import { CHROMIUM_MISSING, launchChromium, layoutSettled } from '../support/chromium.ts'
 import { HOSTILE, hostileRecord } from '../support/hostile-record.ts'
 import { type SampleRun, sampleRun } from '../support/sample-run.ts'
 import { told } from '../support/told-record.ts'
@@ -59,6 +59,7 @@ describe('the HTML report in a browser', { skip }, () => {
     tab.on('dialog', (dialog) => said.push(`dialog: ${dialog.message()}`))
     tab.on('request', (request) => fetched.push(request.url()))
     await tab.goto(pathToFileURL(path).href)
+    await layoutSettled(tab)
     await look(tab)
     await context.close()
     assert.deepEqual(said, [])
@@ -94,6 +95,7 @@ describe('the HTML report in a browser', { skip }, () => {
         for (const fold of await page.locator('details').all()) {
           await fold.evaluate((element) => element.setAttribute('open', ''))
         }
+        await layoutSettled(page)
         assert.equal(await overflow(page), 0, 'with everything unfolded')
         const widths = await page
           .locator('[data-chart] svg')
@@ -176,6 +178,9 @@ describe('the HTML report in a browser', { skip }, () => {
       await links.nth(2).click()
       assert.equal(await told(3).getAttribute('open'), '')
       assert.equal(await page.evaluate('document.activeElement.id'), 'cycle-3')
+      // A chart hides its tooltip when the pointer leaves it, so the pointer must not wait for the page to scroll.
+      await page.mouse.move(0, 0)
+      await layoutSettled(page)
       await links.nth(4).focus()
       const tip = page.locator('[data-chart="rtt-over-time"]')
       await tip.getByText(/^:\d+ → :\d+$/).waitFor()
@@ -228,6 +233,7 @@ describe('the HTML report in a browser', { skip }, () => {
 
 async function unfold(page: Page): Promise<void> {
   await page.evaluate("document.querySelectorAll('.fold').forEach((one) => { one.open = true })")
+  await layoutSettled(page)
 }
 
 /** The page's horizontal overflow in pixels. */

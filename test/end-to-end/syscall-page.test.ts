@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import { renderPage, syscallDocument } from '../../analysis/index.ts'
 import { readPageAssets } from '../../harness/records/page-assets.ts'
-import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
+import { CHROMIUM_MISSING, launchChromium, layoutSettled } from '../support/chromium.ts'
 import { sampleCapture } from '../support/sample-capture.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -26,6 +26,7 @@ test('the page of a capture draws its chart, fits a phone and sorts its calls', 
     })
     await page.goto(pathToFileURL(file).href)
     await page.waitForSelector('#syscall-timeline svg path', { state: 'attached' })
+    await layoutSettled(page)
     assert.deepEqual(problems, [])
     assert.ok((await page.evaluate('document.documentElement.scrollWidth')) === 400)
     assert.match((await page.textContent('#syscall-timeline svg')) ?? '', /sends and writes/)
@@ -57,6 +58,7 @@ test('a table that is too wide scrolls in a window, and is stacked only on a pho
   const layoutAt = async (width: number) => {
     const page = await browser.newPage({ viewport: { width, height: 800 } })
     await page.goto(pathToFileURL(file).href)
+    await layoutSettled(page)
     return await page.$eval('#calls .scroll', (frame) => ({
       row: getComputedStyle(frame.querySelector('tbody tr')).display,
       scrolls: frame.scrollWidth > frame.clientWidth,

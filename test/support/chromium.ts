@@ -1,7 +1,7 @@
 /** Finds and launches the system's Chromium. Browser tests are skipped without it, except in CI. */
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { type Browser, chromium } from 'playwright-core'
+import { type Browser, chromium, type Page } from 'playwright-core'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome']
 const FLAGS = [
@@ -29,6 +29,13 @@ export async function launchChromium(): Promise<Browser> {
   if (executable === undefined) throw new Error('Chromium is not installed, and CI requires it')
   const browser = await chromium.launch({ executablePath: executable, headless: true, args: FLAGS })
   return browser.on('context', (context) => context.setDefaultTimeout(STEP_MS_MAX))
+}
+
+/** Waits for the frame in which resize observers see a new layout, and for the work that they defer to the next. */
+export async function layoutSettled(page: Page): Promise<void> {
+  await page.evaluate(
+    '(async () => { for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame) })()',
+  )
 }
 
 function findChromium(): string | undefined {
