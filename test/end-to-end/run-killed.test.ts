@@ -9,10 +9,13 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const PROBING = '--no-spans --probe-interval 200ms --probe-timeout 100ms'
 const FAST = '--warmup 0 --base-port 0 --no-bare-rtt'
 const PYTHON = 'python3 harness/subjects/examples/member.py --bind {address} --join {seeds}'
+/** The record ends with the report of the agent that is further behind. */
+const BOTH_REPORTED =
+  /checkpointNs(?=.*"process":0,[^\n]*"acked"\])(?=.*"process":1,[^\n]*"acked"\]).*"acked"\].*"event":"stats"/s
 
 describe('after SIGKILL', { concurrency: true }, () => {
   for (const [name, subject, awaited] of [
-    ['our agent', PROBING.split(' '), /checkpointNs.*"acked"\].*"event":"stats"/s],
+    ['our agent', PROBING.split(' '), BOTH_REPORTED],
     ['another program', [PYTHON], /(?:checkpointNs.*){3}/s],
   ]) {
     test(`a killed run of ${name} is reported as incomplete`, async () => {
