@@ -1,6 +1,6 @@
 /**
  * A port is found free some time before a member binds it, and is free again while that member restarts. So that
- * simultaneous commands never choose the same port, each takes its ports from blocks that it has claimed.
+ * simultaneous commands do not choose the same port, each takes its ports from blocks that it has claimed.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
@@ -16,6 +16,7 @@ export class PortClaims {
   readonly #blocks: number
   readonly #claims: Disposable[] = []
   readonly #unused: number[] = []
+  #claiming: Promise<void> | undefined
 
   /** The range excludes `end`. */
   constructor(first: number, end: number) {
@@ -23,16 +24,25 @@ export class PortClaims {
     this.#blocks = Math.floor((end - first) / BLOCK_PORTS)
   }
 
-  /** Undefined if the block that it tried is claimed already. Another program may be using the port. */
+  /** Undefined if the block that it tried is claimed already, or other calls have used it up. Another program may be using the port. */
   async next(): Promise<number | undefined> {
-    if (this.#unused.length > 0) return this.#unused.shift()
+    if (this.#unused.length === 0) {
+      // Simultaneous calls share one block, because each new claim releases an older one.
+      this.#claiming ??= this.#claim().finally(() => {
+        this.#claiming = undefined
+      })
+      await this.#claiming
+    }
+    return this.#unused.shift()
+  }
+
+  async #claim(): Promise<void> {
     const first = this.#first + BLOCK_PORTS * Math.floor(Math.random() * this.#blocks)
     const claim = await claimBlock(first)
-    if (claim === undefined) return undefined
+    if (claim === undefined) return
     this.#claims.push(claim)
     if (this.#claims.length > CLAIMS_KEPT) this.#claims.shift()?.[Symbol.dispose]()
-    for (let offset = 1; offset < BLOCK_PORTS; offset++) this.#unused.push(first + offset)
-    return first
+    for (let offset = 0; offset < BLOCK_PORTS; offset++) this.#unused.push(first + offset)
   }
 }
 
