@@ -6,7 +6,7 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { isBacklogShortened, isUnfinished } from './capacity/backlog.ts'
+import { isUnfinished } from './capacity/backlog.ts'
 import {
   CATALOGUE,
   includesBacklog,
@@ -104,7 +104,7 @@ export function checkThresholds(
 ): ThresholdResult[] {
   return thresholds.map((threshold) => {
     const value = METRICS.find(({ id }) => id === threshold.metric)?.of(record)
-    const obstacle = obstacleTo(threshold.metric, record)
+    const obstacle = obstacleTo(threshold, record)
     if (obstacle !== undefined) return { ...threshold, value: null, reason: obstacle, isMet: false }
     if (typeof value === 'number') {
       const isMet = OPERATORS[threshold.operator](value, threshold.limit)
@@ -117,14 +117,15 @@ export function checkThresholds(
 }
 
 /** Why the metric's value cannot be trusted, if it cannot. */
-function obstacleTo(metric: string, record: Checked): string | undefined {
+function obstacleTo({ metric, operator, limit }: Threshold, record: Checked): string | undefined {
   if (isUnobserved(metric, record)) return 'the packet observer missed packets'
   if (/suspicions$/i.test(metric) && 'warnings' in record && mayHideSuspicions(record))
     return 'no member ever reported a suspicion, and probes may have failed'
   if (includesBacklog(metric) && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
-  if (metric === 'peers.backlog' && record.peers && isBacklogShortened(record.peers))
-    return 'real joiners would gossip for longer at this size, so the backlog is only a lower bound'
+  const estimateS = metric === 'peers.backlog' ? record.peers?.joinersBacklogS : undefined
+  if (typeof estimateS === 'number' && !OPERATORS[operator](estimateS, limit))
+    return "the backlog is only a lower bound, and its estimate with the joiners' gossip misses the limit"
   if (isAmongUnanswered(metric, record))
     return 'some pings were never answered, so the latency is unknown'
   return record.updates && updateObstacle(record.updates, metric, record)

@@ -64,7 +64,21 @@ export function backlogOf(
   return resting === undefined ? null : resting.atS - changedAtS
 }
 
-/** Whether real joiners would have gone on gossiping after the run, so that its backlog is only a lower bound. */
+/**
+ * The time from the last change until real joiners would have gossiped the member lists that the peers sent early. Null
+ * unless that exceeds the measured backlog. A run may outlast the joiners, so the latest outlook that has any counts.
+ */
+export function joinersBacklogOf(
+  outlooks: readonly { readonly atS: number; readonly joinersS: number }[],
+  { changedAtS, backlogS }: Required<Pick<PeersRecord, 'changedAtS' | 'backlogS'>>,
+): number | null {
+  const latest = outlooks.findLast(({ joinersS }) => joinersS > 0)
+  if (latest === undefined || changedAtS === null) return null
+  const estimateS = latest.atS + latest.joinersS - changedAtS
+  return estimateS > (backlogS ?? 0) ? estimateS : null
+}
+
+/** Whether real joiners would have gossiped for longer than the peers did, so that the backlog is only a lower bound. */
 export function isBacklogShortened({ joinersBacklogS }: PeersRecord): boolean {
   return typeof joinersBacklogS === 'number'
 }

@@ -11,7 +11,7 @@ import type {
 import type { Quantity } from '../../records/quantity.ts'
 import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../statistics/effect.ts'
 import { blockWeights } from './block-weights.ts'
-import { lacksBacklog, rttSourceConflict } from './measurement-methods.ts'
+import { backlogConflict, lacksBacklog, rttSourceConflict } from './measurement-methods.ts'
 import { includesBacklog, METRICS } from './metrics.ts'
 import { meanOnScale, type ScaleTransform, scaleTransformOf } from './scale.ts'
 
@@ -60,6 +60,11 @@ export function effectOf(
     : estimateEffect(quantity, base, finished, options)
 }
 
+function conflictIn(runs: Side['runs'], metric: string): string | undefined {
+  if (metric.startsWith('rtt.')) return rttSourceConflict(runs)
+  return metric === 'peers.backlog' ? backlogConflict(runs) : undefined
+}
+
 function estimateEffect(
   quantity: Quantity,
   base: Side,
@@ -85,7 +90,7 @@ function estimateEffect(
     : welchEffect(before, after, alpha)
   const hasNoEvents =
     quantity.marginAbsolute !== null && [...bases, ...candidates].every((value) => value === 0)
-  const conflict = isRtt ? rttSourceConflict([...base.runs, ...candidate.runs]) : undefined
+  const conflict = conflictIn([...base.runs, ...candidate.runs], quantity.id)
   return {
     quantity,
     unit: isNormalized(quantity, options) ? 'bare-rtts' : quantity.unit,

@@ -6,7 +6,7 @@ import type { MeasurementMethods, RunValues } from '../../records/comparison.ts'
 import type { PeersRecord } from '../../records/peers.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
-import { isUnfinished } from '../capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished } from '../capacity/backlog.ts'
 
 /**
  * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
@@ -32,6 +32,7 @@ const METHODS: Readonly<Record<Exclude<RttSource, 'events'>, string>> = {
 const FORMER_INFERENCE = `${METHODS.inferred}, including connection set-up and background requests`
 
 const UNFINISHED = 'from rest, without the whole backlog'
+const SHORTENED = "from rest to rest, with the joiners' gossip sent early"
 
 /** Release 0.6.0 already measured by version 4, but stored 3. */
 function methodVersionOf({ measuredUnder, environment }: RunRecord): number {
@@ -63,12 +64,20 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
 
 function peersMethodOf(peers: PeersRecord): string {
   if (peers.backlogS === undefined) return 'as in 0.7.0, without settling and without the backlog'
-  return isUnfinished(peers) ? UNFINISHED : 'from rest to rest'
+  if (isUnfinished(peers)) return UNFINISHED
+  return isBacklogShortened(peers) ? SHORTENED : 'from rest to rest'
 }
 
 /** Whether a run among peers ended before its backlog did. */
 export function lacksBacklog({ methods }: Pick<RunValues, 'methods'>): boolean {
   return methods?.peers === UNFINISHED
+}
+
+/** Why the backlogs of these runs cannot be compared; undefined if all or none of them are lower bounds. */
+export function backlogConflict(runs: readonly Pick<RunValues, 'methods'>[]): string | undefined {
+  const shortened = runs.filter(({ methods }) => methods?.peers === SHORTENED).length
+  if (shortened === 0 || shortened === runs.length) return undefined
+  return `the backlog of ${shortened} of ${runs.length} runs is only a lower bound`
 }
 
 /** The source of a run's RTT samples. It is derived for records that predate the `rttSource` field. */

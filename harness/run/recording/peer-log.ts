@@ -1,5 +1,10 @@
 /** Samples what the real members spend among scripted peers, from the warm-up on, for the record's `peers`. */
-import { backlogOf, paceMaxOf, quietSOf } from '../../../analysis/metrics/capacity/backlog.ts'
+import {
+  backlogOf,
+  joinersBacklogOf,
+  paceMaxOf,
+  quietSOf,
+} from '../../../analysis/metrics/capacity/backlog.ts'
 import type {
   Acks,
   BytesByKind,
@@ -107,8 +112,10 @@ export class PeerLog implements Disposable {
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
     const { backlog } = this
-    const sinceChangeS = (samples.at(-1)?.atS ?? 0) - (backlog.changedAtS ?? 0)
-    const joinersS = last?.status?.outlook?.joinersS
+    const outlooks = samples.map(({ atS }, index) => ({
+      atS,
+      joinersS: this.#readings[index]?.status?.outlook?.joinersS ?? 0,
+    }))
     return {
       count,
       known,
@@ -121,7 +128,7 @@ export class PeerLog implements Disposable {
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
       ...backlog,
-      joinersBacklogS: joinersS ? sinceChangeS + joinersS : null,
+      joinersBacklogS: joinersBacklogOf(outlooks, backlog),
       changesPerSecondMax: paceMaxOf({ samples, changes }),
       syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
       acks: this.#acks,

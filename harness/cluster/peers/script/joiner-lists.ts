@@ -13,12 +13,15 @@ type Joiner = { leftBytes: number; readonly isEarly: boolean }
 export class JoinerLists {
   /** What the joiners have sent towards the member, and the peers have not yet put into a datagram. */
   owedBytes = 0
+  /** Its share of the lists beyond what gossip has had room for, whether they come early or not. It grows at too fast a pace. */
+  excessBytes = 0
   readonly #joiners = new Map<Address, Joiner>()
 
   /** `share` is the part of a peer's datagrams that goes to the member. */
   add(peer: Address, listBytes: number, share: number, isEarly: boolean): void {
     if (listBytes <= 0) return
     this.#joiners.set(peer, { leftBytes: listBytes, isEarly })
+    this.excessBytes += share * listBytes
     if (isEarly) this.owedBytes += share * listBytes
   }
 
@@ -28,6 +31,7 @@ export class JoinerLists {
 
   /** Every peer sends one datagram, in which the news leaves this much room. */
   pass(spareBytes: number, share: number): void {
+    this.excessBytes = Math.max(0, this.excessBytes - spareBytes)
     for (const [peer, joiner] of this.#joiners) {
       const sentBytes = Math.min(spareBytes, joiner.leftBytes)
       joiner.leftBytes -= sentBytes

@@ -139,7 +139,7 @@ export class PeerScript {
       const newsBytes = queue.dueBytes(this.#transmitsMax())
       const earlyBytes = joiners.bytesUntilAtMost(unnoticed, true)
       return {
-        queued: newsBytes + joiners.owedBytes,
+        queued: newsBytes + joiners.excessBytes,
         rest: newsBytes + Math.max(joiners.owedBytes, joiners.bytesUntilAtMost(unnoticed, false)),
         joiners: earlyBytes > 0 ? newsBytes + earlyBytes : 0,
       }

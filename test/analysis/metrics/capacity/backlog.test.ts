@@ -7,13 +7,19 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/flaws/assess-sides.ts'
 import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import { backlogOf, paceMaxOf } from '../../../../analysis/metrics/capacity/backlog.ts'
+import {
+  backlogOf,
+  joinersBacklogOf,
+  paceMaxOf,
+} from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
+import { effectOf } from '../../../../analysis/metrics/comparison/compare-metric.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import {
   methodsOf,
   methodWarnings,
 } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
+import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
 import { backlogText, peerWarnings } from '../../../../analysis/metrics/peers.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
@@ -86,7 +92,7 @@ test('the backlog lasts until gossip is quiet and the member lists the right pee
   assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
 })
 
-test('a backlog without the whole gossip of the joiners is a lower bound, and meets no threshold', () => {
+test('a backlog without the whole gossip of the joiners is a lower bound, whose estimate must meet a threshold too', () => {
   const thresholds = ['peers.backlog<1m', 'peers.cpuPerReplaced<1s'].map(
     (text) => parseThreshold(text).threshold,
   )
@@ -106,7 +112,47 @@ test('a backlog without the whole gossip of the joiners is a lower bound, and me
     ]
   }
   assert.deepEqual(shown(null), ['30 s', ['2.00 ms', '30.0 s'], [true, true]])
+  assert.deepEqual(shown(50), ['at least 30 s', ['2.00 ms', '≥ 30.0 s'], [true, true]])
   assert.deepEqual(shown(200), ['at least 30 s', ['2.00 ms', '≥ 30.0 s'], [false, true]])
+})
+
+test("the joiners' backlog does not depend on when the run ends", () => {
+  const estimate = (endS, backlogS = 5) => {
+    const outlooks = Array.from({ length: endS }, (_, atS) => ({
+      atS,
+      joinersS: atS < 10 ? 0 : Math.max(0, 80 - atS),
+    }))
+    return joinersBacklogOf(outlooks, { changedAtS: 10, backlogS })
+  }
+  assert.deepEqual(
+    [estimate(20), estimate(200), estimate(200, 90), estimate(5)],
+    [70, 70, null, null],
+  )
+})
+
+test('a backlog that is a lower bound is compared only with others of its kind', () => {
+  const sideOf = (backlogS, joinersBacklogS) => ({
+    label: '',
+    runs: [1, 1.01, 1.02].map((factor, block) => ({
+      block,
+      values: { 'peers.backlog': factor * backlogS, 'peers.cpuPerReplaced': factor * backlogS },
+      methods: methodsOf(recordOf({ ...rollout(), joinersBacklogS })),
+    })),
+  })
+  const signOf = (id, base, candidate) => {
+    const metric = METRICS.find((one) => one.id === id)
+    const { effect } = effectOf(metric, base, candidate, { design: 'recorded' })
+    return effect && Math.sign(effect.estimate)
+  }
+  const [whole, short, shorter] = [sideOf(52, null), sideOf(10, 93), sideOf(5, 70)]
+  assert.deepEqual(
+    [
+      signOf('peers.backlog', whole, short),
+      signOf('peers.backlog', shorter, short),
+      signOf('peers.cpuPerReplaced', whole, short),
+    ],
+    [undefined, 1, -1],
+  )
 })
 
 test('a member that still gossiped in the warm-up does not make a backlog pass for rest', () => {

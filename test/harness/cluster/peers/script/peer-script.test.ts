@@ -257,7 +257,7 @@ test("joiners' member lists trickle in for as long as a joiner needs to send its
   // The last of 50 joiners sends 550 updates 12 times each, and 16 datagrams a second carry ten each.
   const cluster = withJoiners(50, 499)
   const { queuedS, restS, joinersS } = cluster.script.outlook
-  assert.deepEqual([Math.round(queuedS), isNear(restS, 41), joinersS], [4, true, 0])
+  assert.deepEqual([Math.round(queuedS), isNear(restS, 41), joinersS], [7, true, 0])
   const { count, lastS, most } = staleGossip(cluster, 60)
   assert.ok(isNear(lastS, 41), `${lastS} s`)
   // An eleventh of the peers are joiners, so the member gets fewer than two of their datagrams a second.
@@ -287,8 +287,8 @@ test('joiners whose datagrams would be further apart than a rest of gossip do no
 })
 
 test('joins at a pace that gossip carries leave no growing backlog, although the queue is never empty', () => {
-  const queuedAfter = (everyMs) => {
-    const { script, change, pass } = joined({ gossipsLearntMembers: true })
+  const queuedAfter = (everyMs, peers) => {
+    const { script, change, pass } = joined({ gossipsLearntMembers: true }, peers)
     for (let count = 0; count * everyMs < 120_000; count++) {
       change('join', `p${1000 + count}`)
       pass(everyMs)
@@ -297,4 +297,6 @@ test('joins at a pace that gossip carries leave no growing backlog, although the
   }
   // Gossip carries 5 joins a second.
   assert.ok(queuedAfter(250) < 1 && queuedAfter(133) > 40)
+  // A cluster that starts small carries about 7, and its joiners' lists trickle in.
+  assert.ok(queuedAfter(190, 99) < 1 && queuedAfter(100, 99) > 40)
 })
