@@ -116,11 +116,17 @@ class InspectorWatch implements Watch<Profiled> {
   }
 
   async #startSampling(thread: InspectedThread): Promise<void> {
+    // V8's profiler does not know a loop that was optimized while it ran, if that happened before sampling began, and
+    // gives its time to the caller. Precise coverage discards all optimized code, and allows none until it is stopped.
+    // A process that is not ours must not be slowed down like that, and the built-in agent would lose its warm-up.
+    const recompiles = this.#target.program?.isOurs === false
     // The commands are sent together, to avoid waiting for a response to each.
     await Promise.all([
       thread.call('Profiler.enable'),
       thread.call('Profiler.setSamplingInterval', { interval: this.#intervalUs }),
+      recompiles && thread.call('Profiler.startPreciseCoverage', { callCount: true }),
       thread.call('Profiler.start'),
+      recompiles && thread.call('Profiler.stopPreciseCoverage'),
     ])
   }
 
