@@ -11,12 +11,12 @@ const FIRST_POLL_MS = 20
 
 /**
  * Extends the measurement until the thresholds have enough RTT samples, because the planned duration is only an
- * estimate. Returns at once if the members have produced no sample at all.
+ * estimate. Returns at once if another implementation has produced no sample at all, because it may have no source of them.
  */
 export async function awaitSamples(
   cluster: Cluster,
   { cycles, beganAtNs = 0 }: Measurement,
-  { untilSamples }: RunOptions,
+  { untilSamples, program }: RunOptions,
   signal: AbortSignal,
 ): Promise<void> {
   if (untilSamples === undefined) return
@@ -24,7 +24,7 @@ export async function awaitSamples(
     // Cycles come in batches, seconds after they ended.
     if (cycles.rtts.totalCount < untilSamples.samples) await cluster.report(REPORT_MS_MAX, signal)
     const count = cycles.rtts.totalCount
-    if (count === 0 || count >= untilSamples.samples) return
+    if ((count === 0 && !program.isOurs) || count >= untilSamples.samples) return
     await cluster.wait(REPORT_MS_MAX, signal)
   }
 }

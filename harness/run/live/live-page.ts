@@ -1,6 +1,5 @@
 /** Serves the live page, which shows a running cluster and can let the user inject faults. */
 import { readFileSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { liveDocument } from '../../../analysis/reports/live/live-document.ts'
 import { evidenceDocument, memberDocument } from '../../../analysis/reports/live/live-member.ts'
@@ -20,8 +19,8 @@ import type { LiveSource, Spectator } from './spectator.ts'
 const [UPDATE_MS_MIN, UPDATE_MS_MAX] = [1000, 30_000]
 /** The largest share of the harness's time that the page may take, however large the cluster is. */
 const TIME_SHARE_MAX = 0.02
-/** How long browsers get to fetch the report after the run. */
-const REPORT_MS = 5000
+/** How long clients get to fetch the report after the run. A script that only reads the events may never do so. */
+const REPORT_MS = { browser: 30_000, script: 5000 } as const
 const HIDE_FILE_LINKS = '<style>#files, a[href="#files"] { display: none }</style>'
 const NOTES_MAX = 100
 const FINISH = z.object({ kind: z.literal('finish') })
@@ -49,6 +48,7 @@ export class LivePage implements Spectator, AsyncDisposable {
   /** The time spent on browsers' requests since the last update. */
   #requestTimeMs = 0
   #reportHtml = ''
+  #client: keyof typeof REPORT_MS = 'script'
   /** The number of browsers that have not fetched the report yet. */
   #browsersWaiting = 0
   readonly #reportFetched = Promise.withResolvers<void>()
@@ -140,7 +140,8 @@ export class LivePage implements Spectator, AsyncDisposable {
     // The server does not serve the report's files, so the links to them are hidden.
     this.#reportHtml = readFileSync(path, 'utf8').replace('</head>', `${HIDE_FILE_LINKS}</head>`)
     this.#server.send('end', {})
-    await Promise.race([this.#reportFetched.promise, sleep(REPORT_MS)])
+    using _timer = setTimeout(this.#reportFetched.resolve, REPORT_MS[this.#client])
+    await this.#reportFetched.promise
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -158,7 +159,10 @@ export class LivePage implements Spectator, AsyncDisposable {
 
   #file(path: string): { readonly type: string; readonly text: string } | undefined {
     const html = (text: string) => ({ type: 'text/html', text })
-    if (path === '') return html(this.#pageHtml)
+    if (path === '') {
+      this.#client = 'browser'
+      return html(this.#pageHtml)
+    }
     if (path === 'report' && this.#reportHtml !== '') {
       if (--this.#browsersWaiting === 0) this.#reportFetched.resolve()
       return html(this.#reportHtml)
