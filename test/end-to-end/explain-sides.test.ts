@@ -22,6 +22,8 @@ import { tinyRuns } from '../support/tiny-repository.ts'
 const SOURCE = fileURLToPath(new URL('../fixtures/explained/member.c', import.meta.url))
 const canTrace = findProgram('gcc') && (await strace.availability(thisMachine())).ok
 const skip = canTrace ? await networkMissing() : 'needs gcc and strace'
+/** Members catch up on missed probes, so only a stall at either end changes a count, and one of a second by a quarter. */
+const TRACING_MS = 4000
 
 async function build(folder: string, name: string, ...flags: string[]) {
   const path = join(folder, name)
@@ -47,7 +49,7 @@ describe('untimed trials', () => {
       set: { seed: 1 },
     }
     const { signal, observer } = mockContext()
-    const phases = { tracingMs: 2000, profilingMs: 2000 }
+    const phases = { tracingMs: TRACING_MS, profilingMs: 2000 }
     const explanation = await explainSides(sides, { signal, observer }, phases)
     assert.ok(explanation)
     const names = trialChanges(explanation).map(({ name }) => name)
@@ -62,19 +64,13 @@ describe('untimed trials', () => {
   test('in which a member exits are replaced, and the exit is kept', { skip }, async () => {
     await using folder = await temporaryFolder()
     const base = await build(folder.path, 'before')
-    await build(folder.path, 'after', '-DSYSCALL')
-    // Only the first member to start crashes, while it is being traced.
-    const script = join(folder.path, 'once.sh')
-    const crash = 'timeout 4 "$@"; echo "panic: planted" >&2; exit 7'
-    await writeFile(script, `if mkdir ${script}.lock 2>/dev/null; then ${crash}; fi; exec "$@"`)
-    const { program, protocol } = await openSubject(
-      `sh ${script} ${folder.path}/after {address} 50 {seeds}`,
-    )
+    const crash = `-DCRASH_LOCK="${join(folder.path, 'lock')}"`
+    const candidate = await build(folder.path, 'after', '-DSYSCALL', crash)
     const runOptions = tinyRuns(folder.path)
-    const builds = { base, candidate: { program, settings: { protocol } } }
+    const builds = { base, candidate }
     const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 } }
     const { signal, observer } = mockContext()
-    const phases = { tracingMs: 2000, profilingMs: 1000 }
+    const phases = { tracingMs: TRACING_MS, profilingMs: 500 }
     const explanation = await explainSides(sides, { signal, observer }, phases)
     const [failed, ...others] = explanation.trials.filter(({ exits }) => exits.length > 0)
     assert.deepEqual([failed.side, failed.exits[0].code, others], ['candidate', 7, []])

@@ -122,7 +122,9 @@ export async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]>
 export async function sampleMemory({ members, durationMs, signal }: Watching): Promise<Reading> {
   const series = new Map(members.map((member) => [member, [] as [number, number][]]))
   const startNs = nowNs()
-  for (let atS = 0; atS * 1000 < durationMs && !signal.aborted; atS = (nowNs() - startNs) / 1e9) {
+  // The number of samples is fixed, so that a stall of the machine cannot leave too few to judge.
+  for (let taken = 0; taken * MEMORY_EVERY_MS < durationMs && !signal.aborted; taken++) {
+    const atS = (nowNs() - startNs) / 1e9
     for (const [member, readings] of series) {
       const status = member.pids().map((pid) => readText(`/proc/${pid}/status`))
       const sizes = [...status.join('').matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+) kB$/gm)]
