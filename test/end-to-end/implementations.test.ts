@@ -40,14 +40,15 @@ for (const implementation of [serf, memberlist]) {
     skip,
   }, async () => {
     await using base = await temporaryFolder()
-    const program = { ...(await implementation.open('local', () => {})), commit: null }
+    // Unlike `local`, this preset sends a refutation often enough to reach every peer, and needs two confirmations for a quick death.
+    const program = { ...(await implementation.open('lan', () => {})), commit: null }
     const record = await recordRun(
       shortRun(base.path, {
         nodes: 4,
         scenario: 'crash',
         scenarioOptions: { crashes: 1 },
-        preset: 'local',
-        protocol: PRESETS.local,
+        preset: 'lan',
+        protocol: PRESETS.lan,
         spans: false,
         program,
       }),

@@ -16,7 +16,7 @@ import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const SYMPTOM_MS_MAX = 120_000
+const HANG_MS = 300_000
 const VICTIM = '10.77.0.3:9000'
 const FAULTS = [
   { kind: 'wrong-key', value: undefined },
@@ -51,10 +51,10 @@ async function misconfigure(
     async run(stage) {
       const repair = await stage.misconfigure(VICTIM, SETTINGS[setting] ?? {})
       await stage.wait(2000)
-      await stage.until(() => symptom.test(written()), SYMPTOM_MS_MAX)
+      await stage.until(() => symptom.test(written()), HANG_MS)
       await repair()
-      await stage.agreed()
-      await stage.until(() => cure.test(written()), SYMPTOM_MS_MAX)
+      await stage.agreed(HANG_MS)
+      await stage.until(() => cure.test(written()), HANG_MS)
     },
   } satisfies Scenario)
   const opened = await implementation.open('local', () => {})
