@@ -14,6 +14,19 @@ const SWIMBENCH = 'node_modules/.bin/swimbench'
 const SHORT_RUN = `${SWIMBENCH} run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json`
 const SIZE_MB_MAX = 103
 
+type Packages = Record<string, { version?: string; dev?: boolean }>
+
+function packagesIn(lockfile: string): Packages {
+  return JSON.parse(readFileSync(lockfile, 'utf8')).packages
+}
+
+/** The project starts with our locked versions, so that a new release of a dependency cannot change its size. */
+const LOCKED: Packages = Object.fromEntries(
+  Object.entries(packagesIn(join(ROOT, 'package-lock.json'))).filter(
+    ([path, { dev }]) => path !== '' && !dev,
+  ),
+)
+
 describe('the installed package', { timeout: 1_200_000 }, () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   const at = (...names: string[]) => join(folder.path, ...names)
@@ -34,6 +47,10 @@ describe('the installed package', { timeout: 1_200_000 }, () => {
     folder = await temporaryFolder()
     for (const name of ['nodes', 'repository', 'from-git']) mkdirSync(at(name))
     cpSync(join(ROOT, 'test/fixtures/installed'), at('project'), { recursive: true })
+    writeFileSync(
+      at('project/package-lock.json'),
+      JSON.stringify({ lockfileVersion: 3, packages: LOCKED }),
+    )
     const nodes = Object.entries(OLDER_NODES).map(
       ([major, version]) => `node-${major}@npm:node-linux-${process.arch}@${version}`,
     )
@@ -47,9 +64,13 @@ describe('the installed package', { timeout: 1_200_000 }, () => {
   after(() => folder[Symbol.asyncDispose]())
 
   test('is small, and its source maps contain their sources', async (context) => {
+    const unlocked = Object.entries(packagesIn(at('project/node_modules/.package-lock.json')))
+      .filter(([path, { version }]) => LOCKED[path]?.version !== version)
+      .map(([path]) => path)
+    assert.deepEqual(unlocked, ['node_modules/swimbench'])
     const sizeMb = Number.parseInt((await shell('du -sm node_modules')).stdout, 10)
     context.diagnostic(`${sizeMb} MB`)
-    assert.ok(sizeMb <= SIZE_MB_MAX)
+    assert.ok(sizeMb <= SIZE_MB_MAX, `${sizeMb} MB`)
     const maps = globSync(at('project/node_modules/swimbench/dist/**/*.map'))
     assert.notEqual(maps.length, 0)
     for (const map of maps) assert.ok(JSON.parse(readFileSync(map, 'utf8')).sourcesContent[0], map)
