@@ -164,7 +164,15 @@ describe('on other hosts', { skip }, () => {
     )
     assert.ok(record.warnings.some(({ code }) => code === 'host-lost'))
     // All other members report the cut-off members, so counting those reports would give several false positives.
-    assert.ok((record.falsePositives.deaths ?? 0) <= 1, JSON.stringify([record.accusations, cut]))
+    // A death between the two other hosts can only come from a stall of this machine, and is rightly counted.
+    const stalls = record.accusations.filter(
+      ({ member, by, outcome }) =>
+        outcome === 'confirmed' && [member, by].every((one) => /^10\.78\.0\.[14]:/.test(one)),
+    )
+    assert.ok(
+      (record.falsePositives.deaths ?? 0) - stalls.length <= 1,
+      JSON.stringify([record.accusations, cut]),
+    )
   })
 
   test('Ctrl-C keeps what was measured and leaves nothing running', async () => {

@@ -1,5 +1,5 @@
 /** Creates the hosts of test/hosts/virtual-hosts.sh before a file's tests, and removes them afterwards. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,9 +18,16 @@ export function makeHosts(): VirtualHosts | string {
   try {
     return new VirtualHosts()
   } catch (error) {
-    if (!isThere) throw error
-    return `this machine lets nobody make hosts: ${messageOf(error)}`
+    if (process.env['CI'] !== undefined && (!isThere || mayMakeHosts())) throw error
+    return `hosts cannot be made on this machine: ${messageOf(error)}`
   }
+}
+
+/** Whether the kernel permits the namespaces and links of a host. They vanish with the command. */
+function mayMakeHosts(): boolean {
+  const links = 'ip link add bridge0 type bridge && ip link add type veth'
+  const namespaces = ['--net', '--uts', '--time', '--monotonic', '1', '--fork']
+  return spawnSync('unshare', [...namespaces, 'sh', '-c', links]).status === 0
 }
 
 class VirtualHosts implements Disposable {
