@@ -19,6 +19,8 @@ const WARM_UP_MS_MAX = 1000
 /** Fractional, like the real gaps: V8 would discard code that it had compiled for integers only. */
 const WARM_UP_GAP_MS = 0.01
 const ANSWER_MS_MAX = 1000
+/** A stall of the machine can cost an answer, so only this many misses in a row mean that there is no echo. */
+const MISSES_MAX = 4
 
 /** Synchronously times `count` round trips from `host` to the echo server at `to`. Throws if it does not respond. */
 export function probeBareRtt(
@@ -58,7 +60,9 @@ function warmUp(prober: Prober): void {
   const warmUpEndMs = prober.nowMs() + WARM_UP_MS_MAX
   for (let round = 0; round < WARM_UP_ROUNDS && prober.nowMs() < warmUpEndMs; round++) {
     prober.pause(WARM_UP_GAP_MS)
-    if (Number.isNaN(prober.roundTripMs())) throw new Error('no reply from the echo process')
+    for (let misses = 1; Number.isNaN(prober.roundTripMs()); misses++) {
+      if (misses === MISSES_MAX) throw new Error('no reply from the echo process')
+    }
   }
 }
 

@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto'
 import { type AgentCommand, type AgentEvent, CONTRACT_VERSION, RTT_METHOD } from '../contract.ts'
 import type { Address } from '../protocol/message.ts'
+import { afterWaiting } from '../runtime/after-waiting.ts'
 import type { HostTotals, StopReason } from '../runtime/agent-host.ts'
 import { monotonicClock, nanoseconds } from '../runtime/clock.ts'
 import { ContractLines } from '../runtime/contract-lines.ts'
@@ -27,8 +28,10 @@ import { Continuations } from './continuations.ts'
 import { exerciseMetadata } from './exercise.ts'
 import { Notices } from './notices.ts'
 
-/** Time for the final export, enough to retry a throttled request. The harness waits five seconds. */
+/** How long the final export waits for the collector, which is enough to retry a throttled request. */
 const FLUSH_MS = 3000
+/** The limit on the final export of an agent that is short of CPU. The harness waits longer. */
+const FLUSH_MS_MAX = 8000
 /** Time for the final export when the parent is gone: an orphaned agent must exit within two seconds. */
 const FLUSH_QUICK_MS = 1000
 /** How long the protocol thread may take to stop. After `leave`, this is added to `leaveMs`. */
@@ -75,7 +78,7 @@ export class TelemetryThread {
   readonly finished = this.#finished.promise
   #telemetry: Telemetry | undefined
   #exitCode = 0
-  #flushMs = FLUSH_MS
+  #flushMsMax = FLUSH_MS_MAX
   #shutdownMode: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
   #deadline: NodeJS.Timeout | undefined
 
@@ -106,10 +109,10 @@ export class TelemetryThread {
   }
 
   /** Announces the leave once and exits, on request or because the parent is gone. */
-  shutdown(flushMs = FLUSH_QUICK_MS): void {
+  shutdown(flushMsMax = FLUSH_QUICK_MS): void {
     if (this.#shutdownMode === 'quickly' || this.#shutdownMode === 'now') return
     this.#shutdownMode = 'quickly'
-    this.#flushMs = flushMs
+    this.#flushMsMax = flushMsMax
     this.#protocol.send({ kind: 'shutdown' })
     this.#endWithin(STOP_QUICK_MS)
   }
@@ -130,7 +133,7 @@ export class TelemetryThread {
   #execute(command: AgentCommand): void {
     switch (command.command) {
       case 'shutdown':
-        this.shutdown(FLUSH_MS)
+        this.shutdown(FLUSH_MS_MAX)
         return
       case 'report':
         this.#protocol.send({ kind: 'report' })
@@ -291,8 +294,8 @@ export class TelemetryThread {
   async #end(): Promise<void> {
     if (this.#shutdownMode === 'now') return
     this.#shutdownMode = 'now'
-    clearTimeout(this.#deadline)
-    await this.#telemetry?.shutdown(this.#flushMs)
+    clearInterval(this.#deadline)
+    await this.#telemetry?.shutdown(this.#flushMsMax, FLUSH_MS)
     for (const { lines, stopped } of this.#agents) {
       if (stopped === undefined) continue
       const { event: _, ...totals } = lines.stats(
@@ -319,13 +322,13 @@ export class TelemetryThread {
 
   /** Ends after `timeoutMs` even if the protocol thread has not stopped. */
   #endWithin(timeoutMs: number): void {
-    clearTimeout(this.#deadline)
+    clearInterval(this.#deadline)
     const giveUp = (): void => {
       if (this.#shutdownMode === 'now') return
       this.#fail('stop-timeout', 'the protocol thread did not stop in time')
     }
     // This thread may itself have waited for a CPU, so it first reads the messages that have come meanwhile.
-    this.#deadline = setTimeout(() => setImmediate(giveUp), timeoutMs)
+    this.#deadline = afterWaiting(timeoutMs, () => setImmediate(giveUp))
   }
 
   #onCrash(error: unknown): void {

@@ -5,6 +5,7 @@
 import type { TelemetryTotals } from '../contract.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
+import { afterWaiting } from '../runtime/after-waiting.ts'
 import type { HostTotals } from '../runtime/agent-host.ts'
 import type { GcPause, ThreadName } from '../runtime/pauses.ts'
 import type { Metrics } from './metrics.ts'
@@ -85,12 +86,17 @@ export class Telemetry {
     }
   }
 
-  /** Exports everything within `timeoutMs`. Spans and events that remain after that time count as dropped. */
-  async shutdown(timeoutMs: number): Promise<void> {
+  /**
+   * Exports everything within `timeoutMs`, of which it waits at most `waitMs` for the collector. Spans and events that
+   * remain after that time count as dropped.
+   */
+  async shutdown(timeoutMs: number, waitMs = timeoutMs): Promise<void> {
     const { promise: expired, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, timeoutMs)
+    const waiting = afterWaiting(waitMs, resolve)
     await Promise.race([this.#flush(), expired])
     clearTimeout(timer)
+    clearInterval(waiting)
     this.#closed = true
     this.#eventsDropped += this.#queue.length - this.#head
     this.#head = this.#queue.length

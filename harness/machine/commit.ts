@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { askGit } from './git.ts'
 
-const TIMEOUT_MS = 3000
+const TIMEOUT_MS = 15_000
 /** Builds take such a file because it is in a source folder. Other languages need an edit to a tracked file to use a new one. */
 const COMPILED_UNASKED =
   /(?:(?<!_test)\.go|\.(?:java|kt|scala|cs|c|cc|cpp|erl|ex|swift)|\bbuild\.rs)"?$/

@@ -9,7 +9,7 @@ import type { Environment } from '../../analysis/records/environment.ts'
 import { runCommand } from './command.ts'
 import { readText } from './process-info.ts'
 
-const TIMEOUT_MS = 3000
+const TIMEOUT_MS = 15_000
 
 /** The tools whose versions are stored in records. */
 const TOOLS = ['strace', 'perf', 'bpftrace']

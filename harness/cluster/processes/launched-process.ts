@@ -82,6 +82,8 @@ const LOG_LINES_KEPT = 1000
 const PLAIN_LOG_NOTICE_MS = 4000
 /** How long an agent may take to send its last telemetry, after its graceful leave. */
 const FLUSH_MS = 5000
+/** The built-in agent limits its own shutdown, which takes longer if it is short of CPU. */
+const OWN_FLUSH_MS = 15_000
 /** A race does not end a member or delay its exit, and a Rust panic names its function. */
 const CHECKED_ENVIRONMENT = { GORACE: 'exitcode=0 atexit_sleep_ms=0', RUST_BACKTRACE: '1' }
 /** The default exit code of a Go program in which a race was detected. */
@@ -185,6 +187,11 @@ export class LaunchedProcess {
 
   get isRunning(): boolean {
     return this.#command.exit === undefined
+  }
+
+  /** Whether it is sure to answer a command once it gets a CPU. */
+  get willAnswer(): boolean {
+    return this.program.isOurs && this.condition === 'running'
   }
 
   get exit(): Exit | undefined {
@@ -320,7 +327,7 @@ export class LaunchedProcess {
   }
 
   /** Asks the process to shut down, and kills it if its graceful leave and its last telemetry take too long. */
-  async stop(flushMs = FLUSH_MS): Promise<void> {
+  async stop(flushMs = this.program.isOurs ? OWN_FLUSH_MS : FLUSH_MS): Promise<void> {
     this.#requestedEnd ??= 'stopped'
     this.crashes.noteStop(nowNs())
     this.resume()

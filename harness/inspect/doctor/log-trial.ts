@@ -191,10 +191,12 @@ export class LogTrial {
 
   /** False if the time is up, a member has exited, or the trial is aborted. */
   async #until(condition: () => unknown, timeoutMs: number): Promise<boolean> {
-    const deadlineMs = performance.now() + timeoutMs
+    // Polls are counted instead of time, so that a stall of the machine is not taken for a member's silence.
+    let leftMs = timeoutMs
     while (!this.#signal.aborted && this.#cluster.brokenBy === undefined) {
       if (await condition()) return true
-      if (performance.now() >= deadlineMs) break
+      if (leftMs <= 0) break
+      leftMs -= POLL_MS
       await waitFor(POLL_MS, this.#signal)
     }
     return false

@@ -17,7 +17,7 @@ import type { Attachment, AttachOptions } from './tool.ts'
 const ATTACH_MS_MAX = 30_000
 const POLL_MS = 10
 /** How long a tool may take to flush its data. */
-const DETACH_MS = 3000
+export const DETACH_MS = 15_000
 /** How long a tool gets to notice that all its targets have exited. */
 const SELF_EXIT_MS = 500
 /** Process states, as /proc reports them. */

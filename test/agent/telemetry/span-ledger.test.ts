@@ -85,7 +85,8 @@ test('an unreachable collector is reported before the exporter gives up', async 
   await receiver[Symbol.asyncDispose]()
   record(telemetry, 10)
   await untilStarted(telemetry)
-  await telemetry.shutdown(1500)
+  // The wait is thirty turns of the event loop, and a refused connection needs only a few.
+  await telemetry.shutdown(FLUSH_MS, 1500)
   assertBalanced(telemetry)
   assert.match(problems.join(), /traces to http:\S+:\d+: connect ECONNREFUSED \S+$/)
 })

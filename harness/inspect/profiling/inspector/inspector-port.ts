@@ -22,7 +22,7 @@ export type InspectorPort = {
 export class NoInspectorError extends UserError {}
 
 const OPEN_MS_MAX = 5000
-const CLOSE_MS_MAX = 2000
+const CLOSE_MS_MAX = 15_000
 const POLL_MS = 10
 const USE_PERF = 'Use --backend perf, which does not need the inspector.'
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
@@ -42,7 +42,9 @@ export async function openInspector(pid: number, signal: AbortSignal): Promise<I
   process.kill(pid, 'SIGUSR1')
   const inodesBefore = new Set(socketsBefore.map(({ inode }) => inode))
   const deadlineMs = performance.now() + OPEN_MS_MAX
-  while (performance.now() < deadlineMs) {
+  // The last look comes after the deadline, because this process may have stalled until then.
+  for (let isLate = false; !isLate; ) {
+    isLate = performance.now() >= deadlineMs
     const newSocket = (await listeningSockets(pid)).find(({ inode }) => !inodesBefore.has(inode))
     if (newSocket !== undefined) return portAt(pid, newSocket, false)
     await sleep(POLL_MS, undefined, { signal })

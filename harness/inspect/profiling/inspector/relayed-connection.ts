@@ -13,7 +13,7 @@ import { onAbort } from '../../../machine/wait.ts'
 import { type Connection, messagesIn, type Receive } from './connection.ts'
 
 const RELAY = fileURLToPath(new URL(`./relay-process${extname(import.meta.url)}`, import.meta.url))
-const CLOSE_MS_MAX = 2000
+const CLOSE_MS_MAX = 15_000
 
 export function isInOtherNetwork(pid: number): boolean {
   return isInOther('net', pid)

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { DETACH_MS } from '../../../../harness/machine/tools/attached-command.ts'
 import { NETWORK_CALLS as calls } from '../../../../harness/machine/tools/call-filter.ts'
 import { strace } from '../../../../harness/machine/tools/strace.ts'
 import { startChatting } from '../../../support/chatting-process.ts'
@@ -65,7 +66,7 @@ describe('strace', () => {
     assert.match(text, /= 15 <0\.\d{9}>$/m)
   })
 
-  test('that hangs is killed, and leaves no process stopped', { skip }, async () => {
+  test('that hangs is killed, and leaves no process stopped', { skip }, async (t) => {
     await using folder = await temporaryFolder()
     const { process, chat } = await startChatting()
     await using _ = process
@@ -76,7 +77,11 @@ describe('strace', () => {
       signal: new AbortController().signal,
     })
     globalThis.process.kill(attached.pid, 'SIGSTOP')
-    const [problem = ''] = await attached.stop()
+    t.mock.timers.enable({ apis: ['setTimeout'] })
+    const stopped = attached.stop()
+    t.mock.timers.tick(DETACH_MS)
+    t.mock.timers.reset()
+    const [problem = ''] = await stopped
     assert.match(problem, /strace did not stop/)
     assert.equal(tracersOf(process.pid), 0)
     await chat()
