@@ -14,22 +14,38 @@ const SHRINKING_MS = 30_000
 /** An input counts as a hang after this time. No target normally needs a hundredth of it. */
 const ENDLESS_MS = 20_000
 
+/** A fixed number of inputs has no time limit but this one, which a busy machine does not reach. */
+const ALL_INPUTS_MS = 300_000
+
+/** When a round ends: after this many inputs, or after this time. */
+type Extent = { readonly inputs: number } | { readonly ms: number }
+
 export class Finding extends Error {
   override readonly name = 'Finding'
 }
 
 /** Returns the number of inputs that the target handled in `durationMs`. Throws the first `Finding`. */
 export function fuzz(target: Target, firstSeed: number, durationMs: number): number {
-  const { samples, isJson } = target
-  const changed = isJson ? fc.oneof(mutatedJson(samples), mutated(samples)) : mutated(samples)
   const endMs = performance.now() + durationMs
   let inputs = 0
   for (let seed = firstSeed; performance.now() < endMs; seed++) {
-    const roundMs = Math.min(ROUND_MS, endMs - performance.now()) / 2
-    inputs += round(changed, (input) => takes(target, input), seed, roundMs)
-    inputs += round(swelling(samples), (input) => takes(target, input), seed, roundMs)
+    const half = { ms: Math.min(ROUND_MS, endMs - performance.now()) / 2 }
+    inputs += fuzzSeed(target, seed, half, half)
   }
   return inputs
+}
+
+/** Like `fuzz`, for the first mutated and the first swelling inputs of one seed. */
+export function fuzzSeed(
+  target: Target,
+  seed: number,
+  mutations: Extent,
+  swellings: Extent,
+): number {
+  const { samples, isJson } = target
+  const changed = isJson ? fc.oneof(mutatedJson(samples), mutated(samples)) : mutated(samples)
+  const take = (input: Buffer | Swelling) => takes(target, input)
+  return round(changed, take, seed, mutations) + round(swelling(samples), take, seed, swellings)
 }
 
 /** Throws if the target handles the input incorrectly or too slowly. */
@@ -46,18 +62,20 @@ function round<Input>(
   inputs: fc.Arbitrary<Input>,
   take: (input: Input) => void,
   seed: number,
-  roundMs: number,
+  extent: Extent,
 ): number {
   let last: Input | undefined
   const property = fc.property(inputs, (input) => {
     last = input
     take(input)
   })
+  const [numRuns, roundMs] =
+    'inputs' in extent ? [extent.inputs, ALL_INPUTS_MS] : [Number.POSITIVE_INFINITY, extent.ms]
   const search = (timeMs: number, options: fc.Parameters<[Input]>) =>
     interruptibly(timeMs + ENDLESS_MS, () =>
       fc.check(property, {
         seed,
-        numRuns: Number.POSITIVE_INFINITY,
+        numRuns,
         interruptAfterTimeLimit: timeMs,
         ...options,
       }),

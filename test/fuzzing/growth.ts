@@ -15,6 +15,8 @@ const LAST_BYTES = 2 ** 20
 const MEASURABLE_MS = 4
 /** Noise only adds time, so the minimum over several rounds is the best estimate. */
 const ROUNDS = 6
+/** A cost above the limit may be noise that has lasted for all of `ROUNDS`, so the measurement goes on. */
+const COST_ROUNDS_MAX = 24
 
 type Read = (input: Buffer) => void
 type Meter = (read: Read, input: Buffer) => number
@@ -55,7 +57,8 @@ export function slowness(
 function costSideBySide(read: Read, input: Buffer): number {
   let scanMs = Number.POSITIVE_INFINITY
   let readMs = Number.POSITIVE_INFINITY
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < COST_ROUNDS_MAX; round++) {
+    if (round >= ROUNDS && readMs / scanMs <= COST_MAX) break
     scanMs = Math.min(scanMs, lookMs(MUCH))
     readMs = Math.min(readMs, cpuMs(read, input) / input.length)
   }

@@ -1,17 +1,22 @@
-/** Fuzzes each decoder and parser for a few seconds. */
+/** Fuzzes each decoder and parser with the same inputs on every machine. `npm run fuzz` tries others. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { fuzz } from './fuzz.ts'
+import { fuzzSeed } from './fuzz.ts'
 import { TARGETS, type TargetName } from './targets.ts'
 
-const SECONDS_EACH = 2
-/** Fixed, so that a commit that passes keeps passing. `npm run fuzz` tries other seeds. */
 const SEED = 1
+const MUTATIONS = 800
+const SWELLINGS = 16
+/** These decoders read packets from the network, and are quick enough for many more inputs. */
+const PACKET_DECODERS = ['datagram', 'state', 'memberlist', 'memberlist-stream']
 
 describe('a short search finds no failing input for', () => {
   for (const name of Object.keys(TARGETS) as TargetName[]) {
     test(`${name}: npm run fuzz -- --target ${name} --seed ${SEED}`, () => {
-      assert.ok(fuzz(TARGETS[name], SEED, SECONDS_EACH * 1000) > 0)
+      const times = PACKET_DECODERS.includes(name) ? 10 : 1
+      const [mutations, swellings] = [times * MUTATIONS, times * SWELLINGS]
+      const tried = fuzzSeed(TARGETS[name], SEED, { inputs: mutations }, { inputs: swellings })
+      assert.equal(tried, mutations + swellings)
     })
   }
 })

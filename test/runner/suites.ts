@@ -41,7 +41,7 @@ const COSTLY = ['test/**/*.calibration.test.ts', 'test/fuzzing/**', ...COSTLY_FI
 const WITHOUT_STAND_INS = [
   // They need Serf.
   'test/harness/cluster/packets/{run-observer.memberlist,unseal}.test.ts',
-  // They install packages, pack Node, attach to real processes or fuzz for a fixed time.
+  // They install packages, pack Node, attach to real processes or fuzz every parser.
   'test/harness/measurements/building/build-agent.test.ts',
   'test/harness/cluster/hosts/own-program.test.ts',
   'test/harness/inspect/profiling/{inspector/inspector,perf/perf,zero-x/zero-x}.test.ts',
