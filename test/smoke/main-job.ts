@@ -7,6 +7,8 @@ import { cli } from '../support/cli.ts'
 /** These subjects do not probe as SWIM does, so their records may give a reason instead of probe cycles. */
 const WITHOUT_PROBES = ['chitchat', 'valkey']
 const SAMPLES_MIN = 1000
+/** A join that gossip has lost waits for a state sync, which can take two periods of a minute. No member's timer changes. */
+export const PATIENT_JOIN = ['--join-timeout', '3m']
 
 type Subject = { readonly name: string; readonly argument: string }
 
@@ -29,6 +31,7 @@ export const MAIN_COMMANDS = {
       'run',
       '--duration',
       '30s',
+      ...PATIENT_JOIN,
     )
     const spans = await readFile(join(out, 'traces', id, 'spans.jsonl'), 'utf8').catch(() => '')
     return [

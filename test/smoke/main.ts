@@ -6,20 +6,21 @@
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { inParallel } from '../../harness/cluster/processes/in-parallel.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'
 import type { Library } from '../../harness/subjects/building/library.ts'
-import type { KnownImplementation } from '../../harness/subjects/implementation.ts'
+import type { KnownImplementation, Setting } from '../../harness/subjects/implementation.ts'
 import { library as memberlist } from '../../harness/subjects/memberlist/library.ts'
 import { findImplementation, KNOWN } from '../../harness/subjects/registry.ts'
 import { library as serf } from '../../harness/subjects/serf/library.ts'
-import { chooseSettings } from '../../harness/subjects/settings.ts'
+import { chooseSettings, SETTING_FLAGS } from '../../harness/subjects/settings.ts'
 import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { COLUMNS, MAIN_COMMANDS } from './main-job.ts'
+import { COLUMNS, MAIN_COMMANDS, PATIENT_JOIN } from './main-job.ts'
 
 const NODES = 4
 /** One build downloads while the other compiles. */
@@ -32,6 +33,14 @@ const COMMANDS_AT_ONCE = 7
 const PROFILES_AT_ONCE = 2
 /** A bare name would select an installed copy of these, which `npm run test:full` covers. */
 const PINNED: readonly Library[] = [memberlist, serf]
+
+/**
+ * With default timers, the other subjects survive a stall of 5 s. In foca, one missed probe cycle can be fatal even if
+ * the member refutes it, so its cycle is that long.
+ */
+const PATIENT_TIMERS: Readonly<Record<string, Partial<ProtocolConfig>>> = {
+  foca: { probeIntervalMs: 5000, probeTimeoutMs: 2000, suspicionMs: 5000 },
+}
 
 type Target = {
   readonly name: string
@@ -141,11 +150,15 @@ async function tryMainCommands(subjects: readonly Target[]): Promise<string[][]>
     .filter((row) => row.length === COLUMNS.length)
 }
 
-async function crashOneMember({ argument }: Target): Promise<RunRecord> {
+async function crashOneMember({ name, argument }: Target): Promise<RunRecord> {
   await using out = await temporaryFolder()
   const { code, stdout, stderr } = await cli([
     ...['run', argument, '--nodes', `${NODES}`, '--scenario', 'crash', '--crashes', '1'],
     ...['--warmup', '5s', '--seed', '1', '--no-bare-rtt', '--out', out.path, '--json'],
+    ...PATIENT_JOIN,
+    ...Object.entries(PATIENT_TIMERS[name] ?? {}).map(
+      ([setting, ms]) => `--${SETTING_FLAGS[setting as Setting]}=${ms}ms`,
+    ),
     ...(findImplementation(argument).updates ? ['--updates', '5'] : []),
   ])
   assert.equal(code, 0, `exit code ${code}\n${stderr}${stdout.slice(0, 2000)}`)
@@ -176,7 +189,7 @@ function verify({ name, argument, version }: Target, record: RunRecord): string 
     assert.ok(published > 10 && (missed ?? 1) < 0.2, `${published} updates, ${missed} missed`)
   }
   const predicted = implementation.predictDetection?.(
-    chooseSettings(implementation).protocol,
+    chooseSettings(implementation, { changed: PATIENT_TIMERS[name] }).protocol,
     NODES,
   )
   const detectionS = record.detection[0]?.firstDeadS ?? 0

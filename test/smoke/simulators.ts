@@ -67,9 +67,10 @@ async function verify(implementation: string): Promise<void> {
     assert.ok(Math.abs(rate - expected) < 0.3, `${rate} packets per second with [${set}]`)
   }
 
-  // The largest update that the subject declares still arrives, within a few gossip intervals.
+  // The largest update that the subject declares still arrives, within a few gossip intervals. memberlist
+  // misses up to 2 % of the deliveries by chance, so there are 1,680 of them.
   for (const updateBytes of [64, largestUpdate]) {
-    const { updates } = await run({ updates: 2, updateBytes, duration: '30s' })
+    const { updates } = await run({ updates: 2, updateBytes, duration: '120s' })
     const { missed, latency, unknown, repeated, damaged, unchecked } = updates ?? {}
     assert.deepEqual([unknown, repeated, damaged, unchecked], [0, 0, 0, 0])
     assert.ok((missed ?? 1) < 0.05 && (latency?.p50 ?? 1) < 0.5, `${missed}, ${latency?.p50} s`)

@@ -305,15 +305,16 @@ describe('a virtual network', { skip }, () => {
     await network.disturb({ from: other.address, cut: true })
     for (const { enter } of [one, other]) {
       await network.usage()
-      const sending = echoes(one, other, { count: 400 })
-      const isOver = sending.then(() => true)
-      while (!(await Promise.race([isOver, sleep(20, false)]))) {
-        process.kill(wirePid(enter), 'SIGSTOP')
-        await sleep(20)
+      process.kill(wirePid(enter), 'SIGSTOP')
+      try {
+        // The sender waits 300 ms for an echo before it exits.
+        await echoes(one, other, { count: 1, patienceMs: 300 })
+      } finally {
         process.kill(wirePid(enter), 'SIGCONT')
       }
-      const { heldMs } = await network.usage()
-      assert.ok((heldMs?.p99 ?? 0) > 10, `held for ${heldMs?.p99} ms`)
+      let { heldMs } = await network.usage()
+      while (heldMs === null) ({ heldMs } = await sleep(10).then(() => network.usage()))
+      assert.ok(heldMs.p99 > 10, `held for ${heldMs.p99} ms`)
     }
   })
 

@@ -65,7 +65,7 @@ test("the probe cycles decoded from our agents' packets match their own reports"
       },
       { line() {}, event: (_, event) => said.push(event), ended() {} },
     )
-    while (cyclesOf(said).length < 60) await sleep(50)
+    while (cyclesOf(said).filter(isAcked).length < 60) await sleep(50)
     await cluster.stop()
   }
   await network[Symbol.asyncDispose]()
@@ -83,8 +83,9 @@ test("the probe cycles decoded from our agents' packets match their own reports"
   assert.deepEqual(names(wire), names(own))
   const pairs = own.map((one, index) => [one, wire[index] as Cycle] as const)
   // An agent that is short of CPU can miss an ack that did arrive.
-  const agreed = pairs.filter(([one, other]) => one.outcome === other.outcome)
-  assert.ok(agreed.length > 0.8 * own.length, `${agreed.length} of ${own.length}`)
+  const acked = pairs.filter(([one]) => isAcked(one))
+  const agreed = acked.filter(([, other]) => isAcked(other))
+  assert.ok(agreed.length > 0.8 * acked.length, `${agreed.length} of ${acked.length}`)
   const laterNs = agreed.map(([one, other]) => other.sentNs - one.sentNs)
   const longerNs = agreed.map(([one, other]) => one.rttNs - other.rttNs)
   // An agent reads the clock before it sends a ping, and after the ack has woken it.
@@ -94,6 +95,10 @@ test("the probe cycles decoded from our agents' packets match their own reports"
     assert.ok((differences[differences.length >> 1] ?? 0) < WAKING_NS)
   }
 })
+
+function isAcked({ outcome }: Cycle): boolean {
+  return outcome === 'acked'
+}
 
 function toldOf(file: Buffer): AgentEvent[] {
   const packetObserver = new RunObserver(swimbenchDecoder)

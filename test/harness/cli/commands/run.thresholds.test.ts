@@ -15,7 +15,8 @@ describe('thresholds of swimbench run', () => {
   test('end the run with 99 when one is missed, and are stored in its record', async () => {
     await using folder = await temporaryFolder()
     const config = join(folder.path, 'swimbench.json')
-    const content = { options: { duration: '1s', nodes: 3 }, thresholds: ['rtt.p50<10s'] }
+    // A tenth of a second has enough probes, so only a stall for all of the run could leave too few.
+    const content = { options: { duration: '3s', nodes: 3 }, thresholds: ['rtt.p50<10s'] }
     await writeFile(config, JSON.stringify(content))
     const run = (...args: string[]) =>
       cliInProcess([

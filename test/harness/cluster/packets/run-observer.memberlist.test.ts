@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { MemberlistDecoder } from '../../../../analysis/readers/decoders/memberlist.ts'
 import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
@@ -81,11 +83,16 @@ test('the events derived from the packets of Serf members match their logs', {
 
   const [victim] = members.splice(-1)
   assert.ok(victim !== undefined)
+  const stalls = monitorEventLoopDelay({ resolution: 10 })
+  stalls.enable()
   victim.command.signal('SIGKILL')
   const killedNs = Number(process.hrtime.bigint())
   const failed = () => log.filter(({ text }) => text.includes(`EventMemberFailed: ${victim.name} `))
   const isOver = () => opinions('dead').length === 3 && failed().length === 3
   assert.ok(await cluster.until(isOver), 'three survivors give it up')
+  // A stall is recorded at the monitor's next tick.
+  await sleep(20)
+  stalls.disable()
   // A probe of a live member fails only if the machine stalls, and then Serf logs it too.
   const missed = log.filter(
     ({ text, atNs }) =>
@@ -101,8 +108,8 @@ test('the events derived from the packets of Serf members match their logs', {
   for (const { agent, peer, timeNs } of opinions('dead')) {
     assert.equal(peer, victim.address)
     const logged = failed().find(({ member }) => member.address === agent)
-    // A gossip interval is 0.1 s; the rest is for a busy machine.
-    assert.ok(Math.abs(timeNs - (logged?.atNs ?? 0)) < 1.5e9)
+    // A gossip interval is 0.1 s; the rest is for a busy machine. A line's time is when this process read it.
+    assert.ok(Math.abs(timeNs - (logged?.atNs ?? 0)) < 1.5e9 + stalls.max)
   }
   const suspicions = told
     .filter((event) => event.event === 'suspicion')

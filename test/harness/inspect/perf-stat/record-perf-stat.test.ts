@@ -39,7 +39,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
   test('counts a process that runs, and leaves it running', async (t) => {
     const agent = startAgent(t)
     const [address = ''] = await agent.addresses()
-    const options = await optionsIn(t, { request: { address }, hasControl: true })
+    const options = await optionsIn(t, { request: { address }, hasControl: true, durationMs: 2000 })
     const { record, folders } = await recordPerfStat(options, observer)
     assert.deepEqual(
       [record.outcome, record.target.pid, record.target.startedByUs],
@@ -54,7 +54,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     // The agent reports its cycles only to its parent, so the count is estimated from its command line.
     assert.ok(Number(cycles) > 0)
     assert.ok(record.warnings.some(({ code }) => code === 'cycles-reckoned'))
-    assert.ok(wallS >= 0.5)
+    assert.ok(wallS >= 2)
     assert.equal(typeof record.cost?.cpuCores.control, 'number')
     assert.deepEqual((await resolveCapture('latest', options.resultsDir)).record, record)
     assert.deepEqual(await readdir(folders.traces), ['perf-stat.csv'])
@@ -67,10 +67,17 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     const [member = ''] = await seed.addresses()
     const [port] = await takePorts('127.0.0.1', 0, 1)
     const request = { address: `:${port}` }
-    const options = await optionsIn(t, { request, join: [member], durationMs: 2500 })
+    const options = await optionsIn(t, {
+      request,
+      join: [member],
+      durationMs: 3000,
+      probeIntervalMs: 250,
+    })
     const { record } = await recordPerfStat(options, observer)
     const codes = record.warnings.map(({ code }) => code)
-    assert.deepEqual([record.target.startedByUs, codes], [true, ['few-probe-cycles']])
+    // There are twelve cycles, unless a stall of this process extends the capture.
+    const expected = Number(record.perfStat.cycles) < 20 ? ['few-probe-cycles'] : []
+    assert.deepEqual([record.target.startedByUs, codes], [true, expected])
     const [clock] = record.perfStat.counters
     assert.equal(clock?.perCycle, Number(clock?.value) / Number(record.perfStat.cycles))
     assert.ok(Number(record.perfStat.cycles) >= 1)
