@@ -1,3 +1,5 @@
+/** A timeout for the shutdown of an agent, which often happens on a machine that is short of CPU. */
+
 const STEP_MS = 50
 
 /**
