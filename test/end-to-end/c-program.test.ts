@@ -43,10 +43,8 @@ describe('the baseline RTT program in C', { skip: C_COMPILER_MISSING }, () => {
     const load = { window: 16, durationS: 0.2 }
     // A port of the kernel's choice could be the one that the echo server has given up.
     const target = { port, from: await quietPorts(), datagram }
-    let heard = await floodFromC(program, target, load)
-    // The flood goes on until the echo server has had a turn on a CPU.
-    for (let more = 0; heard.answered === 0 && more < 300; more++)
-      heard = await floodFromC(program, target, load)
+    // It is long enough for the echo server to get a CPU on a busy machine.
+    const heard = await floodFromC(program, target, { ...load, durationS: 3 })
     assert.ok(heard.answered > 0 && heard.answeredPerSecond > 0)
     echo.stdin?.end()
     await echo.exited

@@ -26,38 +26,14 @@ const limits = limitsOf(GUARANTEES, protocol.probeIntervalMs)
 const LONG_CUT = stepOf('cut', { forMs: 6000 })
 const RESTART = stepOf('crash', { atMs: 1000, forMs: 500, members: [3], returns: 'restart' })
 
-describe('the conformance cases', { skip: await networkMissing(), concurrency: true }, () => {
+const skip = await networkMissing()
+
+describe('the conformance cases', { skip, concurrency: true }, () => {
   const pool = clusterExecutor('auto')
   after(() => pool[Symbol.asyncDispose]())
 
   it('each have a planted bug', () => {
     assert.deepEqual(new Set(BUGS.map(([, name]) => name)), new Set(CASE_NAMES))
-  })
-
-  // A check is inconclusive while other tests starve its members, so these belong in a file that runs alone.
-  describe('a schedule of the random case', { concurrency: true }, () => {
-    it('passes a correct member', async () => {
-      const { result, random } = await replay('none', [LONG_CUT, RESTART, stepOf('interface-down')])
-      assert.deepEqual(
-        [result, Object.keys(random.exercised).sort()],
-        ['passed', ['crash', 'cut', 'interface-down', 'views']],
-      )
-    })
-
-    it('fails a lasting split only if the guarantees cover it', async () => {
-      const [covered, uncovered] = await Promise.all([
-        replay('no-reconnect', [LONG_CUT]),
-        replay('no-reconnect', [LONG_CUT, RESTART]),
-      ])
-      assert.deepEqual([covered.reason, uncovered.result], ['not-converged', 'passed'])
-    })
-
-    it('fails an exit', async () => {
-      assert.equal(
-        (await replay('send-error-uncaught', [stepOf('interface-down')])).reason,
-        'exited',
-      )
-    })
   })
 
   // The longest cases are last in the list, and should start first.
@@ -68,6 +44,29 @@ describe('the conformance cases', { skip: await networkMissing(), concurrency: t
   for (const [bug, name, reason] of BUGS) {
     it(`${name} catches ${bug}`, () => assertJudged(pool, bug, name, reason))
   }
+})
+
+// A check is inconclusive while other tests starve its members, so these belong in a file that runs alone.
+describe('a schedule of the random case', { skip, concurrency: true }, () => {
+  it('passes a correct member', async () => {
+    const { result, random } = await replay('none', [LONG_CUT, RESTART, stepOf('interface-down')])
+    assert.deepEqual(
+      [result, Object.keys(random.exercised).sort()],
+      ['passed', ['crash', 'cut', 'interface-down', 'views']],
+    )
+  })
+
+  it('fails a lasting split only if the guarantees cover it', async () => {
+    const [covered, uncovered] = await Promise.all([
+      replay('no-reconnect', [LONG_CUT]),
+      replay('no-reconnect', [LONG_CUT, RESTART]),
+    ])
+    assert.deepEqual([covered.reason, uncovered.result], ['not-converged', 'passed'])
+  })
+
+  it('fails an exit', async () => {
+    assert.equal((await replay('send-error-uncaught', [stepOf('interface-down')])).reason, 'exited')
+  })
 })
 
 /** The member tolerates more delay than the pool does, so a CPU shortage matters only if the result is unexpected. */

@@ -50,6 +50,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
       /^4 swimbench agents, steady, ([\d.]+) s, preset default\n(.) /.exec(stdout) ?? []
     assert.ok(Number(shownS) >= 2 && Math.abs(Number(shownS) - record.durationS) <= 0.5, stdout)
     assert.equal(record.config.requestedDurationS, 2)
+    assert.ok(record.durationS < 8, `${record.durationS} s`)
     assert.match(mark, flawOf(record, 'probes-skipped') ? /✗/ : /[✓!]/, stdout)
     const again = await cli(['report', 'latest', '--full', '--out', folder.path])
     assert.equal(again.code, 0, again.stderr)

@@ -37,8 +37,8 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
 
 /** Starts a member and its seed, with no profiler switched on. */
 async function startPair(t: TestContext) {
-  // Timeouts on a busy machine neither slow the probes down nor get a member declared dead.
-  const knobs = { probeIntervalMs: 2, probeTimeoutMs: 1.9, localHealthMax: 0, suspicionMs: 60_000 }
+  // Timeouts on a busy machine do not slow the probes down. Only a freeze of seconds gets a member declared dead.
+  const knobs = { probeIntervalMs: 2, probeTimeoutMs: 1.9, localHealthMax: 0, suspicionMs: 4000 }
   const seed = startAgent(t, { knobs })
   const seeds = await seed.addresses()
   const member = startAgent(t, {

@@ -26,7 +26,7 @@ const LIFE_MS_MAX = 5000
 const ASLEEP_MS_MAX = 2000
 const POLL_MS = 20
 /** Ends the wait for a process that never sleeps. */
-const HANG_MS = 120_000
+const HANG_MS = 15_000
 
 const RUN = ['run', '-n', '3', '--preset', 'local', '--base-port', '0', '--warmup', '200ms']
 const TOOLS = ['strace', 'perf', 'bpftrace'].filter((tool) => findProgram(tool) !== undefined)

@@ -19,6 +19,8 @@ import { agentPids, isGone, PATIENT, runShort, shortRun } from '../support/short
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const GONE_MS_MAX = 2000
+/** Ends the wait for a process that never sleeps. */
+const HANG_MS = 15_000
 const POLL_MS = 10
 
 /** Whether one of its threads runs, or waits for a CPU or a disk. */
@@ -52,7 +54,9 @@ test('all agents, even stopped ones, exit within two seconds after the harness i
   const family = [harness.pid, ...descendantsOf(harness.pid).map(({ pid }) => pid)]
   harness.signal('SIGKILL')
   // Only the time in which all of these processes sleep is counted, because a busy machine stretches the rest.
-  for (let idleMs = 0; idleMs < GONE_MS_MAX && !pids.every(isGone); await sleep(POLL_MS)) {
+  const deadlineMs = performance.now() + HANG_MS
+  const isOver = () => pids.every(isGone) || performance.now() > deadlineMs
+  for (let idleMs = 0; idleMs < GONE_MS_MAX && !isOver(); await sleep(POLL_MS)) {
     if (!family.some(isBusy)) idleMs += POLL_MS
   }
   assert.deepEqual(

@@ -30,6 +30,8 @@ import { type ToldRecord, told } from '../support/told-record.ts'
 
 /** Only a hang reaches it. */
 const LONG_MS = 300_000
+/** No stall of a busy machine delays a member's report by more. */
+const LATE_REPORT_S = 4
 /** A member that a busy machine has silenced briefly is suspected, but is not dead by the time it is killed. */
 const DETECTING = { ...SELF_HEALING, suspicionMs: 2000 }
 
@@ -112,6 +114,7 @@ describe('a steady run', () => {
     // Skipped cycles are counted until a member reports, which a stall can delay beyond the measurement.
     const { intended, sent } = record.probes
     assert.ok(0.5 * onGrid < intended && sent < 1.2 * onGrid, `${sent} of ${intended} cycles sent`)
+    assert.ok(intended < 1.2 * onGrid + (4 * LATE_REPORT_S) / 0.15, `${intended} cycles`)
     assert.equal(record.rtt.count, record.probes.acked)
     assert.equal(record.relayed.count, record.probes.ackedIndirect)
     assert.equal(record.falsePositives.deaths, 0)
@@ -171,6 +174,18 @@ describe('a steady run', () => {
       assert.equal(slowestAnswered(record), record.rtt.max)
       for (const { spans } of record.slowest) assert.ok(spans.length >= 2)
     })
+  })
+
+  test('on virtual time lasts its duration, and has every cycle of that time', async () => {
+    await using base = await temporaryFolder()
+    const { durationS, probes, warnings } = await runShort(
+      shortRun(base.path, { durationMs: 3000, nodes: 4, isSimulated: true }),
+    )
+    assert.deepEqual([durationS, probes.intended, probes.skipped], [3, 80, 0])
+    assert.deepEqual(
+      warnings.filter(({ code }) => AFTER_A_STALL.includes(code)),
+      [],
+    )
   })
 
   test('links the target’s span into the trace when messages carry trace context', async () => {

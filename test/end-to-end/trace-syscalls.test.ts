@@ -74,7 +74,7 @@ function traceDatagrams(base: string, some: Partial<TraceOptions>, end?: () => v
 
 /**
  * Starts three agents that probe ten times a second on any machine, and tracks which are ever declared dead. That takes
- * a silence of most of a capture, which a tool can cause but a busy machine does not.
+ * a silence of four seconds, which a tool can cause but a busy machine does not.
  */
 async function startCluster(): Promise<{
   readonly cluster: ProcessCluster
@@ -90,7 +90,7 @@ async function startCluster(): Promise<{
       basePort: 0,
       protocol: configFrom('default', {
         probeIntervalMs: 100,
-        suspicionMs: 8000,
+        suspicionMs: 4000,
         localHealthMax: 0,
       }),
       seed: 1,
