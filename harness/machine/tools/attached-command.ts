@@ -16,8 +16,8 @@ import type { Attachment, AttachOptions } from './tool.ts'
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
 const ATTACH_MS_MAX = 30_000
 const POLL_MS = 10
-/** How long a tool may take to flush its data. */
-export const DETACH_MS = 15_000
+/** How long a tool may take to flush its data. It is short, because a hung strace keeps its target stopped. */
+export const DETACH_MS = 3000
 /** How long a tool gets to notice that all its targets have exited. */
 const SELF_EXIT_MS = 500
 /** Process states, as /proc reports them. */

@@ -128,6 +128,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
       environment: OFFLINE,
       install: INSTALL_PERF,
       isWatching: isRecording,
+      detachMs: 15_000,
       suggestion: `If the sampling rate was rejected, try --frequency 97. ${permissionAdvice(thisMachine())}`,
     },
     options,
