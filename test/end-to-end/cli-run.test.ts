@@ -36,7 +36,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
   test('measures, prints a report, and stores results that the other commands can read', async () => {
     await using folder = await temporaryFolder()
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]
-    const { code, stdout, stderr } = await cli([...args, '--full'])
+    const { code, stdout, stderr } = await cli([...args, '--full'], { isFromSource: true })
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^\S+-steady-4x-\w{4} · started /m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s +[\d.]+ [µm]s$/m)

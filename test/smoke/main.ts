@@ -152,15 +152,18 @@ async function tryMainCommands(subjects: readonly Target[]): Promise<string[][]>
 
 async function crashOneMember({ name, argument }: Target): Promise<RunRecord> {
   await using out = await temporaryFolder()
-  const { code, stdout, stderr } = await cli([
-    ...['run', argument, '--nodes', `${NODES}`, '--scenario', 'crash', '--crashes', '1'],
-    ...['--warmup', '5s', '--seed', '1', '--no-bare-rtt', '--out', out.path, '--json'],
-    ...PATIENT_JOIN,
-    ...Object.entries(PATIENT_TIMERS[name] ?? {}).map(
-      ([setting, ms]) => `--${SETTING_FLAGS[setting as Setting]}=${ms}ms`,
-    ),
-    ...(findImplementation(argument).updates ? ['--updates', '5'] : []),
-  ])
+  const { code, stdout, stderr } = await cli(
+    [
+      ...['run', argument, '--nodes', `${NODES}`, '--scenario', 'crash', '--crashes', '1'],
+      ...['--warmup', '5s', '--seed', '1', '--no-bare-rtt', '--out', out.path, '--json'],
+      ...PATIENT_JOIN,
+      ...Object.entries(PATIENT_TIMERS[name] ?? {}).map(
+        ([setting, ms]) => `--${SETTING_FLAGS[setting as Setting]}=${ms}ms`,
+      ),
+      ...(findImplementation(argument).updates ? ['--updates', '5'] : []),
+    ],
+    { drawsCharts: true },
+  )
   assert.equal(code, 0, `exit code ${code}\n${stderr}${stdout.slice(0, 2000)}`)
   return JSON.parse(stdout)
 }

@@ -26,6 +26,8 @@ export type CliResult = {
 export type CliOptions = {
   /** By default charts are empty, because drawing them takes a quarter of a short run's CPU time. */
   readonly drawsCharts?: boolean
+  /** Runs the source even if the build is current. */
+  readonly isFromSource?: boolean
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: string
   readonly cwd?: string
@@ -42,7 +44,8 @@ export type CliOptions = {
 
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
   const node = [process.execPath, ...(options.drawsCharts ? [] : ['--require', EMPTY_CHARTS])]
-  const [file = '', ...rest] = [...(options.under ?? []), ...node, ENTRY, ...args]
+  const entry = options.isFromSource ? SOURCE_ENTRY : ENTRY
+  const [file = '', ...rest] = [...(options.under ?? []), ...node, entry, ...args]
   const child = spawn(file, rest, {
     cwd: options.cwd,
     env: { ...plainEnvironment(), ...options.environment },
