@@ -40,7 +40,7 @@ import { makeKeyFile } from './processes/key-file.ts'
 import type { ProcessObserver } from './processes/launched-process.ts'
 import { outputObserver } from './processes/member-output.ts'
 import { unreachedMembers } from './processes/member-pid.ts'
-import { ProcessCluster, REPORT_MS_MAX, REPORT_OVERTIME_MS } from './processes/process-cluster.ts'
+import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
 
 type RequiredOption = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
@@ -122,7 +122,7 @@ export async function startCluster(
   if (spec.peers !== undefined) refuseImpossiblePeers(spec)
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
-    () => cluster.report(REPORT_MS_MAX, NEVER, undefined, REPORT_OVERTIME_MS),
+    () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
   )
   const { place, network, packetObserver } = await openNetwork(spec, probes, resources)

@@ -13,7 +13,7 @@ import { type Attached, attachInstrument } from '../cluster/attach-instrument.ts
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { ReceivedEvent } from '../cluster/members/member-rows.ts'
-import { REPORT_MS_MAX, REPORT_OVERTIME_MS } from '../cluster/processes/process-cluster.ts'
+import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
 import { SimulatorDefect } from '../cluster/simulation/library/simulator-process.ts'
 import type { ClusterObserver, StartedCluster } from '../cluster/start-cluster.ts'
 import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
@@ -457,8 +457,7 @@ export class MeasuredRun {
 
   /** Asks all members for their counters, even after an interruption, and warns about members that do not answer. */
   async #readCounters(cluster: Cluster, when: 'began' | 'ended'): Promise<void> {
-    const silent = await cluster.report(REPORT_MS_MAX, NEVER, undefined, REPORT_OVERTIME_MS)
-    this.warnings.push(...silentAgents(silent, when))
+    this.warnings.push(...silentAgents(await cluster.report(REPORT_MS_MAX, NEVER), when))
   }
 
   #onProcessExit(process: MeasuredProcess, note: (text: string) => void): void {

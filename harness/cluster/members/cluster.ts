@@ -65,15 +65,11 @@ export interface Cluster extends AsyncDisposable {
   /** Calls `tick` periodically until the returned function is called. If omitted, the machine's timers apply. */
   every?(periodMs: number, tick: () => void): () => void
 
-  /**
-   * Asks members (by default all) for their probe cycles and counters. Returns those that did not answer in time. A
-   * built-in agent that is not paused gets `overtimeMs` more, because it is silent only for lack of CPU.
-   */
+  /** Asks members (by default all) for their probe cycles and counters. Returns those that did not answer in time. */
   report(
     timeoutMs: number,
     signal: AbortSignal,
     members?: readonly string[],
-    overtimeMs?: number,
   ): Promise<readonly string[]>
   /**
    * Tells a running member to publish an application update, without waiting for it. Returns false if the member is not

@@ -189,11 +189,6 @@ export class LaunchedProcess {
     return this.#command.exit === undefined
   }
 
-  /** Whether it is sure to answer a command once it gets a CPU. */
-  get willAnswer(): boolean {
-    return this.program.isOurs && this.condition === 'running'
-  }
-
   get exit(): Exit | undefined {
     return this.#command.exit
   }

@@ -34,8 +34,6 @@ export type AgentFailure = {
 
 /** How long members may take to answer a request for their counters. */
 export const REPORT_MS_MAX = 2000
-/** How much longer a built-in agent may take when a result depends on its answer. */
-export const REPORT_OVERTIME_MS = 10_000
 /** A member that prints `counters` events need not answer `report`, so it is awaited only briefly. */
 const COUNTERS_MS_MAX = 100
 /** The agents of one process join one after the other, so the join deadline grows with their number. */
@@ -192,7 +190,6 @@ export class ProcessCluster implements Cluster {
     timeoutMs: number,
     signal: AbortSignal,
     members = this.running,
-    overtimeMs = 0,
   ): Promise<readonly string[]> {
     const askedAtNs = this.nowNs()
     // Whether to ask the member for counters. Other implementations may have none, so they must report some first.
@@ -205,21 +202,15 @@ export class ProcessCluster implements Cluster {
       [...reporting, ...counting].map((member) => this.#slot(member).process),
     )
     for (const launched of processesToAsk) launched.send({ command: 'report' })
-    const isAwaited = (member: string) =>
-      isRunning(this.#slot(member)) && (this.#reportedAtNs.get(member) ?? 0) < askedAtNs
     const haveAllReported = () => {
       for (const member of silent) {
-        if (isAwaited(member)) return false
+        const hasStopped = !isRunning(this.#slot(member))
+        if (!hasStopped && (this.#reportedAtNs.get(member) ?? 0) < askedAtNs) return false
         silent.delete(member)
       }
       return true
     }
     await this.until(haveAllReported, timeoutMs, signal)
-    const late = [...silent].filter((member) => this.#slot(member).process.willAnswer)
-    if (overtimeMs > 0 && late.length > 0) {
-      await this.until(() => !late.some(isAwaited), overtimeMs, signal)
-      for (const member of late) if (!isAwaited(member)) silent.delete(member)
-    }
     const hasCounted = (member: string) => (this.#countersAtNs.get(member) ?? 0) >= askedAtNs
     await this.until(() => counting.every(hasCounted), Math.min(timeoutMs, COUNTERS_MS_MAX), signal)
     await this.#options.packetObserver?.catchUp()

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
-import { REPORT_MS_MAX, REPORT_OVERTIME_MS } from '../../cluster/processes/process-cluster.ts'
+import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
@@ -64,8 +64,7 @@ export class StartedMember implements AsyncDisposable {
         if (event.event === 'stats' && event.timeNs >= askedAtNs) answer.resolve(event)
       },
     })
-    const timeoutMs = REPORT_MS_MAX + (this.process.willAnswer ? REPORT_OVERTIME_MS : 0)
-    using _timer = setTimeout(() => answer.resolve(undefined), timeoutMs)
+    using _timer = setTimeout(() => answer.resolve(undefined), REPORT_MS_MAX)
     void this.process.finished.then(() => answer.resolve(undefined))
     this.process.send({ command: 'report' })
     return await answer.promise.finally(stopListening)

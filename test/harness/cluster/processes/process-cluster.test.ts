@@ -164,14 +164,6 @@ describe('a cluster', () => {
     assert.deepEqual([...reported].sort(), [...cluster.addresses].sort())
   })
 
-  test('waits beyond the timeout for the report of an agent, unless it is paused', async () => {
-    await using cluster = await ProcessCluster.start(options(), NOBODY)
-    assert.ok(await converge(cluster))
-    const [, paused = ''] = cluster.addresses
-    cluster.pause(paused)
-    assert.deepEqual(await cluster.report(0, never, undefined, PATIENCE_MS), [paused])
-  })
-
   test('leaves no process behind', async () => {
     let pids: number[] = []
     {
