@@ -2,7 +2,7 @@
  * For each built-in adapter: forms a cluster, crashes a member under load if it can publish, and checks the record; then runs the four main commands
  * and prints a table of their results. An adapter whose packages are unavailable is skipped. Any other problem is a
  * failure, and so is running nothing. With --missing, it only prints the names of the adapters whose programs are not
- * installed.
+ * installed. With --build, it only builds them.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
@@ -30,7 +30,7 @@ const CLUSTERS_AT_ONCE = 5
 /** These commands also wait, and unlike the crashes they assert nothing that a busy machine could change. */
 const COMMANDS_AT_ONCE = 7
 /** A profile can take dozens of members. */
-const PROFILES_AT_ONCE = 2
+const PROFILES_AT_ONCE = 3
 /** A bare name would select an installed copy of these, which `npm run test:full` covers. */
 const PINNED: readonly Library[] = [memberlist, serf]
 
@@ -52,7 +52,7 @@ type Target = {
 type Attempt = readonly [string, () => Promise<string>]
 
 const { values, positionals } = parseArgs({
-  options: { missing: { type: 'boolean' } },
+  options: { missing: { type: 'boolean' }, build: { type: 'boolean' } },
   allowPositionals: true,
 })
 const chosen = KNOWN.filter(({ name }) => positionals.length === 0 || positionals.includes(name))
@@ -61,6 +61,8 @@ const counts = { passed: 0, failed: 0, skipped: 0 }
 if (values.missing) {
   const reasons = await Promise.all(chosen.map(whyUnavailable))
   console.log(chosen.flatMap(({ name }, index) => (reasons[index] ? name : [])).join(' '))
+} else if (values.build) {
+  await inParallel(chosen, BUILDS_AT_ONCE, async (one) => void (await prepare(one)))
 } else {
   for (const name of positionals) {
     if (!chosen.some((one) => one.name === name)) report('failed', name, 'no such adapter')

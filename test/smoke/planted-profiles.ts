@@ -14,8 +14,8 @@ import {
 } from '../support/profiled-members.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-/** A profile can take dozens of members. */
-const PROFILES_AT_ONCE = 2
+/** Their members are frugal, so the profiles mostly wait. */
+const PROFILES_AT_ONCE = 4
 
 const wanted = process.argv.slice(2)
 const counts = { passed: 0, failed: 0, skipped: 0 }

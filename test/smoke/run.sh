@@ -3,7 +3,7 @@
 # Without arguments it also profiles members in four languages, and diagnoses pods through a real Kubernetes API server.
 #   test/smoke/run.sh            all adapters
 #   test/smoke/run.sh foca serf  only these
-#   test/smoke/run.sh --download only fetch the missing conda-forge packages, which no other test can see
+#   test/smoke/run.sh --prepare  only fetch the missing conda-forge packages and build the adapters, which no other test uses
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -57,7 +57,7 @@ fi
 
 missing=$("$NODE" test/smoke/main.ts --missing)
 
-if [[ ${1:-} == --download ]]; then
+if [[ ${1:-} == --prepare ]]; then
   # The test itself tries again, and reports what is still missing.
   for entry in "${PACKAGES[@]}"; do
     IFS='|' read -r name conda _ <<<"$entry"
@@ -65,6 +65,7 @@ if [[ ${1:-} == --download ]]; then
     if is_missing "$name"; then install_from_conda $conda || true; fi
   done
   has kube-apiserver || install_from_conda "${KUBERNETES[@]}" || true
+  "$NODE" test/smoke/main.ts --build || true
   exit 0
 fi
 
