@@ -91,12 +91,12 @@ function paceText(perS: number): string {
 }
 
 /** Whole seconds, like the samples that it comes from. It says so if it is a lower bound. */
-export function backlogText(peers: PeersRecord): string {
+export function backlogText(peers: PeersRecord, atLeast = 'at least'): string {
   const { backlogS, changedAtS, samples } = peers
   if (typeof backlogS === 'number')
-    return `${isBacklogShortened(peers) ? 'at least ' : ''}${formatDurationShort(Math.round(backlogS))}`
+    return `${isBacklogShortened(peers) ? `${atLeast} ` : ''}${formatDurationShort(Math.round(backlogS))}`
   const { atS = 0, queuedS = 0 } = samples.at(-1) ?? {}
-  return `at least ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
+  return `${atLeast} ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
 }
 
 function backlogWarnings(peers: PeersRecord): Warning[] {

@@ -121,7 +121,7 @@ function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
   const note = isBacklogShortened(peers)
     ? `an estimated ${withJoiners} until the joiners have gossiped their member lists`
     : 'from the last change until gossip was at rest'
-  return numberOf('Backlog', backlogText(peers), note)
+  return numberOf('Backlog', backlogText(peers, '≥'), note)
 }
 
 function ackNumber({ count, p50, p99, max, late, unanswered, slowest }: Acks): HeadlineNumber {
