@@ -73,6 +73,13 @@ export function readThreads(
   })
 }
 
+/** Whether one of its threads is running, or waits for a CPU or a disk. */
+export function isRunnable(pid: number): boolean {
+  return readThreads(pid).some(({ tid }) =>
+    /[RD]/.test(statFields(`/proc/${pid}/task/${tid}/stat`)[0] ?? ''),
+  )
+}
+
 /** The current descendants of a process. */
 export function descendantsOf(pid: number): ProcessInfo[] {
   return readThreads(pid).flatMap(({ tid }) => {

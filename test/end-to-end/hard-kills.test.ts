@@ -9,7 +9,7 @@ import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../agent/index.ts'
 import { findProgram, startCommand } from '../../harness/machine/command.ts'
-import { namesIn, statFields } from '../../harness/machine/process-info.ts'
+import { isRunnable } from '../../harness/machine/process-info.ts'
 import { startChatting } from '../support/chatting-process.ts'
 import { ENTRY } from '../support/cli.ts'
 import { processesWith } from '../support/processes-with.ts'
@@ -80,7 +80,7 @@ test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
     const isOver = () => processesWith(mark).size === 0 && isFree(watched.pid)
     let asleepMs = 0
     while (!isOver() && asleepMs < ASLEEP_MS_MAX && performance.now() - killedAtMs < HANG_MS) {
-      if (![...processesWith(mark).keys(), tracerOf(watched.pid)].some(isAtWork))
+      if (![...processesWith(mark).keys(), tracerOf(watched.pid)].some(isRunnable))
         asleepMs += POLL_MS
       await sleep(POLL_MS)
     }
@@ -94,12 +94,6 @@ test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
   )
   assert.ok(interrupted > 0)
 })
-
-/** Whether one of its threads is running, or waits for a CPU or the disk. */
-function isAtWork(pid: number): boolean {
-  const tasks = `/proc/${pid}/task`
-  return namesIn(tasks).some((id) => /^[RD]$/.test(statFields(`${tasks}/${id}/stat`)[0] ?? ''))
-}
 
 /** 0 if there is none. */
 function tracerOf(pid: number): number {

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -11,7 +10,7 @@ import { configFrom } from '../../agent/index.ts'
 import { parseRunRecord } from '../../analysis/index.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
 import { UserError } from '../../harness/machine/errors.ts'
-import { descendantsOf, readThreads } from '../../harness/machine/process-info.ts'
+import { descendantsOf, isRunnable } from '../../harness/machine/process-info.ts'
 import { resolveRun } from '../../harness/records/store/store.ts'
 import { cli } from '../support/cli.ts'
 import { PRIVILEGE_STAYS, WITHOUT_PRIVILEGE } from '../support/realtime.ts'
@@ -22,17 +21,6 @@ const GONE_MS_MAX = 2000
 /** Ends the wait for a process that never sleeps. */
 const HANG_MS = 15_000
 const POLL_MS = 10
-
-/** Whether one of its threads runs, or waits for a CPU or a disk. */
-function isBusy(pid: number): boolean {
-  return readThreads(pid).some(({ tid }) => {
-    try {
-      return /^State:\s+[RD]/m.test(readFileSync(`/proc/${pid}/task/${tid}/status`, 'utf8'))
-    } catch {
-      return false
-    }
-  })
-}
 
 test('all agents, even stopped ones, exit within two seconds after the harness is killed', async () => {
   await using base = await temporaryFolder()
@@ -57,7 +45,7 @@ test('all agents, even stopped ones, exit within two seconds after the harness i
   const deadlineMs = performance.now() + HANG_MS
   const isOver = () => pids.every(isGone) || performance.now() > deadlineMs
   for (let idleMs = 0; idleMs < GONE_MS_MAX && !isOver(); await sleep(POLL_MS)) {
-    if (!family.some(isBusy)) idleMs += POLL_MS
+    if (!family.some(isRunnable)) idleMs += POLL_MS
   }
   assert.deepEqual(
     pids.filter((pid) => !isGone(pid)),

@@ -7,9 +7,10 @@
  */
 import type { Peers, ScriptStatus } from '../../cluster/members/peers.ts'
 import { UserError } from '../../machine/errors.ts'
+import { isRunnable } from '../../machine/process-info.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { WorkUndone } from './measured-phase.ts'
-import { type Activity, isRunnable, type Meter } from './meter.ts'
+import type { Activity, Meter } from './meter.ts'
 
 type Look = Activity & {
   readonly atMs: number

@@ -5,7 +5,7 @@ import { ownWork } from '../../../analysis/metrics/cost/own-work.ts'
 import type { CostValues } from '../../../analysis/records/cost.ts'
 import type { CostCommand, LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { type NetworkCounters, readNetworkCounters } from '../../machine/network-counters.ts'
-import { namesIn, readThreads, statFields } from '../../machine/process-info.ts'
+import { isRunnable, namesIn } from '../../machine/process-info.ts'
 import { readTreeUsage } from '../../machine/process-sampler.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { readSchedules, type Schedule } from '../../machine/thread-times.ts'
@@ -233,10 +233,4 @@ function increase(
 ): CostValues {
   const [from, to] = [before?.[name], after?.[name]]
   return from === undefined || to === undefined ? {} : { [name]: to - from }
-}
-
-export function isRunnable(pid: number): boolean {
-  return readThreads(pid).some(({ tid }) =>
-    /[RD]/.test(statFields(`/proc/${pid}/task/${tid}/stat`)[0] ?? ''),
-  )
 }
