@@ -43,9 +43,14 @@ export abstract class CaptureCommand extends ScenarioCommand {
       display.note('Stopping and saving the capture. Press Ctrl-C again to exit immediately.'),
     )
     const recording = record(interruption.signal, display)
-    const { record: captureRecord, folders } = await recording.finally(() => display.close())
+    const {
+      record: captureRecord,
+      folders,
+      writeFailure,
+    } = await recording.finally(() => display.close())
     const files = filesOfCapture(captureRecord, folders)
     await this.show(captureDocument(captureRecord), files)
+    if (writeFailure !== undefined) throw writeFailure
     if (captureRecord.warnings.some(({ code }) => code === 'scenario-failed')) process.exitCode = 1
     if (captureRecord.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
     if (open) await this.openPage(pageIn(files, captureRecord.id))

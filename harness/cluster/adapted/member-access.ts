@@ -16,6 +16,8 @@ let relaysStarted = 0
 /** Starts a process on the member's host. */
 type Start = (command: readonly string[]) => Promise<MemberProcess>
 
+type Headers = Readonly<Record<string, string>>
+
 export class MemberAccess implements AsyncDisposable {
   readonly member: RunningMember
   readonly #start: Start
@@ -39,8 +41,13 @@ export class MemberAccess implements AsyncDisposable {
   }
 
   /** Like the member's `get`, for binary data. */
-  download(target: number | string, path: string, signal: AbortSignal): Promise<Buffer> {
-    return this.#requestVia(target, (socket) => httpGet(socket, path, signal))
+  download(
+    target: number | string,
+    path: string,
+    signal: AbortSignal,
+    headers: Headers = {},
+  ): Promise<Buffer> {
+    return this.#requestVia(target, (socket) => httpGet(socket, path, signal, headers))
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -92,9 +99,14 @@ export class MemberAccess implements AsyncDisposable {
   }
 }
 
-async function httpGet(socketPath: string, path: string, signal: AbortSignal): Promise<Buffer> {
+async function httpGet(
+  socketPath: string,
+  path: string,
+  signal: AbortSignal,
+  headers: Headers,
+): Promise<Buffer> {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get({ socketPath, path, signal }, resolve).on('error', reject)
+    get({ socketPath, path, signal, headers }, resolve).on('error', reject)
   })
   const body = await buffer(response)
   const { statusCode = 0 } = response

@@ -48,6 +48,8 @@ export type CaptureOptions = {
 export type Captured<R extends CaptureRecord = CaptureRecord> = {
   readonly record: R
   readonly folders: RunFolders
+  /** Set if the record or its raw data could not be written. The summary is still printed, and this error after it. */
+  readonly writeFailure?: UserError | undefined
 }
 
 const WARM_UP_MS = 2000
@@ -85,10 +87,11 @@ export async function recordCapture<R extends CaptureRecord>(
     })
     // The members have stopped only now, if the tool's pages needed them.
     const record = { ...(await buildRecord(capturing)), ...capturing.head }
-    await writeCapture(folders, record)
-    return { record, folders }
-  } catch (error) {
     // `swimbench report` would mistake a folder without a record for an unfinished run.
+    if (!(await capturing.save(() => writeCapture(folders, record))))
+      await removeFolder(folders.results)
+    return { record, folders, writeFailure: capturing.writeFailure }
+  } catch (error) {
     await removeFolder(folders.results)
     if (capturing.hasRawData) await abandonRun(folders)
     else await removeFolder(folders.traces)
@@ -115,6 +118,8 @@ export type Overtime = { readonly msMax: number; isEnough(): boolean }
 export class Capturing {
   readonly folders: RunFolders
   hasAttached = false
+  /** The first failure of `save`. */
+  writeFailure: UserError | undefined
   /** The period from when the tool finished attaching until it was told to stop. */
   window: TimeWindow = { fromNs: 0, toNs: 0 }
   readonly #header: RecordHeader
@@ -139,7 +144,6 @@ export class Capturing {
     this.#outputPath = join(folders.traces, OUTPUT_FILE)
   }
 
-  /** Whether the raw data is worth keeping after a failure. */
   /** The fields that every record has, with the members' conduct. That is complete once the target is disposed of. */
   get head(): RecordHeader & Pick<CaptureRecord, 'exits' | 'crashes' | 'violations'> {
     const { exits: all = [], crashes, violations } = this.#target?.conduct() ?? {}
@@ -153,6 +157,19 @@ export class Capturing {
     }
   }
 
+  /** Writes a part of the finished capture, and returns whether that worked. A full disk must not cost the summary. */
+  async save(write: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await write()
+      return true
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error
+      this.writeFailure ??= error
+      return false
+    }
+  }
+
+  /** Whether the raw data is worth keeping after a failure. */
   get hasRawData(): boolean {
     return this.hasAttached || this.#hasFailedStart || this.#exits.length > 0
   }

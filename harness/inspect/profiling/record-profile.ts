@@ -178,7 +178,7 @@ async function storeProfiles(
   assess?: (views: readonly ProfileView[]) => { periodS: number; warnings: Warning[] },
 ): Promise<ProfileRecord> {
   const profiles = seen.profiles.map((one) => ({ ...one, title }))
-  await writeProfile(capture.folders.traces, title, { ...seen, profiles })
+  await capture.save(() => writeProfile(capture.folders.traces, title, { ...seen, profiles }))
   const displayedProfiles = profiles.map((one) =>
     showsAllThreads(one) ? mergeThreadPools(one) : one,
   )

@@ -1,22 +1,34 @@
 /** Stores a profile as the profiler wrote it, and in the formats that other tools read. */
+import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { foldedStacks } from '../../../analysis/readers/profiles/folded.ts'
 import { encodePprof } from '../../../analysis/readers/profiles/pprof.ts'
 import { speedscopeJson } from '../../../analysis/readers/profiles/speedscope.ts'
-import { writeWhole } from '../../machine/files/write.ts'
-import type { Profiled } from './backend.ts'
+import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
+import type { Profiled, RawData } from './backend.ts'
 
+/** If a file cannot be written, the earlier ones are removed, which leaves room on a full disk for the record. */
 export async function writeProfile(
   traces: string,
   title: string,
   { profiles, raw }: Pick<Profiled, 'profiles' | 'raw'>,
 ): Promise<void> {
-  for (const { name, content } of raw) await writeWhole(traces, name, content)
-  for (const profile of profiles) {
-    await writeWhole(traces, foldedName(profile.kind), foldedStacks(profile))
-    await writeWhole(traces, `${profile.kind}.pb.gz`, gzipSync(encodePprof(profile)))
+  const written: string[] = []
+  const write = async (name: string, content: RawData['content']): Promise<void> => {
+    await writeWhole(traces, name, content)
+    written.push(join(traces, name))
   }
-  await writeWhole(traces, 'profile.speedscope.json', speedscopeJson(title, profiles))
+  try {
+    for (const { name, content } of raw) await write(name, content)
+    for (const profile of profiles) {
+      await write(foldedName(profile.kind), foldedStacks(profile))
+      await write(`${profile.kind}.pb.gz`, gzipSync(encodePprof(profile)))
+    }
+    await write('profile.speedscope.json', speedscopeJson(title, profiles))
+  } catch (error) {
+    await removeLeftovers(written)
+    throw error
+  }
 }
 
 /** The name of the file with a profile's folded stacks, which `stored-profile.ts` reads back. */

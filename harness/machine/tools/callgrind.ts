@@ -137,22 +137,29 @@ export class Callgrind {
     return traced
   }
 
-  async #send(pid: number, command: readonly string[]): Promise<void> {
-    const options = [`--vgdb-prefix=${join(this.#folder, 'vgdb')}`, `--pid=${pid}`]
-    // By default, vgdb waits 100 ms before it interrupts a process that is blocked in a system call.
-    const args = [...options, '--max-invoke-ms=5', ...command]
-    // vgdb derives the names of the pipes from its own environment, and the member's may differ.
-    const pipe = new RegExp(`^vgdb-from-vgdb-to-${pid}-by-(.*?)-on-(.*)$`)
-    const [, LOGNAME, HOST] =
-      readdirSync(this.#folder)
-        .map((name) => pipe.exec(name))
-        .find(Boolean) ?? []
-    const environment = LOGNAME === undefined || HOST === undefined ? {} : { LOGNAME, HOST }
-    const { exit, stderr } = await runCommand('vgdb', args, {
-      timeoutMs: COMMAND_MS_MAX,
-      environment,
-    })
-    if (exit.code === 0) return
-    throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
+  #send(pid: number, command: readonly string[]): Promise<void> {
+    return sendToValgrind(this.#folder, pid, command)
   }
+}
+
+/** Sends a monitor command to the Valgrind that was started with `--vgdb-prefix=FOLDER/vgdb`. */
+export async function sendToValgrind(
+  folder: string,
+  pid: number,
+  command: readonly string[],
+  { timeoutMs = COMMAND_MS_MAX, bound = false } = {},
+): Promise<void> {
+  const options = [`--vgdb-prefix=${join(folder, 'vgdb')}`, `--pid=${pid}`]
+  // By default, vgdb waits 100 ms before it interrupts a process that is blocked in a system call.
+  const args = [...options, '--max-invoke-ms=5', ...command]
+  // vgdb derives the names of the pipes from its own environment, and the member's may differ.
+  const pipe = new RegExp(`^vgdb-from-vgdb-to-${pid}-by-(.*?)-on-(.*)$`)
+  const [, LOGNAME, HOST] =
+    readdirSync(folder)
+      .map((name) => pipe.exec(name))
+      .find(Boolean) ?? []
+  const environment = LOGNAME === undefined || HOST === undefined ? {} : { LOGNAME, HOST }
+  const { exit, stderr } = await runCommand('vgdb', args, { timeoutMs, environment, bound })
+  if (exit.code === 0) return
+  throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
 }

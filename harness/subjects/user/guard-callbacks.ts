@@ -15,6 +15,8 @@ const LIMITS: Limits = { callMs: 10_000, prepareMs: 600_000 }
 const PREPARE_NOTE_MS = 5000
 /** Matches the text that a template literal produces for a misspelt field, such as `--bind=undefined`. */
 const UNDEFINED_VALUE = /^(?:\S*[=:])?undefined(?:$|[:/])/
+const PPROF_PLACE = /^\/|^http:\/\//
+const PPROF_EXPECTED = 'expected a port, the absolute path of a Unix socket, or an http:// URL'
 
 const text = z
   .string({
@@ -51,9 +53,12 @@ const RESULTS = {
       (files) => Object.keys(files).every((name) => !/^\/|^$|(?:^|\/)\.\.(?:\/|$)/.test(name)),
       'file names must stay inside the data folder',
     ),
-  pprof: z.union([z.number().int().min(0).max(65_535), z.string().startsWith('/')], {
-    error: 'expected a port, or the absolute path of a Unix socket',
-  }),
+  pprof: z.union(
+    [z.number().int().min(0).max(65_535), z.string().regex(PPROF_PLACE, PPROF_EXPECTED)],
+    {
+      error: PPROF_EXPECTED,
+    },
+  ),
   configure: protocol,
   decoder: z.object({ datagram: callback }),
   predictDetection: fields({ minMs: duration, maxMs: duration }).refine(

@@ -12,6 +12,15 @@ export interface Connection {
 
 export type Receive = (message: string) => void
 
+/** The command that closes the inspector. Node before 22.3 has `require` here, and no `getBuiltinModule`. */
+export const CLOSE_COMMAND = {
+  method: 'Runtime.evaluate',
+  params: {
+    expression: `(process.getBuiltinModule?.('node:inspector') ?? require('node:inspector')).close()`,
+    includeCommandLineAPI: true,
+  },
+} as const
+
 const ANSWER_MS_MAX = 10_000
 
 /** `address` is the `host:port` on which the inspector listens. */

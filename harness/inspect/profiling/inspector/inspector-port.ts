@@ -13,6 +13,8 @@ import { connectThroughRelay, isInOtherNetwork, requireEnterable } from './relay
 export type InspectorPort = {
   /** The inspector was already open, so it must stay open afterwards. */
   readonly wasOpen: boolean
+  /** It was open although the process has no `--inspect` option, as after a signal from a tool that did not close it. */
+  readonly wasLeftOpen: boolean
   connect(receive: Receive, signal: AbortSignal): Promise<Connection>
   /** Waits until the inspector is closed. Returns false on timeout. */
   closed(): Promise<boolean>
@@ -27,13 +29,24 @@ const POLL_MS = 10
 const USE_PERF = 'Use --backend perf, which does not need the inspector.'
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
-export async function openInspector(pid: number, signal: AbortSignal): Promise<InspectorPort> {
-  const { inspectorPort, opensOnSignal } = requireNode(pid)
+/** `isOurs`: swimbench started the process, which therefore ends with it. */
+export type InspectedProcess = { readonly pid: number; readonly isOurs: boolean }
+
+export async function openInspector(
+  { pid, isOurs }: InspectedProcess,
+  signal: AbortSignal,
+): Promise<InspectorPort> {
+  const { inspectorPort, opensOnSignal, opensAtStart } = requireNode(pid)
   // This is checked before the signal, because an inspector that cannot be reached cannot be closed either.
   if (isInOtherNetwork(pid)) await requireEnterable(pid)
   const socketsBefore = await listeningSockets(pid)
   const existingSocket = socketsBefore.find(({ port }) => port === inspectorPort)
-  if (existingSocket !== undefined) return portAt(pid, existingSocket, true)
+  if (existingSocket !== undefined)
+    return {
+      ...portAt(pid, existingSocket, false),
+      wasOpen: true,
+      wasLeftOpen: !isOurs && !opensAtStart,
+    }
   if (!opensOnSignal) {
     throw new UserError(`process ${pid} does not open its inspector on a signal`, {
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
@@ -46,7 +59,7 @@ export async function openInspector(pid: number, signal: AbortSignal): Promise<I
   for (let isLate = false; !isLate; ) {
     isLate = performance.now() >= deadlineMs
     const newSocket = (await listeningSockets(pid)).find(({ inode }) => !inodesBefore.has(inode))
-    if (newSocket !== undefined) return portAt(pid, newSocket, false)
+    if (newSocket !== undefined) return portAt(pid, newSocket, !isOurs)
     await sleep(POLL_MS, undefined, { signal })
   }
   throw await openFailure(pid, inspectorPort)
@@ -57,11 +70,13 @@ async function listeningSockets(pid: number): Promise<BoundSocket[]> {
   return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
 }
 
-function portAt(pid: number, { host, port, inode }: BoundSocket, wasOpen: boolean): InspectorPort {
+/** `closes`: the inspector must be closed even if this process is killed. */
+function portAt(pid: number, { host, port, inode }: BoundSocket, closes: boolean): InspectorPort {
   const address = addressOf({ host: isWildcard(host) ? '127.0.0.1' : host, port })
   return {
-    wasOpen,
-    connect: (receive, signal) => connect(pid, address, receive, signal),
+    wasOpen: false,
+    wasLeftOpen: false,
+    connect: (receive, signal) => connect(pid, { address, closes }, receive, signal),
     async closed() {
       const deadlineMs = performance.now() + CLOSE_MS_MAX
       const isOpen = async () =>
@@ -77,13 +92,13 @@ function portAt(pid: number, { host, port, inode }: BoundSocket, wasOpen: boolea
 
 async function connect(
   pid: number,
-  address: string,
+  { address, closes }: { readonly address: string; readonly closes: boolean },
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
   try {
-    return isInOtherNetwork(pid)
-      ? await connectThroughRelay(pid, address, receive, signal)
+    return closes || isInOtherNetwork(pid)
+      ? await connectThroughRelay(pid, { address, closes }, receive, signal)
       : await connectDirectly(address, receive, signal)
   } catch (error) {
     signal.throwIfAborted()

@@ -3,11 +3,9 @@ import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { messageOf } from '../../../machine/errors.ts'
 import { isRunning, readProcess } from '../../../machine/process-info.ts'
 import { onlyOnce } from '../../../machine/wait.ts'
+import { CLOSE_COMMAND } from './connection.ts'
 import { type InspectedThread, InspectorClient } from './inspector-client.ts'
-import { type InspectorPort, openInspector } from './inspector-port.ts'
-
-/** Node before 22.3 has `require` here, and no `getBuiltinModule`. */
-const CLOSE_EXPRESSION = `(process.getBuiltinModule?.('node:inspector') ?? require('node:inspector')).close()`
+import { type InspectedProcess, type InspectorPort, openInspector } from './inspector-port.ts'
 
 export class InspectorSession implements AsyncDisposable {
   /** The main thread, and the workers that are running. */
@@ -22,8 +20,8 @@ export class InspectorSession implements AsyncDisposable {
   #client: InspectorClient | undefined
   #isEnding = false
 
-  static async open(pid: number, signal: AbortSignal): Promise<InspectorSession> {
-    const session = new InspectorSession(pid, await openInspector(pid, signal))
+  static async open(inspected: InspectedProcess, signal: AbortSignal): Promise<InspectorSession> {
+    const session = new InspectorSession(inspected.pid, await openInspector(inspected, signal))
     try {
       await session.#connect(signal)
       return session
@@ -85,12 +83,10 @@ export class InspectorSession implements AsyncDisposable {
         const disabled = [...this.threads].map((thread) => thread.call('Profiler.disable'))
         await Promise.allSettled(disabled)
         await client.close()
-        return []
+        const message = `the inspector of process ${this.#pid} was open before the capture, without an --inspect option, and stays open`
+        return this.#port.wasLeftOpen && !this.#isEnding ? [{ ...stillOpenWarning, message }] : []
       }
-      const closing = client.main.call('Runtime.evaluate', {
-        expression: CLOSE_EXPRESSION,
-        includeCommandLineAPI: true,
-      })
+      const closing = client.main.call(CLOSE_COMMAND.method, CLOSE_COMMAND.params)
       // The inspector may close the connection before it has answered.
       await Promise.race([client.closed, closing.catch(() => {})])
       await client.close()

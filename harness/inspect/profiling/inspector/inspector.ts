@@ -37,7 +37,7 @@ export const inspector: Backend = {
 
   async watch(target, options) {
     const { signal } = options
-    const session = await InspectorSession.open(target.pid, signal)
+    const session = await InspectorSession.open(target, signal)
     const watch = new InspectorWatch(target, session, options)
     try {
       await watch.start(signal)

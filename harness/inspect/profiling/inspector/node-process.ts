@@ -12,6 +12,8 @@ export type NodeProcess = {
   readonly inspectorPort: number
   /** It handles SIGUSR1, so the signal opens its inspector and does not end it. */
   readonly opensOnSignal: boolean
+  /** It has an option that opens its inspector. */
+  readonly opensAtStart: boolean
 }
 
 const DEFAULT_PORT = 9229
@@ -40,15 +42,12 @@ export function requireNode(pid: number): NodeProcess {
     })
   }
   const handledSignals = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
-  return {
-    inspectorPort: inspectorPortOf(pid),
-    opensOnSignal: (handledSignals & SIGUSR1_BIT) !== 0n,
-  }
-}
-
-function inspectorPortOf(pid: number): number {
   const nodeOptions = readVariable(pid, 'NODE_OPTIONS')?.split(/\s+/) ?? []
   const options = [...nodeOptions, ...readCommandLine(pid)]
   const port = options.map((option) => PORT_OPTION.exec(option)?.[1]).findLast(Boolean)
-  return port === undefined ? DEFAULT_PORT : Number(port)
+  return {
+    inspectorPort: port === undefined ? DEFAULT_PORT : Number(port),
+    opensOnSignal: (handledSignals & SIGUSR1_BIT) !== 0n,
+    opensAtStart: options.some((option) => /^--inspect(?:-brk|-wait)?(?:=|$)/.test(option)),
+  }
 }

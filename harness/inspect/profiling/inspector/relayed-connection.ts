@@ -1,7 +1,8 @@
 /**
  * A connection to the inspector of a Node process in another network namespace, such as a member of our virtual network.
  * Without root, only a process with one thread may enter a namespace, so a relay is started there. It is reached
- * through pipes, and opens no further port.
+ * through pipes, and opens no further port. A user's process gets a relay too, because that outlives a swimbench that
+ * is killed, and then closes the inspector.
  */
 import { readlinkSync } from 'node:fs'
 import { extname } from 'node:path'
@@ -32,15 +33,19 @@ export async function requireEnterable(pid: number): Promise<void> {
 
 export async function connectThroughRelay(
   pid: number,
-  address: string,
+  { address, closes }: { readonly address: string; readonly closes: boolean },
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const { file, args } = besideProcess(pid, [process.execPath, RELAY, address])
+  const words = [RELAY, address, ...(closes ? ['--closes'] : [])]
+  const { file, args } = isInOtherNetwork(pid)
+    ? besideProcess(pid, [process.execPath, ...words])
+    : { file: process.execPath, args: words }
   const relay = await startCommand(file, args, {
     stdin: 'pipe',
     // After Ctrl-C, the profile is still fetched through the relay.
     bound: true,
+    outlives: closes,
     // The user's options are meant for members. With --inspect, the relay would compete for the port.
     environment: { NODE_OPTIONS: '' },
   })
@@ -59,7 +64,7 @@ export async function connectThroughRelay(
   return {
     send: (message) => void relay.write(`${message}\n`),
     close() {
-      relay.stdin?.end()
+      relay.stdin?.end('\n')
       void relay.endWithin(CLOSE_MS_MAX)
     },
     closed: forward(),

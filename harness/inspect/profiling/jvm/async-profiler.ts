@@ -10,6 +10,7 @@ import { findProgram } from '../../../machine/command.ts'
 import { installCommand } from '../../../machine/doctor/tools.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
+import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { refuse } from '../../../machine/option.ts'
 import { readText } from '../../../machine/process-info.ts'
 import { unavailable } from '../../../machine/tools/tool.ts'
@@ -70,6 +71,7 @@ export const asyncProfiler: Backend = {
         const durationS = (performance.now() - startedMs) / 1000
         const fileOf = (pid: number) => join(folder, `${pid}.txt`)
         await stopAll((pid) => `stop,collapsed,threads,ann,lib,dot,file=${fileOf(pid)}`)
+        await refuseFullDisk(join(folder, 'profile'))
         const stacks = pids.map((pid) => readText(fileOf(pid))).join('')
         const pidsWithoutSamples = pids.filter((pid) => !existsSync(fileOf(pid)))
         return {

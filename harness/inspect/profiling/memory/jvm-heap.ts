@@ -5,6 +5,7 @@ import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { readText } from '../../../machine/files/read.ts'
+import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { requireAvailable } from '../../../machine/tools/tool.ts'
 import { asyncProfiler, sendCommand } from '../jvm/async-profiler.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
@@ -67,6 +68,7 @@ async function readJvm(
   const dump = async (action: 'dump' | 'stop', counter: 'total' | 'samples'): Promise<string> => {
     const path = join(scratch, 'stacks.txt')
     await sendCommand(pid, `${action},collapsed,${counter},ann,dot,file=${path}`)
+    await refuseFullDisk(path)
     return await readText(path)
   }
   const allocations = parseJvmAllocations({ bytes: await dump('dump', 'total') })

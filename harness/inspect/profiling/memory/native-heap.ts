@@ -12,11 +12,11 @@ import {
 } from '../../../../analysis/readers/profiles/memory-tree.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
-import { runCommand } from '../../../machine/command.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { UserError } from '../../../machine/errors.ts'
+import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { readText } from '../../../machine/process-info.ts'
-import { callgrindAvailability } from '../../../machine/tools/callgrind.ts'
+import { callgrindAvailability, sendToValgrind } from '../../../machine/tools/callgrind.ts'
 import { requireAvailable } from '../../../machine/tools/tool.ts'
 import { demangled, inlinedFunctions } from '../symbols/binutils.ts'
 import { ElfFile } from '../symbols/elf-file.ts'
@@ -67,13 +67,9 @@ async function readValgrind(
 ): Promise<MemoryProfiled> {
   // The extension selects Massif's format, which has whole stacks.
   const path = join(scratch, 'memory.ms')
-  const args = [`--vgdb-prefix=${join(scratch, 'vgdb')}`, `--pid=${pid}`, 'xtmemory', path]
-  const { exit, stderr } = await runCommand('vgdb', args, {
-    timeoutMs: COMMAND_MS_MAX,
-    bound: true,
-  })
-  if (exit.code !== 0)
-    throw new UserError(`vgdb could not reach Valgrind (${stderr.trim().split('\n').at(-1)})`)
+  await sendToValgrind(scratch, pid, ['xtmemory', path], { timeoutMs: COMMAND_MS_MAX, bound: true })
+  // Valgrind reports no error if it could write only a part of the file.
+  await refuseFullDisk(path)
   const mappings = codeMappings(pid)
   const stacks = parseMemoryTree(await readFile(path, 'utf8'))
   if (isLast && stacks.length === 0)

@@ -43,7 +43,7 @@ export function nodeProfiler(): MemoryProfiler {
     },
     async watch(target, options) {
       await using resources = new AsyncDisposableStack()
-      const session = resources.use(await InspectorSession.open(target.pid, options.signal))
+      const session = resources.use(await InspectorSession.open(target, options.signal))
       const isSampling = await session.main?.call('HeapProfiler.getSamplingProfile').then(
         () => true,
         () => false,

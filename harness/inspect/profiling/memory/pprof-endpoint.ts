@@ -17,6 +17,7 @@ import { isGzip } from '../../../records/syscalls/capture-bytes.ts'
 import type { Adapter } from '../../../subjects/adapter.ts'
 import { GO_PROFILES } from '../../../subjects/memberlist/go-member.ts'
 import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+import { pprofRequest } from './pprof-request.ts'
 import { samplingEnvironment } from './sampling-environment.ts'
 
 /**
@@ -56,10 +57,13 @@ export async function readPprofEndpoint(
   const { access, program } = member
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)])
   try {
-    const named = typeof pprof === 'function' ? pprof(access.member) : pprof
-    const fetch = async (path: string) => {
-      const endpoint = typeof named === 'string' ? named : await listeningPort(member, named)
-      return access.download(endpoint, `/debug/pprof/${path}`, deadline)
+    const { at, pathOf, headers } = pprofRequest(
+      typeof pprof === 'function' ? pprof(access.member) : pprof,
+      access.member.host,
+    )
+    const fetch = async (profile: string) => {
+      const endpoint = typeof at === 'string' ? at : await listeningPort(member, at)
+      return access.download(endpoint, pathOf(profile), deadline, headers)
     }
     const firstHeap = await whenListening(() => fetch('heap?gc=1'), deadline)
     const heap = await fetch('heap?gc=1')
@@ -81,7 +85,7 @@ export async function readPprofEndpoint(
     const reason = deadline.aborted ? `no answer in ${ANSWER_MS_MAX / 1000} s` : messageOf(error)
     throw new UserError(`cannot read the pprof endpoint of ${program.name}: ${reason}`, {
       suggestion:
-        "The adapter's pprof must name the port or Unix socket on which the member serves net/http/pprof. See docs/reference/adapters.md.",
+        "The adapter's pprof must name the port, Unix socket or URL at which the member serves net/http/pprof. See docs/reference/adapters.md.",
       cause: error,
     })
   }

@@ -1,11 +1,12 @@
 /** `flamegraph --memory`: chooses the profiler of a member's runtime, starts the members for it, and lets it watch one. */
-import { basename } from 'node:path'
+import { basename, join } from 'node:path'
 import { formatBytes } from '../../../../analysis/formatting/format.ts'
 import { hasSamples } from '../../../../analysis/readers/profiles/profile.ts'
 import { EXIT_CODES } from '../../../../analysis/records/exit-codes.ts'
 import { nodeIndex } from '../../../cluster/processes/tool-launch.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
+import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { refuse } from '../../../machine/option.ts'
 import { sampleCommand } from '../../../subjects/sample-command.ts'
 import { library as serfLibrary } from '../../../subjects/serf/library.ts'
@@ -46,19 +47,20 @@ export async function profileMemory(
   const profiler = subject
     ? await profilerFor(subject, { ...options, note }, scratch.path)
     : nodeProfiler()
-  const first = await watchWith(profiler, capture, options)
+  const first = await watchWith(profiler, capture, options, scratch.path)
   const { coarser, intervalBytes } = first.seen
   // A second cluster must not hide what went wrong in the first.
   const { exits, crashes, violations } = capture.head
   if (!coarser || first.outcome !== 'complete' || exits || crashes || violations) return first
   note(`The heap is too large for a sample every ${formatBytes(intervalBytes)}. Starting again.`)
-  return await watchWith(coarser, capture, options)
+  return await watchWith(coarser, capture, options, scratch.path)
 }
 
 async function watchWith(
   profiler: MemoryProfiler,
   capture: Capturing,
   options: Options,
+  scratch: string,
 ): Promise<MemoryCapture> {
   const launcher = { name: profiler.name, attaches: true, launch: () => profiler.launch }
   try {
@@ -75,6 +77,8 @@ async function watchWith(
     const warnings = [...target.warnings(), ...watched.seen.warnings]
     return { ...watched, seen: { ...watched.seen, warnings }, profiler, inspected: target }
   } catch (error) {
+    // The profilers fail in many ways if they cannot write their files, and none of them names the cause.
+    await refuseFullDisk(join(scratch, 'profile'))
     const advice = profiler.failureAdvice?.()
     const isFailure = error instanceof UserError && error.exitCode === EXIT_CODES.error
     if (!isFailure || !advice || options.signal.aborted) throw error

@@ -20,7 +20,7 @@ export async function readMemoryProfiles(slot: Slot, signal: AbortSignal): Promi
   if (program.adapted?.adapter.pprof !== undefined)
     return [...(await readPprofEndpoint(slot.process, signal)).profiles]
   if (!isNode(pid)) return []
-  await using session = await InspectorSession.open(pid, signal)
+  await using session = await InspectorSession.open({ pid, isOurs: true }, signal)
   const view = readVariable(pid, PROFILED_VARIABLE) === 'heap' ? 'heap' : 'allocations'
   const { profiles } = await readNodeSamples(session, view)
   return profiles.map((profile) => withSubjectAsOwn(profile, program.name))

@@ -82,6 +82,34 @@ describe('the inspector backend', () => {
     assert.equal(await listening(running.pid), 1)
   })
 
+  test('warns of an inspector that an earlier tool left open', async () => {
+    const [port] = await takePorts('127.0.0.1', 0, 1)
+    const script = `require('node:inspector').open(); ${HOT}; setInterval(spin, 1)`
+    await using running = await startNode(script, [`--inspect-port=${port}`])
+    const { warnings } = await (await watch(running.pid)).stop()
+    assert.deepEqual(
+      warnings.map(({ code }) => code),
+      ['inspector-open'],
+    )
+  })
+
+  test('closes the inspector after swimbench is killed', async () => {
+    await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
+    const module = import.meta.resolve(
+      '../../../../../harness/inspect/profiling/inspector/inspector-session.ts',
+    )
+    await using profiler = await startNode(
+      `const { InspectorSession } = await import('${module}')
+      await InspectorSession.open({ pid: ${running.pid}, isOurs: false }, new AbortController().signal)`,
+      ['--input-type=module'],
+    )
+    assert.equal(await listening(running.pid), 1)
+    profiler.signal('SIGKILL')
+    const deadline = AbortSignal.timeout(30_000)
+    while ((await listening(running.pid)) > 0) await sleep(20, undefined, { signal: deadline })
+    assert.equal(running.exit, undefined)
+  })
+
   test('samples workers that start while it watches', async () => {
     // The worker loops long enough to be sampled, however busy the machine is.
     const busy = `${HOT}; let left = 1000; setInterval(() => { spin(); if (--left === 0) console.log('done') }, 1)`
