@@ -165,6 +165,7 @@ export function describeRuns(runs: readonly StoredRun[]): string {
 }
 
 function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
+  refuseOtherUnits(base, candidate)
   const metrics = new Map(
     [base, candidate].flatMap(({ samples }) =>
       samples.quantities.map((quantity) => [quantity.id, quantity] as const),
@@ -182,10 +183,21 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
         samples.problems.map((message) => ({ code: 'unreadable-sample', message, advice: null })),
       ),
     ],
-    flaws: failedSampleFlaws({ base, candidate }),
+    flaws: [...failedSampleFlaws({ base, candidate }), ...unreadSampleFlaws({ base, candidate })],
     metrics: [...metrics.values()],
     isSelf: false,
   }
+}
+
+/** Numbers without a unit can be compared with seconds or bytes, but not with what was converted to them. */
+function refuseOtherUnits(base: SampleSide, candidate: SampleSide): void {
+  const units = [base, candidate].map(({ samples }) => samples.quantities[0]?.unit)
+  const isScaled = base.samples.isScaled || candidate.samples.isScaled
+  if (units[0] === units[1] || (units.includes('number') && !isScaled)) return
+  refuse(
+    `the samples of ${base.label} and ${candidate.label} do not have the same kind of unit`,
+    `Give the unit of both, such as ${base.label}:ms=FILE ${candidate.label}:ms=FILE`,
+  )
 }
 
 /** The runs that a failing candidate has left over cannot show that it is as good as its base. */
@@ -194,6 +206,16 @@ function failedSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): Compa
     kind: 'failed-runs',
     message: `${plural(sides[side].samples.failedRuns, 'run')} of the ${side} failed`,
     advice: 'Fix the command, and measure it again.',
+    ...(side === 'candidate' && { isUnmeasured: true }),
+  }))
+}
+
+/** What could not be read is often what was slowest, such as a line that says `timeout`. */
+function unreadSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): ComparisonFlaw[] {
+  return SIDES.filter((side) => sides[side].samples.unreadable > 0).map((side) => ({
+    kind: 'unreadable-sample',
+    message: `the ${side}'s samples have ${plural(sides[side].samples.unreadable, 'problem')}`,
+    advice: 'Correct these entries. A line that starts with # is a comment.',
     ...(side === 'candidate' && { isUnmeasured: true }),
   }))
 }

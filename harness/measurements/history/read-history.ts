@@ -16,6 +16,7 @@ import { newestFailureIn } from '../../../analysis/judgement/history/newest-fail
 import type { Since } from '../../../analysis/judgement/history/points.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { closest } from '../../machine/closest.ts'
@@ -142,9 +143,17 @@ export async function readSampleHistory(
   if (scenario !== undefined || like !== undefined) {
     refuse('--scenario and --like choose among recorded runs, not plain samples')
   }
-  const { side, quantities, about, problems } = await readPlainSamples(argument)
+  const { side, quantities, about, problems, unreadable, failedRuns } =
+    await readPlainSamples(argument)
   const chosen = metrics === undefined ? quantities.slice(0, 1) : metricsNamed(metrics, quantities)
-  return { history: sampleHistory(side, chosen, about, since?.commits), problems }
+  const history = sampleHistory(side, chosen, about, since?.commits)
+  const unread = when(
+    unreadable + failedRuns > 0,
+    'unreadable-sample',
+    `the samples have ${plural(unreadable + failedRuns, 'problem')}`,
+    'Correct these entries. A line that starts with # is a comment.',
+  )
+  return { history: { ...history, warnings: [...history.warnings, ...unread] }, problems }
 }
 
 /** The history of the repository around `folder`, or else of swimbench's own: the first that has one of these commits. */

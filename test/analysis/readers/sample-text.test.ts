@@ -18,13 +18,13 @@ describe('plain samples', () => {
 
   test('have their invalid entries counted and reported by line', () => {
     const { lists, bad, problems } = parseSampleText(
-      '1\nfast\n2\n1,5\n3ms\nNaN\n0x10\n1e999\n\n1 2',
+      '1\nfast\n2\n1,5,\n3ms\nNaN\n0x10\n1e999\n\n1 2',
     )
     assert.deepEqual(lists, [[1, 2]])
     assert.equal(bad, 7)
     assert.deepEqual(problems.slice(0, 2), [
       'line 2 is not a number: fast',
-      'line 4 is not a number: 1,5',
+      'line 4 is not a number: 1,5,',
     ])
     assert.equal(problems.length, 5)
   })

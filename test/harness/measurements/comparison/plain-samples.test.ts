@@ -109,7 +109,7 @@ describe('plain samples', () => {
   test('without a number are refused, with the first reason', async () => {
     await assert.rejects(
       readFrom({ 'a.txt': 'a\nb\n' }, 'main=a.txt'),
-      refusing(/^there is no number in/, /line 1 is not a number: a/),
+      refusing(/^no samples could be read from/, /line 1 is not a number: a/),
     )
   })
 
@@ -170,4 +170,47 @@ describe("a comparison of hyperfine's exports", () => {
       assert.deepEqual([verdict, decision.mark], expected)
     })
   }
+})
+
+test('a list far beyond the limit is refused before it is parsed', async () => {
+  await assert.rejects(
+    readFrom({ 'a.txt': '1\n'.repeat(1_000_000) }, 'main=a.txt'),
+    refusing(/more than 200,000 lines/),
+  )
+})
+
+test('a # after the name of a file chooses a column, unless it is part of that name', async () => {
+  const files = { 'a.csv': 'x,y\n4,7\n6,9', 'a.csv#x': '5' }
+  const valuesOf = async (argument: string) =>
+    (await readFrom(files, argument)).side.runs.map(({ values }) => values['value'])
+  assert.deepEqual(await valuesOf('a=a.csv#y'), [7, 9])
+  assert.deepEqual(await valuesOf('a=a.csv#x'), [5])
+})
+
+describe('a comparison of lists', () => {
+  const steady = '900.1\n900.5\n899.8\n900.3\n899.9\n900.2\n900.0\n900.4\n'
+  async function compared(base: string, candidate: string, labels = ['a:ms', 'b:ms']) {
+    await using folder = await temporaryFolder()
+    const [a, b] = [join(folder.path, 'a.txt'), join(folder.path, 'b.txt')]
+    await writeFile(a, base)
+    await writeFile(b, candidate)
+    const args = ['compare', `${labels[0]}=${a}`, `${labels[1]}=${b}`, '--json']
+    return JSON.parse((await cliInProcess(args, { cwd: folder.path })).stdout)
+  }
+  for (const [name, base, candidate, expected] of [
+    ['a header and a comment', steady, `time\n# Monday\n${steady}`, ['equivalent', 'good']],
+    ['timeouts', steady, steady + 'timeout\n'.repeat(20), ['inconclusive', 'attention']],
+    ['a timeout in the base', `timeout\n${steady}`, steady, ['equivalent', 'attention']],
+    ['thousands', steady, steady + '1,894.1\n'.repeat(20), ['regression', 'bad']],
+  ] as const) {
+    test(`with ${name} is ${expected.join(', ')}`, async () => {
+      const { verdict, decision } = await compared(base, candidate)
+      assert.deepEqual([verdict, decision.mark], expected)
+    })
+  }
+
+  test('is refused if only one side was converted to seconds', async () => {
+    assert.match((await compared(steady, steady, ['a:ms', 'b'])).error.message, /kind of unit/)
+    assert.equal((await compared(steady, steady, ['a:s', 'b'])).verdict, 'equivalent')
+  })
 })

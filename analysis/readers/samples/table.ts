@@ -1,0 +1,135 @@
+/** Reads one number per line, or one column of a table. */
+import { isCounter, type Row, rowsOf } from './rows.ts'
+import {
+  chosenIndex,
+  indexNamed,
+  type ParsedSamples,
+  Problems,
+  quoted,
+  type SeriesChoice,
+  unchosen,
+  unreadable,
+} from './series.ts'
+import {
+  decimalMarkOf,
+  isNumber,
+  readNumber,
+  SECONDS_PER_UNIT,
+  timeUnit,
+} from './written-numbers.ts'
+
+type Column = { readonly index: number; readonly name: string; readonly cells: readonly string[] }
+
+/** Columns that say which run a row is, or when it was. */
+const IDENTIFIER =
+  /^(?:#|no\.?|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition)?|round|sample|seq|seed|build|commit|sha|date|timestamp|ts|epoch)(?:[ _-]?(?:id|no|nr|num(?:ber)?|#))?$/i
+const DATE = /^\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|^\d\d?:\d\d/
+const OUTCOME =
+  /^(?:status|result|outcome|ok|success|passed|errors?|failed|exit[ _]?(?:code)?|rc)$/i
+
+export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
+  const { header, rows } = rowsOf(text)
+  const width = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
+  if (width === 1) return readColumn(rows, 0, undefined, new Problems())
+  const columns = Array.from({ length: width }, (_, index) => ({
+    index,
+    name: header?.[index] || `column ${index + 1}`,
+    cells: rows.map(({ cells }) => cells[index] ?? ''),
+  }))
+  const numeric = columns.filter(({ cells }) => cells.some(isNumber))
+  const column = chosenColumn(numeric, choice)
+  if (column === undefined) return unchosen('columns', namesOf(numeric))
+  const problems = new Problems()
+  const others = columns.filter((other) => other !== column)
+  const whole = rowsOfOneKind(rows, others, choice, problems).filter(({ line, cells }) => {
+    // An unquoted `1,894.1` adds a cell, and moves those after it.
+    const isWhole = cells.length >= width && cells.slice(width).every((cell) => cell === '')
+    if (!isWhole) problems.add(`line ${line} has ${cells.length} cells instead of ${width}`)
+    return isWhole
+  })
+  const read = readColumn(whole, column.index, unitInName(column.name), problems)
+  return { ...read, series: quoted(column.name) }
+}
+
+/** Without a name: the only column of measurements, or the one that the label or the unit names. */
+function chosenColumn(numeric: readonly Column[], choice: SeriesChoice): Column | undefined {
+  const measured = numeric.filter(
+    ({ name, cells }) => !IDENTIFIER.test(name) && !OUTCOME.test(name) && !isCounter(cells),
+  )
+  const candidates = choice.name === undefined ? measured : numeric
+  const index = chosenIndex(namesOf(candidates), choice)
+  if (index !== undefined || choice.name !== undefined) return candidates[index ?? -1]
+  const unit = timeUnit(choice.unit ?? '')
+  const withUnit = measured.filter(({ name }) => unit !== undefined && unitInName(name) === unit)
+  return withUnit.length === 1 ? withUnit[0] : undefined
+}
+
+/**
+ * A column whose few words recur, such as `old` and `new`, or `ok` and `timeout`, divides the rows into kinds. The label
+ * may name one of them. Otherwise the rows are a mixture, which is a problem.
+ */
+function rowsOfOneKind(
+  rows: readonly Row[],
+  columns: readonly Column[],
+  { label }: SeriesChoice,
+  problems: Problems,
+): readonly Row[] {
+  let kept = rows
+  for (const { index, name, cells } of columns) {
+    const isWords = !cells.some((cell) => isNumber(cell) || DATE.test(cell))
+    if (!OUTCOME.test(name) && (!isWords || IDENTIFIER.test(name))) continue
+    const kinds = [...new Set(kept.flatMap((row) => row.cells[index] ?? []))]
+    if (kinds.length === 1 || (kinds.length === kept.length && !OUTCOME.test(name))) continue
+    const kind = kinds[indexNamed(kinds, label) ?? -1]
+    if (kind !== undefined) kept = kept.filter((row) => row.cells[index] === kind)
+    else
+      problems.add(
+        `its rows differ in ${quoted(name)} (${quoted(kinds.map((one) => one || 'empty').join(', '))}): use one as the label`,
+      )
+  }
+  return kept
+}
+
+function readColumn(
+  rows: readonly Row[],
+  index: number,
+  columnUnit: string | undefined,
+  problems: Problems,
+): ParsedSamples {
+  const entries = rows.map(({ cells }) => cells[index] ?? '')
+  const mark = decimalMarkOf(entries)
+  if (mark === undefined) {
+    const at = entries.findIndex((entry) => entry.includes(',') && isNumber(entry))
+    return unreadable(
+      `line ${rows[at]?.line}: the comma in ${entries[at]} may separate thousands or decimals. Remove it, or write a decimal point`,
+    )
+  }
+  const numbers = entries.map((entry) => readNumber(entry, mark))
+  const unitCount = numbers.filter((number) => number && (number.unit ?? columnUnit)).length
+  const hasUnits = unitCount > numbers.filter(Boolean).length / 2
+  const values: number[] = []
+  const units = new Set<string>()
+  numbers.forEach((number, at) => {
+    const unit = number?.unit ?? columnUnit
+    if (number === undefined || hasUnits !== (unit !== undefined)) {
+      const fault = number ? `has ${unit ? 'a' : 'no'} unit, unlike the others` : 'is not a number'
+      problems.add(`line ${rows[at]?.line} ${fault}: ${quoted(entries[at] || 'an empty cell')}`)
+      return
+    }
+    values.push(number.value * (SECONDS_PER_UNIT[unit ?? 's'] ?? 1))
+    if (unit !== undefined) units.add(unit)
+  })
+  const stated = hasUnits && ({ unit: 's', writtenUnits: [...units] } as const)
+  return { shape: 'values', lists: [values], ...problems, ...stated }
+}
+
+/** `ms` for `convergence_ms` or `Time (ms)`, but none for a rate such as `ops/s`. */
+function unitInName(name: string): string | undefined {
+  if (/\/|per[ _]|ops|req|bytes/i.test(name)) return undefined
+  const words = name.split(/[^\p{L}]+|(?<=\p{Ll})(?=\p{Lu})/u).filter((word) => word !== '')
+  return timeUnit(words.at(-1) ?? '')
+}
+
+function namesOf(columns: readonly Column[]): string[] {
+  return columns.map(({ name }) => name)
+}

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { parseSamples } from '../../../../analysis/readers/samples/parse-samples.ts'
+
+const read = (text: string, label?: string) => parseSamples(text, { label })
+const rounded = (lists: readonly (readonly number[])[]) =>
+  lists.flat().map((value) => Number(value.toPrecision(9)))
+
+describe('what people write is read whole:', () => {
+  for (const [name, text, values] of [
+    ['thousands', '980.5\n1,894.1\n2,000', [980.5, 1894.1, 2000]],
+    ['thousands in every line', '1,894.1\n1,900.5\n1,880.0', [1894.1, 1900.5, 1880]],
+    ['spaces and apostrophes', "1 894.1\n1'900\n1_000", [1894.1, 1900, 1000]],
+    ['decimal commas', '980,5\n1.894,1\n1,250', [980.5, 1894.1, 1.25]],
+    ['units', '900 µs\n1.5ms\n2 s\n1m2.5s', [0.0009, 0.0015, 2, 62.5]],
+    ['a header', 'latency_ms\n1\n2', [1, 2]],
+    ['a header with a comma', 'time, in ms\n1\n2', [1, 2]],
+    ['a title and a header', 'Results of Monday\n\nms\n1\n2', [1, 2]],
+    ['a column', 'run,convergence_ms\n1,410\n2,405', [0.41, 0.405]],
+    ['numbered rows without a header', '1,410\n2,405\n3,415', [410, 405, 415]],
+    ['semicolons', 'Title;\nsep=;\nrun;value\n1;4,5\n;\n2;5,25\nTotal;9,75', [4.5, 5.25]],
+    ['quoted thousands', 'date,value\n2026-01-01,"1,894.1"\n2026-01-01,980', [1894.1, 980]],
+    ['aligned columns', 'run   value\n  1     4.5\n  2    10.5', [4.5, 10.5]],
+    ['a Markdown table', '| run | value |\n|---|---|\n| 1 | 4 |\n| 2 | 6 |', [4, 6]],
+    ['concatenated tables', 'run,value\n1,4\nrun,value\n1,6', [4, 6]],
+  ] as const) {
+    test(name, () => {
+      const { lists, problems } = read(text)
+      assert.deepEqual([rounded(lists), problems], [values, []])
+    })
+  }
+})
+
+describe('what is left out is counted:', () => {
+  for (const [name, text, values, bad] of [
+    ['a timeout in the first line', 'timeout\n1\n2', [1, 2], 1],
+    ['a word that recurs', 'slow\n1\nslow', [1], 2],
+    ['a timeout below the header', 'name,value\na,timeout\nb,2\nc,3', [2, 3], 1],
+    ['a timeout in the first row', 'a,timeout\nb,2\nc,3', [2, 3], 1],
+    ['an empty cell', 'run,value\n1,4\n2,\n3,6', [4, 6], 1],
+    ["a spreadsheet's error", '1\n#N/A\n#DIV/0!\n2', [1, 2], 2],
+    ['unquoted thousands', 'run,value\n1,980.5\n2,1,894.1\n3,990', [980.5, 990], 1],
+    ['a number without the unit of the others', '1s\n2s\n3', [1, 2], 1],
+    ['a comma that has two meanings', '980\n1,894', [], 1],
+    ['rows of several kinds', 'status,value\nok,4\nok,5\ntimeout,0', [4, 5, 0], 1],
+  ] as const) {
+    test(name, () => {
+      const parsed = read(text)
+      assert.deepEqual([parsed.lists.flat(), parsed.bad], [values, bad])
+    })
+  }
+})
+
+test('a column is chosen by its name, its position, the label or the unit, and never guessed', () => {
+  const text = 'nodes,old,join_ms\n4,7,10\n8,9,20'
+  for (const [choice, values] of [
+    [{ name: 'nodes' }, [4, 8]],
+    [{ name: '2' }, [7, 9]],
+    [{ label: 'old' }, [7, 9]],
+    [{ unit: 'ms' }, [0.01, 0.02]],
+    [{ label: 'other' }, []],
+    [{ name: 'other', label: 'old' }, []],
+  ] as const)
+    assert.deepEqual(parseSamples(text, choice).lists, [values])
+})
+
+test('the label chooses the rows that have it in a column', () => {
+  const { lists, bad } = read('build,kind,value\na,old,4\nb,new,7\nc,old,5', 'old')
+  assert.deepEqual([lists, bad], [[[4, 5]], 0])
+})
+
+describe("Go's benchmark output", () => {
+  const merge = 'BenchmarkMerge-8 \t 500\t 2000 ns/op\t 64 B/op\t 4 allocs/op\n'
+  const mergeAll = 'BenchmarkMergeAll-8 \t 50\t 30000.5 ns/op\n'
+
+  test('has a run in each result, also after a line that the benchmark printed', () => {
+    const text = `goos: linux\n${merge}BenchmarkMerge-8 \t joined 3\n  500\t 3000 ns/op\nPASS\n`
+    const { lists, unit, bad } = read(text)
+    assert.deepEqual([lists, unit, bad], [[[2e-6, 3e-6]], 's', 0])
+  })
+
+  test('is never pooled over benchmarks or packages', () => {
+    assert.deepEqual(read(merge + mergeAll).lists, [[]])
+    assert.deepEqual(read(`pkg: a\n${merge}pkg: b\n${merge}`).lists, [[]])
+    assert.deepEqual(parseSamples(merge + mergeAll, { name: 'Merge' }).lists, [[2e-6]])
+  })
+
+  test('counts a failure and a result that is cut off', () => {
+    assert.equal(read(`${merge}--- FAIL: BenchmarkMerge-8\nFAIL\n`).failedRuns, 1)
+    assert.equal(read(`${merge}BenchmarkMerge-8 \t 500\t 20`).bad, 1)
+  })
+})
+
+test("a word of hyperfine's command chooses it, and no message has its arguments", () => {
+  const results = [
+    { command: 'KEY="a hunter2" ./old/join --token hunter2', times: [2] },
+    { command: './new/join --token hunter2 --old', times: [1.5] },
+  ]
+  const json = JSON.stringify({ results })
+  assert.deepEqual(read(json, 'old').lists, [[2]])
+  assert.deepEqual(read(json, 'new').lists, [[1.5]])
+  const terminal = 'Benchmark 1: join --token hunter2\n  Time (mean ± σ): 2.0 s ± 0.1 s'
+  for (const text of [json, json.replace('hunter2"', 'hunter2" x'), terminal]) {
+    const parsed = read(text, 'join')
+    assert.deepEqual([parsed.lists, parsed.bad], [[[]], 1])
+    assert.doesNotMatch(JSON.stringify(parsed), /hunter/)
+  }
+})
+
+test('a summary gives no samples, but the command that saves them', () => {
+  for (const [text, command] of [
+    ['command,mean,stddev\na,1.5,0.1\nb,2.5,0.1', '--export-json'],
+    ['name old time/op new time/op delta\nMerge 20µs 15µs -25%', '-count'],
+    ['{"Time":"2026","Action":"output","Output":"BenchmarkA 5 20 ns/op"}', 'jq -j'],
+  ] as const) {
+    const { lists, problems } = read(text, 'mean')
+    assert.deepEqual(lists, [[]])
+    assert.ok(problems[0]?.includes(command))
+  }
+})
