@@ -1,7 +1,13 @@
 /** Refuses what cannot work on this operating system, before anything is built or started. */
 import { UserError } from './errors.ts'
+import { readText } from './process-info.ts'
 
 const NAMES: Partial<Record<NodeJS.Platform, string>> = { darwin: 'macOS', win32: 'Windows' }
+
+/** Whether processes and their sockets can be read from /proc, as on Linux. */
+export function hasProc(): boolean {
+  return readText('/proc/self/status') !== ''
+}
 
 /** How to get Linux on another system. */
 export function linuxAdvice(platform: NodeJS.Platform): string {
