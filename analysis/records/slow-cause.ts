@@ -14,7 +14,7 @@ const CAUSE_KINDS = [
 
 export const slowCause = z.object({
   kind: z.enum(CAUSE_KINDS),
-  /** The prober or the target. Null for the network, and if the cause is unknown. */
+  /** The prober or the target. Null for the network, if both share the cause, and if the cause is unknown. */
   member: z.string().nullable(),
   /** If the cause is unknown: the member in which most of the delay arose, if that much is known. */
   delayedBy: z.string().optional(),

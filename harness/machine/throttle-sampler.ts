@@ -54,7 +54,7 @@ export class ThrottleSampler {
     for (const pid of this.#pids()) {
       const quota = findCpuQuota(read, pid)
       const [throttledS, times] = [quota?.throttledS(), quota?.throttledTimes()]
-      if (throttledS === undefined || times === undefined) continue
+      if (quota === undefined || throttledS === undefined || times === undefined) continue
       const now = {
         group: read(`/proc/${pid}/cgroup`) ?? '',
         atNs,
@@ -65,7 +65,13 @@ export class ThrottleSampler {
       const before = this.#totals.get(pid)
       if (before?.group !== now.group) continue
       const throttledNs = now.throttledNs - before.throttledNs
-      this.#sink(pid, { fromNs: before.atNs, toNs: atNs, throttledNs, times: times - before.times })
+      this.#sink(pid, {
+        fromNs: before.atNs,
+        toNs: atNs,
+        throttledNs,
+        times: times - before.times,
+        cores: quota.cores,
+      })
     }
     this.#totals = totals
   }

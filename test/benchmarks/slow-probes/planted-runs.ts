@@ -45,7 +45,7 @@ export async function scorePlanted(
     affected: affected.length,
     right: affected.filter(isRight).length,
     wrong: wrong.map(({ cause: found }) => `${found?.kind}: ${found?.evidence}`),
-    summary: causeSummary(record.slowest),
+    summary: causeSummary(record.slowest, record.config),
   }
 }
 

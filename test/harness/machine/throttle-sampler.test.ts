@@ -21,5 +21,7 @@ test('a process gets the throttling of its own group, from the reading after it 
   sample(1e9, 'first', 0)
   sample(2e9, 'second', 100)
   sample(3e9, 'second', 102)
-  assert.deepEqual(taken, [{ pid: 7, fromNs: 2e9, toNs: 3e9, throttledNs: 0.5e9, times: 2 }])
+  assert.deepEqual(taken, [
+    { pid: 7, fromNs: 2e9, toNs: 3e9, throttledNs: 0.5e9, times: 2, cores: 0.2 },
+  ])
 })

@@ -14,7 +14,7 @@ import {
 } from './observations.ts'
 import { causeInProcesses, type SampledMember, seenStopped } from './process-causes.ts'
 import { causeInSegments, causeOfMissingAck } from './thread-causes.ts'
-import { withThrottling } from './throttling.ts'
+import { withSharedThrottling, withThrottling } from './throttling.ts'
 
 /** An excess over the median of this size is worth explaining on any path. */
 const OUTLIER_NS_MIN = 4e6
@@ -35,7 +35,14 @@ export function causeOf(probe: SlowProbe, observations: Observations): SlowCause
   const cause =
     (segmentsNs && causeInSegments(probe, segmentsNs, baselineNs, observations)) ??
     causeFromOutside(probe, roundTrip, delayNs, observations)
-  return { ...withThrottling(cause, roundTrip, delayNs, observations), delayS: delayNs / 1e9 }
+  const checked = isShared(cause)
+    ? withSharedThrottling(cause, probe, roundTrip, delayNs, observations)
+    : withThrottling(cause, roundTrip, delayNs, observations)
+  return { ...checked, delayS: delayNs / 1e9 }
+}
+
+function isShared({ kind, member }: SlowCause): boolean {
+  return member === null && kind !== 'network' && kind !== 'unknown'
 }
 
 function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCause {

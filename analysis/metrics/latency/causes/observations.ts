@@ -54,6 +54,8 @@ export type Throttling = Period & {
   readonly throttledNs: number
   /** In how many of the quota's periods it was used up. */
   readonly times: number
+  /** The quota, in CPUs. */
+  readonly cores: number
 }
 
 /** The observations of a run. Injected faults are deliberately not among them. */

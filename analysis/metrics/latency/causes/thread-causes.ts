@@ -2,8 +2,8 @@
  * Finds a slow probe's cause in the members' own reports of their stalls.
  *
  * A stall has totals, and does not say when within it the thread ran or waited. Every amount here is therefore a lower
- * bound: what remains if as much as possible happened outside the probe. A cause is named only if its bound exceeds
- * half of the delay, which no two causes can.
+ * bound: what remains if as much as possible happened outside the probe. A cause is named only if its bound, over
+ * both ends, exceeds half of the delay, which no two causes can.
  */
 import { formatDuration } from '../../../formatting/format.ts'
 import type { CauseKind, SlowCause } from '../../../records/slow-cause.ts'
@@ -148,23 +148,32 @@ function boundsOf(stall: Stall, history: ThreadHistory, window: Period): [Thread
 }
 
 function conclude(findings: readonly Finding[], delayNs: number, noun: string): SlowCause {
-  const totals = [...Map.groupBy(findings, ({ state, member }) => `${state} ${member}`).values()]
+  const byEnd = totalsOf(findings, ({ state, member }) => `${state} ${member}`)
+  const delay = `the ${formatDuration(delayNs / 1e9)} ${noun}`
+  const describe = ({ state, member, atLeastNs }: Finding): string =>
+    `${EVIDENCE[state](member)} for at least ${formatDuration(Math.min(atLeastNs, delayNs) / 1e9)}`
+  const [total] = totalsOf(byEnd, ({ state }) => state)
+  if (total === undefined || total.atLeastNs <= delayNs / 2) {
+    const shares = byEnd.filter(({ atLeastNs }) => atLeastNs > delayNs / 5).map(describe)
+    return unknownCause([`no single cause accounts for half of ${delay}`, ...shares].join('; '))
+  }
+  const { state } = total
+  const ends = byEnd.filter((one) => one.state === state && one.atLeastNs > 0)
+  const [first = total] = ends
+  const isOneEnd = first.atLeastNs > delayNs / 2
+  const member = isOneEnd ? first.member : null
+  const evidence = `${(isOneEnd ? [first] : ends).map(describe).join(', and ')} of ${delay}`
+  if (state === 'running' || (state === 'blocked' && first.atLeastNs < BLOCKED_NS_MIN))
+    return unknownCause(evidence, member ?? undefined)
+  return { kind: state, member, evidence }
+}
+
+/** Adds up the findings that have the same key. The largest comes first. */
+function totalsOf(findings: readonly Finding[], keyOf: (one: Finding) => string): Finding[] {
+  return [...Map.groupBy(findings, keyOf).values()]
     .map((group) => ({
       ...(group[0] as Finding),
       atLeastNs: group.reduce((sum, { atLeastNs }) => sum + Math.max(0, atLeastNs), 0),
     }))
     .sort((one, other) => other.atLeastNs - one.atLeastNs)
-  const delay = `the ${formatDuration(delayNs / 1e9)} ${noun}`
-  const describe = ({ state, member, atLeastNs }: Finding): string =>
-    `${EVIDENCE[state](member)} for at least ${formatDuration(Math.min(atLeastNs, delayNs) / 1e9)}`
-  const [first] = totals
-  if (first === undefined || first.atLeastNs <= delayNs / 2) {
-    const shares = totals.filter(({ atLeastNs }) => atLeastNs > delayNs / 5).map(describe)
-    return unknownCause([`no single cause accounts for half of ${delay}`, ...shares].join('; '))
-  }
-  const { state, member } = first
-  const evidence = `${describe(first)} of ${delay}`
-  if (state === 'running' || (state === 'blocked' && first.atLeastNs < BLOCKED_NS_MIN))
-    return unknownCause(evidence, member ?? undefined)
-  return { kind: state, member, evidence }
 }

@@ -32,20 +32,21 @@ const lost = (delayS, target, cause, count = 1) =>
     cause: { member: null, evidence: '', delayS, ...cause },
   }))
 
-test('it names the member that lost the most time, not the commonest cause', () => {
+test('it gives the commonest cause first, and then the one that lost more time', () => {
   const slowest = [
     ...lost(0.06, 'd', { kind: 'blocked', member: 'd' }, 2),
-    ...lost(0.06, 'd', { kind: 'unknown', delayedBy: 'd' }),
-    ...lost(0.002, 'b', { kind: 'cpu-wait', member: 'b' }, 7),
+    ...['a', 'b', 'c', 'd'].flatMap((to) => lost(0.002, to, { kind: 'cpu-wait', member: to }, 2)),
   ]
   assert.equal(
     causeSummary(slowest),
-    '3 of the 10 slowest probes went to d, which was blocked in 2 of them, and lost 180 ms in all',
+    '8 of the 10 slowest probes waited for a CPU (16.0 ms in all), and 2 waited for a blocked thread (120 ms in all)',
   )
-  assert.equal(
-    causeSummary(cycles(1, 'pause', 'a')),
-    'the slowest probe came from a, which was paused, and lost 10.0 ms',
-  )
+})
+
+test('a known cause names its member only beyond chance', () => {
+  const paused = (count) => causeSummary(lost(0.06, 'd', { kind: 'pause', member: 'd' }, count))
+  assert.equal(paused(1), 'the slowest probe waited for a paused process (60.0 ms)')
+  assert.match(paused(6) ?? '', /; 6 went to d, more than chance/)
 })
 
 /** Probes of unknown cause, such as `ab` from a to b. */
@@ -58,28 +59,21 @@ const between = (pairs: string, delayS = 0.05): SlowCycle[] =>
   }))
 
 test('probes of unknown cause name a member only if it has clearly more than chance gives it', () => {
-  assert.match(causeSummary(between('ab ac ad bc bd cd ba cb dc da')) ?? '', /no member stands out/)
-  assert.match(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /no member stands out/)
+  assert.doesNotMatch(causeSummary(between('ab ac ad bc bd cd ba cb dc da')) ?? '', /chance/)
+  assert.doesNotMatch(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /chance/)
   assert.equal(
     causeSummary(between('ad bd cd ad bd cd ad bc da ab')),
-    '7 of the 10 slowest probes went to d and lost 350 ms in all; the cause is unknown',
+    '10 of the 10 slowest probes had no known cause (500 ms in all); 7 went to d, more than chance explains',
   )
   assert.match(
     causeSummary([...between('ad bd cd ad'), ...between('ab bc ca ba cb ac', 0.001)]) ?? '',
-    /^4 of the 10 slowest probes went to d and lost 200 ms/,
+    /; 4 went to d,/,
   )
 })
 
 test('the only real member among scripted peers is not named for sending every probe', () => {
   const summary = summaryAmong(between('ab ac ad ae af ag ah ai aj ak'), { nodes: 1, peers: 100 })
-  assert.match(summary ?? '', /no member stands out/)
-})
-
-test('a known cause names its member, without the probes that it took part in by chance', () => {
-  assert.equal(
-    causeSummary([...lost(0.06, 'd', { kind: 'gc', member: 'd' }), ...between('ad da ab bc ca')]),
-    '1 of the 6 slowest probes went to d, which was collecting garbage, and lost 60.0 ms; 5 others of unknown cause lost 250 ms',
-  )
+  assert.doesNotMatch(summary ?? '', /chance/)
 })
 
 test('random probes name a member in fewer than one run of twenty', () => {
@@ -94,17 +88,19 @@ test('random probes name a member in fewer than one run of twenty', () => {
       const ends = [agent, (agent + 1 + below(nodes - 1)) % nodes].map(String)
       const delayedBy = ends[below(4)]
       const cause = { kind: 'unknown', member: null, evidence: '', delayS: 2 ** below(7) } as const
+      const known =
+        delayedBy && below(2) === 0 && ({ kind: 'cpu-wait', member: delayedBy } as const)
       const [from = '', to = ''] = ends
       return {
         ...CYCLE,
         agent: from,
         target: to,
-        cause: { ...cause, ...(delayedBy && { delayedBy }) },
+        cause: { ...cause, ...(known || (delayedBy && { delayedBy })) },
       }
     }
     const named = Array.from({ length: 500 }, () =>
       summaryAmong(Array.from({ length: 10 }, randomCycle), { nodes }),
-    ).filter((text) => !text?.endsWith('stands out'))
+    ).filter((text) => text?.includes('chance'))
     assert.ok(named.length < 25, `${named.length} of 500 runs with ${nodes} members`)
   }
 })
@@ -112,14 +108,14 @@ test('random probes name a member in fewer than one run of twenty', () => {
 test("the network's delays count for no member", () => {
   assert.equal(
     causeSummary(cycles(2, 'network')),
-    '2 of the 2 slowest probes waited for the network and lost 20.0 ms in all',
+    '2 of the 2 slowest probes waited for the network (20.0 ms in all)',
   )
 })
 
 test('it says so when no cause is known or no probe was delayed, and nothing for an older record', () => {
   assert.equal(
     causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
-    '2 of the 3 slowest probes were delayed and lost 20.0 ms in all; the cause is unknown, and no member stands out',
+    '2 of the 3 slowest probes had no known cause (20.0 ms in all)',
   )
   assert.equal(causeSummary(cycles(3, null)), 'no probe was delayed by 500 µs or more')
   assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])

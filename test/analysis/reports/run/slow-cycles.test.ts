@@ -143,9 +143,6 @@ test('a run without slow cycles has no section for them', () => {
 test('a cause reaches the summary, and Markdown has its evidence and the trace id', () => {
   const cause = { kind: 'gc', member: '127.0.0.1:9001', evidence: 'it was seen' } as const
   const document = runDocument(shownRun({ detection: [], slowest: [{ ...cycle([]), cause }] }))
-  assert.match(
-    renderMarkdown(shortForm(document)),
-    /slowest probe went to 127.0.0.1:9001, which was collecting garbage/,
-  )
+  assert.match(renderMarkdown(shortForm(document)), /slowest probes? waited for garbage collection/)
   assert.match(renderMarkdown(document), /it was seen.*`0af7651916cd43dd8448eb211c80319c`/)
 })

@@ -174,7 +174,9 @@ describe('from the members’ stalls', () => {
 
   test('a quota is the cause if it held the member back most of the time, and long enough each time', () => {
     const under = (throttled, times, state) => {
-      const throttlingOf = () => [{ ...period(0, 500), throttledNs: throttled * MS, times }]
+      const throttlingOf = () => [
+        { ...period(0, 500), throttledNs: throttled * MS, times, cores: 0.2 },
+      ]
       const b = history([stall(100, 160.1, state)])
       return found(split({ [PEER_WAKE_UP]: 60 }), observed({ a: QUIET, b }, {}, { throttlingOf }))
     }
@@ -189,6 +191,26 @@ describe('from the members’ stalls', () => {
     )
     assert.deepEqual([under(80, 1, asleep), under(20, 1, asleep)], ['unknown', 'blocked on b'])
     assert.equal(under(400, 5, { ran: 60 }), 'busy on b')
+  })
+
+  test('a quota that runs out for 5 % of the time on 16 CPUs is not the cause', () => {
+    const reading = { ...period(0, 500), throttledNs: 16 * 25 * MS, times: 5, cores: 4 }
+    const b = history([stall(100, 160.1, {})])
+    const observations = observed({ a: QUIET, b }, {}, { throttlingOf: () => [reading] })
+    const cause = causeOf(split({ [PEER_WAKE_UP]: 60 }), observations)
+    assert.equal(cause?.kind, 'unknown')
+    assert.doesNotMatch(cause.evidence, /%/)
+  })
+
+  test('a cause is totalled over both ends, and then names neither', () => {
+    const slow = split({ [PEER_WAKE_UP]: 8.9, [WAKE_UP]: 8.2, [REPLY]: 1 })
+    const b = history([stall(100, 109, { waited: 8.9 })])
+    const atProber = (state, rest = {}) =>
+      found(slow, observed({ a: history([stall(110, 118.3, state)]), b }, {}, rest))
+    assert.equal(atProber({ waited: 8.2 }), 'cpu-wait')
+    assert.equal(atProber({ ran: 8.2 }), 'unknown')
+    const reading = { ...period(0, 500), throttledNs: 400 * MS, times: 5, cores: 0.2 }
+    assert.equal(atProber({ waited: 8.2 }, { throttlingOf: () => [reading] }), 'throttled')
   })
 
   test('transit is the network only if the sender is known not to have stalled', () => {
