@@ -49,8 +49,9 @@ export function perfRows(report: CounterReport, updates?: number): PerfRow[] {
   return counters.flatMap((counter) => {
     const { event, value, unit } = counter
     if (value === null) return []
+    const bound = counter.isLowerBound ? 'at least ' : ''
     const amount = (of: number) =>
-      unit === 'ms' ? formatDuration(of / 1000) : metricText('count', of)
+      bound + (unit === 'ms' ? formatDuration(of / 1000) : metricText('count', of))
     const per = (count: number | null) =>
       count === null || count === 0 ? '' : amount(value / count)
     const isClock = unit === 'ms' && event.includes('-clock')
@@ -65,16 +66,17 @@ export function perfRows(report: CounterReport, updates?: number): PerfRow[] {
   })
 }
 
-/** Only ratios whose counters both have values. */
+/** Only ratios whose counters both have values, and cover the same code. A clock always includes the kernel. */
 export function perfRatios({
   counters,
 }: CounterReport | Pick<CounterReport, 'counters'>): PerfRatio[] {
-  const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
   const ratio = (label: string, one: string, other: string, format: (ratio: number) => string) => {
-    const [numerator, denominator] = [value(one), value(other)]
-    return numerator === null || !denominator
-      ? []
-      : [{ label, value: format(numerator / denominator) }]
+    const [top, bottom] = [one, other].map((name) => counters.find(({ event }) => event === name))
+    const isAlike =
+      top?.isUserOnly === bottom?.isUserOnly && top?.isLowerBound === bottom?.isLowerBound
+    return isAlike && typeof top?.value === 'number' && bottom?.value
+      ? [{ label, value: format(top.value / bottom.value) }]
+      : []
   }
   return [
     ...ratio('instructions per CPU cycle', 'instructions', 'cycles', formatNumber),
@@ -109,8 +111,9 @@ export function cyclesText({ cycles, probeCycles }: CounterReport): string {
     : `${counted} during the capture, ${CYCLE_SOURCE_WORDS[source]}`
 }
 
-function noteOf({ isUserOnly, countedShare }: PerfCounter): string {
+function noteOf({ isUserOnly, countedShare, isLowerBound }: PerfCounter): string {
   const notes = [
+    isLowerBound ? 'both core types ran at once' : '',
     isUserOnly ? 'user space only' : '',
     countedShare < 1 ? `counted ${formatPercent(countedShare)} of the time, scaled up` : '',
   ]

@@ -21,6 +21,8 @@ const counter = z.object({
   isUserOnly: z.boolean(),
   /** Share of the time that the counter was active. Below 1, perf scales the value up. */
   countedShare: z.number().min(0).max(1),
+  /** The types of core of a hybrid CPU were counted for overlapping times, so the value cannot be scaled up. */
+  isLowerBound: z.literal(true).optional(),
 })
 
 export const perfStatReport = z.object({

@@ -106,7 +106,7 @@ const moment = z.object({
   bars: z.array(bar),
 })
 
-/** Calls of one kind per cycle: from the send call of a ping to the end of the call that received its ack. */
+/** Calls of one kind in an average round trip: from the send call of a ping to the end of the call that received its ack. */
 const cycleCall = z.object({ name: z.string(), calls: z.number(), workS: seconds, waitS: seconds })
 
 const protocol = z.object({
@@ -136,7 +136,7 @@ const protocol = z.object({
     /** Mean over answered cycles. A call during overlapping cycles is divided among them. */
     callsPerCycle: z.number().nullable(),
     byCall: z.array(cycleCall),
-    /** Time in non-waiting calls, per cycle. */
+    /** Time in non-waiting calls between a ping and its ack. */
     work: timing,
     /** From the start of the ping's send call to the end of the call that received the ack. */
     rtt: timing,
@@ -204,7 +204,7 @@ export const syscallReport = z.object({
   wakeUps: count,
   /** Covers the threads that receive datagrams. */
   wakeUpsPerDatagram: z.number().nullable(),
-  /** Receiving calls, and those that found nothing to receive. */
+  /** Receiving calls on sockets, and those that found nothing to receive. */
   receives: z.object({ calls: count, nothing: count }),
   sent: traffic,
   received: traffic,

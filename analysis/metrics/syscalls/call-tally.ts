@@ -3,6 +3,7 @@ import { nameOfNewCall } from '../../readers/syscall-names.ts'
 import { type CallNature, natureOf } from '../../records/call-kinds.ts'
 import type { SyscallRow, ThreadRow } from '../../records/syscall-report.ts'
 import { CappedMap } from './capped-map.ts'
+import { effectOf } from './descriptor-kinds.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 import { OpenCycles } from './open-cycles.ts'
 import type { BlockingHistory } from './waits.ts'
@@ -18,6 +19,7 @@ export const OTHERS: string = '(others)'
 export class CallTally {
   readonly name: string
   readonly nature: CallNature
+  readonly effect: ReturnType<typeof effectOf>
   readonly durations = new DurationHistogram()
   readonly errors = new CappedMap(ERRNOS_MAX, OTHERS, (errno) => ({ errno, count: 0 }))
   calls = 0
@@ -27,6 +29,7 @@ export class CallTally {
   constructor(name: string) {
     this.name = name
     this.nature = natureOf(name)
+    this.effect = effectOf(name)
   }
 
   row(allWorkNs: number): SyscallRow {

@@ -2,6 +2,7 @@
 
 import type { Syscall, SyscallMessage } from '../../readers/syscall.ts'
 import type { CallTally, ThreadTally } from './call-tally.ts'
+import { DescriptorKinds, describedKind } from './descriptor-kinds.ts'
 import { CycleInference } from './inferred-rtts.ts'
 import { decodedCycles } from './per-cycle.ts'
 import {
@@ -19,7 +20,10 @@ import {
   type TrafficSum,
 } from './traffic.ts'
 
-type CallDatagrams = Pick<DatagramCall, 'socket' | 'direction' | 'messages'>
+/** DNS, NTP and their like also have requests and replies. Members do not listen on ports below 1024, or on that of mDNS. */
+const SERVICE_PORT = /:(?:\d{1,3}|10[01]\d|102[0-3]|5353)$/
+
+type CallDatagrams = Pick<DatagramCall, 'socket' | 'direction' | 'messages' | 'isKnownDatagram'>
 
 export class DataCalls {
   readonly #descriptors = new Descriptors()
@@ -29,8 +33,9 @@ export class DataCalls {
   readonly #receives = { calls: 0, nothing: 0 }
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
-  /** Sockets that are known to exchange data with IP addresses. */
-  readonly #ipSockets = new Set<DescriptorTally>()
+  readonly #kinds = new DescriptorKinds()
+  /** Sockets that have exchanged datagrams with what may be another member. */
+  readonly #memberSockets = new Set<DescriptorTally>()
 
   constructor(decode: DecodeDatagram, reportedRtt: ReportedRtt) {
     this.#protocol = new ProtocolView(decode, reportedRtt)
@@ -81,35 +86,42 @@ export class DataCalls {
   #countAndGetDatagrams(
     call: Syscall,
     thread: ThreadTally,
-    { nature }: CallTally,
+    { nature, effect }: CallTally,
   ): CallDatagrams | undefined {
+    if (effect !== 'none') this.#kinds.follow(call, effect)
     const fd = call.fd()
     if (fd < 0 && !nature.carries) return undefined
     const { errno, result } = call
-    const socket = this.#descriptors.at(fd, call.descriptor())
+    const what = call.descriptor()
+    const socket = this.#descriptors.at(fd, what)
     socket.calls += 1
     if (errno !== '') socket.errors += 1
     if (!nature.carries) return undefined
+    const hasData = errno === '' && result > 0
+    const messages = hasData ? call.messages() : []
+    // Descriptors beyond the limit share one tally, which has no description.
+    const described = socket.what === what ? socket.described : describedKind(what)
+    const kind = this.#kinds.kindOf(fd, described, nature.isOfSockets, messages)
+    const isSocket = kind !== 'file' && kind !== 'unknown'
     const direction = nature.kind === 'send' ? 'sent' : 'received'
-    if (direction === 'received') {
+    if (isSocket && direction === 'received') {
       this.#receives.calls += 1
       if (errno === 'EAGAIN' || errno === 'EWOULDBLOCK') this.#receives.nothing += 1
     }
-    if (errno !== '' || !(result > 0)) return undefined
-    if (!nature.isOfSockets && !socket.isSocket) {
-      add(socket[direction], 1, 0, result)
-      return undefined
-    }
-    const messages = call.messages()
+    if (!hasData) return undefined
     const bytes = nature.isBatch
       ? messages.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
       : result
-    const datagrams = socket.isStream ? 0 : nature.isBatch ? result : 1
+    const isKnownDatagram = kind === 'datagram'
+    const datagrams = isKnownDatagram ? (nature.isBatch ? result : 1) : 0
     add(socket[direction], 1, datagrams, bytes)
+    if (!isSocket) return undefined
     add(direction === 'sent' ? this.#sent : this.#received, 1, datagrams, bytes)
-    const toItself = this.#countPeers(call, socket, direction, messages)
+    const toItself = this.#countPeers(call, socket, direction, messages, isKnownDatagram)
     if (direction === 'received' && !toItself) thread.datagramsReceived += datagrams
-    return messages.length === 0 || socket.isStream ? undefined : { socket, direction, messages }
+    // On a socket of unknown type, a message that can be decoded is evidence in itself.
+    const mayBeGossip = messages.length > 0 && (isKnownDatagram || kind === 'socket')
+    return mayBeGossip ? { socket, direction, messages, isKnownDatagram } : undefined
   }
 
   /** Counts the messages per peer. Returns whether any was addressed from the socket to itself. */
@@ -118,6 +130,7 @@ export class DataCalls {
     socket: DescriptorTally,
     direction: Direction,
     messages: readonly SyscallMessage[],
+    isDatagram: boolean,
   ): boolean {
     let toItself = false
     for (const { peer, sizeBytes } of messages) {
@@ -125,13 +138,13 @@ export class DataCalls {
         toItself = true
         continue
       }
-      const datagrams = socket.isStream ? 0 : 1
+      const datagrams = isDatagram ? 1 : 0
       if (peer !== '')
         add(this.#peers.at(peer)[direction], 1 / messages.length, datagrams, sizeBytes)
-      // recv() does not report a datagram's sender, so other evidence must show that this is an IP socket.
-      const isIpTraffic = peer !== '' || socket.ownAddress !== '' || this.#ipSockets.has(socket)
-      if (socket.isStream || !isIpTraffic || this.#protocol.hasDecoded) continue
-      this.#ipSockets.add(socket)
+      if (!isDatagram || this.#protocol.hasDecoded || SERVICE_PORT.test(peer)) continue
+      if (peer !== '') this.#memberSockets.add(socket)
+      // recv() does not report a datagram's sender, so the socket's other datagrams must show what it is for.
+      else if (socket.ownAddress === '' && !this.#memberSockets.has(socket)) continue
       const atNs = direction === 'sent' ? startNs : startNs + durationNs
       this.#inference.add(socket.ownAddress, peer, direction, atNs, sizeBytes)
     }

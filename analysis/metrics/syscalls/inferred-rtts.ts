@@ -10,6 +10,8 @@ const PEERS_MAX = 256
 /** Datagrams are paired in batches of this size or more, so that memory does not grow with the trace. */
 const BATCH = 10_000
 const SELF = 'self'
+/** A member is probed about as often as it probes. A client receives nothing but replies. */
+const UNASKED_SHARE_MIN = 0.2
 
 type Datagram = Transfer & { readonly localAddress: string; readonly peer: string }
 
@@ -18,10 +20,12 @@ export class CycleInference {
   readonly #rtts = new DurationHistogram()
   readonly #transfers: Datagram[] = []
   #cycles = 0
+  #received = 0
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
   add(localAddress: string, peer: string, direction: Direction, atNs: number, bytes: number): void {
+    if (direction === 'received') this.#received += 1
     if (Number.isNaN(atNs)) this.#withheld = 'the trace has no timestamps or call durations'
     if (this.#withheld !== undefined) return
     const [from, to] = direction === 'sent' ? [SELF, peer] : [peer, SELF]
@@ -31,8 +35,10 @@ export class CycleInference {
 
   report(): { readonly inferred: InferredRtts | null; readonly probeCycles: ProbeCycles } {
     if (this.#transfers.length > 0) this.#pair(this.#transfers.length)
+    if (this.#received - this.#rtts.count < UNASKED_SHARE_MIN * this.#cycles)
+      this.#withheld ??= 'the process answers no requests, so it may only be a client'
     if (this.#withheld !== undefined || this.#cycles === 0) {
-      const reason = this.#withheld ?? 'the trace shows no datagrams with their peers'
+      const reason = this.#withheld ?? 'the trace shows no datagrams between members'
       return { inferred: null, probeCycles: noCycles(reason) }
     }
     const peers = [...this.#peers]

@@ -37,6 +37,8 @@ export type DatagramCall = {
   readonly socket: DescriptorTally
   readonly direction: Direction
   readonly messages: readonly SyscallMessage[]
+  /** False on a socket of unknown type, whose other data may not be datagrams. */
+  readonly isKnownDatagram: boolean
   readonly cost: CallCost
   readonly startNs: number
   readonly endNs: number
@@ -82,7 +84,7 @@ export class ProtocolView {
       const decoded =
         message.bytes === undefined ? undefined : this.#decode(message.bytes, message.sizeBytes)
       if (decoded === undefined) {
-        this.#undecoded += 1
+        if (call.isKnownDatagram) this.#undecoded += 1
         continue
       }
       const cycle = this.#cycleOf(call, message, decoded, ended)

@@ -17,6 +17,8 @@ const THREADS_MAX = 1024
 const THREAD_ROWS_MAX = 64
 /** Tracers write calls slightly out of order. A larger jump back in time marks the capture as unordered. */
 const DISORDER_NS = 10e6
+/** `strace -t` prints whole seconds. A shorter span of them may be off by more than 5 %, and gives no rate. */
+const WHOLE_SECONDS_MIN = 20
 
 export type SummaryOptions = {
   /** Decodes protocol datagrams. Without it, probe cycles can only be inferred from the traffic. */
@@ -40,6 +42,7 @@ export class SyscallSummary implements SyscallSink {
   #firstNs = Number.POSITIVE_INFINITY
   #lastNs = Number.NEGATIVE_INFINITY
   #inOrder = true
+  #hasFractions = false
 
   constructor({ decode = () => undefined, reportedRtt = () => undefined }: SummaryOptions = {}) {
     this.#data = new DataCalls(decode, reportedRtt)
@@ -93,6 +96,8 @@ export class SyscallSummary implements SyscallSink {
     const calls = sum(tallies, (tally) => tally.calls)
     const workNs = sum(tallies, (tally) => tally.workNs)
     const spanS = this.#lastNs > this.#firstNs ? (this.#lastNs - this.#firstNs) / 1e9 : null
+    const isSpanRough =
+      !this.#hasFractions && calls > (spanS ?? 0) + 1 && (spanS ?? 0) < WHOLE_SECONDS_MIN
     const receiving = threads.filter(({ datagramsReceived }) => datagramsReceived > 0)
     const datagrams = sum(receiving, (thread) => thread.datagramsReceived)
     // Only its duration shows whether a call blocked.
@@ -105,7 +110,7 @@ export class SyscallSummary implements SyscallSink {
       calls,
       errors: sum(everyThread, (thread) => thread.errors),
       spanS,
-      callsPerSecond: spanS === null ? null : calls / spanS,
+      callsPerSecond: spanS === null || isSpanRough ? null : calls / spanS,
       workS: workNs / 1e9,
       waitS: sum(tallies, (tally) => tally.waitNs) / 1e9,
       inOrder: this.#inOrder,
@@ -140,6 +145,7 @@ export class SyscallSummary implements SyscallSink {
 
   /** Extends the capture's time span by a call, and checks the time order. */
   #span(startNs: number, endNs: number) {
+    this.#hasFractions ||= startNs % 1e9 !== 0
     if (startNs < this.#firstNs) this.#firstNs = startNs
     if (endNs > this.#lastNs) this.#lastNs = endNs
     else if (endNs < this.#lastNs - DISORDER_NS) this.#inOrder = false

@@ -57,7 +57,7 @@ export function syscallWarnings(report: SyscallReport, tool: string | null): War
     ...when(
       unanswered > 0,
       'unanswered-pings',
-      `${plural(unanswered, 'ping')} of ${formatCount(pings)} got no ack within the capture; cycle statistics cover the ${formatNumber(answered)} that did`,
+      `${plural(unanswered, 'ping')} of ${formatCount(pings)} got no ack within the capture; round trips cover the ${formatNumber(answered)} that did`,
       'The peer is down or slow, or tracing delayed it. Compare with an untraced run.',
     ),
     ...when(

@@ -2,14 +2,13 @@
 
 import type { DescriptorRow, PeerRow, Traffic } from '../../records/syscall-report.ts'
 import { CappedMap } from './capped-map.ts'
+import { type DescriptorKind, describedKind } from './descriptor-kinds.ts'
 
 const DESCRIPTORS_MAX = 1024
 const PEERS_MAX = 1024
 /** The maximum number of rows in a report. The remainder is counted together. */
 const ROWS_MAX = 64
 
-const SOCKET = /^(?:UDP|TCP|UNIX|NETLINK|RAW|PACKET|PING|SCTP|DCCP|VSOCK|socket:)/
-const STREAM = /^(?:TCP|UNIX-STREAM|SCTP|VSOCK)/
 const OWN_ADDRESS = /^(?:UDP|TCP)[^[]*:\[(.*?)(?:->.*)?\]$/
 
 export type Direction = 'sent' | 'received'
@@ -24,8 +23,8 @@ export function noTraffic(): TrafficSum {
 export class DescriptorTally {
   readonly fd: number
   readonly what: string
-  readonly isSocket: boolean
-  readonly isStream: boolean
+  /** What `what` says that it is. */
+  readonly described: DescriptorKind
   /** The local address: `127.0.0.1:9000` for `UDP:[127.0.0.1:9000->127.0.0.1:9001]`. Empty if unknown. */
   readonly ownAddress: string
   calls = 0
@@ -36,8 +35,7 @@ export class DescriptorTally {
   constructor(fd: number, what: string) {
     this.fd = fd
     this.what = what
-    this.isSocket = SOCKET.test(what)
-    this.isStream = STREAM.test(what)
+    this.described = describedKind(what)
     this.ownAddress = OWN_ADDRESS.exec(what)?.[1] ?? ''
   }
 }

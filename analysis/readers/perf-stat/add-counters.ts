@@ -19,6 +19,7 @@ function add(one: PerfCounter, other: PerfCounter): PerfCounter {
   const value = one.value + other.value
   const weighted = one.value * one.countedShare + other.value * other.countedShare
   return {
+    ...other,
     ...one,
     value,
     isUserOnly,

@@ -55,12 +55,19 @@ function sharesOf(group: readonly CounterLine[]): [CounterLine, CounterLine][] {
   const time = sum(group.map(timeOf))
   const cutOff = isExact ? group.filter(({ percent }) => Number.isInteger(percent)).length : 0
   const stated = sum(group.map(({ percent }) => percent))
+  // Above 100, the process ran on both types at once, and only the raw counts are certain.
+  if (stated > ONE_PROCESS_PERCENT_MAX) return group.map((line) => [line, rawCountOf(line)])
   // The tenth of a percent allows for rounding.
   const percent = stated + cutOff > 100 || stated > 99.9 ? 100 : stated
   return group.map((line) => {
     const share = time > 0 ? timeOf(line) / time : 1 / group.length
     return [line, { ...line, value: Math.round(Number(line.value) * share), percent }]
   })
+}
+
+function rawCountOf(line: CounterLine): CounterLine {
+  const value = Math.round((Number(line.value) * line.percent) / 100)
+  return { ...line, value, percent: 100, isLowerBound: line.percent < 100 }
 }
 
 /** Only a table's heading says what was measured. For the other formats it follows from the counters. */

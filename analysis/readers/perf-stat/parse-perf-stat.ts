@@ -68,7 +68,8 @@ export function parseSavedPerfStat(
 
 /** If not, a ratio or rate of the sums would set one run's counter against another's. */
 export function haveSameEvents(runs: readonly PerfStatRun[]): boolean {
-  const eventsIn = ({ counters }: PerfStatRun) => `${counters.map(({ event }) => event).sort()}`
+  const eventsIn = ({ counters }: PerfStatRun) =>
+    `${counters.flatMap(({ event, value }) => (value === null ? [] : event)).sort()}`
   return new Set(runs.map(eventsIn)).size <= 1
 }
 
@@ -120,7 +121,8 @@ function eventOf(text: string): PerfEvent {
   }
 }
 
-function rowOf({ scope, value, unit, percent }: CounterLine, perfEvent: PerfEvent): Row {
+function rowOf(line: CounterLine, perfEvent: PerfEvent): Row {
+  const { scope, value, unit, percent, isLowerBound } = line
   const { event, base, isUserOnly } = perfEvent
   const [, name = '', tid] = THREAD.exec(scope) ?? []
   const status = statusOf(value, perfEvent)
@@ -136,6 +138,7 @@ function rowOf({ scope, value, unit, percent }: CounterLine, perfEvent: PerfEven
       status,
       isUserOnly,
       countedShare: status === 'counted' ? Math.min(1, Math.max(0, percent / 100)) : 0,
+      ...(isLowerBound && { isLowerBound }),
     },
   }
 }

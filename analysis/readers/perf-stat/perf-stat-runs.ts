@@ -127,6 +127,8 @@ export type CounterLine = {
   readonly percent: number
   /** For how long it was running; 0 in a table, which does not state it. */
   readonly runningNs: number
+  /** The value covers a part of the time, and cannot be scaled up. */
+  readonly isLowerBound?: boolean
 }
 
 type Fields = Partial<

@@ -30,6 +30,8 @@ const EPOCH_DIGITS = 9
 /** A number with more digits is not a valid time. */
 const DIGITS_MAX = 12
 const DAY_S = 86_400
+/** The end of summer time sets the clock back by this much. */
+const EARLY_S_MAX = 3600
 
 /** Bytes that can start the body of a line but not any part of a leader. */
 const BEGINS_BODY = byteSet('abcdefghijklmnopqrstuvwxyz_?<+-')
@@ -57,6 +59,7 @@ export class Leader {
   #second = Number.NaN
   #secondStartNs = Number.NaN
   #dayS = 0
+  #firstOfDayS = Number.NaN
   #lastOfDayS = 0
   #gapsNs = 0
 
@@ -221,8 +224,13 @@ export class Leader {
     const after = this.#readNumber(bytes, secondsAt)
     if (bytes[after] !== SPACE || this.#digits !== 2) return -1
     const ofDayS = hours * 3600 + minutes * 60 + this.#integerPart
-    // Lines may be slightly out of order, so only a jump back of more than half a day means that midnight has passed.
-    if (ofDayS + DAY_S / 2 < this.#lastOfDayS) this.#dayS += DAY_S
+    if (Number.isNaN(this.#firstOfDayS)) this.#firstOfDayS = ofDayS
+    // Lines may be out of order, and concatenated files start again. Midnight has passed only if the time jumps back by
+    // more than half a day, or to long before the capture began.
+    const isBeforeStart = this.#dayS + ofDayS < this.#firstOfDayS - EARLY_S_MAX
+    if (ofDayS + DAY_S / 2 < this.#lastOfDayS || isBeforeStart) this.#dayS += DAY_S
+    // A late line from just before midnight.
+    else if (this.#dayS > 0 && ofDayS - this.#lastOfDayS > DAY_S - 60) this.#dayS -= DAY_S
     this.#lastOfDayS = ofDayS
     this.timeNs = (this.#dayS + ofDayS) * 1e9 + this.#fractionNs
     return after

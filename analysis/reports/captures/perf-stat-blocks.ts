@@ -73,14 +73,14 @@ function runTable(runs: readonly PerfStatRun[]): Block | undefined {
 
 export function perfStatBlocks(report: CounterReport, updates?: CaptureRecord['updates']): Block[] {
   const method = [
-    updates ? updateLoadText(updates) : cyclesText(report),
+    updates ? updateLoadText(updates) : (report.cycles ?? report.probeCycles) && cyclesText(report),
     ...missingText(report, MISSING_NAMED),
   ]
   return presentOf([
     textOf(answerText(report, updates?.published)),
     counterTable(report, updates?.published),
     factsOf(perfRatios(report).map(({ label, value }) => [label, value])),
-    ...method.map((text) => asideOf(`${asSentence(text)}.`)),
+    ...method.map((text) => (text ? asideOf(`${asSentence(text)}.`) : undefined)),
     threadPart(report),
   ])
 }
@@ -94,7 +94,7 @@ function answerText(report: CounterReport, updates: number | undefined): string 
     return amount ? `${amount} ${noun}` : []
   })
   if (costs.length === 0) return undefined
-  return `${updates === undefined ? 'A probe cycle' : 'An update'} takes ${new Intl.ListFormat('en-GB').format(costs)}`
+  return `The member uses ${new Intl.ListFormat('en-GB').format(costs)} per ${updates === undefined ? 'probe cycle' : 'update'}`
 }
 
 function counterTable(report: CounterReport, updates: number | undefined): Block | undefined {

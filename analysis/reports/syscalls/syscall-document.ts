@@ -50,8 +50,6 @@ import {
 } from './syscall-tables.ts'
 
 const ROWS_SHORT = 8
-/** How many of the metrics are shown in the summary. The rest go under "Other metrics". */
-const HEADLINE_NUMBERS = 4
 
 const INFERRED_NOTE =
   'The datagram format is unknown, so requests and replies are paired by direction, size and time.'
@@ -73,17 +71,12 @@ export function syscallDocument(findings: SyscallFindings): Document {
 export function syscallBlocks(findings: SyscallFindings): Block[] {
   const { report, warnings, facts } = findings
   if (report.isSummary) return summaryBlocks(findings)
-  const numbers = syscallNumbers(findings)
-  const otherNumbers = numbers.slice(HEADLINE_NUMBERS)
   return presentOf<Block>([
     textOf(answerText(findings)),
-    { kind: 'numbers', numbers: numbers.slice(0, HEADLINE_NUMBERS) },
+    { kind: 'numbers', numbers: syscallNumbers(findings) },
     callPart(findings),
     warningsOf(warnings),
-    part('detail', 'calls-besides', 'Other metrics', [
-      otherNumbers.length === 0 ? undefined : { kind: 'numbers', numbers: otherNumbers },
-      totalFacts(report),
-    ]),
+    part('detail', 'calls-besides', 'Other metrics', [totalFacts(report)]),
     protocolPart(report),
     busiestPart(report),
     waitPart(report),
@@ -110,21 +103,21 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   ])
 }
 
-/** `A probe cycle takes 7.02 system calls; sendto has 79.1 % of the active time`. */
+/** `The trace has 7.02 system calls per probe cycle; sendto has 79.1 % of the active time`. */
 function answerText({ report, updates }: SyscallFindings): string | undefined {
   const { calls, callsPerSecond, bySyscall } = report
   const [top] = bySyscall
   if (top === undefined) return undefined
   const cycles = cyclesOf(report).count
-  const [subject, count] = updates
-    ? ['An update takes', calls / updates]
+  const [unit, count] = updates
+    ? ['update', calls / updates]
     : cycles
-      ? ['A probe cycle takes', calls / cycles]
-      : ['Each second has', callsPerSecond]
+      ? ['probe cycle', calls / cycles]
+      : ['second', callsPerSecond]
   const rate =
     count === null
-      ? `There are ${plural(calls, 'system call')}`
-      : `${subject} ${formatNumber(count)} system calls`
+      ? `The trace has ${plural(calls, 'system call')}`
+      : `The trace has ${formatNumber(count)} system calls per ${unit}`
   return top.timeShare
     ? `${rate}; ${top.name} has ${formatPercent(top.timeShare)} of the active time`
     : rate
@@ -159,7 +152,7 @@ function callPart({ report, updates }: SyscallFindings): Part | undefined {
   const { reason } = cyclesOf(report)
   return part('answer', 'calls', 'System calls', [
     callTable(report, updates),
-    report.calls === 0 || updates !== undefined || reason === null
+    report.sent.datagrams === 0 || updates !== undefined || reason === null
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
@@ -192,10 +185,10 @@ function protocolPart(report: SyscallReport): Part | undefined {
   return part('detail', 'protocol', 'Probe cycles', [
     pingFacts(protocol),
     timingFacts(protocol),
-    part('detail', 'average-cycle', 'Average probe cycle', [
-      shortTable('Calls in an average probe cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
+    part('detail', 'average-cycle', 'From ping to ack', [
+      shortTable('Calls in an average round trip', cycleTable(protocol), [0], [0, 0, 0, 1]),
       asideOf(
-        'A call belongs to the probe cycle whose message it carries. Waits and empty receives are split among the cycles in progress on that thread. Replies to other members are excluded.',
+        'A call belongs to the round trip whose message it carries. Waits and empty receives are split among those in progress on that thread. Replies to other members are excluded.',
       ),
     ]),
     part('detail', 'messages', 'Messages', [

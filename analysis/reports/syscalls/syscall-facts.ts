@@ -30,11 +30,11 @@ export function totalFacts({
   ])
 }
 
-export function wakeUpFacts({ wakeUps, receives }: SyscallReport): Block | undefined {
-  const empty = `${formatCount(receives.nothing)} of ${formatCount(receives.calls)}`
+export function wakeUpFacts({ wakeUps, wakeUpsPerDatagram }: SyscallReport): Block | undefined {
+  const perDatagram = `${formatNumber(wakeUpsPerDatagram)}, on the threads that receive them`
   return factsOf([
     ['Wake-ups', formatCount(wakeUps)],
-    ['Receives without data', receives.calls === 0 ? '' : empty],
+    ['Wake-ups per datagram', wakeUpsPerDatagram === null ? '' : perDatagram],
   ])
 }
 
@@ -60,6 +60,7 @@ export function timingFacts({ cycles, answers }: ProtocolReport): Block | undefi
     `on average ${formatDuration(Math.abs(reported.meanDifferenceS))} ${reported.meanDifferenceS < 0 ? 'shorter' : 'longer'} than from system calls`
   return factsOf([
     ['RTT', rtt.count === 0 ? '' : `${medianText(rtt)}; from the send call to the ack’s receive`],
+    ['Active time from ping to ack', cycles.work.p50S ? medianText(cycles.work) : ''],
     [
       'Agent’s RTT',
       reported
@@ -129,7 +130,7 @@ export function changeText(
 }
 
 /** A tracer saves nothing, so below 1 something else changed between the two periods. */
-export function slowdownText(ratio: number): string {
+function slowdownText(ratio: number): string {
   return ratio < 1 ? 'unclear' : `${formatNumber(ratio)} ×`
 }
 

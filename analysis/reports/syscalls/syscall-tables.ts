@@ -27,14 +27,14 @@ const FREQUENT_SHARE = 0.1
 
 /** The second-last column is a histogram of durations, with one character per doubling. */
 export function callTable(report: SyscallReport, updates?: number): Table | undefined {
-  const { bySyscall, spanS } = report
+  const { bySyscall, spanS, callsPerSecond } = report
   if (bySyscall.length === 0) return undefined
   const { count } = cyclesOf(report)
   const [rateName, units] = updates
     ? ['per update', updates]
     : count
       ? ['per cycle', count]
-      : ['per second', spanS]
+      : ['per second', callsPerSecond === null ? null : spanS]
   const timeColumn = (name: 'mean' | 'p50' | 'p90' | 'p99' | 'max', rank: number) =>
     numberColumn<SyscallRow>(name, rank, ({ timing }) => durationCell(timing[`${name}S`]))
   const rateText = (calls: number) => (units === null ? '' : formatNumber(calls / units))
@@ -161,10 +161,10 @@ export function peerTable({ peers }: SyscallReport): DataTable {
   }
 }
 
-/** The calls of an average cycle, from the ping's send call to the receiving of its ack. */
+/** The calls of an average round trip, from the ping's send call to the receiving of its ack. */
 export function cycleTable({ cycles }: ProtocolReport): DataTable {
   return {
-    columns: ['call', 'per cycle', 'active', 'waiting'],
+    columns: ['call', 'per round trip', 'active', 'waiting'],
     rows: cycles.byCall.map(({ name, calls, workS: work, waitS }) => [
       name,
       formatNumber(calls),

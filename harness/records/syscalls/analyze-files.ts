@@ -52,7 +52,7 @@ export async function analyzeFiles(
   const traced = summary.summary(threadNames === undefined ? { outcome } : { outcome, threadNames })
   const report = counted.length > 0 ? withCountedCalls(traced, counted) : traced
   const reportWarnings = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
-  const lacksDatagrams = tool === 'perf' && report.sent.datagrams + report.received.datagrams > 0
+  const lacksDatagrams = tool === 'perf' && report.sent.calls + report.received.calls > 0
   const allWarnings = [...warnings, ...(lacksDatagrams ? [NO_DATAGRAMS] : []), ...reportWarnings]
   return { tool, report, warnings: allWarnings, span: summary.span, originS: outcome.originS }
 }

@@ -19,7 +19,7 @@ test('perf counters are shown as totals, rates, per probe cycle and by thread', 
   ])
   assert.equal(
     saidIn(counted),
-    `A probe cycle takes 1.00 ms of CPU time, 600,000 instructions and 4.40 context switches.
+    `The member uses 1.00 ms of CPU time, 600,000 instructions and 4.40 context switches per probe cycle.
 5 probe cycles completed during the capture.
 Not supported by this machine: cache misses.
 1 thread never ran`,

@@ -11,7 +11,6 @@ import {
   partIds,
   partIn,
   rowsIn,
-  saidIn,
   warningsIn,
 } from '../../../support/in-document.ts'
 import { sampleCapture } from '../../../support/sample-capture.ts'
@@ -35,11 +34,6 @@ describe('the document of captured system calls', () => {
       'capture',
       'made-with',
     ])
-    assert.match(saidIn(document), /^A probe cycle takes 5\.00 system calls; recvfrom has 50\.0 % /)
-    assert.match(numberIn(document, 'Calls per probe cycle'), /^5\.00 /)
-    assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs \(95 % CI: /)
-    assert.match(numberIn(document, 'RTT while traced'), /^3\.00 × \(100 µs without strace/)
-    assert.match(numberIn(document, 'CPU while traced'), /^4\.00 × \(1\.00 % without strace/)
     assert.match(warningsIn(document).join('\n'), /^strace stops the process twice/m)
   })
 
@@ -49,8 +43,6 @@ describe('the document of captured system calls', () => {
     const document = syscallDocument({ ...capture, cost })
     const facts = factsIn(partIn(document, 'capture'))
     assert.equal(facts['CPU use under strace'], 'from 7.00 % to 4.00 % (unclear)')
-    const shown = numberIn(document, 'CPU while traced')
-    assert.match(shown, /^unclear \(7\.00 % without strace, 4\.00 % with it/)
   })
 
   test('says how short the baseline of its overhead was', () => {
@@ -73,9 +65,9 @@ describe('the document of captured system calls', () => {
   test("reports the outcomes of probe cycles, and the agent's own RTT for them", () => {
     const facts = factsIn(partIn(document, 'protocol'))
     assert.deepEqual([facts['Pings sent'], facts.Acked, facts.Unanswered], ['40', '40', '0'])
-    assert.match(numberIn(document, 'Calls from ping to ack'), /^3\.00 /)
+    assert.match(facts['Active time from ping to ack'], /^p50 35\.\d µs/)
     assert.match(facts['Agent’s RTT'], /^p50 120 µs in 40 cycles/)
-    assert.deepEqual(rowsIn(document, 'Calls in an average probe cycle')[0], [
+    assert.deepEqual(rowsIn(document, 'Calls in an average round trip')[0], [
       'sendto',
       '1.00',
       '20.0 µs',

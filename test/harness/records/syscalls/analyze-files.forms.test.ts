@@ -28,7 +28,7 @@ for (const [form, text] of Object.entries({
 
 test('wake-ups are unknown without durations', async () => {
   const trace = (waited, received) =>
-    `epoll_wait(4, [], 16, -1) = 1${waited}\nrecvfrom(3, "ping", 1500, 0, NULL, NULL) = 4${received}\n`
+    `epoll_wait(4, [], 16, -1) = 1${waited}\nrecvfrom(3<UDP:[7]>, "ping", 1500, 0, NULL, NULL) = 4${received}\n`
   assert.equal((await reportOf(trace('', ''))).wakeUpsPerDatagram, null)
   assert.equal((await reportOf(trace(' <0.100000>', ' <0.000010>'))).wakeUpsPerDatagram, 1)
 })
