@@ -18,7 +18,7 @@ const DEFAULT_CLUSTER = 'swimbench'
  * How often agents report probe cycles and counters. Each report wakes the telemetry thread with cold caches; at one
  * per second, that cost more than the protocol itself. The price is that a killed agent loses up to five seconds of
  * probe cycles, so a caller that kills one on purpose requests a `report` first.
- * To check: set both REPORT_INTERVAL constants of harness/run/measured-run.ts to 1000, then
+ * To check: set both intervals of REPORTS in harness/run/start-members.ts to 1000, then
  * `npm run bench:rtt -- --part idle` ("CPU per cycle").
  */
 const REPORT_MS = 5000

@@ -81,7 +81,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/records/visualize-files.test.ts',
   'test/harness/records/write-charts.test.ts',
   'test/harness/run/bare-rtt/measure-bare-rtt.test.ts',
-  'test/harness/run/bare-rtt/run-bare-rtt.test.ts',
+  'test/harness/run/recorders/baseline.test.ts',
   'test/harness/run/recording/run-warnings.test.ts',
   'test/harness/run/scenarios/stage.test.ts',
   'test/harness/subjects/default-subject.test.ts',

@@ -7,41 +7,27 @@ import { join } from 'node:path'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { Updates } from '../../../analysis/records/updates.ts'
+import type { Forwarding } from '../../../analysis/records/traffic.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
-import type { Workload } from '../../cluster/workload/workload.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { readProcess } from '../../machine/process-info.ts'
-import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
+import type { ProcessUsage } from '../../machine/process-sampler.ts'
 import { JOURNAL_FILE } from '../../records/store/recorded-folders.ts'
-import type { RunFolders } from '../../records/store/store.ts'
+import type { Recorder } from '../recorders/recorder.ts'
 import type { MeasuredProcess } from '../recording/agent-life.ts'
-import type { RunFacts } from '../recording/build-record.ts'
 import type { Measurement } from '../recording/measurement.ts'
-import { type RunObserver, TRACES_BYTES_MAX } from '../run-options.ts'
+import { TRACES_BYTES_MAX } from '../run-options.ts'
+import type { Run, RunPlan } from '../run-state.ts'
 
 export const JOURNAL_VERSION = 1
 const CHECKPOINT_MS = 1000
-/** The results of updates are large, so they are written again only after the run has grown by this factor. */
-const UPDATES_GROWTH = 1.05
+/** The recorders' parts can be large, so they are written again only after the run has grown by this factor. */
+const PARTS_GROWTH = 1.05
 const RECORDED_OPTIONS = [
   ...(['nodes', 'agentsPerProcess', 'durationMs', 'warmupMs', 'preset', 'protocol'] as const),
   ...(['seed', 'spans', 'realtime', 'tool', 'thresholds', 'peers'] as const),
 ]
-
-type Plan = Pick<RunFacts, 'startedAt' | 'options' | 'scenario' | 'environment' | 'commit'>
-type Run = {
-  readonly measurement: Measurement
-  readonly workload?: Workload | undefined
-  /** The record's `peers` so far, without samples. */
-  readonly peersSoFar?: RunRecord['peers'] | undefined
-  readonly nowMs: number
-  readonly convergenceS: number | null
-  readonly forwarding?: RunFacts['forwarding']
-  listener: ((process: MeasuredProcess, event: ReceivedEvent) => void) | undefined
-  faults(): RunRecord['faults']
-}
 
 export type JournalHeader = ReturnType<typeof headerOf>
 export type ProcessState = Omit<MeasuredProcess, 'describeEnd'> & {
@@ -49,78 +35,75 @@ export type ProcessState = Omit<MeasuredProcess, 'describeEnd'> & {
   readonly usage: ProcessUsage | undefined
 }
 
-/** The lines after the header. Processes are numbered in order of appearance. */
+/** The lines after the header. Any other line has one field of the record so far. Processes are numbered in order of appearance. */
 export type JournalEntry =
   | { readonly process: number; readonly event: ReceivedEvent }
   | { readonly process: number; readonly state: ProcessState }
   | { readonly phase: Pick<Measurement, 'beganAtNs' | 'endedAtNs' | 'isFrozen'> }
   | { readonly faults: RunRecord['faults'] }
-  /** The results so far. Deliveries are too many to write one by one. */
-  | { readonly updates: Updates }
-  | { readonly peers: NonNullable<RunRecord['peers']> }
   /** Everything up to this time is on the lines above. */
-  | ({ readonly checkpointNs: number } & Pick<Run, 'convergenceS' | 'forwarding'>)
+  | {
+      readonly checkpointNs: number
+      readonly convergenceS: number | null
+      readonly forwarding: Forwarding | undefined
+    }
   /** The last line of a journal that has reached this size limit. */
   | { readonly limitBytes: number }
 
-export class Journal implements AsyncDisposable {
+export class Journal implements Recorder {
   readonly #run: Run
-  readonly #sampler: CostSampler
-  readonly #file: Capture
-  readonly #timer: NodeJS.Timeout
+  #file: Capture | undefined
   readonly #processNumbers = new Map<MeasuredProcess, number>()
   /** The last line about each topic (the phase, the faults or a process), so that only changes are written. */
   readonly #lastLines = new Map<string | number, string>()
   /** A journal that reaches its limit stops, and recovery covers the run up to there. */
   readonly #limitBytes: number
   #bytes = 0
-  #updatesDueS = 0
-  readonly #observer: Pick<RunObserver, 'note'>
+  #partsDueS = 0
 
-  constructor(
-    run: Run,
-    sampler: CostSampler,
-    plan: Plan & { readonly folders: RunFolders; readonly observer: Pick<RunObserver, 'note'> },
-  ) {
+  constructor(run: Run) {
     this.#run = run
-    this.#sampler = sampler
-    this.#file = new Capture(join(plan.folders.traces, JOURNAL_FILE))
-    this.#observer = plan.observer
-    this.#limitBytes = (plan.options.tracesBytesMax ?? TRACES_BYTES_MAX) / 4
-    this.#write(JSON.stringify(headerOf(plan)))
-    this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref()
-    run.listener = (process, event) => {
-      this.#writePhase()
-      if (!this.#processNumbers.has(process)) this.#writeProcess(process, this.#processNumbers.size)
-      this.#append(JSON.stringify({ process: this.#processNumbers.get(process), event }))
-    }
+    this.#limitBytes = (run.plan.options.tracesBytesMax ?? TRACES_BYTES_MAX) / 4
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#timer)
-    this.#checkpoint()
-    this.#run.listener = undefined
-    await this.#file[Symbol.asyncDispose]()
-    if (this.#run.measurement.beganAtNs === undefined) await removeLeftovers([this.#file.path])
+  open(): void {
+    const { plan, resources, measurement } = this.#run
+    const file = new Capture(join(plan.folders.traces, JOURNAL_FILE))
+    this.#file = file
+    this.#write(JSON.stringify(headerOf(plan)))
+    const timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref()
+    resources.defer(async () => {
+      clearInterval(timer)
+      this.#checkpoint()
+      await file[Symbol.asyncDispose]()
+      if (measurement.beganAtNs === undefined) await removeLeftovers([file.path])
+    })
+  }
+
+  take(event: ReceivedEvent, process: MeasuredProcess): void {
+    // Deliveries are too many to write one by one.
+    if (event.event === 'update') return
+    this.#writePhase()
+    if (!this.#processNumbers.has(process)) this.#writeProcess(process, this.#processNumbers.size)
+    this.#append(JSON.stringify({ process: this.#processNumbers.get(process), event }))
   }
 
   #checkpoint(): void {
-    const { nowMs, convergenceS, forwarding, peersSoFar: peers } = this.#run
+    const { nowMs, convergenceS, network, faults } = this.#run
     this.#writePhase()
     for (const [process, number] of this.#processNumbers) this.#writeProcess(process, number)
-    this.#writeChange('faults', { faults: this.#run.faults() })
-    this.#writeUpdates()
-    if (peers !== undefined) this.#writeChange('peers', { peers })
+    this.#writeChange('faults', { faults })
+    this.#writeParts()
+    const forwarding = network?.forwarding
     this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS, forwarding })
   }
 
-  #writeUpdates(): void {
-    const { measurement, workload, nowMs } = this.#run
-    const atS = measurement.secondsAt(nowMs * 1e6)
-    const updates = atS < this.#updatesDueS ? undefined : workload?.result()
-    if (updates === undefined) return
-    this.#writeChange('updates', { updates })
-    this.#updatesDueS = atS * UPDATES_GROWTH
+  #writeParts(): void {
+    const atS = this.#run.measurement.secondsAt(this.#run.nowMs * 1e6)
+    if (atS < this.#partsDueS) return
+    for (const [field, value] of Object.entries(this.#run.soFar()))
+      this.#writeChange(field, { [field]: value })
+    this.#partsDueS = atS * PARTS_GROWTH
   }
 
   #writePhase(): void {
@@ -132,12 +115,12 @@ export class Journal implements AsyncDisposable {
     this.#processNumbers.set(process, number)
     const { name, addresses, pid, condition, exit, problemCount, problems } = process
     const end = condition === 'died' ? process.describeEnd() : ''
-    const usage = this.#sampler.usageOf(process)
+    const usage = this.#run.sampler.usageOf(process)
     const state = { name, addresses, pid, condition, exit, problemCount, problems, end, usage }
     this.#writeChange(number, { process: number, state })
   }
 
-  #writeChange(topic: string | number, entry: JournalEntry): void {
+  #writeChange(topic: string | number, entry: JournalEntry | Partial<RunRecord>): void {
     const line = JSON.stringify(entry)
     if (line !== this.#lastLines.get(topic)) this.#append(line)
     this.#lastLines.set(topic, line)
@@ -151,19 +134,19 @@ export class Journal implements AsyncDisposable {
       return
     }
     this.#write(JSON.stringify({ limitBytes: this.#limitBytes } satisfies JournalEntry))
-    this.#observer.note(
+    this.#run.note(
       `The journal has reached its limit of ${formatBytes(this.#limitBytes)}, a quarter of --traces-max. The run continues, but if swimbench is killed, only the part up to now can be recovered.`,
     )
   }
 
   /** A failed write only ends the journal. The other captures report a full disk. */
   #write(line: string): void {
-    this.#file.append(line).catch(() => {})
+    this.#file?.append(line).catch(() => {})
   }
 }
 
 /** Leaves out commands, environments and hosts, which may contain secrets. */
-function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
+function headerOf({ startedAt, environment, options, scenario }: RunPlan) {
   const { program } = options
   const recordedOptions = Object.fromEntries(RECORDED_OPTIONS.map((key) => [key, options[key]]))
   const harness = { pid: process.pid, startTicks: readProcess(process.pid)?.startTicks ?? 0 }
@@ -172,7 +155,7 @@ function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
     methodVersion: METHOD_VERSION,
     harness,
     environment,
-    commit,
+    commit: program.commit,
     options: recordedOptions,
     startedAt: startedAt.toISOString(),
     scenario: { ...scenario, scenario: { options: scenario.scenario.options } },

@@ -3,24 +3,24 @@
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { formatBytes, formatNumber } from '../../../analysis/formatting/format.ts'
-import { isolationsOf } from '../../../analysis/metrics/detection/isolations.ts'
-import { outagesOf } from '../../../analysis/metrics/detection/outages.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import { isRunning } from '../../machine/process-info.ts'
+import { NEVER } from '../../machine/wait.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { JOURNAL_FILE, RUN_FILE, recordedFolders } from '../../records/store/recorded-folders.ts'
+import type { RunFolders } from '../../records/store/store.ts'
+import { recordersFor } from '../recorders/list.ts'
 import type { MeasuredProcess } from '../recording/agent-life.ts'
-import { keepRun, type MeasuredFacts } from '../recording/keep-run.ts'
-import { Measurement } from '../recording/measurement.ts'
-import { oldNewsS } from '../recording/view-log.ts'
-import { soleAgent } from '../run-options.ts'
+import { keepRun } from '../recording/keep-run.ts'
+import { type RunOptions, soleAgent } from '../run-options.ts'
+import { Run, type RunPlan } from '../run-state.ts'
 import {
   JOURNAL_VERSION,
   type JournalEntry,
@@ -36,6 +36,28 @@ const REPORT_LAG_NS_MAX = 20e9
 /** A smaller loss is covered by the general warning about a recovered run. */
 const LOSS_WARNING_S_MIN = 1
 
+const RECOVERED: Warning = {
+  code: 'run-recovered',
+  message:
+    'this record is incomplete: swimbench was killed, and the metrics were recovered from raw data. Packet statistics, baseline RTT and any crash still being detected are missing',
+  advice: null,
+}
+
+/** Its members and faults come from a journal instead of a cluster. */
+class RecoveredRun extends Run {
+  readonly processes = new Map<number, ProcessState & MeasuredProcess>()
+  journaledFaults: Fault[] = []
+  journaledParts: Partial<RunRecord> = {}
+
+  override get addresses(): string[] {
+    return [...new Set([...this.processes.values()].flatMap(({ addresses }) => addresses))]
+  }
+
+  override get faults(): Fault[] {
+    return this.journaledFaults
+  }
+}
+
 /** Recovers every killed run. Returns the reasons for those that could not be recovered or saved. */
 export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promise<string[]> {
   const isUnfinished = (folder: string) =>
@@ -45,8 +67,7 @@ export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promis
   for (const id of await recordedFolders(tracesDir, isUnfinished)) {
     const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
     try {
-      const facts = await recoveredFacts(id, join(folders.traces, JOURNAL_FILE))
-      const { warnings } = await keepRun(folders, facts)
+      const { warnings } = await keepRun(await recoveredRun(folders))
       const unsaved = warnings.find(({ code }) => code === 'not-saved')
       if (unsaved) problems.push(`${id}: ${unsaved.message}. ${unsaved.advice}`)
     } catch (error) {
@@ -57,42 +78,46 @@ export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promis
 }
 
 /** Reads the journal twice: first to find where its data ends, then to measure up to there. */
-async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> {
+async function recoveredRun(folders: RunFolders): Promise<Run> {
+  const path = join(folders.traces, JOURNAL_FILE)
   const header = await readHeader(path)
   if (isRunning(header.harness)) throw new Error('it is still running')
-  const { program, scenario } = header
+  const { program, commit, environment } = header
   // The header has the parts of the options and the scenario that a record is built from.
   const options = {
     ...header.options,
     report: false,
+    signal: NEVER,
     // Earlier releases stored no program for the built-in agent.
     program: program
-      ? { ...program, suspicionTimeoutMs: () => program.suspicionMs }
-      : soleAgent(header.commit),
-  } as unknown as MeasuredFacts['options']
+      ? { ...program, commit, suspicionTimeoutMs: () => program.suspicionMs }
+      : soleAgent(commit),
+  } as unknown as RunOptions
+  const scenario = header.scenario as RunPlan['scenario']
+  const startedAt = new Date(header.startedAt)
+  const run = new RecoveredRun({ folders, options, scenario, environment, startedAt })
+  run.sampler.usageOf = (process) => (process as ProcessState).usage
   const extent = await readExtent(path)
-  const replayed = await replay(path, options, extent.completeUntilNs)
+  await replay(path, run, extent.completeUntilNs)
+  run.warnings.push(...extentWarnings(extent))
+  run.recorders = [
+    ...recordersFor(run),
+    { part: () => run.journaledParts, revise: (record) => asRecovered(record, header) },
+  ]
+  return run
+}
+
+/** Removes what a journal cannot tell. It has events, but no log lines. */
+function asRecovered(built: RunRecord, header: JournalHeader): RunRecord {
+  const { errors: _, errorsCut: _cut, ...record } = built
   return {
-    id,
-    options,
-    ...replayed,
-    outcome: 'interrupted',
-    environment: header.environment,
-    methodVersion: methodVersionOf(header),
-    commit: header.commit,
-    startedAt: new Date(header.startedAt),
-    scenario: scenario as MeasuredFacts['scenario'],
-    sampler: {
-      start() {},
-      stop() {},
-      machine: undefined,
-      usageOf: (process) => (process as ProcessState).usage,
-    },
-    bareRtt: null,
-    spansReceived: 0,
-    unaccounted: 0,
-    warnings: extentWarnings(extent),
-    isRecovered: true,
+    ...record,
+    measuredUnder: { ...record.measuredUnder, methodVersion: methodVersionOf(header) },
+    detection: record.detection.filter((one) => (one.allDeadS ?? one.backAtS) !== null),
+    telemetry: null,
+    // Counters arrive periodically, and without a second reading their rate is unknown.
+    messages: record.messages?.sentPerMemberPerSecond === 0 ? null : record.messages,
+    warnings: [RECOVERED],
   }
 }
 
@@ -185,23 +210,16 @@ function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExten
   ]
 }
 
-async function replay(path: string, options: MeasuredFacts['options'], untilNs: number) {
-  let faults: Fault[] = []
-  let updates: MeasuredFacts['updates']
-  let peers: MeasuredFacts['peers']
-  let convergenceS: number | null = null
-  let forwarding: MeasuredFacts['forwarding']
-  const processes = new Map<number, ProcessState & MeasuredProcess>()
-  const agents = () => [...new Set([...processes.values()].flatMap(({ addresses }) => addresses))]
-  const outages = () => [...outagesOf(faults), ...isolationsOf(faults, agents())]
-  const measurement = new Measurement({ agents, outages, oldNewsS: oldNewsS(options) })
+async function replay(path: string, run: RecoveredRun, untilNs: number): Promise<void> {
+  const { measurement, processes } = run
   measurement.end(untilNs)
   for await (const entry of entriesOf(path)) {
-    if ('checkpointNs' in entry) ({ convergenceS, forwarding } = entry)
-    else if ('updates' in entry) updates = entry.updates
-    else if ('peers' in entry) peers = entry.peers
-    else if ('faults' in entry) faults = faultsUntil(entry.faults, measurement.durationS)
-    else if ('phase' in entry) {
+    if ('checkpointNs' in entry) {
+      run.convergenceS = entry.convergenceS
+      run.network = entry.forwarding && { forwarding: entry.forwarding }
+    } else if ('faults' in entry) {
+      run.journaledFaults = faultsUntil(entry.faults, measurement.durationS)
+    } else if ('phase' in entry) {
       const { beganAtNs, isFrozen } = entry.phase
       if (beganAtNs !== undefined && measurement.beganAtNs === undefined)
         measurement.begin(beganAtNs)
@@ -213,9 +231,8 @@ async function replay(path: string, options: MeasuredFacts['options'], untilNs: 
     } else if ('event' in entry) {
       const process = processes.get(entry.process)
       if (process !== undefined) measurement.take(process, entry.event)
-    }
+    } else if (!('limitBytes' in entry)) Object.assign(run.journaledParts, entry)
   }
-  return { measurement, updates, peers, faults, convergenceS, forwarding, addresses: agents() }
 }
 
 /** The faults as they were known at `endS`. An unexpected exit is kept whenever it happened. */

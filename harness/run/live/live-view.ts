@@ -5,52 +5,45 @@ import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
-import type { Fault } from '../../../analysis/records/fault.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { LiveState } from '../../../analysis/reports/live/live-state.ts'
-import type { Cluster } from '../../cluster/members/cluster.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
-import type { Workload } from '../../cluster/workload/workload.ts'
-import type { CostSampler } from '../../machine/process-sampler.ts'
-import { agentRecords } from '../recording/agent-records.ts'
-import { settingsInForce, sumsOf } from '../recording/build-record.ts'
-import type { Measurement } from '../recording/measurement.ts'
-import { type Truth, ViewLog } from '../recording/view-log.ts'
+import type { Members } from '../recorders/recorder.ts'
+import { agentRecords, sumsOf } from '../recording/agent-records.ts'
+import { settingsInForce } from '../recording/build-record.ts'
+import { ViewLog } from '../recording/view-log.ts'
 import { witnessedBy } from '../recording/witnessed.ts'
 import type { RunOptions } from '../run-options.ts'
+import type { Run } from '../run-state.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from './spectator.ts'
 
 /** Further confirmations do not shorten a suspicion under any preset. */
 const CONFIRMATIONS_MAX = 3
 
-export type LiveParts = {
-  readonly cluster: Cluster
-  readonly measurement: Measurement
-  readonly sampler: CostSampler
+type LiveParts = Pick<Run, 'measurement' | 'sampler'> & {
+  readonly cluster: Members['cluster']
   readonly packetStatistics: PacketStatistics | undefined
-  readonly faults: () => readonly Fault[]
-  readonly workload?: Workload | undefined
 }
 
 export class LiveView {
+  readonly #run: Run
   readonly #options: RunOptions
   /** Separate from the record's view log, because the live page evaluates it before late events have arrived. */
   readonly log: ViewLog
 
-  constructor(options: RunOptions, groundTruth: Truth) {
-    this.#options = options
-    this.log = new ViewLog(groundTruth)
+  constructor(run: Run) {
+    this.#run = run
+    this.#options = run.plan.options
+    this.log = new ViewLog(run.truth)
   }
 
   /** Call it when the measurement has begun. */
-  source(parts: LiveParts, plannedMs: number | undefined): LiveSource {
-    const { cluster, measurement } = parts
+  source({ cluster, packetObserver }: Members, plannedMs: number | undefined): LiveSource {
+    const { measurement, sampler, hasExactViews } = this.#run
+    const parts = { cluster, measurement, sampler, packetStatistics: packetObserver?.statistics }
     this.log.begin(measurement.beganAtNs ?? 0)
-    // Simulated members know each other from the start without reporting it.
-    if (this.#options.isSimulated) {
-      this.log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
-    }
+    if (hasExactViews) this.log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
     const probes = new ProbeSample(LIVE_PROBES_MAX)
     measurement.cycles.watcher = (cycle) => probes.append(cycle)
     const settings = settingsInForce(this.#options, measurement.lives[0]?.ready?.settings)
@@ -77,9 +70,9 @@ export class LiveView {
     const { name: label = '', nodes, scenario, protocol } = this.#options
     const { addresses, views } = cluster
     const running = new Set(cluster.running)
-    const [durationS, faults] = [elapsedS(parts), [...parts.faults()]]
+    const [durationS, faults] = [elapsedS(parts), this.#run.faults]
     const detected = this.log.conclude(cluster.nowNs())
-    const updates = parts.workload?.result()
+    const { updates } = this.#run.soFar()
     const p50Ms = measurement.cycles.liveRttMs(50)
     const suspicionS = Array.from(
       { length: implementation.suspicion ? CONFIRMATIONS_MAX + 1 : 0 },

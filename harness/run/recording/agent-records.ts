@@ -1,8 +1,9 @@
-/** The per-agent metrics of a record. A restarted agent has one entry that covers all its processes. */
-import type { AgentRecord } from '../../../analysis/records/run-record.ts'
+/** The per-agent metrics of a record, and their sums. A restarted agent has one entry that covers all its processes. */
+import type { AgentRecord, ProbeCounts, RunRecord } from '../../../analysis/records/run-record.ts'
+import { totalIfKnown, totalsByName } from '../../../analysis/statistics/totals.ts'
 import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
 import { type AgentLife, datagramErrorsOf, increaseOf } from './agent-life.ts'
-import type { Measurement } from './measurement.ts'
+import { type Measurement, UNKNOWN_COUNTS } from './measurement.ts'
 import type { Witnessed } from './witnessed.ts'
 
 /** The kernel counts CPU time in ticks of 10 ms, so a shorter window gives no usable value. */
@@ -94,4 +95,70 @@ function trafficOf(lives: readonly AgentLife[], direction: 'sent' | 'received'):
     }
   }
   return total
+}
+
+/** Probe counts, message load and resource use over all members. */
+export function sumsOf(
+  perAgent: readonly AgentRecord[],
+  measurement: Measurement,
+  sampler: CostSampler,
+  durationS: number,
+): Pick<RunRecord, 'probes' | 'messages' | 'cpu' | 'machineCpu' | 'memory'> {
+  const agentsInProcess = (agent: string) =>
+    measurement.livesOf(agent).at(-1)?.process.addresses.length ?? 1
+  // Agents that share a process share its cost equally.
+  const meanShare = (cost: 'cpuCores' | 'rssBytes') =>
+    meanOf(
+      perAgent.flatMap((one) => (one[cost] === null ? [] : one[cost] / agentsInProcess(one.agent))),
+    )
+  return {
+    probes: sumProbeCounts(perAgent.map(({ probes }) => probes)),
+    messages: messageLoad(perAgent, measurement, durationS),
+    cpu: { perAgent: meanShare('cpuCores') },
+    machineCpu: sampler.machine ?? null,
+    memory: { rssBytesPerAgent: meanShare('rssBytes') },
+  }
+}
+
+/** A total is unknown if any agent's count is unknown. */
+function sumProbeCounts(counts: readonly ProbeCounts[]): ProbeCounts {
+  const total = (key: keyof ProbeCounts) => totalIfKnown(counts.map((one) => one[key]))
+  const keys = Object.keys(UNKNOWN_COUNTS) as (keyof ProbeCounts)[]
+  return Object.fromEntries(keys.map((key) => [key, total(key)])) as ProbeCounts
+}
+
+function messageLoad(
+  perAgent: readonly AgentRecord[],
+  measurement: Measurement,
+  durationS: number,
+): RunRecord['messages'] {
+  if (perAgent.every(({ messages }) => messages === null)) return null
+  const byType: NonNullable<RunRecord['messages']>['byType'] = {}
+  const malformed = perAgent.flatMap(({ messages }) => Object.entries(messages?.malformed ?? {}))
+  let [count, bytes] = [0, 0]
+  for (const { messages } of perAgent) {
+    for (const [kind, sent] of Object.entries(messages?.sent ?? {})) {
+      const sum = byType[kind]
+      byType[kind] = {
+        count: (sum?.count ?? 0) + sent.count,
+        bytes: (sum?.bytes ?? 0) + sent.bytes,
+      }
+      count += sent.count
+      bytes += sent.bytes
+    }
+  }
+  const memberSeconds = measurement.reportedData.totals
+    ? measurement.lives.reduce((sum, life) => sum + life.measuredS, 0)
+    : perAgent.length * durationS
+  return {
+    sentPerMemberPerSecond: memberSeconds > 0 ? count / memberSeconds : 0,
+    bytesPerMemberPerSecond: memberSeconds > 0 ? bytes / memberSeconds : 0,
+    byType,
+    malformed: totalsByName(malformed),
+  }
+}
+
+export function meanOf(values: readonly number[]): number | null {
+  if (values.length === 0) return null
+  return values.reduce((sum, value) => sum + value, 0) / values.length
 }

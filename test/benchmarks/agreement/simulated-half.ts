@@ -4,7 +4,6 @@ import { openSimulated } from '../../../harness/cluster/simulation/library/simul
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'
 import { readEnvironment } from '../../../harness/machine/environment.ts'
 import { buildRecord } from '../../../harness/run/recording/build-record.ts'
-import { Parts } from '../../../harness/run/recording/parts.ts'
 import { performSimulated } from '../../../harness/run/simulation/simulate-run.ts'
 import { shortRun } from '../../support/short-run.ts'
 import { nameOf, optionsOf, type Results, SUBJECTS, type Workload } from './workloads.ts'
@@ -35,7 +34,7 @@ export async function measureSimulated(
       })
       const facts = await performSimulated({ ...options, name: nameOf(workload) }, environment)
       if (signal.aborted) return
-      const record = buildRecord(facts, new Parts())
+      const record = await buildRecord(facts)
       const problem = useOfRun(record, 'sweep').problem
       if (problem !== undefined) throw new Error(`${nameOf(workload)}: ${problem.message}`)
       results.add(workload, record)

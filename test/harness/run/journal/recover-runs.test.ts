@@ -2,29 +2,17 @@ import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { configFrom } from '../../../../agent/index.ts'
 import { METHOD_VERSION } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
 import { foldersOf } from '../../../../harness/records/store/out-folders.ts'
 import { Journal } from '../../../../harness/run/journal/journal.ts'
 import { recoverRuns } from '../../../../harness/run/journal/recover-runs.ts'
-import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { unpackStored } from '../../../compatibility/releases.ts'
 import { faultOf } from '../../../support/fault-of.ts'
-import {
-  A,
-  B,
-  measuredProcess,
-  newMeasurement,
-  ns,
-  probes,
-  row,
-  stats,
-} from '../../../support/measured-agents.ts'
+import { A, B, measuredProcess, ns, probes, row, stats } from '../../../support/measured-agents.ts'
 import { measurePlanted } from '../../../support/planted-cluster.ts'
-import { sampleRun } from '../../../support/sample-run.ts'
+import { scriptedRun } from '../../../support/scripted-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-const { environment } = sampleRun({ agents: 2, durationS: 1 }).record
 const BEGAN_S = 100
 
 /** Journals a run that is killed after `killedS`. `eventsAt` gives the events of each second since measuring began. */
@@ -32,7 +20,7 @@ async function recovered(
   context,
   killedS,
   eventsAt,
-  { tracesBytesMax, faults = [], workload } = {},
+  { tracesBytesMax, faults = [], updates } = {},
 ) {
   context.mock.timers.enable({ apis: ['setInterval'] })
   await using folder = await temporaryFolder()
@@ -41,46 +29,26 @@ async function recovered(
   mkdirSync(traces, { recursive: true })
   const processes = { [A]: measuredProcess(), [B]: measuredProcess({ name: B, addresses: [B] }) }
   const notes = []
-  const run = {
-    measurement: newMeasurement(),
-    nowMs: 0,
-    convergenceS: 1,
-    faults: () => [],
-    workload,
-  }
-  const journal = new Journal(
-    run,
-    { usageOf() {} },
-    {
-      startedAt: new Date(0),
-      environment,
-      commit: null,
-      scenario: { name: 'steady', scenario: {}, options: {}, endsRun: false, world: 'local' },
-      options: {
-        program: soleAgent(null),
-        nodes: 2,
-        agentsPerProcess: 1,
-        durationMs: 600_000,
-        warmupMs: 0,
-        preset: 'default',
-        protocol: configFrom('default'),
-        seed: 1,
-        spans: false,
-        tracesBytesMax,
-      },
-      folders: { traces },
-      observer: { note: (text) => notes.push(text) },
-    },
+  const journaledFaults = []
+  const run = scriptedRun(
+    { durationMs: 600_000, warmupMs: 0, spans: false, tracesBytesMax },
+    journaledFaults,
+    { folders: { traces }, observer: { note: (text) => notes.push(text) } },
   )
-  for (const agent of [A, B]) run.listener(processes[agent], stats(agent, BEGAN_S - 0.01, {}))
+  let nowNs = 0
+  run.cluster = { nowNs: () => nowNs }
+  run.recorders = [{ soFar: () => (updates ? { updates } : {}) }]
+  const journal = new Journal(run)
+  journal.open()
+  for (const agent of [A, B]) journal.take(stats(agent, BEGAN_S - 0.01, {}), processes[agent])
   run.measurement.begin(ns(BEGAN_S))
-  run.faults = () => faults
+  journaledFaults.push(...faults)
   for (let second = 1; second <= killedS; second++) {
-    for (const event of eventsAt(second)) run.listener(processes[event.agent], event)
-    run.nowMs = (BEGAN_S + second) * 1000
+    for (const event of eventsAt(second)) journal.take(event, processes[event.agent])
+    nowNs = ns(BEGAN_S + second)
     context.mock.timers.tick(1000)
   }
-  await journal[Symbol.asyncDispose]()
+  await run.resources.disposeAsync()
   // A journal is recovered only if the process that wrote it has ended.
   const path = join(traces, 'journal.jsonl')
   writeFileSync(path, readFileSync(path, 'utf8').replace(/"pid":\d+/, '"pid":4194305'))
@@ -153,7 +121,7 @@ test('the results of updates are recovered, with their warnings', async (context
     delaysS: ({ to }) => (to === 0 ? [] : [0.1]),
   })
   const events = (at) => [A, B].flatMap((one) => batch(one, at, 1))
-  const record = await recovered(context, 5, events, { workload: { result: () => updates } })
+  const record = await recovered(context, 5, events, { updates })
   assert.deepEqual(record.updates, updates)
   assert.ok(record.codes.includes('updates-missed'))
 })

@@ -7,7 +7,6 @@ import type { LiveUpdate } from '../../../../analysis/index.ts'
 import { readEnvironment } from '../../../../harness/machine/environment.ts'
 import { LivePage } from '../../../../harness/run/live/live-page.ts'
 import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
-import { Parts } from '../../../../harness/run/recording/parts.ts'
 import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
 
@@ -80,7 +79,7 @@ test('a member is killed from the page, its peers detect it, and the page gives 
   assert.equal((await fetch(`${address}about-nobody`)).status, 404)
   assert.match(await ask('scenario.ts'), /stage\.crash\(members\[2\]/)
   await fetch(`${address}deed`, { method: 'POST', body: JSON.stringify({ kind: 'finish' }) })
-  const { outcome, durationS, faults, sizes } = buildRecord(await run, new Parts())
+  const { outcome, durationS, faults, sizes } = await buildRecord(await run)
   assert.deepEqual([outcome, durationS < 60], ['complete', true])
   const recordedDropS = sizes?.find(({ least }) => least < 5)?.atS ?? Number.NaN
   assert.ok(Math.abs(liveDropS - recordedDropS) < durationS / 100, `${liveDropS}, ${recordedDropS}`)

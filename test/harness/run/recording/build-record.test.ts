@@ -4,92 +4,41 @@ import { configFrom } from '../../../../agent/index.ts'
 import { type Fault, parseRunRecord } from '../../../../analysis/index.ts'
 import { expectedCrashesText } from '../../../../analysis/reports/run/member-parts.ts'
 import { CrashWatch } from '../../../../harness/cluster/members/crash-watch.ts'
-import { ProcessSampler } from '../../../../harness/machine/process-sampler.ts'
 import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
-import { Parts } from '../../../../harness/run/recording/parts.ts'
-import type { RunOptions } from '../../../../harness/run/run-options.ts'
 import { soleAgent } from '../../../../harness/run/run-options.ts'
-import { steady } from '../../../../harness/run/scenarios/steady.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import {
   A,
   B,
   measuredProcess,
-  newMeasurement,
   ns,
   probes,
   ready,
   row,
   stats,
 } from '../../../support/measured-agents.ts'
-import { sampleRun } from '../../../support/sample-run.ts'
+import { scriptedRun } from '../../../support/scripted-run.ts'
 import { told } from '../../../support/told-record.ts'
-
-const { environment } = sampleRun({ agents: 2, durationS: 1 }).record
-const options: RunOptions = {
-  scenario: 'steady',
-  nodes: 2,
-  agentsPerProcess: 1,
-  basePort: 0,
-  durationMs: 10_000,
-  warmupMs: 500,
-  preset: 'default',
-  protocol: configFrom('default'),
-  seed: 7,
-  scenarioOptions: {},
-  program: soleAgent(null),
-  name: undefined,
-  spans: true,
-  transport: 'auto',
-  bareRtt: false,
-  resultsDir: 'results',
-  tracesDir: 'traces',
-  signal: new AbortController().signal,
-}
 
 type Taken = Parameters<Measurement['take']>
 
-function build(
+async function build(
   before: readonly Taken[],
   during: readonly Taken[],
   faults: Fault[] = [],
   program = soleAgent(null),
 ) {
-  const measurement = newMeasurement(faults)
+  const run = scriptedRun({ program }, faults)
+  run.captures = { receiver: { spansReceived: 3 } }
+  const { measurement } = run
   for (const taken of before) measurement.take(...taken)
   measurement.begin(ns(10))
   for (const taken of during) measurement.take(...taken)
   measurement.end(ns(20))
   measurement.freeze()
-  const facts = {
-    id: 'a-run',
-    outcome: 'complete' as const,
-    startedAt: new Date(0),
-    options: { ...options, program },
-    scenario: {
-      name: 'steady',
-      scenario: steady,
-      options: {},
-      endsRun: false,
-      world: 'local' as const,
-      crashMs: undefined,
-    },
-    addresses: [A, B],
-    environment,
-    commit: null,
-    convergenceS: 0.5,
-    bareRtt: null,
-    measurement,
-    sampler: new ProcessSampler(() => [], 100),
-    faults,
-    spansReceived: 3,
-    networkUsage: undefined,
-    witnessed: undefined,
-  }
-  const parts = new Parts()
-  const record = buildRecord(facts, parts)
-  assert.deepEqual(parts.missing, [])
+  const record = await buildRecord(run)
+  assert.deepEqual(run.parts.missing, [])
   return record
 }
 
@@ -110,9 +59,9 @@ const traffic = (count: number) => ({
 })
 
 describe('a record', () => {
-  test('passes validation, also for a run without events', () => {
+  test('passes validation, also for a run without events', async () => {
     const record = told(
-      build(
+      await build(
         [],
         [
           [first, stats(A, 20, {})],
@@ -127,8 +76,8 @@ describe('a record', () => {
     assert.equal(record.perAgent.length, 2)
   })
 
-  test('has null, not zero, for values that members do not report', () => {
-    const record = build([[first, ready(A, 5)]], [])
+  test('has null, not zero, for values that members do not report', async () => {
+    const record = await build([[first, ready(A, 5)]], [])
     assert.deepEqual(parseRunRecord(JSON.stringify(record)), { ok: true, record })
     const { rtt, relayed, lag, messages, telemetry, runtime } = record
     assert.deepEqual(
@@ -140,8 +89,8 @@ describe('a record', () => {
     assert.equal(record.perAgent[0]?.selfRefutations, null)
   })
 
-  test('has the outcomes of cycles from members that report no counters', () => {
-    const record = build([], [[first, probes(A, 20, B, row(1, 11, 0.1), row(2, 12))]])
+  test('has the outcomes of cycles from members that report no counters', async () => {
+    const record = await build([], [[first, probes(A, 20, B, row(1, 11, 0.1), row(2, 12))]])
     const { intended, skipped, sent, acked, timedOut, late } = record.probes
     assert.deepEqual([intended, skipped, late], [null, null, null])
     assert.deepEqual([sent, acked, timedOut], [2, 1, 1])
@@ -149,30 +98,30 @@ describe('a record', () => {
     assert.equal(record.messages, null)
   })
 
-  test('keeps indirect acks apart from RTTs', () => {
+  test('keeps indirect acks apart from RTTs', async () => {
     const rows = [row(1, 11, 0.1), row(2, 12, 0.7, 'acked-indirect')]
-    const { rtt, relayed } = build([], [[first, probes(A, 20, B, ...rows)]])
+    const { rtt, relayed } = await build([], [[first, probes(A, 20, B, ...rows)]])
     assert.deepEqual([rtt?.count, relayed?.count], [1, 1])
     assert.ok((rtt?.max ?? 1) < 0.2 && (relayed?.max ?? 0) > 0.6)
   })
 
-  test('counts no false positive for an address that the run did not start', () => {
+  test('counts no false positive for an address that the run did not start', async () => {
     const dead = { ...aliveLine, timeNs: ns(12), state: 'dead', why: 'gossip' } as const
     const of = (peer: string) => build([], [[first, { ...dead, agent: A, peer }]])
-    assert.deepEqual(of('stranger:1').falsePositives, { suspicions: 0, deaths: 0 })
-    assert.deepEqual(of(B).falsePositives, { suspicions: 1, deaths: 1 })
+    assert.deepEqual((await of('stranger:1')).falsePositives, { suspicions: 0, deaths: 0 })
+    assert.deepEqual((await of(B)).falsePositives, { suspicions: 1, deaths: 1 })
   })
 
-  test('has every setting in base units', () => {
-    const { settings } = build([], []).implementation
+  test('has every setting in base units', async () => {
+    const { settings } = (await build([], [])).implementation
     assert.equal(settings['probeIntervalS'], 1)
     assert.equal(settings['datagramBytesMax'], 1400)
     assert.equal(settings['buddy'], true)
-    assert.equal(Object.keys(settings).length, Object.keys(options.protocol).length)
+    assert.equal(Object.keys(settings).length, Object.keys(configFrom('default')).length)
   })
 
-  test('counts messages between the start and the end of the measurement', () => {
-    const record = build(
+  test('counts messages between the start and the end of the measurement', async () => {
+    const record = await build(
       [[first, stats(A, 10, {}, { messages: traffic(100) })]],
       [[first, stats(A, 20, {}, { messages: traffic(150) })]],
     )
@@ -182,11 +131,11 @@ describe('a record', () => {
     assert.deepEqual(record.messages?.malformed, { 'too-short': 50 })
   })
 
-  test('adds up the processes of a restarted agent, and records how it was killed', () => {
+  test('adds up the processes of a restarted agent, and records how it was killed', async () => {
     const exit = { code: undefined, signal: 'SIGKILL', atNs: ns(13) } as const
     const killed = measuredProcess({ condition: 'killed', exit })
     const again = measuredProcess({ pid: 102, condition: 'stopped' })
-    const record = build(
+    const record = await build(
       [
         [killed, ready(A, 5)],
         [killed, stats(A, 10, { probesSent: 1 })],
@@ -211,7 +160,7 @@ describe('a record', () => {
     assert.equal(record.detection[0]?.backAtS, 4)
   })
 
-  test('has the RTT breakdown, the runtime pauses and the cause of a slow cycle', () => {
+  test('has the RTT breakdown, the runtime pauses and the cause of a slow cycle', async () => {
     const cycles = Array.from({ length: 20 }, (_, n) => {
       const sentNs = ns(10.501 + n / 10)
       const extraNs = n === 13 ? 5e6 : 0
@@ -220,7 +169,7 @@ describe('a record', () => {
     const rows = cycles.map(({ n, ackNs, sentNs }) => row(n, 10.5 + n / 10, (ackNs - sentNs) / 1e9))
     const pauses = { count: 3, totalNs: 6e6, maxNs: 4e6 }
     const runtime = { telemetryDelay: pauses, gc: { protocol: pauses, telemetry: pauses } }
-    const facts = build(
+    const facts = await build(
       [[first, ready(A, 5)]],
       [
         [
@@ -265,12 +214,12 @@ describe('a record', () => {
     assert.deepEqual(parseRunRecord(JSON.stringify(facts)), { ok: true, record: facts })
   })
 
-  test('counts the latest telemetry once for agents that share a process', () => {
+  test('counts the latest telemetry once for agents that share a process', async () => {
     const shared = measuredProcess({ addresses: [A, B] })
     const telemetry = (spansStarted: number) => ({
       telemetry: { spansStarted, spansExported: spansStarted, spansDropped: 0, eventsDropped: 0 },
     })
-    const record = build(
+    const record = await build(
       [],
       [
         [shared, stats(A, 19, {}, telemetry(10))],
@@ -287,8 +236,8 @@ describe('a record', () => {
   })
 })
 
-test('a record says what evidence there is that another implementation reports suspicions', () => {
-  const evidence = (patterns: object, ...changes: [state: string, atS: number][]) => {
+test('a record says what evidence there is that another implementation reports suspicions', async () => {
+  const evidence = async (patterns: object, ...changes: [state: string, atS: number][]) => {
     const program = {
       name: 'other',
       isOurs: false,
@@ -299,19 +248,19 @@ test('a record says what evidence there is that another implementation reports s
       first,
       { ...aliveLine, agent: A, peer: B, state, timeNs: ns(atS) },
     ])
-    const { implementation, falsePositives } = build([], lines, [], program)
+    const { implementation, falsePositives } = await build([], lines, [], program)
     return [implementation.suspectReports, falsePositives.suspicions]
   }
   const patterns = { suspect: /suspect/ }
-  assert.deepEqual(evidence({}), [undefined, 0])
-  assert.deepEqual(evidence({}, ['suspect', 2], ['alive', 3]), ['seen', 0])
-  assert.deepEqual(evidence(patterns), ['expected', 0])
+  assert.deepEqual(await evidence({}), [undefined, 0])
+  assert.deepEqual(await evidence({}, ['suspect', 2], ['alive', 3]), ['seen', 0])
+  assert.deepEqual(await evidence(patterns), ['expected', 0])
   // A death without a suspicion discredits the pattern, unless it was logged during the shutdown.
-  assert.deepEqual(evidence(patterns, ['dead', 15]), ['expected', null])
-  assert.deepEqual(evidence(patterns, ['dead', 21]), ['expected', 0])
+  assert.deepEqual(await evidence(patterns, ['dead', 15]), ['expected', null])
+  assert.deepEqual(await evidence(patterns, ['dead', 21]), ['expected', 0])
 })
 
-test('expected crash reports are counted over all members, and named in the report', () => {
+test('expected crash reports are counted over all members, and named in the report', async () => {
   const taken = [A, B].map((agent): Taken => {
     const crashes = new CrashWatch('member', /^bad settings/)
     for (const line of ["thread 'main' panicked at src/plugin.rs:7:5:", 'bad settings'])
@@ -319,8 +268,8 @@ test('expected crash reports are counted over all members, and named in the repo
     crashes.end({ code: 0, signal: null })
     return [measuredProcess({ addresses: [agent], name: agent, crashes }), stats(agent, 9, {})]
   })
-  const record = build(taken, [])
+  const record = await build(taken, [])
   assert.deepEqual(record.expectedCrashes, [{ signature: 'bad settings in plugin.rs', count: 2 }])
   assert.match(expectedCrashesText(record) ?? '', /bad settings in plugin\.rs/)
-  assert.equal(build([], []).expectedCrashes, undefined)
+  assert.equal((await build([], [])).expectedCrashes, undefined)
 })

@@ -15,7 +15,6 @@ import { variationsOf } from '../../../../../harness/library/options/sweep.ts'
 import { simulateOptions } from '../../../../../harness/library/simulate.ts'
 import { readEnvironment } from '../../../../../harness/machine/environment.ts'
 import { buildRecord } from '../../../../../harness/run/recording/build-record.ts'
-import { Parts } from '../../../../../harness/run/recording/parts.ts'
 import type { RunOptions } from '../../../../../harness/run/run-options.ts'
 import { registerScenario } from '../../../../../harness/run/scenarios/find-scenario.ts'
 import type { DrivenStage, Scenario } from '../../../../../harness/run/scenarios/scenario.ts'
@@ -76,7 +75,7 @@ async function recordOf(run: Scenario['run'], more: Partial<RunOptions> = {}) {
     ...more,
   }
   const facts = await performSimulated(options, await readEnvironment())
-  return { ...buildRecord(facts, new Parts()), warnings: facts.warnings }
+  return { ...(await buildRecord(facts)), warnings: facts.warnings }
 }
 
 test('a crash is recorded with its detection times, traffic, settings and approximations', async () => {

@@ -1,23 +1,45 @@
-/** Decides the final source of a run's probe cycles, and warns about sources that should have worked but did not. */
+/** Records what the members' packets show, and decides the final source of the run's probe cycles. */
+import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
-import type { RunFacts } from './build-record.ts'
-import type { Measurement } from './measurement.ts'
-
-type Run = { readonly measurement: Measurement; readonly warnings: Warning[] }
+import { witnessedBy } from '../recording/witnessed.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
 
 /** Inference leaves out the moments after its last pass, so coverage is never quite complete. */
 const COVERAGE_MIN = 0.95
 
-/** Call it when the members have stopped. Returns the fields that override the run's other facts in the record. */
-export function concludeSource(
-  { measurement, warnings }: Run,
-  observer: LiveObserver | undefined,
-  program: MemberProgram,
-): Pick<RunFacts, 'rttWithheld' | 'packetRtt'> & { readonly witnessed?: undefined } {
+export function packetsRecorder(run: Run): Recorder {
+  const { measurement } = run
+  let part: Partial<RunRecord> = {}
+  return {
+    attach({ packetObserver }) {
+      run.resources.defer(() => {
+        part = concludeSource(run, packetObserver)
+      })
+    },
+    begin: ({ packetObserver }) => packetObserver?.statistics?.clear(),
+    collect({ packetObserver }) {
+      const statistics = packetObserver?.statistics
+      run.witnessed = statistics && witnessedBy(statistics, run.addresses)
+    },
+    part: () => part,
+    tables: () => ({
+      unanswered: (run.witnessed?.unanswered ?? []).map((cycle) =>
+        unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
+      ),
+      evidence: evidenceRows(run.witnessed?.evidence ?? [], measurement),
+    }),
+  }
+}
+
+/** Call it when the members have stopped. It warns about sources that should have worked but did not. */
+function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<RunRecord> {
+  const { measurement, warnings } = run
+  const { program } = run.plan.options
   if (measurement.beganAtNs === undefined) return {}
   if (observer === undefined) {
     const hasNoSource = !program.isOurs && measurement.cycles.source === undefined
@@ -43,8 +65,9 @@ export function concludeSource(
         'Probe counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.',
     })
   }
+  const rttWithheld = withheld === undefined ? {} : { rttWithheld: withheld }
   if (statistics === undefined || hasDecoded || program.isOurs)
-    return { rttWithheld: withheld, packetRtt }
+    return { ...rttWithheld, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }
   const [[reason] = []] = Object.entries(statistics.unread).sort(([, a], [, b]) => b - a)
   warnings.push({
     code: 'decoder-unmatched',
@@ -52,5 +75,6 @@ export function concludeSource(
     advice:
       'Check that it fits this version and that the traffic is not encrypted; --packets saves a capture.',
   })
-  return { rttWithheld: withheld, witnessed: undefined }
+  run.witnessed = undefined
+  return rttWithheld
 }

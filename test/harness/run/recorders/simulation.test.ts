@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { UpdateAges } from '../../../../harness/run/simulation/update-ages.ts'
+import { UpdateAges } from '../../../../harness/run/recorders/simulation.ts'
 
 type Heard = Parameters<UpdateAges['take']>[0]
 type Told = Extract<Heard, { event: 'member' }>
@@ -27,7 +27,7 @@ test('an update ages from its first report, and joining members are left out', (
   ages.take(told('f', 14, 'dead', 'gossip'), true)
   ages.take({ event: 'joined', ...joins }, true)
   ages.take(told('f', 15, 'suspect', 'gossip'), true)
-  const { newsAge } = ages.witnessed.figures ?? {}
+  const { newsAge } = ages.figures ?? {}
   const { count, min, max } = newsAge?.dead ?? {}
   assert.deepEqual({ count, min, max }, { count: 2, min: 0.5, max: 1.5 })
   assert.equal(newsAge?.suspect.count, 0)

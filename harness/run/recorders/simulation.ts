@@ -1,16 +1,42 @@
-/**
- * Measures the age of membership updates when simulated members first receive them. The age counts from the first
- * member that held that state, as it does for the packet observer.
- */
+/** Records what only a simulation has: members that start converged, a simulator's caveats, and the ages of updates. */
 import type { MemberLine } from '../../../agent/contract.ts'
 import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
 
 /** The reasons for a state change that a member makes by itself, without having received an update. */
 const LOCAL_REASONS: ReadonlySet<MemberLine['why']> = new Set(['probe-failed', 'suspicion-expired'])
 
+export function simulationRecorder(run: Run): Recorder {
+  const { measurement } = run
+  const { simulator, nodes, warmupMs } = run.plan.options
+  const ages = new UpdateAges()
+  run.hasExactViews = true
+  return {
+    take(event) {
+      if (!simulator) ages.take(event, measurement.isMeasured(event.timeNs))
+    },
+    attach({ cluster }) {
+      measurement.views.table.begin(cluster.addresses, -warmupMs / 1000)
+      measurement.timeline.startConverged(cluster.addresses)
+      run.resources.defer(() => {
+        run.warnings.push(...(simulator?.warnings({ nodes, faults: run.faults }) ?? []))
+      })
+    },
+    part: () =>
+      simulator
+        ? { simulation: { isRepeatable: simulator.isRepeatable } }
+        : { witnessed: ages.figures },
+  }
+}
+
+/**
+ * The age of membership updates when simulated members first receive them. It counts from the first member that held
+ * that state, as it does for the packet observer.
+ */
 export class UpdateAges {
   /** By state and member: the highest incarnation that any member has reported, and when it first did. */
   readonly #firstReports = new Map<
@@ -29,14 +55,13 @@ export class UpdateAges {
   }
 
   /** Simulated members answer instantly and send nothing undecodable, so only the update ages have values. */
-  get witnessed(): Witnessed {
-    const figures = {
+  get figures(): Witnessed['figures'] {
+    return {
       answerTime: summarizeSamples([]),
       newsAge: summaryOfAges(this.#ages),
       ackedByStream: 0,
       unread: {},
     }
-    return { figures, unanswered: [], byMember: new Map() }
   }
 
   #takeChange(

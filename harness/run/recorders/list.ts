@@ -1,0 +1,69 @@
+/**
+ * Chooses a run's recorders. Every step calls them in the order of this list, which matters for timing: slow work comes
+ * before the window opens, in `begin`, and after it has closed, in `collect`.
+ */
+import { withoutDistortedMetrics } from '../../../analysis/metrics/parallel-run.ts'
+import { deprioritizeBystanders } from '../../machine/bystanders.ts'
+import { Journal } from '../journal/journal.ts'
+import type { Run } from '../run-state.ts'
+import { baselineRecorder } from './baseline.ts'
+import { capturesRecorder } from './captures.ts'
+import { cyclesRecorder } from './cycles.ts'
+import { hostsRecorder } from './hosts.ts'
+import { membersRecorder } from './members.ts'
+import { networkRecorder, timelineRecorder } from './network.ts'
+import { packetsRecorder } from './packets.ts'
+import { peersRecorder } from './peers.ts'
+import type { Recorder } from './recorder.ts'
+import { resourcesRecorder } from './resources.ts'
+import { simulationRecorder } from './simulation.ts'
+import { tracerRecorder } from './tracer.ts'
+import { updatesRecorder } from './updates.ts'
+import { viewsRecorder } from './views.ts'
+
+export function recordersFor(run: Run): Recorder[] {
+  const { measurement, hosts } = run
+  const { options, scenario, monitor } = run.plan
+  const { tool, updates, partner } = options
+  const isReal = scenario.world !== 'simulated'
+  const hasPeers = options.peers !== undefined
+  const isParallel = monitor?.isParallel === true
+  // At a low priority the harness does not delay the members. Parallel runs need prompt timestamps instead, and runs
+  // with updates must publish on time.
+  const standsBack = isReal && !isParallel && updates === undefined
+  const list: (Recorder | false | undefined)[] = [
+    standsBack && { open: () => run.resources.use(deprioritizeBystanders()) },
+    // An experiment repeats a trial that was cut short, so only single runs need a journal.
+    isReal && !monitor && new Journal(run),
+    isReal && options.bareRtt && baselineRecorder(run),
+    isReal && capturesRecorder(run, { hasReceipts: updates !== undefined && !hasPeers }),
+    !isReal && simulationRecorder(run),
+    tool && tracerRecorder(run, tool),
+    monitor && { begin: () => run.convergenceS !== null && monitor.reset() },
+    { collect: () => run.faultLog.countPackets() },
+    membersRecorder(run),
+    updates && !hasPeers && updatesRecorder(run, updates),
+    // The window.
+    {
+      begin: ({ cluster }) => measurement.begin(cluster.nowNs()),
+      end: ({ cluster }) => measurement.end(cluster.nowNs()),
+    },
+    // Reading the network's usage resets it. The usage says whether the counts that the next two read are complete.
+    { begin: ({ network }) => network?.usage() },
+    timelineRecorder(run),
+    hasPeers && peersRecorder(run),
+    networkRecorder(run),
+    monitor && {
+      end: () => monitor.finish(run.networkUsage, measurement.beganAtNs),
+      revise: (record) => withoutDistortedMetrics({ ...record, ...monitor.finish() }),
+    },
+    isReal && packetsRecorder(run),
+    hosts && hostsRecorder(run, hosts),
+    // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
+    resourcesRecorder(run, { waits: !hosts && !isParallel, intervals: !hasPeers }),
+    partner && { end: () => partner.meet('measured') },
+    cyclesRecorder(run),
+    viewsRecorder(run),
+  ]
+  return list.filter((recorder) => !!recorder)
+}

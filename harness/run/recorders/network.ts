@@ -1,0 +1,61 @@
+/** Records what the members sent, and what the virtual network did to carry it. */
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
+import type { Measurement } from '../recording/measurement.ts'
+import { networkWarnings } from '../recording/run-warnings.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
+
+export function timelineRecorder(run: Run): Recorder {
+  const { timeline } = run.measurement
+  timeline.isDetailed = run.plan.scenario.scenario.needs?.includes('timeline') === true
+  return {
+    begin: ({ cluster }) => timeline.begin(cluster),
+    end: () => timeline.end(),
+    part() {
+      const { traffic, ...rest } = timeline.recorded()
+      // Rates from incomplete counts would be too low, and could pass a threshold.
+      return { ...rest, ...(traffic && !run.networkUsage?.uncounted && { traffic }) }
+    },
+  }
+}
+
+export function networkRecorder(run: Run): Recorder {
+  return {
+    attach({ network, formation }) {
+      run.network = network
+      if (formation?.kind !== 'broken') run.dependOn(network?.failed, 'network-lost')
+    },
+    async end({ network }) {
+      run.networkUsage = await network?.usage().catch(() => undefined)
+    },
+    part: () =>
+      run.networkUsage ? { network: networkUse(run.networkUsage, run.measurement) } : {},
+    findings: () => networkWarnings(run.networkUsage),
+  }
+}
+
+function networkUse(usage: NetworkUsage, measurement: Measurement): RunRecord['network'] {
+  const { packets, bytes, lost, delayed, overrun, unobserved, cpuS, heldMs } = usage
+  const mutations = usage.mutations?.map(({ atMs, ...mutation }) => ({
+    ...mutation,
+    atS: measurement.secondsAt(1e6 * atMs),
+  }))
+  const held = heldMs && {
+    p50S: heldMs.p50 / 1000,
+    p99S: heldMs.p99 / 1000,
+    maxS: heldMs.max / 1000,
+  }
+  return {
+    packets,
+    bytes,
+    lost,
+    delayed,
+    overrun,
+    ...(unobserved > 0 && { unobserved }),
+    cpuS,
+    held,
+    fellBehind: fellBehind(usage),
+    ...(mutations && { mutations }),
+  }
+}

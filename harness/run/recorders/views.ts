@@ -1,0 +1,69 @@
+/** Records what the members' views of each other show: detections, false positives and the cluster's size. */
+import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
+import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { unknownMemberWarnings } from '../recording/run-warnings.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
+
+const UNKNOWN_ACCUSATIONS = { suspicions: null, deaths: null }
+
+export function viewsRecorder(run: Run): Recorder {
+  return {
+    part: () => membershipMetrics(run),
+    revise(record) {
+      const suspectReports = suspectReportsOf(run)
+      if (suspectReports === undefined) return record
+      return { ...record, implementation: { ...record.implementation, suspectReports } }
+    },
+    findings: () => unknownMemberWarnings(run.measurement.views.unknownMembers),
+  }
+}
+
+function membershipMetrics(run: Run): Partial<RunRecord> {
+  const { measurement, addresses, faults, parts } = run
+  const { durationS, endedAtNs = 0 } = measurement
+  const { accusations, falsePositives, detection, interruptions } = parts.compute(
+    'detection times and false positives',
+    { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
+    () => measurement.views.conclude(endedAtNs),
+  )
+  // Members that start converged have no state change to report in a quiet run.
+  const reportsStates = measurement.reportedData.members || run.hasExactViews
+  const areStatesKnown = reportsStates && measurement.beganAtNs !== undefined
+  // Ignore deaths logged during shutdown: they are not evidence that the adapter's suspect pattern failed to match.
+  const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
+  const omitsSuspicions =
+    reportsOwnStates(run) &&
+    measurement.views.omitsSuspicions &&
+    (suspectReportsOf(run) === undefined || hasDeaths)
+  const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
+    goneAtS >= 0 && goneAtS < durationS
+  return {
+    // If all members crash at once, no survivor can detect it.
+    detection: detection.filter(
+      (crash) => isMeasured(crash) && crash.survivors > 0 && isInjected(crash, faults),
+    ),
+    interruptions: interruptions.filter(isMeasured),
+    falsePositives: areStatesKnown
+      ? { ...falsePositives, ...(omitsSuspicions && { suspicions: null }) }
+      : UNKNOWN_ACCUSATIONS,
+    accusations,
+    sizes: areStatesKnown
+      ? parts.compute('cluster size over time', null, () =>
+          clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
+        )
+      : null,
+  }
+}
+
+/** Whether state changes are known only from the members' own output, which may leave some states out. */
+function reportsOwnStates({ plan, witnessed, hasExactViews }: Run): boolean {
+  return !plan.options.program.isOurs && witnessed === undefined && !hasExactViews
+}
+
+function suspectReportsOf(run: Run): RunRecord['implementation']['suspectReports'] {
+  if (!reportsOwnStates(run)) return undefined
+  if (run.measurement.views.states.has('suspect')) return 'seen'
+  return run.plan.options.program.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
+}

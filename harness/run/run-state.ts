@@ -1,0 +1,143 @@
+/** The state of one run, which its steps and its recorders share. */
+import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
+import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
+import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Hosts } from '../cluster/hosts/hosts.ts'
+import type { Cluster } from '../cluster/members/cluster.ts'
+import type { ClusterObserver } from '../cluster/start-cluster.ts'
+import type { Receiver } from '../cluster/telemetry/receiver.ts'
+import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
+import { CpuWaits } from '../machine/cpu-waits.ts'
+import { messageOf, type UserError } from '../machine/errors.ts'
+import { type CostSampler, ProcessSampler } from '../machine/process-sampler.ts'
+import type { NetworkUsage } from '../network/messages.ts'
+import type { VirtualNetwork } from '../network/virtual-network.ts'
+import type { RunFolders } from '../records/store/store.ts'
+import type { RunMonitor } from './pool/run-monitor.ts'
+import type { Recorder } from './recorders/recorder.ts'
+import type { CaptureBudget } from './recording/capture-budget.ts'
+import { FaultLog } from './recording/fault-log.ts'
+import { Measurement } from './recording/measurement.ts'
+import { Parts } from './recording/parts.ts'
+import { oldNewsS, type Truth } from './recording/view-log.ts'
+import type { Witnessed } from './recording/witnessed.ts'
+import type { RunObserver, RunOptions } from './run-options.ts'
+import type { RunPhases, RunState } from './run-phases.ts'
+import type { PlannedScenario } from './scenarios/planned-scenario.ts'
+
+export type RunPlan = {
+  readonly folders: RunFolders
+  readonly options: RunOptions
+  readonly scenario: PlannedScenario
+  readonly startedAt: Date
+  /** That of the first host, once a run on other hosts has connected to them. */
+  environment: RunRecord['environment']
+  readonly observer?: RunObserver | undefined
+  /** Undefined for a run outside a pool. */
+  readonly monitor?: RunMonitor | undefined
+}
+
+/** Where the members' raw output goes. */
+type Captures = Required<Pick<ClusterObserver, 'line'>> & {
+  /** Undefined when agents send telemetry elsewhere, or none. */
+  readonly receiver: Receiver | undefined
+  /** Sends the spans that swimbench derives itself. */
+  readonly exporter: SpanExporter | undefined
+  readonly budget: CaptureBudget
+  readonly spansPath: string | undefined
+  /** The first write error. */
+  failure(): UserError | undefined
+}
+
+export class Run {
+  readonly plan: RunPlan
+  readonly truth: Truth
+  readonly measurement: Measurement
+  readonly faultLog = new FaultLog()
+  readonly parts = new Parts()
+  /** The findings that arose while the run went on. */
+  readonly warnings: Warning[] = []
+  /** Released in reverse order when the measurement is over, before the record is built. */
+  readonly resources = new AsyncDisposableStack()
+  /** Aborted when no member is left, memory is short, the network has failed, or raw data cannot be written. */
+  readonly failure = new AbortController()
+  /** Aborted when the run is interrupted or cannot go on. */
+  readonly stop: AbortSignal
+  readonly scenarioEnded = new AbortController()
+  readonly cpuWaits = new CpuWaits(() => this.pids)
+  recorders: readonly Recorder[] = []
+  phases: Pick<RunPhases, 'enter' | 'describe'> = { enter() {}, describe() {} }
+  sampler: CostSampler = new ProcessSampler(() => [], 1)
+  hosts: Hosts | undefined
+  captures: Captures | undefined
+  cluster: Cluster | undefined
+  network: Pick<VirtualNetwork, 'forwarding'> | undefined
+  convergenceS: number | null = null
+  /** The traffic of the virtual network during the measurement, and the cost of carrying it. */
+  networkUsage: NetworkUsage | undefined
+  witnessed: Witnessed | undefined
+  /** The members start converged, and no change of their views goes unreported. */
+  hasExactViews = false
+  showsRtt = true
+  /** The number of probe cycles with no reported outcome. */
+  unaccounted = 0
+  /** Undefined until the members have stopped, and after an error. */
+  outcome: RunRecord['outcome'] | undefined
+
+  constructor(plan: RunPlan) {
+    this.plan = plan
+    this.stop = AbortSignal.any([plan.options.signal, this.failure.signal])
+    this.truth = {
+      outages: () => [...outagesOf(this.faults), ...isolationsOf(this.faults, this.addresses)],
+      agents: () => this.addresses,
+      oldNewsS: oldNewsS(plan.options),
+    }
+    this.measurement = new Measurement({ ...this.truth, cpuWaitOf: (pid) => this.cpuWaits.of(pid) })
+  }
+
+  get addresses(): readonly string[] {
+    return this.cluster?.addresses ?? []
+  }
+
+  /** The processes to sample. */
+  get pids(): readonly number[] {
+    return this.cluster?.pids ?? []
+  }
+
+  /** The faults so far, with times in seconds since the measurement began. */
+  get faults(): RunRecord['faults'] {
+    return this.faultLog.placed((atNs) => this.measurement.secondsAt(atNs))
+  }
+
+  /** By the clock of the cluster; 0 before there is one. */
+  get nowMs(): number {
+    return (this.cluster?.nowNs() ?? 0) / 1e6
+  }
+
+  /** For live display. */
+  readonly state = (): RunState => {
+    const { cycles, lives } = this.measurement
+    return {
+      agentsRunning: this.cluster?.running.length ?? lives.length,
+      agents: this.plan.options.nodes,
+      membersAlive: this.cluster?.views.membersAlive ?? 0,
+      probes: cycles.figures.count,
+      rttP50Ms: this.showsRtt ? cycles.liveRttMs(50) : undefined,
+      rttP99Ms: this.showsRtt ? cycles.liveRttMs(99) : undefined,
+    }
+  }
+
+  readonly note = (text: string): void => this.plan.observer?.note(text)
+
+  soFar(): Partial<RunRecord> {
+    return Object.assign({}, ...this.recorders.map((recorder) => recorder.soFar?.()))
+  }
+
+  /** Ends the run with a finding of this code if `failed` rejects. */
+  dependOn(failed: Promise<unknown> | undefined, code: string): void {
+    failed?.catch((error: unknown) => {
+      this.warnings.push({ code, message: messageOf(error), advice: null })
+      this.failure.abort()
+    })
+  }
+}
