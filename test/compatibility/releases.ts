@@ -13,6 +13,7 @@ export const RELEASES = [
   'bbf65de',
   'ad1203b',
   '9025641',
+  '8107793',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

@@ -8,6 +8,7 @@ import {
   parseRunRecord,
   type Warning,
 } from '../../analysis/index.ts'
+import { parseCostMeasurement } from '../../analysis/records/cost.ts'
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { RELEASES, unpackStored } from './releases.ts'
@@ -53,3 +54,19 @@ for (const release of RELEASES) {
     }
   })
 }
+
+test('cost measurements keep their values, and the number of the workload that they were counted with', async () => {
+  const workloads = []
+  for (const release of ['9025641', '8107793'] as const) {
+    await using folder = await temporaryFolder()
+    unpackStored(release, folder.path)
+    for (const path of globSync(`${folder.path}/results/*/cost.json`)) {
+      const text = readFileSync(path, 'utf8')
+      const parsed = parseCostMeasurement(text)
+      assert.ok(parsed.ok)
+      assert.partialDeepStrictEqual(parsed.value, JSON.parse(text))
+      workloads.push(parsed.value.workload)
+    }
+  }
+  assert.deepEqual(workloads, [undefined, 2, 2])
+})
