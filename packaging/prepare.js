@@ -1,5 +1,6 @@
 /**
  * npm's `prepare` script: builds the package when it is installed from a git URL or a folder.
+ * With `--packages` it only installs what a build needs, for `npm pack`, which builds before it runs this script.
  * Plain JavaScript, because the pinned Node may not be installed yet.
  */
 import { execFileSync } from 'node:child_process'
@@ -20,8 +21,14 @@ if (gitUrl && npm_config_global === 'true' && npm_config_install_links !== 'true
   process.exit(1)
 }
 
+function installPackages() {
+  if (existsSync('node_modules/esbuild')) return
+  npm('ci', '--include=dev', '--no-audit', '--no-fund', '--dry-run=false')
+}
+
+if (process.argv.includes('--packages')) installPackages()
 // setup.sh and `swimbench compare` run `npm ci`, then build in a step of their own.
-if (process.env.npm_command !== 'ci' && !existsSync('dist/harness/cli/main.js')) {
-  if (!existsSync('node_modules/esbuild')) npm('ci', '--include=dev', '--no-audit', '--no-fund')
+else if (process.env.npm_command !== 'ci' && !existsSync('dist/harness/cli/main.js')) {
+  installPackages()
   npm('run', 'build')
 }
