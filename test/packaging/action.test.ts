@@ -52,9 +52,12 @@ async function job() {
 test('no expression is part of a script, and the manual uses only inputs that exist', () => {
   for (const { run } of ACTION.runs.steps) assert.doesNotMatch(run, /\$\{\{/)
   const [, text] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/guides/gating.md', 'utf8'))
-  const step = Object.values(load(text).jobs)[0].steps.at(-1)
+  const [step, upload] = Object.values(load(text).jobs)[0].steps.slice(-2)
   assert.match(step.uses, /\/swimbench@/)
   for (const name of Object.keys(step.with ?? {})) assert.ok(name in ACTION.inputs, name)
+  const [, id, output] = /steps\.(\w+)\.outputs\.(\w+)/.exec(upload.with.path)
+  assert.deepEqual([id, output in ACTION.outputs], [step.id, true])
+  assert.match(upload.if, /^always\(\)/)
 })
 
 test('by default it checks the repository, gates on a regression, and reports both', async () => {
