@@ -1,7 +1,8 @@
 /** Finds npm packages that users may have installed. */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
+import { homedir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
 
 export type NpmPackage = {
   readonly folder: string
@@ -10,9 +11,13 @@ export type NpmPackage = {
   readonly bin: Readonly<Record<string, string>>
 }
 
-/** Looks beside swimbench, then in the project that the command is run in. */
+/** Installs a package where `findPackage` looks, without root and outside the user's project. */
+export const INSTALL_FOR_USER = 'npm install --global --prefix ~/.local'
+
+/** Looks beside swimbench, then in the project that the command is run in, and then under `~/.local`. */
 export function findPackage(name: string, project: string = process.cwd()): NpmPackage | undefined {
-  for (const from of [import.meta.url, join(project, 'package.json')]) {
+  const folders = [project, resolve(homedir(), '.local', 'lib')]
+  for (const from of [import.meta.url, ...folders.map((one) => join(one, 'package.json'))]) {
     try {
       const path = createRequire(from).resolve(`${name}/package.json`)
       const { version, bin } = JSON.parse(readFileSync(path, 'utf8')) as Partial<NpmPackage>

@@ -1,7 +1,7 @@
 /** Finds clinic.js. Users install it themselves, because it is large and few of them need it. */
 import { join } from 'node:path'
 import { ToolUnavailableError } from '../../machine/errors.ts'
-import { findPackage } from '../../machine/npm-package.ts'
+import { findPackage, INSTALL_FOR_USER } from '../../machine/npm-package.ts'
 
 export type Clinic = { readonly bin: string; readonly version: string }
 
@@ -10,8 +10,7 @@ export function findClinic(project?: string): Clinic {
   const program = installedPackage?.bin['clinic']
   if (installedPackage === undefined || program === undefined) {
     throw new ToolUnavailableError('clinic is not installed', {
-      suggestion:
-        'Install it with npm install --save-dev clinic@13 (or --global, if swimbench is installed globally).',
+      suggestion: `Install it with: ${INSTALL_FOR_USER} clinic@13`,
     })
   }
   return { bin: join(installedPackage.folder, program), version: installedPackage.version }

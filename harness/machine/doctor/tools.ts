@@ -1,5 +1,6 @@
 /** Checks of the external programs that captures and reports use. */
 
+import { INSTALL_FOR_USER } from '../npm-package.ts'
 import { namespaceProblem, versionIn } from '../tools/requirements.ts'
 import { isConfined, isInContainer, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
@@ -121,7 +122,7 @@ function clinic(machine: Machine): DoctorFinding {
         'clinic',
         'missing',
         'not installed; only swimbench clinic needs it',
-        'npm install --save-dev clinic@13',
+        `${INSTALL_FOR_USER} clinic@13`,
       )
     : finding('clinic', 'ok', version)
 }

@@ -28,25 +28,27 @@ async function found(base: string, project: string): Promise<string> {
     await cp(new URL(name, harness), join(base, 'harness', name), { recursive: true })
   await writeFile(join(base, 'package.json'), '{"type":"module"}')
   const args = ['--input-type=module', '-e', SCRIPT, project]
-  return (await promisify(execFile)(process.execPath, args, { cwd: base })).stdout.trim()
+  const options = { cwd: base, env: { ...process.env, HOME: join(base, 'home') } }
+  return (await promisify(execFile)(process.execPath, args, options)).stdout.trim()
 }
 
 describe('clinic', () => {
-  test('is found in the project that swimbench is run in', async () => {
-    await using base = await temporaryFolder()
-    const project = join(base.path, 'project')
-    const folder = join(project, 'node_modules', 'clinic')
-    await mkdir(folder, { recursive: true })
-    const manifest = { name: 'clinic', version: '13.0.0', bin: { clinic: 'bin.js' } }
-    await writeFile(join(folder, 'package.json'), JSON.stringify(manifest))
-    const { bin, version } = JSON.parse(await found(base.path, project))
-    assert.deepEqual([bin, version], [join(folder, 'bin.js'), '13.0.0'])
-  })
+  for (const place of ['project', 'home/.local/lib'])
+    test(`is found in ${place}`, async () => {
+      await using base = await temporaryFolder()
+      const project = join(base.path, 'project')
+      const folder = join(base.path, place, 'node_modules', 'clinic')
+      await mkdir(folder, { recursive: true })
+      const manifest = { name: 'clinic', version: '13.0.0', bin: { clinic: 'bin.js' } }
+      await writeFile(join(folder, 'package.json'), JSON.stringify(manifest))
+      const { bin, version } = JSON.parse(await found(base.path, project))
+      assert.deepEqual([bin, version], [join(folder, 'bin.js'), '13.0.0'])
+    })
 
   test('that is not installed is one clear error that says how to add it', async () => {
     await using base = await temporaryFolder()
     const said = await found(base.path, base.path)
     assert.match(said, /^ToolUnavailableError: clinic is not installed$/m)
-    assert.match(said, /npm install --save-dev clinic@13/)
+    assert.match(said, /npm install --global --prefix ~\/\.local clinic@13/)
   })
 })

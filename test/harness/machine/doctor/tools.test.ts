@@ -23,7 +23,7 @@ describe('the tool checks', () => {
         ['valgrind', 'missing', 'sudo apt-get install valgrind'],
         ['Chromium', 'missing', 'sudo apt-get install chromium'],
         ['tcpdump', 'missing', 'sudo apt-get install tcpdump'],
-        ['clinic', 'missing', 'npm install --save-dev clinic@13'],
+        ['clinic', 'missing', 'npm install --global --prefix ~/.local clinic@13'],
       ],
     )
     assert.ok(Object.values(found).every(({ required }) => !required))
