@@ -32,7 +32,7 @@ import {
 import { count } from './schemas.ts'
 import { slowCause } from './slow-cause.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
-import { FORWARDINGS, networkTraffic } from './traffic.ts'
+import { FORWARDINGS, LOOPBACKS, networkTraffic } from './traffic.ts'
 import { updates } from './updates.ts'
 
 export const SCHEMA_VERSION = 2
@@ -303,8 +303,10 @@ const runRecord = z.object({
     rttMethod: z.string().optional(),
     /** Absent without probe cycles, and in older records. */
     rttSource: z.enum(RTT_SOURCES).exactOptional(),
-    /** Absent without a virtual network, and in older records, whose virtual network was always the switch. */
+    /** Absent where packets are not captured, and in older records, whose virtual network was always the switch. */
     forwarding: z.enum(FORWARDINGS).exactOptional(),
+    /** Present if `world` is `local`, except in older records, where it was always `uncaptured`. */
+    loopback: z.enum(LOOPBACKS).exactOptional(),
   }),
   config: z.object({
     scenario: z.string(),

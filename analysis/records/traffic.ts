@@ -20,6 +20,17 @@ export const networkTraffic = z.object({
 export type MemberTraffic = z.infer<typeof memberTraffic>
 export type NetworkTraffic = z.infer<typeof networkTraffic>
 
+export function noTraffic(member: string): MemberTraffic {
+  return { member, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } }
+}
+
+/**
+ * The loopback interface that members share: that of a private namespace, whose packets are always captured, or the
+ * machine's own, with or without a capture of the members' ports.
+ */
+export const LOOPBACKS = ['private', 'captured', 'uncaptured'] as const
+export type Loopback = (typeof LOOPBACKS)[number]
+
 /** What forwards packets in a virtual network. Only the virtual switch can apply network conditions. */
 export const FORWARDINGS = ['kernel', 'switch'] as const
 export type Forwarding = (typeof FORWARDINGS)[number]

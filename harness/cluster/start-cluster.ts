@@ -8,15 +8,18 @@ import { portOf } from '../../analysis/readers/packets/address.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
-import type { Forwarding } from '../../analysis/records/traffic.ts'
+import type { Forwarding, Loopback } from '../../analysis/records/traffic.ts'
 import { CpuDemand } from '../machine/cpu-demand.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
-import { reserveDefaultPorts } from '../machine/ports.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { NEVER } from '../machine/wait.ts'
+import { LoopbackNetwork } from '../network/loopback-network.ts'
+import type { ObservedNetwork } from '../network/observed-network.ts'
+import type { PacketOptions } from '../network/record-packets.ts'
 import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
+import { chooseNetwork } from './choose-network.ts'
 import {
   awaitFormation,
   convergenceDeadlineMs,
@@ -25,7 +28,8 @@ import {
 } from './formation.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { joinPeers } from './join-peers.ts'
-import { loopback, loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
+import { loopbackPlace } from './members/loopback-place.ts'
+import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
 import { LiveObserver, type LiveObserverOptions } from './packets/live-observer.ts'
 import { cycleOrigin, ProbeLog } from './packets/probe-log.ts'
 import { DepartedHosts } from './peers/departed-hosts.ts'
@@ -54,8 +58,8 @@ type DerivedOption =
 
 export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
   Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
-    /** Gives each member a host in a virtual network. By default only our agents do without one. */
-    readonly isVirtual?: boolean
+    /** True gives each member a host in a virtual network, and false a port on loopback. Default: see `chooseNetwork`. */
+    readonly isVirtual?: boolean | undefined
     /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
     readonly forwarding?: Forwarding | undefined
     readonly mutations?: NetworkOptions['mutations']
@@ -73,7 +77,7 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     readonly environment?: (reach: Place['reach']) => Promise<Readonly<Record<string, string>>>
     /** Starts the members as a tool needs them. With `isForLastOnly`, the command of the others stays as it is. */
     readonly launch?: ToolLaunch & { readonly isForLastOnly?: boolean }
-    /** Observes the packets of a virtual network. */
+    /** Observes the members' packets, where they can be captured. */
     readonly packets?:
       | undefined
       | (Pick<LiveObserverOptions, 'bestSource' | 'infers' | 'exporter'> & {
@@ -90,7 +94,7 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
 
 export type ClusterObserver = ProcessObserver & {
   /** All members listen, and the wait for convergence begins. */
-  started?(cluster: ProcessCluster, deadlineMs: number, network: VirtualNetwork | undefined): void
+  started?(cluster: ProcessCluster, deadlineMs: number, network: ObservedNetwork | undefined): void
 }
 
 export interface StartedCluster extends AsyncDisposable {
@@ -101,7 +105,10 @@ export interface StartedCluster extends AsyncDisposable {
   readonly peersJoin?: PeersJoin | undefined
   /** Problems during start-up, including a failure to converge. */
   readonly warnings: readonly Warning[]
-  readonly network: VirtualNetwork | undefined
+  /** Undefined in a virtual network, and on other hosts. */
+  readonly loopback: Loopback | undefined
+  /** Undefined if the members' packets are not captured. */
+  readonly network: ObservedNetwork | undefined
   readonly packetObserver: LiveObserver | undefined
   /** Empty without `keepsCycles`. */
   readonly probes: ProbeLog
@@ -112,6 +119,9 @@ export interface StartedCluster extends AsyncDisposable {
    */
   conduct(): Conduct
 }
+
+/** Asks members to time their own probes, because their packets cannot be captured. */
+const REPORT_RTT = { SWIMBENCH_REPORT_RTT: '1' }
 
 /** Throws if it is interrupted before all members listen, or if not even one process could be launched. */
 export async function startCluster(
@@ -125,18 +135,24 @@ export async function startCluster(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
   )
-  const { place, network, packetObserver } = await openNetwork(spec, probes, resources)
+  const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
-  const environment = { ...(await spec.environment?.(place.reach)), ...launch.environment }
+  const environment = {
+    ...(spec.packets && loopback === 'uncaptured' && !program.isOurs && REPORT_RTT),
+    ...(await spec.environment?.(place.reach)),
+    ...launch.environment,
+  }
   const keyFile = await openKey(spec, resources)
   if (program.build !== undefined) await hosts?.copyBuild(program.build)
   await hosts?.copyFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
   const output = spec.outputPath && resources.use(new Capture(spec.outputPath))
   const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
   const networkWarnings = await checkForwarding(spec, network)
+  const virtualNetwork = network instanceof VirtualNetwork ? network : undefined
   const scriptedPeers =
-    network && (await startPeers(spec, { network, addresses, keyFile }, resources))
+    virtualNetwork &&
+    (await startPeers(spec, { network: virtualNetwork, addresses, keyFile }, resources))
 
   using cpu = new CpuDemand()
   let isForming = true
@@ -174,7 +190,13 @@ export async function startCluster(
 
   const deadlineMs = convergenceDeadlineMs(spec)
   if (cluster.startError === undefined) observer.started?.(cluster, deadlineMs, network)
-  const forming = { ...spec, deadlineMs, cpu, network, networkLost: networkLost.signal }
+  const forming = {
+    ...spec,
+    deadlineMs,
+    cpu,
+    network: virtualNetwork,
+    networkLost: networkLost.signal,
+  }
   const joined = scriptedPeers && (await joinPeers(cluster, scriptedPeers, forming))
   const formation = joined?.formation ?? (await awaitFormation(cluster, forming))
   isForming = false
@@ -199,6 +221,7 @@ export async function startCluster(
     formation,
     peersJoin: joined?.join,
     warnings,
+    loopback,
     network,
     packetObserver,
     probes,
@@ -220,35 +243,61 @@ export async function startCluster(
 
 type Network = {
   readonly place: Place
-  readonly network?: VirtualNetwork
+  readonly loopback?: Loopback
+  readonly network?: ObservedNetwork | undefined
   readonly packetObserver?: LiveObserver | undefined
 }
 
-/** Chooses the path that the members' packets take: loopback, the hosts' own network, or a virtual network. */
+/** Opens the path that the members' packets take: the hosts' own network, a virtual network, or loopback. */
 async function openNetwork(
   spec: ClusterSpec,
   probes: ProbeLog,
   resources: AsyncDisposableStack,
 ): Promise<Network> {
-  const { program, hosts, packets, basePort, lastAddress, isVirtual = !program.isOurs } = spec
+  const { program, hosts, basePort, lastAddress } = spec
   const memberPort = basePort || undefined
-  if (!isVirtual && spec.peers === undefined) {
-    if (hosts !== undefined) return { place: hosts.place(memberPort) }
-    if (lastAddress !== undefined) return { place: loopbackEndingAt(lastAddress) }
-    return { place: loopback(resources.use(await reserveDefaultPorts(basePort)).basePort) }
+  const isVirtual = spec.peers !== undefined || (spec.isVirtual ?? (hosts && !program.isOurs))
+  if (hosts !== undefined && !isVirtual) return { place: hosts.place(memberPort) }
+  const savesPackets = spec.packets?.path !== undefined
+  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
+  if (loopback === 'uncaptured') {
+    const place =
+      lastAddress && program.isOurs
+        ? loopbackEndingAt(lastAddress)
+        : await loopbackPlace(spec, undefined, resources)
+    return { place, loopback }
   }
-  const decoder = packets && program.decoder?.()
-  const { isOurs } = program
-  const packetObserver =
-    packets && spec.peers === undefined
-      ? new LiveObserver({ ...packets, decoder, isOurs, isRemote: hosts !== undefined })
-      : undefined
-  const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
+  const { packetObserver, ...capture } = observePackets(spec, probes)
+  if (loopback !== undefined) {
+    const network = resources.use(await LoopbackNetwork.open(loopback, capture))
+    const place = await loopbackPlace(spec, network, resources)
+    return { place, loopback, network, packetObserver }
+  }
   const options: NetworkOptions = {
+    ...capture,
     seed: spec.seed,
     mutations: spec.mutations,
     // Only the switch can tunnel packets to other machines.
     forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
+  }
+  const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
+  const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
+  return { place, network, packetObserver }
+}
+
+function observePackets(
+  { program, packets, peers, hosts }: ClusterSpec,
+  probes: ProbeLog,
+): PacketOptions & Pick<Network, 'packetObserver'> {
+  const decoder = packets && program.decoder?.()
+  const { isOurs } = program
+  const packetObserver =
+    packets && peers === undefined
+      ? new LiveObserver({ ...packets, decoder, isOurs, isRemote: hosts !== undefined })
+      : undefined
+  const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
+  return {
+    packetObserver,
     packetsPath: packets?.path,
     onPacket: packetObserver?.readsPackets
       ? (packet) => {
@@ -256,9 +305,6 @@ async function openNetwork(
         }
       : undefined,
   }
-  const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
-  const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
-  return { place, network, packetObserver }
 }
 
 function refuseImpossiblePeers({ hosts, lastAddress, program }: ClusterSpec): void {
@@ -305,7 +351,7 @@ async function startPeers(
 /** Warns if the kernel has refused to forward, or throws if the caller insists on it. */
 async function checkForwarding(
   spec: ClusterSpec,
-  network: VirtualNetwork | undefined,
+  network: ObservedNetwork | undefined,
 ): Promise<Warning[]> {
   const fallback = network?.forwarding === 'kernel' ? (await network.usage()).fallback : undefined
   if (fallback?.cause !== 'refused') return []
@@ -326,7 +372,7 @@ async function checkForwarding(
 }
 
 /** Warns if the members' first packets have made the switch take over. */
-async function checkTtl(network: VirtualNetwork | undefined): Promise<Warning[]> {
+async function checkTtl(network: ObservedNetwork | undefined): Promise<Warning[]> {
   if (network?.forwarding !== 'kernel') return []
   // The formation has already reported a failure of the network.
   const usage = await network.usage().catch(() => undefined)

@@ -50,14 +50,20 @@ export class PortClaims {
  * A claim is a name in Linux's abstract socket namespace. Like a port, it belongs to a network namespace and ends with
  * its process. Where such a name cannot be had, the block is used without a claim. Undefined if it is claimed already.
  */
-export async function claimBlock(first: number): Promise<Disposable | undefined> {
+export function claimBlock(first: number): Promise<Disposable | undefined> {
+  return claimName(`swimbench-ports-${first}`)
+}
+
+/** Claims a port that was not chosen from a block, in the same way. */
+export function claimPort(port: number): Promise<Disposable | undefined> {
+  return claimName(`swimbench-port-${port}`)
+}
+
+async function claimName(name: string): Promise<Disposable | undefined> {
   const server = createServer((connection) => connection.destroy()).unref()
   try {
     if (process.platform === 'linux')
-      await once(
-        server.listen({ path: `\0swimbench-ports-${first}`, exclusive: true }),
-        'listening',
-      )
+      await once(server.listen({ path: `\0${name}`, exclusive: true }), 'listening')
   } catch (error) {
     if (systemCode(error) === 'EADDRINUSE') return undefined
   }

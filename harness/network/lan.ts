@@ -1,5 +1,7 @@
 /** The addresses of the virtual network, 10.77.0.0/16. Hosts are 10.77.0.1, 10.77.0.2 and so on. */
 
+/** The host of all members that share a loopback interface. */
+export const LOCALHOST = '127.0.0.1'
 export const LAN = '10.77'
 export const LAN_PREFIX_BITS = 16
 export const LAN_BROADCAST = `${LAN}.255.255`

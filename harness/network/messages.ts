@@ -20,6 +20,8 @@ export type SwitchProcessOptions = {
    * but are marked to be left out of the file.
    */
   readonly isWatched: boolean
+  /** Set if the process only observes a loopback interface: that of a new namespace, or the machine's own. */
+  readonly loopback?: 'private' | 'captured'
   /** The real network address at which this switch listens for other switches; null if it is the only switch. */
   readonly listensAt: TunnelAddress | null
 }
@@ -64,6 +66,8 @@ export type Request =
   | { readonly ask: 'presence'; readonly hosts: readonly string[]; readonly presence: Presence }
   /** Registers a virtual host that is attached to another switch. `wire` is the index of that switch. */
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
+  /** For a loopback interface: registers a member, or changes the processes whose sockets are its own. */
+  | { readonly ask: 'member'; readonly address: string; readonly pids: readonly number[] }
   /** Starts injecting a fault. The reply has the `id` to pass to `end` and `counts`. */
   | { readonly ask: 'begin'; readonly conditions: Conditions }
   | { readonly ask: 'end'; readonly id: number }
@@ -77,6 +81,7 @@ export type Request =
 export type Replies = {
   readonly host: HostNamespace
   readonly join: null
+  readonly member: null
   readonly neighbour: null
   readonly presence: null
   readonly begin: { readonly id: number; readonly atNs: number }
@@ -93,6 +98,7 @@ export type Replies = {
 
 /** Where a host has sent packets so far. */
 export type Contacts = {
+  /** On loopback, this and `peers` are addresses of members with their ports, or `UNKNOWN_MEMBER`. */
   readonly host: string
   /** The addresses of other hosts. A broadcast goes to all of them. */
   readonly peers: readonly string[]

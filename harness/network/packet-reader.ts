@@ -1,5 +1,6 @@
 /** Parses the virtual switch's pcapng stream, live or from a file. It does not read other pcapng files. */
 import { transitMs } from './conditions/describe-fate.ts'
+import { endsIn, type PacketEnds } from './loopback/packet-ends.ts'
 import {
   CROSSED,
   type Crossing,
@@ -22,6 +23,8 @@ export type SeenPacket = {
    * The packet's tunnel sequence number, if it is sent to another switch. That switch then reports the arrival time.
    */
   readonly crossing?: number
+  /** Only on loopback, where the hosts in its header do not tell members apart. */
+  readonly ends?: PacketEnds
   /** The packet from its IP header on. Valid only until the next packet is read. */
   readonly bytes: Buffer
 }
@@ -99,7 +102,9 @@ export class PacketReader {
     const commentBytes = block.readUInt16LE(commentOption + 2)
     const comment = block.toString('latin1', commentOption + 4, commentOption + 4 + commentBytes)
     const transitTimeMs = transitMs(comment)
+    const ends = comment === '' ? undefined : endsIn(comment)
     const packet = {
+      ...(ends && { ends }),
       sentNs,
       arrivesNs:
         transitTimeMs === null ? null : sentNs + Math.max(heldNs, Math.round(transitTimeMs * 1e6)),

@@ -5,6 +5,7 @@ import { Capture } from '../machine/files/capture.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { DAMAGED } from './conditions/describe-fate.ts'
 import { JoinedPackets } from './join-packets.ts'
+import type { SwitchProcessOptions } from './messages.ts'
 import { type CaptureListener, type Kept, PacketReader, type SeenPacket } from './packet-reader.ts'
 import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './switch/pcapng.ts'
 import type { VirtualSwitch } from './virtual-switch.ts'
@@ -12,6 +13,8 @@ import type { VirtualSwitch } from './virtual-switch.ts'
 export type PacketOptions = {
   /** The path of the pcapng file. */
   readonly packetsPath?: string | undefined
+  /** The size limit of that file. Later packets are omitted and counted. */
+  readonly packetBytesMax?: number | undefined
   /**
    * Called for every undamaged packet, even if it is not kept in the file. The call comes within a tenth of a second of
    * the send, or within a second if the network spans several machines.
@@ -24,6 +27,22 @@ const HELD_NS_MAX = 0xffff_ffff
 /** The offset of the interface number in a statistics block. */
 const INTERFACE_AT = 8
 const EMPTY = Buffer.alloc(0)
+
+const PACKET_BYTES_MAX = 256 * 2 ** 20
+const UNLIMITED = Number.MAX_SAFE_INTEGER
+
+/** What a network's process must send for `recordPackets`. */
+export function captureOptions({
+  packetsPath,
+  packetBytesMax = PACKET_BYTES_MAX,
+  onPacket,
+}: PacketOptions): Pick<SwitchProcessOptions, 'packetBytesMax' | 'isWatched'> {
+  const isWatched = onPacket !== undefined
+  return {
+    packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? UNLIMITED : null,
+    isWatched,
+  }
+}
 
 export async function recordPackets(
   switches: readonly VirtualSwitch[],

@@ -1,4 +1,4 @@
-/** The harness's handle on a local virtual switch process: starts it, sends it requests, and detects its exit. */
+/** The harness's handle on a local virtual switch, or observer of loopback: starts it, sends it requests, and detects its exit. */
 import { extname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
@@ -12,6 +12,9 @@ import type { Replies, Reply, Request, SwitchProcessOptions } from './messages.t
 import { type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
 const ENTRY = fileURLToPath(new URL(`./switch/main${extname(import.meta.url)}`, import.meta.url))
+const LOOPBACK_ENTRY = fileURLToPath(
+  new URL(`./loopback/main${extname(import.meta.url)}`, import.meta.url),
+)
 /** How long the switch may take to flush its last captured packets. */
 const END_MS = 5000
 /** The last octet of the first gateway's address. Further gateways count down from it. */
@@ -33,8 +36,12 @@ export class SwitchProcess implements VirtualSwitch {
 
   static async start(options: SwitchProcessOptions): Promise<SwitchProcess> {
     const isRoot = process.geteuid?.() === 0
-    const program = [process.execPath, ENTRY, JSON.stringify(options)]
-    const { file, args } = withOwnNetworks(isRoot, program)
+    const { loopback } = options
+    const nodeArgs = [loopback ? LOOPBACK_ENTRY : ENTRY, JSON.stringify(options)]
+    const { file, args } =
+      loopback === 'captured'
+        ? { file: process.execPath, args: nodeArgs }
+        : withOwnNetworks(isRoot, [process.execPath, ...nodeArgs])
     const command = await startCommand(file, args, {
       // Cache compiled code, because compilation accounts for most of the switch's start-up time and memory.
       environment: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] || compileCache() },
@@ -47,7 +54,8 @@ export class SwitchProcess implements VirtualSwitch {
     try {
       await vswitch.ask({ ask: 'usage' })
     } catch (error) {
-      throw new UserError(`cannot create a virtual network (${vswitch.#exitReason})`, {
+      const failure = loopback ? 'cannot observe loopback' : 'cannot create a virtual network'
+      throw new UserError(`${failure} (${vswitch.#exitReason})`, {
         suggestion: namespaceAdvice(thisMachine().read),
         cause: error,
       })

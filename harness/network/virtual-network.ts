@@ -6,7 +6,6 @@
  */
 import type { Forwarding, MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
-import { requireLinux } from '../machine/platform.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { PacketCounts } from './conditions/network-conditions.ts'
 import type { Mutation } from './damage/damage-log.ts'
@@ -17,7 +16,8 @@ import {
   type NetworkUsage,
   type SwitchProcessOptions,
 } from './messages.ts'
-import { type PacketOptions, recordPackets } from './record-packets.ts'
+import type { ObservedNetwork } from './observed-network.ts'
+import { captureOptions, type PacketOptions, recordPackets } from './record-packets.ts'
 import { SwitchProcess } from './switch-process.ts'
 import { type VirtualHost, type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
@@ -31,8 +31,6 @@ export type NetworkOptions = PacketOptions & {
    * `usage` reports that.
    */
   readonly forwarding?: Forwarding | undefined
-  /** The size limit of the capture file. Later packets are omitted and counted. */
-  readonly packetBytesMax?: number | undefined
 }
 
 /** Starts a switch on each machine that the network spans. */
@@ -49,15 +47,11 @@ export type Disturbance = {
   counts(): Promise<PacketCounts>
 }
 
-const PACKET_BYTES_MAX = 256 * 2 ** 20
-const UNLIMITED = Number.MAX_SAFE_INTEGER
-
 const onThisMachine: StartSwitches = async (options) => [
   await SwitchProcess.start({ ...options, listensAt: null }),
 ]
 
-export class VirtualNetwork implements AsyncDisposable {
-  /** Rejects if the network fails or its packets can no longer be written. Never resolves. */
+export class VirtualNetwork implements ObservedNetwork {
   readonly failed: Promise<never>
   /** What forwards the packets, as of the last call to `usage` or `disturb`. */
   forwarding: Forwarding
@@ -72,15 +66,12 @@ export class VirtualNetwork implements AsyncDisposable {
     options: NetworkOptions,
     startSwitches: StartSwitches = onThisMachine,
   ): Promise<VirtualNetwork> {
-    requireLinux('a virtual network')
-    const { seed, forwarding, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
-    const isWatched = onPacket !== undefined
+    const { seed, mutations, forwarding } = options
     const switches = await startSwitches({
       seed,
-      mutations: options.mutations,
+      mutations,
       forwarding,
-      packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? UNLIMITED : null,
-      isWatched,
+      ...captureOptions(options),
     })
     return new VirtualNetwork(switches, options, startSwitches === onThisMachine)
   }

@@ -91,7 +91,7 @@ export const directOptions = {
   }),
   network: choice(['loopback', 'virtual', 'real'])('Network that connects the members.', {
     description:
-      'loopback: best for measuring latency. virtual: one network namespace per member; needed for network faults, packet captures and other implementations. real: the existing network between --hosts.',
+      'loopback: a port on 127.0.0.1 for each member; the default for the built-in agent, and where namespaces are forbidden. virtual: a network namespace for each member; the default for other programs, and needed for network faults. real: the existing network between --hosts.',
     group: 'network',
   }),
   forwarding: choice(FORWARDINGS)('What forwards packets in the virtual network.', {
@@ -99,7 +99,7 @@ export const directOptions = {
       'kernel: adds almost nothing to the RTT; the default. switch: a process of swimbench; the default with network faults or --hosts, which need it. Either implies the virtual network.',
     group: 'network',
   }),
-  packets: toggle('Save a packet capture of the virtual network, for Wireshark.', {
+  packets: toggle('Save the packets between the members, for Wireshark.', {
     default: false,
     group: 'network',
   }),

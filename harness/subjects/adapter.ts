@@ -23,11 +23,15 @@ export interface Adapter extends Traits {
   prepare?(request: PrepareRequest): Prepared | Promise<Prepared>
   /** The executable and arguments of one member. No shell reads them. */
   command(member: Member): readonly string[]
+  /** Members share 127.0.0.1, with a port each, for a program that binds or dials localhost. Network faults are then refused. */
+  readonly network?: 'loopback'
+  /** The gossip port of each member, by its index, for a program that cannot be told its port. Implies `network`. */
+  readonly ports?: readonly number[] | ((index: number) => number)
   /** Added to the member's environment. */
   environment?(member: Member): Readonly<Record<string, string>>
   /** Written to the member's data folder before each start: contents by file name. */
   files?(member: Member): Readonly<Record<string, string>>
-  /** Matches the line, on stdout or stderr, that says the member is listening. Default with `poll`: the first answer. */
+  /** Matches the line, on stdout or stderr, that says the member is listening. Default: the first answer to `poll`, or else an open socket on its port. */
   readonly ready?: RegExp
   /**
    * Match the lines that report a peer's state. Named groups identify the peer: `address`, `host` (with or without
@@ -47,7 +51,8 @@ export interface Adapter extends Traits {
   publish?(member: RunningMember, payload: string): Promise<unknown>
   /**
    * Where a Go program serves `/debug/pprof`, for `flamegraph --memory`: a TCP port, or the path of a Unix socket. Port 0
-   * means the member's only TCP port besides that for gossip.
+   * means the member's only TCP port besides that for gossip. A function may also return a URL with a path prefix and a
+   * token: `http://TOKEN@localhost:6060/admin`.
    */
   readonly pprof?: number | ((member: Member) => number | string)
   /** How long `ready`, `join`, a poll or the first sight of a peer may take. Default: 30 s for `ready`, otherwise 20 s. */
@@ -145,7 +150,7 @@ export type Member = {
   readonly advertise: string
   /** Kept across restarts, also at a new address. A new member at an old address has a new name. */
   readonly name: string
-  /** Members are numbered from 0, by name. */
+  /** Members are numbered from 0, by name. If the adapter has `ports`, by address. */
   readonly index: number
   /** Addresses to join through. The first member has none. */
   readonly seeds: readonly string[]

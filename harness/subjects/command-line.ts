@@ -6,10 +6,12 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
+import { portOf } from '../../analysis/readers/packets/address.ts'
 import { findProgram } from '../machine/command.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { refuse } from '../machine/option.ts'
-import type { Member } from './adapter.ts'
+import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
+import type { Adapter, Member } from './adapter.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
 import { isShellScript, programName } from './program-name.ts'
@@ -31,6 +33,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   const implementation = fromAdapter({
     name,
     settings,
+    ...placement(placeholders),
     overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
     prepare: () => ({
       program: words,
@@ -48,6 +51,13 @@ export function commandLine(text: string, folder?: string): Implementation {
   }
 }
 
+/** A program that is told no host can find its peers only on its own. One that is told no port derives it from its index. */
+function placement(placeholders: readonly string[]): Pick<Adapter, 'network' | 'ports'> {
+  const has = (...names: string[]): boolean => names.some((name) => placeholders.includes(name))
+  if (!has('address', 'port')) return { ports: (index) => DEFAULT_BASE_PORT + index }
+  return has('seeds', 'peers') ? {} : { network: 'loopback' }
+}
+
 /** Makes the path of a file in `folder` absolute, so that it can be mapped to its copy on remote hosts. */
 function inFolder(word: string, folder: string | undefined): string {
   if (folder === undefined || !word.includes('/')) return word
@@ -55,12 +65,14 @@ function inFolder(word: string, folder: string | undefined): string {
   return existsSync(path) ? path : word
 }
 
-/** A word with `{seeds}` or `{peers}` is repeated for each address, and so is an option before it, also in a shell's script. */
+/** A word with a list such as `{seeds}` is repeated for each address, and so is an option before it, also in a shell's script. */
 function fillPlaceholders(member: Member, clusterKey: string, words = member.program): string[] {
   const { seeds, peers, protocol, key = clusterKey } = member
   const lists = new Map([
     ['{seeds}', seeds],
     ['{peers}', peers],
+    ['{seedPorts}', seeds.map((seed) => String(portOf(seed)))],
+    ['{peerPorts}', peers.map((peer) => String(portOf(peer)))],
   ])
   const values = new Map(Object.entries({ ...protocol, ...member, key }))
   const fill = (word: string, address = '') =>
@@ -101,20 +113,25 @@ function validatePlaceholders(text: string, placeholders: readonly string[]): vo
     'port',
     'seeds',
     'peers',
+    'seedPorts',
+    'peerPorts',
+    'index',
     'dataDir',
     ...OVERRIDABLE,
     ...Object.keys(PRESETS.default),
   ])
   const invalidName = placeholders.find((name) => !validNames.has(name))
-  const hasAddress = placeholders.includes('address') || placeholders.includes('port')
-  const problem = !hasAddress
+  const has = (...names: string[]): boolean => names.some((name) => placeholders.includes(name))
+  // A program that takes only a port or an index may know its peers by itself.
+  const lacksSeeds = has('address', 'host') && !has('seeds', 'peers', 'seedPorts', 'peerPorts')
+  const problem = !has('address', 'port', 'index')
     ? 'is missing {address}, the address to listen on'
-    : !placeholders.includes('seeds') && !placeholders.includes('peers')
+    : lacksSeeds
       ? 'is missing {seeds}, the members to join through'
       : invalidName && `has an unknown {${invalidName}}`
   if (problem === undefined) return
   refuse(
     `the command ${JSON.stringify(text)} ${problem}`,
-    "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {peers}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
+    "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {index}, {peers}, {seedPorts}, {peerPorts}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
   )
 }

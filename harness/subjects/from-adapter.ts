@@ -5,7 +5,7 @@ import { configFrom } from '../../agent/protocol/presets.ts'
 import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
 import type { Machine } from '../machine/doctor/finding.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
-import { requireLinux } from '../machine/platform.ts'
+import { refuseOnWindows } from '../machine/platform.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
 import { buildMember } from './building/build-member.ts'
@@ -19,7 +19,7 @@ export const POLL_INTERVAL_MS = 250
 const SIMULATED_NOTE =
   'Simulated on virtual time: members start as a converged cluster and take no CPU time, and a packet takes 0.1 ms.'
 
-const SAMPLE_PEER = '10.77.0.253:9000'
+const SAMPLE_PEER = '10.77.0.253:61253'
 /** A member that is never started. Its command shows whether the adapter works, and what it needs. */
 const SAMPLE = {
   addresses: ['10.77.0.2:9000'],
@@ -33,6 +33,8 @@ export type BuiltInAdapter = Adapter &
     /** Builds nothing. Undefined if it cannot be run here. */
     findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
     readonly simulator?: LibrarySimulator
+    /** See `MemberProgram`. */
+    readonly isServer?: true
   }
 
 export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementation {
@@ -40,7 +42,11 @@ export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementati
   const implementation = fromAdapter(adapter, at)
   return {
     ...implementation,
-    open: async (...request) => ({ ...(await implementation.open(...request)), isBuiltIn: true }),
+    open: async (...request) => ({
+      ...(await implementation.open(...request)),
+      isBuiltIn: true,
+      isServer: adapter.isServer,
+    }),
     ...(packages && { packages }),
     ...(isIn && { isIn }),
     ...(examine && { examine }),
@@ -71,7 +77,7 @@ function simulatorAdapter(adapter: Adapter, { library, notes }: LibrarySimulator
 
 export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false): Implementation {
   const { name, presets = [], settings = [], fixedSettings = [], overridable = [] } = adapter
-  const { configure = configFrom, defaults, decoder } = adapter
+  const { configure = configFrom, defaults, decoder, ports } = adapter
   const traits = traitsOf(adapter)
   return {
     ...traits,
@@ -80,8 +86,8 @@ export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false):
     knobs: settings,
     configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
     async open(preset, note, changed = [], own = undefined, checked = false) {
-      // Real members need the virtual network.
-      if (!isSimulator) requireLinux(`running ${name}`)
+      // Real members are started by a shell, and stopped by signals.
+      if (!isSimulator) refuseOnWindows(`running ${name}`)
       const prepared: Prepared = (await adapter.prepare?.({
         at,
         note,
@@ -115,8 +121,12 @@ export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false):
         ...(checks && { checks }),
         ...(own && { own }),
         isOurs: false,
+        network: ports ? 'loopback' : adapter.network,
+        ports: typeof ports === 'object' ? (index) => ports[index] : ports,
         localOnly: localOnlyFeature(adapter, sample, configuration),
-        takesPeers: configuration.some((text) => text.includes(hostOf(SAMPLE_PEER))),
+        takesPeers: SAMPLE_PEER.split(':').some((part) =>
+          configuration.some((text) => text.includes(part)),
+        ),
         settings: [...new Set([...fixedSettings, ...appliedSettings])],
         adapted: { adapter, member },
         ...(decoder && { decoder: decoderOf(decoder) }),
@@ -149,6 +159,7 @@ function localOnlyFeature(
   sample: Member,
   words: readonly string[],
 ): string | undefined {
+  if (adapter.patterns && !adapter.ready && !adapter.poll) return 'patterns without ready'
   if (words.some((word) => word.includes(sample.dataDir))) return 'a data folder'
   return (['files', 'poll', 'join'] as const).find((feature) => adapter[feature] !== undefined)
 }

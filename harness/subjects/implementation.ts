@@ -85,6 +85,12 @@ export interface MemberProgram extends Traits {
   /** The folder of a build of our agent, which is copied to remote hosts as a whole. */
   readonly build?: string
   start(member: MemberOptions): CommandLine & { readonly cwd?: string }
+  /** Its members expect to share a loopback interface. */
+  readonly network?: 'loopback' | undefined
+  /** The port of the member with this index, if the program dictates it. Undefined if it has no such member. */
+  readonly ports?: ((index: number) => number | undefined) | undefined
+  /** A third-party server, which may contact other machines. Only an explicit choice runs it without isolation. */
+  readonly isServer?: boolean | undefined
   /** The adapter feature that keeps it from running on remote hosts, if any. */
   readonly localOnly?: string | undefined
   /** The adapter behind it, and the argument for that adapter's callbacks. */

@@ -19,7 +19,8 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     ? 'kernel then switch'
     : (measuredUnder.forwarding ?? 'switch')
   return {
-    world: record.world + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
+    world:
+      backendOf(record) + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
     ...(record.world === 'virtual-network' && { forwarding }),
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
@@ -38,6 +39,12 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     platform: environment.platform,
     arch: environment.arch,
   }
+}
+
+/** The value for an uncaptured loopback is that of earlier releases, which had no other. */
+export function backendOf({ world, measuredUnder }: RunRecord): string {
+  const { loopback = 'uncaptured' } = measuredUnder
+  return loopback === 'uncaptured' ? world : `${loopback}-loopback`
 }
 
 /** The requested configuration of a run. The implementation's settings have keys such as `settings.probeIntervalS`. */
@@ -118,6 +125,8 @@ export function circumstanceText(key: string, value: Circumstances[string]): str
 
 const BACKEND_WORDS: ReadonlyMap<string, string> = new Map([
   ['local', 'loopback'],
+  ['private-loopback', 'private loopback'],
+  ['captured-loopback', 'loopback with packet capture'],
   ['virtual-network', 'virtual network'],
   ['simulated', 'simulation'],
   ['hosts', 'remote hosts'],
@@ -125,7 +134,7 @@ const BACKEND_WORDS: ReadonlyMap<string, string> = new Map([
   ['(parallel)', '(beside other clusters)'],
 ])
 
-/** The stored value is the record's `world`, followed by what else ran on the machine. */
+/** The stored value is that of `backendOf`, followed by what else ran on the machine. */
 function backendText(world: string): string {
   return world
     .split(' ')

@@ -5,10 +5,15 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
+import { LOCALHOST } from '../../network/lan.ts'
 import { identityOf } from '../../subjects/identity.ts'
 import type { MemberOptions } from '../../subjects/implementation.ts'
 import { ClusterIds } from './event-ids.ts'
 import type { Peers } from './peers.ts'
+import type { Place } from './place.ts'
+
+/** The ways in which programs write a port of their own machine, such as `localhost/127.0.0.1:9001`, `:9001` or `9001`. */
+const LOCAL_PORT = /^(?:(?:localhost)?\/?(?:127\.0\.0\.1|0\.0\.0\.0|\[?[0:]*:1?\]?)?:)?(\d+)$/
 
 export class MemberDirectory implements AsyncDisposable {
   /** The states that patterns or polling have yielded for any peer. */
@@ -23,9 +28,11 @@ export class MemberDirectory implements AsyncDisposable {
   readonly #addressesByHost = new Map<string, Set<string>>()
   #root: ReturnType<typeof temporaryFolder> | undefined
   readonly #peers: Pick<Peers, 'resolve'> | undefined
+  readonly #indexOf: Place['indexOf']
 
-  constructor(peers?: Pick<Peers, 'resolve'>) {
+  constructor(peers?: Pick<Peers, 'resolve'>, indexOf?: Place['indexOf']) {
     this.#peers = peers
+    this.#indexOf = indexOf
   }
 
   /** Registers a member that is about to start. A known name gets its earlier folder. */
@@ -46,7 +53,7 @@ export class MemberDirectory implements AsyncDisposable {
     this.#root ??= temporaryFolder()
     const dataDir = join((await this.#root).path, String(index))
     await makeFolder(dataDir)
-    return { index, dataDir }
+    return { index: this.#indexOf?.(address) ?? index, dataDir }
   }
 
   /** Notes the identity that the member at this address has announced. */
@@ -66,12 +73,24 @@ export class MemberDirectory implements AsyncDisposable {
     return (
       this.#addressByName.get(nameOrId) ??
       this.#addressById.get(nameOrId) ??
-      this.#peers?.resolve(nameOrId)
+      this.#peers?.resolve(nameOrId) ??
+      this.onLoopback(nameOrId)
     )
+  }
+
+  /** The member on loopback that has this port, however its host is written. */
+  onLoopback(address: string): string | undefined {
+    const members = this.#addressesByHost.get(LOCALHOST)
+    const member = members && `${LOCALHOST}:${LOCAL_PORT.exec(address)?.[1]}`
+    return member !== undefined && members?.has(member) ? member : undefined
   }
 
   /** The member at `host:port`, or else the only one on that host: programs may report another of their ports. */
   memberAt(addressOrHost: string): string | undefined {
+    const local = this.onLoopback(addressOrHost)
+    // Loopback is shared, even while only the first member has started.
+    if (local !== undefined || [addressOrHost, hostOf(addressOrHost)].includes(LOCALHOST))
+      return local
     const onHost =
       this.#addressesByHost.get(addressOrHost) ?? this.#addressesByHost.get(hostOf(addressOrHost))
     if (onHost?.has(addressOrHost)) return addressOrHost

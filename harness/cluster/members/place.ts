@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os'
 import { DEFAULT_BASE_PORT, takePorts } from '../../machine/ports.ts'
 import { addressOf } from '../../machine/socket-table.ts'
 import type { Members } from '../../network/conditions/conditions.ts'
+import { LOCALHOST } from '../../network/lan.ts'
 import type { VirtualNetwork } from '../../network/virtual-network.ts'
 import type { VirtualHost } from '../../network/virtual-switch.ts'
 import type { Cluster } from './cluster.ts'
@@ -13,6 +14,8 @@ export interface Place {
   take(count: number, together?: number): Promise<string[]>
   /** Returns the function that starts programs on the host of this address. */
   at(address: string): StartProgram
+  /** Set if a program derives its port from its index: the index that goes with this address. */
+  readonly indexOf?: (address: string) => number
   /** How many members can start at the same time without competing for CPU. */
   readonly startsAtOnce: number
   /** The `host:port` at which members reach this port of the harness's loopback interface. */
@@ -22,7 +25,6 @@ export interface Place {
   readonly traffic?: Cluster['traffic']
 }
 
-const LOOPBACK = '127.0.0.1'
 const LOCAL_STARTS_AT_ONCE = Math.max(2, availableParallelism())
 
 /**
@@ -30,12 +32,12 @@ const LOCAL_STARTS_AT_ONCE = Math.max(2, availableParallelism())
  * ports are used. If it is undefined, ports count from 9000, or are any free ones if those are taken.
  */
 export function loopback(basePort: number | undefined): Place {
-  const ports = portsFrom(basePort, (first, count) => takePorts(LOOPBACK, first, count))
+  const ports = portsFrom(basePort, (first, count) => takePorts(LOCALHOST, first, count))
   return {
-    take: async (count) => (await ports(count)).map((port) => `${LOOPBACK}:${port}`),
+    take: async (count) => (await ports(count)).map((port) => `${LOCALHOST}:${port}`),
     at: () => startHere,
     startsAtOnce: LOCAL_STARTS_AT_ONCE,
-    reach: async (port) => `${LOOPBACK}:${port}`,
+    reach: async (port) => `${LOCALHOST}:${port}`,
     disturb: undefined,
   }
 }
@@ -46,7 +48,7 @@ export function loopbackEndingAt(last: { readonly host: string; readonly port: n
   return {
     ...loopback(0),
     async take(count) {
-      const free = (await takePorts(LOOPBACK, 0, count + 1)).filter((port) => port !== last.port)
+      const free = (await takePorts(LOCALHOST, 0, count + 1)).filter((port) => port !== last.port)
       const ports = [...free, ...pending.splice(0)].slice(-count)
       return ports.map((port) => addressOf({ host: last.host, port }))
     },

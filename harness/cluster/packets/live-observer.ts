@@ -42,7 +42,7 @@ const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
-  /** The timing of each host's outgoing packets, as of the last `catchUp`. Undefined if no packet was seen. */
+  /** The timing of each host's outgoing packets (on loopback, each member's), as of the last `catchUp`. Undefined if no packet was seen. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   readonly #rhythms = new Map<string, Rhythm>()
   readonly #ip = new IpReader()
@@ -160,11 +160,11 @@ export class LiveObserver {
   }
 
   /** The kernel of a hung member still sends ICMP errors and empty TCP segments, so those do not count. */
-  #countMessage({ bytes, sentNs }: SeenPacket): void {
+  #countMessage({ bytes, sentNs, ends }: SeenPacket): void {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     if (typeof packet === 'string' || packet.icmp !== undefined || packet.length === 0) return
     this.#lastSentNs[packet.protocol] = sentNs
-    const host = hostOf(packet.from)
+    const host = ends?.from ?? hostOf(packet.from)
     this.#rhythms.set(host, withBatch(this.#rhythms.get(host) ?? NO_RHYTHM, [sentNs]))
   }
 

@@ -48,10 +48,10 @@ export class TransferLog {
     return transfers.filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))
   }
 
-  add({ bytes, sentNs, arrivesNs }: SeenPacket): void {
+  add({ bytes, sentNs, arrivesNs, ends }: SeenPacket): void {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     if (typeof packet === 'string' || packet.icmp !== undefined) return
-    const [from, to] = [hostOf(packet.from), hostOf(packet.to)]
+    const { from, to } = ends ?? { from: hostOf(packet.from), to: hostOf(packet.to) }
     const transfer = { from, to, sentNs, arrivesNs, bytes: packet.length }
     if (packet.protocol === 'udp') this.#transfers.udp.push(transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)

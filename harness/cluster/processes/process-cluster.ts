@@ -14,6 +14,7 @@ import { Incarnations } from '../members/incarnations.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
 import { MemberNames } from '../members/member-names.ts'
 import type { ReceivedEvent } from '../members/member-rows.ts'
+import { type MemberSockets, readMemberSockets } from '../members/member-sockets.ts'
 import { loopback, type Place } from '../members/place.ts'
 import { type PeerView, ReportedViews } from '../members/reported-views.ts'
 import { MemberViews } from '../members/views.ts'
@@ -57,6 +58,8 @@ export class ProcessCluster implements Cluster {
   failure: AgentFailure | undefined
   /** Why one of the initial members did not become ready. */
   startError: UserError | undefined
+  /** The other members' sockets at that moment, because they are stopped afterwards. */
+  socketsAtStartError: readonly MemberSockets[] | undefined
   /** When the first process was started; time to convergence counts from here. */
   startedAtNs = 0
   /** Whether a running member may be declared dead for good reason: after a pause, a restart, a network fault or the stop. */
@@ -92,13 +95,13 @@ export class ProcessCluster implements Cluster {
       })
     this.traffic = this.#place.traffic
     this.peers = options.scriptedPeers
-    this.#directory = new MemberDirectory(this.peers)
+    this.#directory = new MemberDirectory(this.peers, this.#place.indexOf)
     this.#observers = new Set(observers)
     options.packetObserver?.listen(
       (event) => this.#takePacketEvent(event),
       (host) =>
         this.#directory.memberAt(host) ??
-        this.addresses.find((address) => hostOf(address) === host),
+        this.addresses.find((address) => address === host || hostOf(address) === host),
     )
   }
 
@@ -119,6 +122,8 @@ export class ProcessCluster implements Cluster {
     try {
       await cluster.#startAll(addresses)
     } catch (error) {
+      if (!options.program.isOurs)
+        cluster.socketsAtStartError = await readMemberSockets(cluster.slots.filter(isRunning))
       await cluster.stop()
       const isMembersFault = error instanceof UserError && cluster.processes.length > 0
       if (!isMembersFault || options.signal.aborted) throw error

@@ -4,25 +4,24 @@
  * Its single thread handles packets first and then serves the harness's requests. When the harness exits, stdin closes
  * and this process exits too. The namespaces disappear once it and the members are gone.
  */
-import { readSync, writeSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import { comeForward, standBack } from '../../../agent/transport/linux/stand-back.ts'
 import { addressBytes, PEER_BLOCKS, type Presence, VACANT_HOST } from '../lan.ts'
-import type {
-  Fallback,
-  HostNamespace,
-  Replies,
-  Reply,
-  Request,
-  SwitchProcessOptions,
-} from '../messages.ts'
+import type { Fallback, HostNamespace, Request, SwitchProcessOptions } from '../messages.ts'
 import { makeHost, makeHostName, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
 import { Poller } from './poller.ts'
 import { Router } from './router.ts'
 import { linkAddress } from './send-batch.ts'
+import {
+  type Handlers,
+  PACKETS_FD,
+  REQUESTS_FD,
+  type RequestOf,
+  serveRequests,
+} from './serve-requests.ts'
 import { Switch } from './switch.ts'
 import { SwitchClock } from './switch-clock.ts'
 import {
@@ -37,9 +36,6 @@ import {
 } from './system-calls.ts'
 import { TUNNEL_MTU, Tunnel } from './tunnel.ts'
 
-const REQUESTS_FD = 0
-const REPLIES_FD = 1
-const PACKETS_FD = 3
 /** Lower interface indexes are reserved for the namespace's own interfaces. */
 const FIRST_INTERFACE = 10
 /** Minimal timer slack. By default, the kernel may end a sleep up to 50 µs late. */
@@ -69,9 +65,7 @@ let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 const peerInterfaces: Partial<Record<Presence, number>> = {}
 
-type RequestOf<Ask extends Request['ask']> = Extract<Request, { ask: Ask }>
-
-const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
+const HANDLERS: Handlers<Exclude<Request['ask'], 'member'>> = {
   host({ address, isExempt, hasPeers = false }: RequestOf<'host'>): HostNamespace {
     const bytes = addressBytes(address)
     // Locally administered, and different for each host.
@@ -193,24 +187,7 @@ function updateInterfaces(): void {
   }
 }
 
-function answer(line: string): Reply<unknown> {
-  const request = JSON.parse(line) as Request
-  try {
-    return { ok: true, value: HANDLERS[request.ask](request as never) }
-  } catch (error) {
-    return { ok: false, problem: (error as Error).message }
-  }
-}
-
 if (options.forwarding === 'kernel') withRouter(startRouting)
 else startSwitching()
-const chunk = Buffer.alloc(64 * 1024)
-for (let partialLine = ''; ; ) {
-  if (!servePackets()) continue
-  const sizeBytes = readSync(REQUESTS_FD, chunk)
-  if (sizeBytes === 0) break
-  const lines = (partialLine + chunk.toString('latin1', 0, sizeBytes)).split('\n')
-  partialLine = lines.pop() ?? ''
-  for (const line of lines) writeSync(REPLIES_FD, `${JSON.stringify(answer(line))}\n`)
-}
+serveRequests(HANDLERS, servePackets)
 log?.close()

@@ -5,12 +5,17 @@
  */
 import {
   AF_PACKET,
+  addressOf,
   bind,
   checked,
+  close,
+  MSG_DONTWAIT,
   mapShared,
   readOption,
+  recv,
   SOCK_CLOEXEC,
   SOCK_DGRAM,
+  SOL_SOCKET,
   setOption,
   setsockopt,
   socket,
@@ -19,7 +24,10 @@ import {
 const SOL_PACKET = 263
 const PACKET_RX_RING = 5
 const PACKET_STATISTICS = 6
+const PACKET_COPY_THRESH = 7
 const PACKET_VERSION = 10
+const SO_RCVBUF = 8
+const SO_ATTACH_FILTER = 26
 const PACKET_IGNORE_OUTGOING = 23
 const TPACKET_V2 = 1
 /** ETH_P_IP and ETH_P_ALL, in network order. */
@@ -32,7 +40,14 @@ const FRAME_BYTES = 2048
 const BLOCK_BYTES = 32_768
 /** Enough for a sixth of a second at 50,000 packets per second. */
 export const FRAMES = 8192
-const OWNED_BY_KERNEL = 0
+/** An observer reads at this interval, or sooner if packets arrive fast enough to fill a batch. */
+const READING_MS = 100
+export const BATCH_PACKETS = FRAMES / 16
+/** A loopback interface carries packets of up to 64 KiB. Those that exceed a frame also wait in the socket's queue. */
+const [LARGE_PACKET_BYTES, QUEUE_BYTES] = [65_600, 2 ** 23]
+const FILTER_INSTRUCTION_BYTES = 8
+/** Values of a frame's status. */
+const [OWNED_BY_KERNEL, HAS_COPY_IN_QUEUE] = [0, 2]
 /** Offsets in struct tpacket2_hdr, and in the sockaddr_ll behind it. */
 const STATUS = 0
 const CAPTURED = 8
@@ -41,6 +56,22 @@ const SECONDS = 16
 const NANOSECONDS = 20
 const PROTOCOL = 34
 const INTERFACE = 36
+
+export function hasPacketSockets(): boolean {
+  const fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0)
+  if (fd < 0) return false
+  // A sandbox may offer the socket, but no ring.
+  const version = Uint8Array.of(TPACKET_V2, 0, 0, 0)
+  const hasRing = setsockopt(fd, SOL_PACKET, PACKET_VERSION, version, version.length) === 0
+  close(fd)
+  return hasRing
+}
+
+/** How long an observer may sleep, if `count` packets have arrived in the last `elapsedMs`. */
+export function readingDelayMs(count: number, elapsedMs: number): number {
+  if (count < BATCH_PACKETS / 4) return READING_MS
+  return Math.min(READING_MS, (elapsedMs * BATCH_PACKETS) / count)
+}
 
 export class PacketRing {
   readonly fd: number
@@ -62,9 +93,10 @@ export class PacketRing {
   sentS = 0
   sentNs = 0
 
-  /** Listens in the current namespace. */
-  constructor() {
-    this.fd = checked(socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, IPV4), 'socket')
+  /** Listens in the current namespace: for IPv4 on all interfaces, or for what passes a filter on one. */
+  constructor(only?: { readonly interfaceIndex: number; readonly filter: Buffer }) {
+    // A socket without a protocol receives nothing until it is bound.
+    this.fd = checked(socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, only ? 0 : IPV4), 'socket')
     setOption(this.fd, SOL_PACKET, PACKET_VERSION, TPACKET_V2)
     const blocks = (FRAMES * FRAME_BYTES) / BLOCK_BYTES
     setOption(this.fd, SOL_PACKET, PACKET_RX_RING, BLOCK_BYTES, blocks, FRAME_BYTES, FRAMES)
@@ -73,6 +105,21 @@ export class PacketRing {
     this.bytes = Buffer.from(buffer)
     this.#words = new Int32Array(buffer)
     this.#view = new DataView(buffer)
+    if (only === undefined) return
+    this.setFilter(only.filter)
+    setOption(this.fd, SOL_PACKET, PACKET_COPY_THRESH, 1)
+    setOption(this.fd, SOL_SOCKET, SO_RCVBUF, QUEUE_BYTES)
+    this.#ignoreOutgoing()
+    this.#bindAllProtocols(only.interfaceIndex)
+  }
+
+  /** Replaces the socket's classic BPF program. */
+  setFilter(program: Buffer): void {
+    // A struct sock_fprog.
+    const option = Buffer.alloc(16)
+    option.writeUInt16LE(program.length / FILTER_INSTRUCTION_BYTES)
+    option.writeBigUInt64LE(BigInt(addressOf(program)), 8)
+    checked(setsockopt(this.fd, SOL_SOCKET, SO_ATTACH_FILTER, option, option.length), 'setsockopt')
   }
 
   /**
@@ -80,12 +127,22 @@ export class PacketRing {
    * one to change its TTL. Does nothing before Linux 4.20, where a routed packet would then be received twice.
    */
   listenBeforeRouting(): void {
+    if (this.#ignoreOutgoing()) this.#bindAllProtocols()
+  }
+
+  /** Returns whether the kernel can. */
+  #ignoreOutgoing(): boolean {
     const isOn = Uint8Array.of(1, 0, 0, 0)
-    if (setsockopt(this.fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, isOn, isOn.length) < 0) return
-    // A struct sockaddr_ll for all interfaces.
+    return setsockopt(this.fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, isOn, isOn.length) === 0
+  }
+
+  /** The index 0 stands for all interfaces. */
+  #bindAllProtocols(interfaceIndex = 0): void {
+    // A struct sockaddr_ll.
     const address = Buffer.alloc(20)
     address.writeUInt16LE(AF_PACKET)
     address.writeUInt16LE(ALL_PROTOCOLS, 2)
+    address.writeInt32LE(interfaceIndex, 4)
     checked(bind(this.fd, address, address.length), 'bind')
   }
 
@@ -101,6 +158,15 @@ export class PacketRing {
 
   set packet(replacement: Buffer) {
     this.sizeBytes = replacement.copy(this.bytes, this.start)
+  }
+
+  /** The packet that was taken last, even if it exceeds a frame. Call it once for each packet. */
+  wholePacket(): Buffer {
+    const frame = ((this.#takenCount - 1) % FRAMES) * FRAME_BYTES
+    if ((this.#view.getUint32(frame + STATUS, true) & HAS_COPY_IN_QUEUE) === 0) return this.packet
+    const copy = Buffer.allocUnsafe(LARGE_PACKET_BYTES)
+    const sizeBytes = recv(this.fd, copy, copy.length, MSG_DONTWAIT)
+    return sizeBytes < 0 ? this.packet : copy.subarray(0, sizeBytes)
   }
 
   /** Whether `take` would find a packet. */

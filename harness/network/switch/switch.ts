@@ -7,7 +7,7 @@
  * While the kernel forwards (router.ts), `observe` replaces `turn`, and counts and logs the packets. It
  * delivers only those that a router does not: broadcast, multicast, and packets whose TTL has run out.
  */
-import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
+import { type MemberTraffic, noTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
 import { describeFate } from '../conditions/describe-fate.ts'
 import { type Inbox, InFlight } from '../conditions/in-flight.ts'
@@ -19,7 +19,7 @@ import type { Contacts, NetworkUsage } from '../messages.ts'
 import { ContactLog } from './contact-log.ts'
 import { ForwardingDelay } from './forwarding-delay.ts'
 import { type PacketLog, WAIT_FOR_ROOM } from './packet-log.ts'
-import { FRAMES, type PacketRing } from './packet-ring.ts'
+import { BATCH_PACKETS, FRAMES, type PacketRing, readingDelayMs } from './packet-ring.ts'
 import { PacketStore, type Slot } from './packet-store.ts'
 import { type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import type { SwitchClock } from './switch-clock.ts'
@@ -29,9 +29,6 @@ import type { Tunnel } from './tunnel.ts'
  * The most packets per turn, which is as many as one system call sends. A longer turn would delay its first packets.
  */
 const TURN_PACKETS = SENDS_MAX
-/** The observer reads packets at this interval, or sooner if they arrive fast enough to fill a part of the ring. */
-const OBSERVE_MS = 100
-const OBSERVE_PACKETS = FRAMES / 16
 /** Offsets in an IPv4 header. */
 const TTL = 8
 const PROTOCOL = 9
@@ -249,15 +246,13 @@ export class Switch {
       }
       ring.release()
       // Routed packets do not wait for the observer, so it can wait for the harness instead of omitting packets.
-      if (++count % OBSERVE_PACKETS === 0) this.#log?.flush(nowMs, WAIT_FOR_ROOM)
+      if (++count % BATCH_PACKETS === 0) this.#log?.flush(nowMs, WAIT_FOR_ROOM)
     }
     if (this.#log?.nextMs !== Number.POSITIVE_INFINITY) this.#log?.flush(nowMs, WAIT_FOR_ROOM)
     this.#counts.uncounted += ring.takeMissed()
-    const untilPartFullMs = ((nowMs - this.#observedMs) * OBSERVE_PACKETS) / count
+    const delayMs = readingDelayMs(count, nowMs - this.#observedMs)
     this.#observedMs = nowMs
-    return (
-      nowMs + (count < OBSERVE_PACKETS / 4 ? OBSERVE_MS : Math.min(OBSERVE_MS, untilPartFullMs))
-    )
+    return nowMs + delayMs
   }
 
   /** The usage since the last call. */
@@ -508,10 +503,6 @@ function arrivalMs({ lastArrivalMs }: Port, packet: Tunnel, receivedMs: number):
   const inOrderMs = Math.max(atMs, (lastArrivalMs.get(from) ?? 0) + APART_MS)
   lastArrivalMs.set(from, inOrderMs)
   return inOrderMs
-}
-
-function noTraffic(member: string): MemberTraffic {
-  return { member, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } }
 }
 
 /** An IPv4 address as the integer that is read from its four bytes in a packet header. */

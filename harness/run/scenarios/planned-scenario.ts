@@ -1,26 +1,35 @@
 /** Resolves a run's scenario, its options and its backend, and refuses combinations that cannot work. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Loopback } from '../../../analysis/records/traffic.ts'
+import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { peerFormatOf, refusePeersWith } from '../../cluster/peers/peer-options.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
-import { refuseOnWindows, requireLinux } from '../../machine/platform.ts'
+import { refuseOnWindows } from '../../machine/platform.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
 import { forPeers } from './peer-scenarios.ts'
 import type { Need, Scenario } from './scenario.ts'
 
-export type PlannedScenario = {
+type Backend = {
+  readonly world: RunRecord['world']
+  /** Set if `world` is `local`. */
+  readonly loopback?: Loopback
+  /** Says what is lost, if the machine refuses the namespaces that the members would have had. */
+  readonly networkNote?: string | undefined
+}
+
+export type PlannedScenario = Backend & {
   readonly name: string
   readonly scenario: Scenario
   /** Includes the defaults of options that were not given. */
   readonly options: Readonly<Record<string, number>>
   /** The run ends with the scenario, regardless of --duration. */
   readonly endsRun: boolean
-  readonly world: RunRecord['world']
   /** Undefined if the cluster may choose. */
   readonly forwarding?: RunOptions['forwarding']
   /** The expected time between two crashes; undefined if the scenario has none. */
@@ -34,6 +43,8 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   const scenario = await scenarioOf(run)
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
+  const backend = await backendOf(scenario, run)
+  refuseSharedProcess(backend, run)
   const declaredOptions = Object.entries(scenario.options ?? {})
   const { nodes, protocol } = run
   return {
@@ -48,7 +59,7 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
     endsRun: declaredOptions.some(
       ([option, { endsRun }]) => endsRun && option in run.scenarioOptions,
     ),
-    world: backendOf(scenario, run),
+    ...backend,
     forwarding: hasConditions(scenario, run) ? 'switch' : run.forwarding,
     crashMs: scenario.crashMs?.({
       nodes,
@@ -76,23 +87,30 @@ async function scenarioOf({ scenario, peers }: Setup): Promise<Scenario> {
   return peers === undefined ? found : forPeers(found, peers)
 }
 
-function backendOf(scenario: Scenario, run: RunOptions): RunRecord['world'] {
-  if (run.isSimulated) return 'simulated'
-  if (usesVirtualNetwork(scenario, run)) return 'virtual-network'
-  return run.hosts === undefined ? 'local' : 'hosts'
+async function backendOf(scenario: Scenario, run: RunOptions): Promise<Backend> {
+  if (run.isSimulated) return { world: 'simulated' }
+  const isVirtual = wantsVirtualNetwork(scenario, run)
+  if (run.hosts !== undefined)
+    return { world: (isVirtual ?? !run.program.isOurs) ? 'virtual-network' : 'hosts' }
+  const choice = await chooseNetwork({ program: run.program, isVirtual, savesPackets: run.packets })
+  const { loopback, obstacle } = choice
+  if (run.packets && loopback === 'uncaptured')
+    refuse('--packets needs network namespaces or CAP_NET_RAW', obstacle?.advice)
+  if (loopback === undefined) return { world: 'virtual-network' }
+  return { world: 'local', loopback, networkNote: fallbackNote(choice) }
 }
 
-/** Whether the members run in a virtual network, on this machine or across several hosts. */
-function usesVirtualNetwork(scenario: Scenario, run: RunOptions): boolean {
-  return run.network === undefined
-    ? // Members of other implementations each need a host of their own, because they may use fixed ports.
-      !run.program.isOurs || run.peers !== undefined || disturbsPackets(scenario, run)
-    : run.network === 'virtual'
+/** Undefined if neither the user nor the scenario decides it. */
+function wantsVirtualNetwork(scenario: Scenario, run: RunOptions): boolean | undefined {
+  if (run.network !== undefined) return run.network === 'virtual'
+  const capturesOnHosts = run.packets === true && run.hosts !== undefined
+  return run.peers !== undefined || capturesOnHosts || disturbsPackets(scenario, run) || undefined
 }
 
-function disturbsPackets(scenario: Scenario, run: RunOptions): boolean {
+/** Whether the run needs a host for each member, and so cannot share a loopback interface. */
+export function disturbsPackets(scenario: Scenario, run: Pick<RunOptions, 'weather'>): boolean {
   const advertises = scenario.needs?.includes('advertise') === true
-  return hasConditions(scenario, run) || run.packets === true || advertises
+  return hasConditions(scenario, run) || advertises
 }
 
 /** Whether the run declares network conditions, which only the virtual switch can apply. */
@@ -104,7 +122,6 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
   const { needs = [] } = scenario
   if (run.peers !== undefined) refuseAmongPeers(run)
   if (name === 'pause' && !run.isSimulated) refuseOnWindows('pausing a member')
-  if (backendOf(scenario, run) === 'virtual-network') requireLinux('a virtual network')
   if (needs.some((need) => PROCESS_NEEDS.includes(need)) && run.agentsPerProcess > 1) {
     refuse(
       `scenario ${name} needs a process for each agent: a fault would hit all ${run.agentsPerProcess} agents of a process`,
@@ -177,7 +194,7 @@ function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void
 }
 
 function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void {
-  const { network, hosts, program, agentsPerProcess } = run
+  const { network, hosts, program } = run
   if (network === 'loopback' && hosts !== undefined) {
     refuse('--network loopback cannot connect several hosts', 'Use --network real, or virtual.')
   }
@@ -190,26 +207,42 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   if (network === 'real' && hosts === undefined) {
     refuse('--network real needs --hosts', 'Add --hosts, or remove --network real.')
   }
-  if (network === 'loopback' && !program.isOurs) {
+  const needsHosts = disturbsPackets(scenario, run)
+  if (network === 'real' && (needsHosts || run.packets)) {
     refuse(
-      `members of ${program.name} need a host each and cannot share loopback`,
-      'Leave out --network loopback.',
-    )
-  }
-  if (!usesVirtualNetwork(scenario, run) && disturbsPackets(scenario, run)) {
-    refuse(
-      `--network ${network} cannot inject network faults or capture packets`,
+      '--network real cannot inject network faults or capture packets',
       `Remove it: scenario ${name} with these options needs the virtual network.`,
     )
+  }
+  if (network === 'loopback' && needsHosts) {
+    refuse(
+      '--network loopback cannot inject network faults',
+      `Scenario ${name} with these options needs the virtual network.`,
+    )
+  }
+  if (program.network === 'loopback' && network === undefined && !run.isSimulated) {
+    const need = hosts
+      ? '--hosts'
+      : run.peers !== undefined
+        ? '--peers'
+        : needsHosts && 'network faults'
+    if (need)
+      refuse(
+        `members of ${program.name} share a loopback interface, which rules out ${need}`,
+        'If the program can listen on {address} and join {seeds}, add --network virtual.',
+      )
   }
   if (run.forwarding !== undefined && network !== undefined && network !== 'virtual') {
     refuse(`--forwarding does not apply to --network ${network}`, 'Remove one of the two flags.')
   }
   refuseKernelForwarding(scenario, run)
-  if (agentsPerProcess > 1 && usesVirtualNetwork(scenario, run)) {
-    refuse(
-      'in a virtual network each agent needs a process of its own',
-      'Leave out --agents-per-process, or set it to 1.',
-    )
-  }
+}
+
+function refuseSharedProcess({ world }: Backend, { agentsPerProcess, program }: RunOptions): void {
+  const remedy = 'Leave out --agents-per-process, or set it to 1.'
+  if (agentsPerProcess === 1) return
+  if (world === 'virtual-network')
+    refuse('in a virtual network each agent needs a process of its own', remedy)
+  if (world === 'local' && !program.isOurs)
+    refuse(`each member of ${program.name} needs a process of its own`, remedy)
 }

@@ -14,6 +14,7 @@ import { library } from './library.ts'
 export const serfAgent: BuiltInAdapter = {
   name: 'serf',
   packages: 'serf',
+  isServer: true,
   isIn: library.isIn,
   findVersion,
   examine: async (machine) => examineBothCopies(library, await findVersion(machine), machine),

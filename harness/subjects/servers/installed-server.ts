@@ -20,10 +20,11 @@ type ServerExecutable = { readonly file: string; readonly version: string }
 
 export function installedServer(
   server: Server,
-): Pick<BuiltInAdapter, 'name' | 'findVersion' | 'examine' | 'prepare'> {
+): Pick<BuiltInAdapter, 'name' | 'isServer' | 'findVersion' | 'examine' | 'prepare'> {
   const { name, executables, install } = server
   return {
     name,
+    isServer: true,
     async findVersion(machine, at) {
       if (at !== undefined) return (await findServer(server, machine, at)).version
       return (await findExecutables(server, machine, executables))[0]?.version

@@ -8,9 +8,8 @@ import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../adapter.ts'
 import { groupNames } from '../log-patterns.ts'
 
-const PEER_GROUPS = ['address', 'host', 'name', 'id']
-const GROUPS = [...PEER_GROUPS, 'port']
-const RTT_GROUPS = ['rtt', 'unit', ...GROUPS]
+const PEER_GROUPS = ['address', 'host', 'name', 'id', 'port']
+const RTT_GROUPS = ['rtt', 'unit', ...PEER_GROUPS]
 const HOUR_MS = 3_600_000
 
 function unknownWordMessage(kind: string, word: string, validWords: readonly string[]): string {
@@ -35,6 +34,8 @@ export function oneOf(kind: string, validWords: readonly string[]) {
 }
 
 export const callback = z.custom((value) => typeof value === 'function', 'must be a function')
+
+export const gossipPort = z.number().int().min(1).max(65_535)
 
 export const protocol = fields(
   Object.fromEntries(
@@ -66,7 +67,7 @@ const patternWith = (groups: readonly string[], oneNeeded: readonly string[], pr
   })
 
 const peerPattern = patternWith(
-  GROUPS,
+  PEER_GROUPS,
   PEER_GROUPS,
   `needs a named group for the peer, such as (?<address>\\S+); use ${PEER_GROUPS.join(', ')}`,
 )
@@ -111,6 +112,12 @@ const adapter = fields({
     .optional(),
   prepare: callback.optional(),
   command: callback,
+  network: oneOf('network', ['loopback']).optional(),
+  ports: z
+    .union([z.array(gossipPort).min(1), callback], {
+      error: "must be a list of ports, or a function that returns the port for a member's index",
+    })
+    .optional(),
   environment: callback.optional(),
   files: callback.optional(),
   ready: pattern.optional(),
@@ -175,10 +182,6 @@ const adapter = fields({
       context.addIssue({ code: 'custom', path: ['patterns', state], message })
     }
   })
-  .refine(
-    ({ patterns, poll, ready }) => !patterns || poll || ready,
-    'with patterns, a ready pattern is required',
-  )
   .refine(
     ({ ready, patterns, poll }) => !ready || patterns || poll,
     'with ready, either patterns or poll is required',
