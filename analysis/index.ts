@@ -29,7 +29,7 @@ export {
 export { extentText, rangeText } from './formatting/metric-text.ts'
 export { printable, printableLines, printableStrings } from './formatting/printable.ts'
 export { shellWord } from './formatting/shell-word.ts'
-export type { Place } from './judgement/flaws/run-values.ts'
+export type { Place } from './judgement/findings/run-values.ts'
 export type {
   History,
   HistorySeries,

@@ -2,14 +2,10 @@
 
 import { formatDurationShort, plural } from '../formatting/format.ts'
 import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
-import {
-  decide,
-  type Mark,
-  type MarkName,
-  storedMark,
-  usableRun,
-} from '../judgement/verdicts/decide.ts'
+import { decide, headlineOf, type Mark, type Question } from '../judgement/verdicts/decide.ts'
+import type { Decision } from '../records/decision.ts'
 import type { Evidence } from '../records/evidence.ts'
+import { evidenceFor, usableRun } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
 import type { RunFailure, ShownFailure } from '../records/failures.ts'
 import {
@@ -48,7 +44,7 @@ export function decideCheck(check: CheckResult): CheckDecision {
     ...(fixed.length > 0 ? [countsText(fixed)] : []),
     ...cases.flatMap(({ random }) => (random ? randomRunsText(random) : [])),
   ]
-  const sentence = (mark: Mark): string =>
+  const sentence = (mark: Decision['mark']): string =>
     [
       mark === 'good' && against ? `No new failure since ${against.name}` : [],
       mark === 'good' && fixed.length === 0 && !against ? 'No failure' : [],
@@ -58,27 +54,23 @@ export function decideCheck(check: CheckResult): CheckDecision {
     ]
       .flat()
       .join('. ')
-  const { headline, exitCodeUnder } = decide({
-    required: evidenceOfCheck(check),
-    objections: [
-      interrupted && { mark: 'attention', exitCodes: { always: EXIT_CODES.interrupted } },
-      overall !== 'passed' && {
-        mark: overall === 'failed' ? 'bad' : 'attention',
-        exitCodes: { always: EXIT_CODES[overall] },
-      },
-      doubt !== undefined && { mark: 'attention' },
-    ],
-    sentence,
-  })
+  const findings: Question['findings'] = [
+    interrupted && 'stopped',
+    overall === 'failed' && 'case-failed',
+    overall === 'inconclusive' && 'case-undecided',
+    doubt !== undefined && 'unclear-failure',
+  ]
   // A check is always a gate.
-  const exitCode = exitCodeUnder(['check'])
+  const decision = decide(
+    { evidence: evidenceOfCheck(check), findings, gates: ['check'] },
+    sentence,
+  )
+  const exitCode = decision.exitCodes.check
   const ofAttention = exitCode === EXIT_CODES.passed ? 'unproven' : 'inconclusive'
   return {
-    outcome: ({ good: 'passed', attention: ofAttention, bad: 'failed' } as const)[
-      headline.tone as MarkName
-    ],
+    outcome: ({ good: 'passed', attention: ofAttention, bad: 'failed' } as const)[decision.mark],
     exitCode,
-    text: headline.text,
+    text: decision.sentence,
     quote:
       first?.random?.failures[0]?.quote ??
       (first && decisiveFailure(first)?.quote) ??
@@ -88,22 +80,26 @@ export function decideCheck(check: CheckResult): CheckDecision {
   }
 }
 
-export function markOfCheck(check: CheckResult): Mark {
+/** A check stores its decision in the form of earlier releases. This is the form that all results share. */
+export function sharedDecisionOf(check: CheckResult): Decision {
+  const { outcome, text, exitCode } = decisionOf(check)
   const marks = {
     passed: 'good',
     unproven: 'attention',
     inconclusive: 'attention',
     failed: 'bad',
   } as const
-  return storedMark(marks[decisionOf(check).outcome])
+  return { mark: marks[outcome], sentence: text, exitCodes: { none: exitCode } }
+}
+
+export function markOfCheck(check: CheckResult): Mark {
+  return headlineOf(sharedDecisionOf(check)).tone
 }
 
 /** A case gets a ✓ for a run that met all its expectations. */
 export function markOfCase(result: CaseResult['result']): Mark {
-  return decide({
-    required: [{ name: 'a run that passed', isPresent: result === 'passed' }],
-    objections: [result === 'failed' && { mark: 'bad' }],
-  }).headline.tone
+  const evidence = [evidenceFor('a run that passed', result === 'passed')]
+  return headlineOf(decide({ evidence, findings: [result === 'failed' && 'case-failed'] })).tone
 }
 
 export function isUsable({ reason }: Pick<CaseResult, 'reason'>): boolean {
@@ -122,7 +118,7 @@ function evidenceOfCheck({ cases, against }: CheckResult): Evidence[] {
   return [
     usableRun((hasFixedRun || fixed.length === 0) && (isCutShort || random?.judged !== 0)),
     ...(against ? [usableRun(canRunBase && hasBaseRun, against.name)] : []),
-    { name: 'a case that passed', isPresent: cases.some(({ result }) => result === 'passed') },
+    evidenceFor('a case that passed', cases.filter(({ result }) => result === 'passed').length),
   ]
 }
 

@@ -6,7 +6,7 @@ import { type Failure, failureOf, isRelative, shownOf } from '../judgement/failu
 import { failuresOf } from '../judgement/failures/failures-of.ts'
 import { exitsOf } from '../judgement/failures/member-exits.ts'
 import { describeMemoryStops, memoryShortage } from '../judgement/failures/memory-stops.ts'
-import { flawOf } from '../judgement/flaws/assess-run.ts'
+import { findingOf } from '../judgement/findings/assess-run.ts'
 import { exitSignature, lineSignature } from '../judgement/signatures/signature.ts'
 import type { FailureKind } from '../records/failures.ts'
 import type { Fault } from '../records/fault.ts'
@@ -59,7 +59,7 @@ function judgeScript(
   if (timeline === undefined) return neverStarted(record)
   const history = { ...timeline, marks, endS: durationS }
   const judgement = judgeHistory(record, history, limits, declaredExemption)
-  const unmatched = flawOf(record, 'pattern-unmatched')?.detail
+  const unmatched = findingOf(record, 'pattern-unmatched')?.message
   const missedDeath = judgement.reason === 'not-detected' || judgement.reason === 'unresponsive'
   return unmatched !== undefined && missedDeath ? inconclusive('incomplete', unmatched) : judgement
 }
@@ -82,7 +82,7 @@ export function missedExpectation(
 function doubtAboutCase(record: RunRecord, ofScript: Judgement): Judgement | undefined {
   const broken = whyBroken(record)
   if (broken !== undefined) return inconclusive('incomplete', broken)
-  const shortage = flawOf(record, 'cpu-overload')?.summary ?? machineShortage(record)
+  const shortage = findingOf(record, 'cpu-overload')?.summary ?? machineShortage(record)
   if (shortage !== undefined) return inconclusive('cpu-shortage', shortage)
   // Only an excused exit is left: the case could not go on without that member.
   return ofScript.result === 'failed' ? inconclusive('incomplete', ofScript.observed) : undefined
@@ -90,11 +90,11 @@ function doubtAboutCase(record: RunRecord, ofScript: Judgement): Judgement | und
 
 /** Describes a failure of our own instruments, or a shortage of memory that no member caused. */
 export function whyBroken(record: RunRecord): string | undefined {
-  return flawOf(record, 'instrument-failed')?.detail ?? memoryShortage(record)
+  return findingOf(record, 'instrument-failed')?.message ?? memoryShortage(record)
 }
 
 export function machineShortage(record: RunRecord): string | undefined {
-  const shortage = flawOf(record, 'short-of-cpu')
+  const shortage = findingOf(record, 'short-of-cpu')
   return shortage && `the machine was ${shortage.summary}`
 }
 
@@ -124,7 +124,7 @@ function judgeHistory(
   limits: Limits,
   declaredExemption: string | undefined,
 ): Judgement {
-  const startupHang = flawOf(record, 'unfinished') && hungAtStart(history)
+  const startupHang = findingOf(record, 'unfinished') && hungAtStart(history)
   const invariantViolation = brokenInvariant(history, limits) ?? startupHang
   if (invariantViolation !== undefined) return violation(record, invariantViolation)
   if (history.isTruncated) {
@@ -175,7 +175,7 @@ export function violation(
  * `perAgent`. Without an exit, the cause is more likely a mistake in the start command, so the run is inconclusive.
  */
 function neverStarted(record: RunRecord): Judgement {
-  const cause = flawOf(record, 'not-formed')?.detail
+  const cause = findingOf(record, 'not-formed')?.message
   if (cause === undefined) return unfinished(record)
   const hasExited = record.perAgent.some(({ outcome }) => outcome === 'died')
   return hasExited ? violation(record, exited(cause, 0)) : inconclusive('not-formed', cause)
@@ -246,7 +246,7 @@ function passed(record: RunRecord, findings: readonly JudgedExpectation[]): Judg
 }
 
 function unfinished(record: RunRecord): Judgement {
-  const cause = flawOf(record, 'unfinished')?.detail
+  const cause = findingOf(record, 'unfinished')?.message
   return inconclusive('incomplete', cause ?? 'the run ended before the case was decided')
 }
 

@@ -11,17 +11,12 @@ import {
 } from './capacity/backlog.ts'
 import { when } from './record-warnings.ts'
 
-/** The codes of the warnings. The first two are failures of swimbench. */
 export const PEERS_FAILED = 'peers-failed'
-export const PEERS_BEHIND = 'peers-behind'
 export const PEERS_UNKNOWN = 'peers-unknown'
 export const PEERS_UNANSWERED = 'probes-unanswered'
 export const PEERS_MISLISTED = 'wrong-member-list'
 export const PEERS_UNSETTLED = 'peers-unsettled'
-export const PEERS_SUSPECTED = 'peers-suspected'
-export const GOSSIP_SATURATED = 'gossip-saturated'
 export const COST_UNFINISHED = 'cost-unfinished'
-export const DATAGRAMS_DROPPED = 'datagrams-dropped'
 
 /** For a program that does not state its own. */
 const PROBE_TIMEOUT_S = 0.5
@@ -116,7 +111,7 @@ function backlogWarnings(peers: PeersRecord): Warning[] {
   return [
     ...when(
       isSaturated(samples) || (script?.backlog ?? 0) >= BACKLOG_MIN,
-      GOSSIP_SATURATED,
+      'gossip-saturated',
       saturation.message,
       saturation.advice,
     ),
@@ -154,7 +149,7 @@ function limitWarnings({ peers, implementation, faults }: AmongPeers): Warning[]
       'This is a limit of swimbench, not a fault of the member. Stop other work on this machine, or use fewer --peers or longer intervals.'
     // The other symptoms may follow from this one.
     return [
-      { code: PEERS_BEHIND, message: `the scripted peers fell behind: they ${symptom}`, advice },
+      { code: 'peers-behind', message: `the scripted peers fell behind: they ${symptom}`, advice },
     ]
   }
   const { leaves, crashes, pauses } = peers.changes
@@ -167,13 +162,13 @@ function limitWarnings({ peers, implementation, faults }: AmongPeers): Warning[]
     ),
     ...when(
       !!peers.dropped,
-      DATAGRAMS_DROPPED,
+      'datagrams-dropped',
       `a member dropped ${plural(peers.dropped ?? 0, 'datagram')} that it did not read in time`,
       'It did less work than the cluster gave it, so its costs are too low.',
     ),
     ...when(
       refutations > 0 && faults.length + leaves + crashes + pauses === 0,
-      PEERS_SUSPECTED,
+      'peers-suspected',
       `healthy peers were suspected ${plural(refutations, 'time')}`,
       'The peers answered in time, so the member was too busy to read their acks, or ignored them.',
     ),

@@ -10,6 +10,7 @@ import {
   formatPercent,
   plural,
 } from '../formatting/format.ts'
+import type { FindingCode } from '../records/findings/finding.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
@@ -85,7 +86,7 @@ function incompleteRun({ outcome, durationS, config }: RecordWithoutWarnings): W
   const planned = hasPlannedEnd ? ` of ${formatNumber(config.requestedDurationS)}` : ''
   return when(
     outcome !== 'complete',
-    `run-${outcome}`,
+    outcome === 'failed' ? 'run-failed' : 'run-interrupted',
     `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)}${planned} s`,
     durationS > 0
       ? 'The results cover the run up to that point. Run it again to its end for complete results.'
@@ -113,7 +114,7 @@ export function hasNotConverged(record: RecordWithoutWarnings): boolean {
 /** Returns the warning if the condition holds, and otherwise an empty list. */
 export function when(
   holds: boolean,
-  code: string,
+  code: FindingCode,
   message: string,
   advice: string | null,
 ): Warning[] {

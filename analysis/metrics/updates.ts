@@ -1,4 +1,5 @@
 /** What `record.updates` means: its problems, the cost of an update, why a percentile is null, and the warnings. */
+
 import {
   formatCount,
   formatDuration,
@@ -8,6 +9,7 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { FAULTS } from '../records/fault-kinds.ts'
+import type { FindingCode } from '../records/findings/finding.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
@@ -115,18 +117,18 @@ export function updateWarnings({
   const { published, latency, growth, unreceived, untaken, unknown, repeated, late, bytes } =
     updates
   const warnings: Warning[] = []
-  const warn = (code: string, message: string, advice: string): number =>
-    warnings.push({ code: `updates-${code}`, message, advice })
+  const warn = (code: FindingCode, message: string, advice: string): number =>
+    warnings.push({ code, message, advice })
   if (growth?.of === 'latency') {
     warn(
-      'saturated',
+      'updates-saturated',
       `mean latency grew from ${formatDuration(growth.from)} to ${formatDuration(growth.to)} during the run`,
       'A longer run would have longer latencies. Lower --updates, or find the limit with --sweep updates=….',
     )
   }
   if (growth?.of === 'queue') {
     warn(
-      'queueing',
+      'updates-queueing',
       `a member's broadcast queue grew from ${formatCount(growth.from)} to ${formatCount(growth.to)} entries at ${rateText(updates.rate)}`,
       'Members do not get through their retransmissions, so their memory grows for as long as this load lasts.',
     )
@@ -137,7 +139,7 @@ export function updateWarnings({
       ? 'Look at the output of that member: chance would spread the misses over all members.'
       : 'Gossip repeats an update a limited number of times. More retransmissions, or a state sync, make misses rarer.'
     warn(
-      'missed',
+      'updates-missed',
       `${formatCount(latency.missing)} of ${plural(latency.count, 'delivery', 'deliveries')} never happened${placeText(updates)}${fateText(updates)}`,
       hasCuts(faults)
         ? 'Members that were cut off still count as receivers. The report charts the misses beside the faults.'
@@ -148,7 +150,7 @@ export function updateWarnings({
     const cause =
       unreceived < SILENT_SHARE * updates.full.count ? '' : `: ${causeOfSilence(updates)}`
     warn(
-      'unreceived',
+      'updates-unreceived',
       `${formatCount(unreceived)} of ${plural(published, 'update')} reached no member${cause}`,
       hasCuts(faults) && cause === ''
         ? 'Their publishers may have been cut off.'
@@ -157,21 +159,21 @@ export function updateWarnings({
   }
   if (untaken > 0) {
     warn(
-      'untaken',
+      'updates-untaken',
       `${plural(untaken, 'update')} could not be handed over, because the publisher had stopped taking commands`,
       'They count as missed. A member must keep reading its stdin.',
     )
   }
   if (updates.damaged) {
     warn(
-      'damaged',
+      'updates-damaged',
       `${plural(updates.damaged, 'reported payload was', 'reported payloads were')} cut, altered or extended`,
       'If the member shortens payloads only to print them, make it print all of each, or always the same number of characters.',
     )
   }
   if (updates.prefixChars !== undefined) {
     warn(
-      'unchecked',
+      'updates-unchecked',
       prefixText(updates),
       'Make the member print the whole payload. If it already does, updates are being cut on their way.',
     )
@@ -179,7 +181,7 @@ export function updateWarnings({
   if (unknown + repeated > 0) {
     const kinds = Object.entries({ unknown, repeated }).filter(([, count]) => count > 0)
     warn(
-      'unmatched',
+      'updates-unmatched',
       `members reported ${kinds.map(([kind, count]) => plural(count, `${kind} payload`)).join(' and ')}`,
       'These are not timed. A member must print each update unchanged, and only on its first receipt.',
     )
@@ -187,14 +189,14 @@ export function updateWarnings({
   if (updates.tooShort) {
     const { durationS, neededS } = updates.tooShort
     warn(
-      'too-short',
+      'updates-too-short',
       `${formatDurationShort(Math.round(durationS))} of load cannot tell slow deliveries from a growing backlog; use --duration ${Math.ceil(neededS / 10) * 10}s or more`,
       'The latencies and costs of this run are valid, but a longer one might have worse ones.',
     )
   }
   if (late.count > LATE_SHARE_MAX * published) {
     warn(
-      'late',
+      'updates-late',
       `swimbench sent ${formatCount(late.count)} of ${plural(published, 'update')} late, by up to ${formatDuration(late.maxS)}`,
       'Latencies include that delay. Use an idle machine, or a lower rate.',
     )

@@ -6,11 +6,12 @@
 import { z } from 'zod'
 import { change } from './comparison.ts'
 import { invalidRuns } from './cpu-delay.ts'
+import { decision } from './decision.ts'
 import { executed } from './executed.ts'
 import { failureIdentity, failures } from './failures.ts'
+import { finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
-import { warning } from './run-record.ts'
 
 const interval = z.tuple([z.number(), z.number()])
 
@@ -113,7 +114,9 @@ const bisection = z.object({
   /** Differences between the culprit commit and its parent, found in untimed trials. Absent if there were none. */
   changes: z.array(change).readonly().optional(),
   /** Warnings about anything the untimed trials could not compare, and about CPU shortage during the blocks. */
-  warnings: z.array(warning).readonly().optional(),
+  warnings: z.array(finding).readonly().optional(),
+  /** Absent before version 0.9.0. */
+  decision: decision.optional(),
   /** Commits that may have caused the change; exactly one if the outcome is `found`. */
   suspects: z.array(bisectionCommit),
   /** The sum over all steps. */

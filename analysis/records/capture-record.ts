@@ -6,6 +6,7 @@
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
+import { finding } from './findings/finding.ts'
 import { memberCrash } from './member-crash.ts'
 import { memberExit } from './member-exit.ts'
 import { memberViolation } from './member-violation.ts'
@@ -13,7 +14,6 @@ import { type Parsed, parseStored } from './parse-stored.ts'
 import { peers } from './peers.ts'
 import { perfStatReport } from './perf-stat-report.ts'
 import { profileReport } from './profile-report.ts'
-import { warning } from './run-record.ts'
 import { count } from './schemas.ts'
 import { syscallReport } from './syscall-report.ts'
 
@@ -89,7 +89,7 @@ const common = z.object({
   violations: z.array(memberViolation).exactOptional(),
   /** Names of raw data in `traces/<capture id>/`. */
   files: z.array(z.string()),
-  warnings: z.array(warning),
+  warnings: z.array(finding),
 })
 
 const captureRecord = z.discriminatedUnion('kind', [

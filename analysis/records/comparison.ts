@@ -7,12 +7,13 @@ import { z } from 'zod'
 import { cost } from './cost.ts'
 import type { Counters } from './counters.ts'
 import { invalidRuns } from './cpu-delay.ts'
+import { decisionFields } from './decision.ts'
 import { evidence } from './evidence.ts'
 import { failures } from './failures.ts'
+import { type Finding, finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
-import { warning } from './run-record.ts'
 import { readonlyObject } from './schemas.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
@@ -155,17 +156,12 @@ const metricComparison = readonlyObject({
     .readonly(),
 })
 
-/** The kind of flaw, and the warning's code, for sides that ran one program although their code differs. */
-export const SAME_PROGRAM = 'shared-file'
-
-/** A reason, other than failed runs, why a comparison gets no ✓. */
+/** The stored form of a `SideFinding`. */
 const comparisonFlaw = readonlyObject({
-  /** A kind of `judgement/flaws/treatments.ts`, or one that only two sides together can have. */
   kind: z.string(),
   /** A clause for the headline. */
   message: z.string(),
   advice: z.string().nullable(),
-  /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
   isUnmeasured: z.literal(true).optional(),
 })
 
@@ -185,13 +181,10 @@ const section = readonlyObject({
     .optional(),
 })
 
-/** The only source of a comparison's mark, headline and exit code. */
 const decision = readonlyObject({
-  mark: z.enum(['good', 'attention', 'bad']),
+  ...decisionFields,
   /** Precedes the sentence. Absent if the verdict does. */
   label: z.string().optional(),
-  sentence: z.string(),
-  /** For each value of `--fail-on`, and without the flag. */
   exitCodes: z.record(
     z.enum(['none', 'regression', 'any-regression', 'inconclusive']),
     z.number().int(),
@@ -236,13 +229,18 @@ const comparison = readonlyObject({
   evidence: z.array(evidence).readonly().optional(),
   /** Absent in files of earlier releases, and in the result of `compareSides`. */
   decision: decision.optional(),
-  warnings: z.array(warning).readonly(),
+  warnings: z.array(finding).readonly(),
 })
+
+/** A finding about the sides or their runs that denies a comparison its ✓. The headline states it. */
+export type SideFinding = Finding & {
+  /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
+  readonly isUnmeasured?: true
+}
 
 export type Verdict = z.infer<typeof verdict>
 export type Change = z.infer<typeof change>
-export type ComparisonFlaw = z.infer<typeof comparisonFlaw>
-export type Decision = z.infer<typeof decision>
+export type ComparisonDecision = z.infer<typeof decision>
 export type Section = z.infer<typeof section>
 export type SectionName = Section['name']
 export type Spread = z.infer<typeof spread>
@@ -263,7 +261,7 @@ export function parseComparison(text: string): Parsed<{ comparison: Comparison }
 /** Earlier releases stored these flaws only as warnings. */
 const FORMER_FLAWS: Readonly<Record<string, string>> = {
   'members-not-probing': 'not-probing',
-  [SAME_PROGRAM]: 'may-share-program',
+  'shared-file': 'may-share-program',
 }
 
 function withFormerFlaws(stored: Comparison): Comparison {

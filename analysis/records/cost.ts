@@ -1,8 +1,8 @@
 /** The formats of `compare --cost`: the runs in `cost.json`, and their judgement, which is `cost` in a comparison. */
 import { z } from 'zod'
 import { runFailure } from './failures.ts'
+import { finding } from './findings/finding.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
-import { warning } from './run-record.ts'
 import { readonlyObject } from './schemas.ts'
 
 /** In the order in which they are measured. */
@@ -193,7 +193,7 @@ const costMeasurement = readonlyObject({
   runs: z.array(costRun).readonly(),
   /** The runs in a smaller cluster or under a profiler. Their failures count, and their values do not. */
   explainingRuns: z.array(costRun).readonly().optional(),
-  warnings: z.array(warning).readonly(),
+  warnings: z.array(finding).readonly(),
 })
 
 /** Parses `cost.json`. Invalid input is reported in the result, not thrown. */

@@ -4,10 +4,10 @@
  */
 import { z } from 'zod'
 import { runFailure } from './failures.ts'
+import { finding } from './findings/finding.ts'
 import { LAYER_NAMES } from './layer-names.ts'
 import { memberExit } from './member-exit.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
-import { warning } from './run-record.ts'
 
 const amount = z.number().nonnegative()
 const index = z.number().int().nonnegative()
@@ -57,11 +57,8 @@ const explanation = z.object({
   /** Indexes into `frames`, outermost first. */
   stacks: z.array(z.array(index)),
   /** What could not be measured, and why. */
-  warnings: z.array(warning),
+  warnings: z.array(finding),
 })
-
-/** The code of the warning about a trial in which a member exited. */
-export const TRIAL_EXITED = 'trial-exited'
 
 export type Period = z.infer<typeof period>
 export type MemberTrial = z.infer<typeof memberTrial>

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { memberExit } from './member-exit.ts'
 import { readonlyObject } from './schemas.ts'
 
-/** The ways in which a subject can fail, worst first. `judgement/flaws/treatments.ts` says what each command does with each. */
+/** The ways in which a subject can fail, worst first. `judgement/findings/treatments.ts` says what each command does with each. */
 export const FAILURE_KINDS = [
   'exit',
   'thread-crash',

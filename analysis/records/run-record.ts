@@ -10,8 +10,10 @@
 import { z } from 'zod'
 import { counters } from './counters.ts'
 import { cpuDelay } from './cpu-delay.ts'
+import { decision } from './decision.ts'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
+import { type Finding, finding } from './findings/finding.ts'
 import { memberCrash } from './member-crash.ts'
 import { memberError } from './member-errors.ts'
 import { memberExit } from './member-exit.ts'
@@ -168,14 +170,6 @@ const agentRecord = z.object({
   /** Acks that matched no probe. */
   acksStray: count.exactOptional(),
   localHealthMax: reportedCount,
-})
-
-export const warning = z.object({
-  /** Stable, kebab-case. */
-  code: z.string(),
-  message: z.string(),
-  /** Suggested remedy. */
-  advice: z.string().nullable(),
 })
 
 /** A pass/fail threshold and its result. */
@@ -427,8 +421,10 @@ const runRecord = z.object({
   marks: z.array(mark).exactOptional(),
   timeline: timeline.exactOptional(),
   thresholds: z.array(threshold),
+  /** Absent before version 0.9.0. */
+  decision: decision.exactOptional(),
   /** Older records' warnings about too few samples are dropped. Reports show this beside the percentile instead. */
-  warnings: z.array(warning).transform((all) => all.filter(({ code }) => code !== 'few-samples')),
+  warnings: z.array(finding).transform((all) => all.filter(({ code }) => code !== 'few-samples')),
 })
 
 export type RunRecord = z.infer<typeof runRecord>
@@ -441,7 +437,7 @@ export type Detection = z.infer<typeof detection>
 export type Interruption = z.infer<typeof interruption>
 export type Accusation = z.infer<typeof accusation>
 export type AgentRecord = z.infer<typeof agentRecord>
-export type Warning = z.infer<typeof warning>
+export type Warning = Finding
 export type Blame = z.infer<typeof blame>
 export type SlowCycle = RunRecord['slowest'][number]
 export type ThresholdResult = RunRecord['thresholds'][number]

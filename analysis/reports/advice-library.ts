@@ -14,22 +14,21 @@ import {
   formatPercent,
   plural,
 } from '../formatting/format.ts'
-import { decide } from '../judgement/verdicts/decide.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import { faultOf } from '../searches/advising/library-search.ts'
-import { deathRateEvidence } from '../searches/advising/search.ts'
 import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
+import { adviceQuestion, MISSED, UNCLEAR } from '../searches/sweep-questions.ts'
 import {
   asideOf,
   type Block,
   type Cell,
   chartsOf,
+  type Lead,
   part,
   presentOf,
   type Table,
   tableOf,
   textOf,
-  type VerdictBlock,
 } from './document.ts'
 
 /** Printed before the search starts, and in its report. */
@@ -55,7 +54,7 @@ const SHORT_SUSPICION_S = 3
 export const MORE_RUNS = 4
 
 export type AdviceReport = {
-  readonly verdict: VerdictBlock
+  readonly verdict: Lead
   readonly blocks: readonly (Block | undefined)[]
 }
 
@@ -114,29 +113,25 @@ export function caveatsPart(caveats: readonly Caveat[]): Block | undefined {
   return part('answer', 'limits', 'Limits of this result', blocks)
 }
 
-function adviceVerdict(
-  { advised, tried }: LibraryAdvice,
-  userGoal: Wish,
-  isOver: boolean,
-): VerdictBlock {
+function adviceVerdict({ advised, tried }: LibraryAdvice, userGoal: Wish, isOver: boolean): Lead {
   const inTime = `${100 * (1 - LATE_MAX)} % of crashes within ${formatDurationShort(userGoal.withinS)}`
   const deathRate = `fewer than ${plural(userGoal.deathsPerDay, 'false death')} per day`
   if (advised === undefined) {
     const count = plural(tried.length, 'configuration')
-    if (!isOver) return { tone: 'attention', text: `The search was interrupted after ${count}` }
+    if (!isOver) return { question: UNCLEAR, text: `The search was interrupted after ${count}` }
     const goal = `full detection of ${inTime}, with ${deathRate}`
     return tried.some((one) => isUndecided(one, userGoal))
-      ? { tone: 'attention', word: 'Inconclusive', text: `The runs are too few to confirm ${goal}` }
-      : { tone: 'bad', text: `No setting meets the goal, of ${count} tried: ${goal}` }
+      ? { question: UNCLEAR, word: 'Inconclusive', text: `The runs are too few to confirm ${goal}` }
+      : { question: MISSED, text: `No setting meets the goal, of ${count} tried: ${goal}` }
   }
   const { simulatedS, falseDeathsPerDayMax } = advised.metrics
   const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`
   const noFalseDeaths = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
-  return decide({
-    required: [deathRateEvidence(advised.standing)],
-    sentence: (mark) =>
-      mark === 'good' ? `${detects}, with ${deathRate}` : `${detects}. There was ${noFalseDeaths}`,
-  }).headline
+  const text =
+    advised.standing === 'good'
+      ? `${detects}, with ${deathRate}`
+      : `${detects}. There was ${noFalseDeaths}`
+  return { question: adviceQuestion(advised.standing), text }
 }
 
 function comparisonTable(

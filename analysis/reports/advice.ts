@@ -12,12 +12,10 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { shellWord } from '../formatting/shell-word.ts'
-import { decide } from '../judgement/verdicts/decide.ts'
 import type { RunsFigure } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import {
   advised,
-  deathRateEvidence,
   hoursOf,
   type Standing,
   type Tried,
@@ -25,9 +23,11 @@ import {
 } from '../searches/advising/search.ts'
 import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
+import { adviceQuestion, MISSED, UNCLEAR } from '../searches/sweep-questions.ts'
 import { type AdviceReport, caveatsPart, MORE_RUNS, rangeText } from './advice-library.ts'
 import {
   type Block,
+  type Lead,
   numberColumn,
   part,
   type ReportWarning,
@@ -36,7 +36,6 @@ import {
   tableOfItems,
   textColumn,
   textOf,
-  type VerdictBlock,
   warningsOf,
 } from './document.ts'
 
@@ -132,25 +131,23 @@ function adviceVerdict(
   tried: number,
   goal: Wish,
   isInterrupted: boolean,
-): VerdictBlock {
+): Lead {
   const { withinS, deathsPerDay } = goal
   const inTime = `${100 * (1 - LATE_MAX)} % of crashes are fully detected within ${formatDurationShort(withinS)}`
   const deathRate = `with fewer than ${plural(deathsPerDay, 'healthy member')} declared dead per day`
   if (best === undefined && isInterrupted) {
     const soFar = `${plural(tried, 'configuration')} tried so far`
-    return { tone: 'attention', text: `The search was interrupted, with ${soFar}` }
+    return { question: UNCLEAR, text: `The search was interrupted, with ${soFar}` }
   }
   if (best === undefined) {
     return {
-      tone: 'bad',
+      question: MISSED,
       text: `No configuration was shown to meet the targets (${tried} tried): ${inTime}, ${deathRate}`,
     }
   }
   const detects = `With ${best.point.name}, ${inTime}`
-  return decide({
-    required: [deathRateEvidence(best.standing)],
-    sentence: (mark) => (mark === 'good' ? `${detects}, ${deathRate}` : detects),
-  }).headline
+  const text = best.standing === 'good' ? `${detects}, ${deathRate}` : detects
+  return { question: adviceQuestion(best.standing), text }
 }
 
 function triedTable(tried: readonly TriedPoint[]): Table | undefined {

@@ -5,7 +5,7 @@
 
 import { plural } from '../formatting/format.ts'
 import { describeFailures } from '../judgement/failures/run-failures.ts'
-import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
+import { invalidRunWarnings } from '../judgement/findings/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
 import type { Bisection, BisectionCommit, BisectionStep } from '../records/bisection.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'

@@ -9,10 +9,11 @@ import {
   isOnlyProbable,
   stepWithOtherFailure,
 } from '../judgement/verdicts/bisection.ts'
-import { decide } from '../judgement/verdicts/decide.ts'
+import { decide, headlineOf } from '../judgement/verdicts/decide.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
+import type { Decision } from '../records/decision.ts'
 import { soughtFailure, startsFailing } from '../searches/bisection/failure-search.ts'
 import { CommitGraph, GOOD } from '../searches/bisection/graph.ts'
 import type { Proportion } from '../statistics/fisher.ts'
@@ -50,17 +51,32 @@ type Finding = {
 }
 
 export function bisectionVerdict(bisection: Bisection): VerdictBlock {
-  const { outcome, reason, confidence, id } = bisection
-  const finding =
+  const { outcome, decision = decideBisection(bisection) } = bisection
+  const { quote } = soughtIn(bisection)
+  return {
+    ...headlineOf(decision),
+    word: WORDS[outcome],
+    // The word alone would hide a doubt about the culprit.
+    ...(outcome === 'found' && decision.mark === 'attention' && { isLabelled: true }),
+    ...(quote && { quote }),
+  }
+}
+
+function soughtIn(bisection: Bisection): Finding {
+  return (
     caseFinding(bisection) ??
     errorFinding(bisection) ??
     failureFinding(bisection) ??
     metricFinding(bisection)
-  const { quote } = finding
+  )
+}
+
+export function decideBisection(bisection: Bisection): Decision {
+  const { outcome, reason, confidence, id } = bisection
   const isOver = reason === undefined && outcome !== 'interrupted'
   const sentences = isOver
     ? [
-        ...resultText(bisection, finding),
+        ...resultText(bisection, soughtIn(bisection)),
         confidence === null ? undefined : `Confidence ${confidenceText(confidence)}.`,
       ]
     : [
@@ -74,15 +90,7 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
   if (isOver && hasUnfinishedCosts(bisection)) sentences.push(UNFINISHED_NOTE)
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
-  const sentence = presentOf(sentences).join(' ')
-  const { headline } = decide({ ...bisectionQuestion(bisection), sentence })
-  return {
-    ...headline,
-    word: WORDS[outcome],
-    // The word alone would hide a doubt about the culprit.
-    ...(outcome === 'found' && headline.tone === 'attention' && { isLabelled: true }),
-    ...(quote && { quote }),
-  }
+  return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))
 }
 
 function otherFailureText({ sha, otherFailure }: BisectionStep): string {

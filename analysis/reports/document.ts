@@ -6,7 +6,7 @@
 
 import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
-import type { Mark } from '../judgement/verdicts/decide.ts'
+import type { Mark, Question } from '../judgement/verdicts/decide.ts'
 import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 
@@ -37,6 +37,12 @@ export type VerdictBlock = {
   readonly isLabelled?: boolean
   /** A program's output that supports the verdict, shown below it. */
   readonly quote?: readonly string[]
+}
+
+/** A question with its wording, for a result that adds further questions before it is decided. */
+export type Lead = Pick<VerdictBlock, 'word'> & {
+  readonly question: Question
+  readonly text: string
 }
 
 /** Styled text. `quiet` is dimmed, and `code` can be copied verbatim. */

@@ -5,7 +5,7 @@
 
 import { captionOf, fieldPanel, panelMetrics } from '../charts/field-panels.ts'
 import { ABSENT, formatNumber, plural } from '../formatting/format.ts'
-import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
+import { invalidRunWarnings } from '../judgement/findings/invalid-runs.ts'
 import {
   conditionsOf,
   INTERVALS,

@@ -1,8 +1,6 @@
 /** Reduces a document to its main results, so that it fits on one terminal screen. */
+import { declarationOf } from '../records/findings/finding.ts'
 import { asideOf, type Block, type Document, type Link, linksOf, presentOf } from './document.ts'
-
-/** The warnings that keep their advice in a summary, because no run is of use until the command or adapter is fixed. */
-const SET_UP_PROBLEMS = ['partial-views', 'not-converged', 'pattern-unmatched', 'decoder-unmatched']
 
 /** The summary of a document: the answer, the figures, the method in a line or two, and a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
@@ -28,7 +26,7 @@ function shortened(block: Block): Block[] {
   if (block.kind === 'part') return block.weight === 'answer' ? [block] : []
   if (block.kind !== 'warnings') return [block]
   const warnings = block.warnings.map((one) =>
-    SET_UP_PROBLEMS.includes(one.code ?? '') ? one : { ...one, advice: null },
+    one.code && declarationOf(one.code).isSetUp ? one : { ...one, advice: null },
   )
   return [{ ...block, warnings }]
 }

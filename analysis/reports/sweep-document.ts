@@ -16,13 +16,14 @@ import { reachChart } from '../charts/update-charts.ts'
 import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
-import { invalidRunWarnings } from '../judgement/flaws/invalid-runs.ts'
-import { decide, objectionOf } from '../judgement/verdicts/decide.ts'
+import { invalidRunWarnings } from '../judgement/findings/invalid-runs.ts'
+import { decide, headlineOf } from '../judgement/verdicts/decide.ts'
 import { sweepQuestion } from '../judgement/verdicts/sweep.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
-import { updateProblems, updateWarnings } from '../metrics/updates.ts'
+import { updateWarnings } from '../metrics/updates.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
+import type { Decision } from '../records/decision.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { libraryAdvice, type SearchState } from '../searches/advising/library-advice.ts'
 import type { Wish } from '../searches/advising/wish.ts'
@@ -32,6 +33,7 @@ import {
   type SurveyPoint,
   soonest,
 } from '../searches/survey.ts'
+import { capacityQuestion, detectionQuestion, UNCLEAR } from '../searches/sweep-questions.ts'
 import {
   type Capacity,
   capacities,
@@ -41,6 +43,7 @@ import {
 } from '../searches/update-capacity.ts'
 import { adviceOf } from './advice.ts'
 import { libraryAdviceReport } from './advice-library.ts'
+import type { Lead } from './document.ts'
 import {
   asideOf,
   asSentence,
@@ -57,7 +60,6 @@ import {
   tableOfItems,
   textColumn,
   unlessChartFails,
-  type VerdictBlock,
   warningsOf,
 } from './document.ts'
 import { repeatText } from './run/run-verdict.ts'
@@ -103,24 +105,37 @@ type Sweep = {
   readonly invalidRuns?: InvalidRuns
   /** Why trials failed in all their attempts. Known only to the command that made them. */
   readonly problems?: readonly string[]
+  /** Stored when the sweep ended. */
+  readonly decision?: Decision | undefined
 }
 
 /** The report of a sweep. */
 export function surveyDocument(sweep: Sweep): Document {
+  return decidedSurvey(sweep).document
+}
+
+/** A sweep that has no lead and no failure gets no headline. */
+export function decidedSurvey(sweep: Sweep): { document: Document; decision: Decision } {
+  const { lead, ...report } = sweepReport(sweep)
+  const decision = sweep.decision ?? decideSweep(lead, sweep)
+  const failures = sweep.points.flatMap((point) => point.failures ?? [])
+  const more =
+    failures.length > 0 ? { quote: quoteOf(failures) } : lead?.word && { word: lead.word }
+  const hasHeadline = lead !== undefined || failures.length > 0
+  const verdict = hasHeadline && { verdict: { ...headlineOf(decision), ...more } }
+  return { document: { ...report, ...verdict }, decision }
+}
+
+type SweepReport = Omit<Document, 'verdict'> & { readonly lead: Lead | undefined }
+
+function sweepReport(sweep: Sweep): SweepReport {
   const points = measuredPoints(sweep.points)
   const records = points.flatMap((point) => point.records)
   const invalid = invalidWarnings(sweep)
   if (records[0] === undefined) {
-    const noValidRun: VerdictBlock = {
-      tone: 'attention',
-      word: 'Inconclusive',
-      text: 'No run was valid.',
-    }
-    const verdict = sweep.points.some(({ failures }) => failures)
-      ? (sweepVerdict(noValidRun, sweep) ?? noValidRun)
-      : noValidRun
+    const lead = { question: UNCLEAR, word: 'Inconclusive', text: 'No run was valid.' }
     const blocks = presentOf([warningsOf(invalid)])
-    return { command: sweep.command, title: 'no valid runs', verdict, about: [sweep.id], blocks }
+    return { command: sweep.command, title: 'no valid runs', lead, about: [sweep.id], blocks }
   }
   if (sweep.wish && sweep.search)
     return libraryAdviceDocument(sweep, sweep.wish, sweep.search, records)
@@ -132,12 +147,13 @@ export function surveyDocument(sweep: Sweep): Document {
   const figures = metricBlocks(points, sweep.points.length)
   const isSimulated = world === 'simulated'
   const advice = sweep.wish && adviceOf(points, sweep.wish, sweep)
-  const verdict = sweepVerdict(advice ? advice.verdict : leadingResult(points), sweep)
-  const skipped = (sweep.skipped ?? []).map(({ side, reason }) => ({
-    code: 'side-unavailable',
-    message: `${side} was skipped: ${reason}`,
-    advice: `When it is available: swimbench compare --resume ${sweep.id}`,
-  }))
+  const skipped = (sweep.skipped ?? []).map(
+    ({ side, reason }): Warning => ({
+      code: 'side-unavailable',
+      message: `${side} was skipped: ${reason}`,
+      advice: `When it is available: swimbench compare --resume ${sweep.id}`,
+    }),
+  )
   const titleParts = [
     ...(records[0].simulation || (hasPeers(points) && isSameInAllRuns(subjectText))
       ? [subjectText(records[0])]
@@ -154,7 +170,7 @@ export function surveyDocument(sweep: Sweep): Document {
   return {
     command: sweep.command,
     title: titleParts.join(', '),
-    ...(verdict && { verdict }),
+    lead: advice ? advice.verdict : leadingResult(points),
     about: [
       `seeds from ${seed}${repeatText(records[0])}`,
       sweep.id,
@@ -180,7 +196,7 @@ function libraryAdviceDocument(
   wish: Wish,
   search: SearchState,
   records: readonly RunRecord[],
-): Document {
+): SweepReport {
   const { id, points } = sweep
   const [first] = records as [RunRecord]
   const advice = libraryAdvice(points, wish, search)
@@ -200,7 +216,7 @@ function libraryAdviceDocument(
       first.config.scenario,
       ...conditions,
     ].join(', '),
-    verdict: sweepVerdict(verdict, sweep) ?? verdict,
+    lead: verdict,
     about: [
       plural(records.length, 'simulated run'),
       `seeds from ${first.seed}${repeatText(first)}`,
@@ -252,39 +268,32 @@ function interruptionWarning(runs: number, { planned, command, id }: Sweep): Blo
 
 /**
  * Adds to the `lead` what any sweep must show. Members that exited or hung come first, because their runs appear in no
- * table. A sweep that has no lead and no failure gets no headline.
+ * table.
  */
-function sweepVerdict(lead: Document['verdict'], sweep: Sweep): Document['verdict'] {
+function decideSweep(lead: Lead | undefined, sweep: Sweep): Decision {
   const { points, planned, problems = [] } = sweep
   const failing = points.flatMap((point) =>
     point.failures ? { name: pointName(point), count: point.failures } : [],
   )
-  if (lead === undefined && failing.length === 0) return undefined
   const records = points.flatMap((point) => point.records)
   const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
   const isInterrupted = planned !== undefined && records.length < planned
   // A search for settings plans more configurations than it needs, and an interruption is named by itself.
   const needed = sweep.wish || isInterrupted ? [] : points
-  const failures = failing.map(({ count }) => count)
-  const { required, objections } = sweepQuestion({
+  const facts = {
     unmeasured: needed.filter((point) => point.records.length === 0).map(pointName),
-    hasUsableRun: records.length > 0,
-    failures,
+    usableRuns: records.length,
+    failures: failing.map(({ count }) => count),
     hasLostTrial: problems.length > 0,
     hasMissedThreshold: missed > 0,
     isInterrupted,
-  })
+  }
   const sentence = presentOf([
     ...failing.map(({ name, count }) => describeFailures(count, `“${name}”`)),
     missed > 0 ? `${plural(missed, 'run')} missed a threshold` : undefined,
     lead?.text,
   ]).join('. ')
-  const { headline } = decide({
-    required,
-    objections: [...objections, objectionOf(lead?.tone)],
-    sentence,
-  })
-  return failing.length > 0 ? { ...headline, quote: quoteOf(failures) } : { ...lead, ...headline }
+  return decide(sweepQuestion(facts, lead?.question), sentence)
 }
 
 function pointName({ side, settings }: Pick<SurveyPoint, 'side' | 'settings'>): string {
@@ -292,36 +301,20 @@ function pointName({ side, settings }: Pick<SurveyPoint, 'side' | 'settings'>): 
 }
 
 /** The headline of a sweep without targets: the update rate that was carried, and which configuration detects crashes fastest. */
-function leadingResult(points: readonly MeasuredPoint[]): Document['verdict'] {
+function leadingResult(points: readonly MeasuredPoint[]): Lead | undefined {
   if (hasPeers(points)) return growthVerdict(points)
   const fastest = points.length > 1 ? soonest(points) : undefined
   const found = capacities(points)
   if (found.length === 0)
-    return (
-      fastest &&
-      decide({
-        required: [
-          { name: 'detection times', isPresent: points.some(({ crashes }) => crashes > 0) },
-        ],
-        objections: [!fastest.isBetter && { mark: 'attention' }],
-        sentence: fastest.text,
-      }).headline
-    )
+    return fastest && { question: detectionQuestion(points, fastest.isBetter), text: fastest.text }
   const isRateSwept = points.some(({ settings }) => 'updates' in settings)
   const named = (one: Capacity): string =>
     found.length > 1 ? `“${pointName(one)}” ${capacityText(one)}` : asSentence(capacityText(one))
   const texts = found.length > 1 && !isRateSwept ? [tallyText(found)] : found.map(named)
-  const isGood =
-    points.every(({ records }) => records.flatMap(updateProblems).length === 0) &&
-    fastest?.isBetter !== false
-  const mayCarry = found.some(
-    ({ highest, exceeded }) => highest || exceeded?.problem === 'unjudged',
-  )
-  return decide({
-    required: [{ name: 'an update rate that was judged', isPresent: mayCarry }],
-    objections: [!isGood && { mark: mayCarry ? 'attention' : 'bad' }],
-    sentence: presentOf([...texts, fastest?.text]).join('. '),
-  }).headline
+  return {
+    question: capacityQuestion(points, found, fastest?.isBetter === false),
+    text: presentOf([...texts, fastest?.text]).join('. '),
+  }
 }
 
 function metricTable({ figures }: MeasuredPoint): Table | undefined {

@@ -1,15 +1,15 @@
 /** The part of a sweep's report about scripted peers: a member's costs at each size, and how they grow. */
 
 import { ABSENT, formatBytes, formatCount, formatNumber, plural } from '../formatting/format.ts'
-import { standingFlaws } from '../judgement/flaws/use-of-run.ts'
-import { decide } from '../judgement/verdicts/decide.ts'
+import { standingFindings } from '../judgement/findings/use-of-run.ts'
 import { isBacklogShortened, isUnfinished } from '../metrics/capacity/backlog.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { PeersRecord } from '../records/peers.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
-import { asSentence, type Block, part, presentOf, tableOf, type VerdictBlock } from './document.ts'
+import { growthQuestion } from '../searches/sweep-questions.ts'
+import { asSentence, type Block, type Lead, part, presentOf, tableOf } from './document.ts'
 
 /** The configurations that differ only in the number of peers, from the smallest to the largest. */
 type Series = { readonly name: string; readonly points: readonly MeasuredPoint[] }
@@ -50,7 +50,7 @@ export function hasPeers(points: readonly MeasuredPoint[]): boolean {
 }
 
 /** At most three sentences: the trend, saturation, and what casts doubt on them. Undefined if there is nothing to say. */
-export function growthVerdict(points: readonly MeasuredPoint[]): VerdictBlock | undefined {
+export function growthVerdict(points: readonly MeasuredPoint[]): Lead | undefined {
   const allSeries = seriesOf(points)
   const leads = allSeries.flatMap((series) => {
     const [lead] = growthsOf(series, LEADING)
@@ -62,12 +62,8 @@ export function growthVerdict(points: readonly MeasuredPoint[]): VerdictBlock | 
   if (leads.length + doubts.length === 0) return undefined
   const isGood = doubts.length === 0 && leads.every(({ figure, growth }) => scales(figure, growth))
   const trends = leads.map((lead) => lead.text).join('; ')
-  return decide({
-    // Each lead is a trend over several sizes. Without one, the doubts say why.
-    required: leads.map(({ figure }) => ({ name: `the growth of ${figure}`, isPresent: true })),
-    objections: [!isGood && { mark: 'attention' }],
-    sentence: `${[trends, ...doubts].filter(Boolean).join('. ')}.`,
-  }).headline
+  const text = `${[trends, ...doubts].filter(Boolean).join('. ')}.`
+  return { question: growthQuestion(leads.length, isGood), text }
 }
 
 /** A table with a column for each size, and one for the growth of each cost. */
@@ -90,17 +86,18 @@ function saturationText(points: readonly MeasuredPoint[]): string {
   return paces.length === 0 ? '' : `Gossip was saturated: it carries ${paces.join(', and ')}`
 }
 
-/** The first flaw, apart from a saturation that `saturationText` reports. */
+/** The first finding, apart from a saturation that `saturationText` reports. */
 function doubtText(points: readonly MeasuredPoint[], hasTrend: boolean): string {
   const [first, ...others] = points.flatMap(({ name, records, figures }) => {
-    const flaw = records
-      .flatMap((record) => standingFlaws(record, 'run'))
-      .find(({ kind }) => !(SATURATION.includes(kind) && figures.changesPerSecondMax))
-    return flaw === undefined ? [] : { name, summary: flaw.summary }
+    const finding = records
+      .flatMap((record) => standingFindings(record, 'run'))
+      .find(({ code }) => !(SATURATION.includes(code) && figures.changesPerSecondMax))
+    return finding === undefined ? [] : { name, summary: finding.summary }
   })
   const isRough = hasTrend && points.some(({ records }) => records.length < 2)
   if (first === undefined) return isRough ? 'One run of a size gives only a rough trend' : ''
-  const more = others.length > 0 ? ` (${plural(others.length, 'other size')} had a flaw too)` : ''
+  const more =
+    others.length > 0 ? ` (${plural(others.length, 'other size')} had a finding too)` : ''
   return `With ${first.name}, ${first.summary}${more}`
 }
 

@@ -2,6 +2,7 @@
  * Finds the commit at which a conformance case starts or stops failing. Each commit runs the case with a few seeds, and
  * with more while it is unclear which end it is like. The ends then get more runs too.
  */
+
 import { join } from 'node:path'
 import type { CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
@@ -33,12 +34,11 @@ import {
   revisionOf,
   type StepResult,
   searchCommits,
+  storeBisection,
 } from '../measurements/bisect/search-commits.ts'
 import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import type { Build } from '../measurements/building/side.ts'
-import { writeStored } from '../records/store/json-files.ts'
-import { BISECTION_FILE } from '../records/store/recorded-folders.ts'
 import { repeatCase } from './check.ts'
 import type { CasePlan } from './plan.ts'
 import { findSchedule, type RepeatedRun, repeatSchedule } from './random/bisect-schedule.ts'
@@ -99,7 +99,7 @@ export async function bisectCase(
     seed: run.seed,
   }
   await pinConditions(folder, { programs: { GOOD: build.fingerprint }, settings }, request)
-  await writeStored(folder, BISECTION_FILE, bisection)
+  await storeBisection(folder, bisection)
   const plans = new Map([[good.checkout, goodPlan]])
   const planFor = async (revision: Revision, followed?: Schedule): Promise<CommitPlan> => {
     const plan = plans.get(revision.checkout) ?? (await request.planFor(revision, followed))
@@ -118,7 +118,7 @@ export async function bisectCase(
   if (request.random && schedule === undefined) {
     const reason = `${range.bad.name}: within its --budget, the random case found no failure that ${range.good.name} lacks`
     if (!request.signal.aborted) Object.assign(bisection, { outcome: 'undecided', reason })
-    await writeStored(folder, BISECTION_FILE, bisection)
+    await storeBisection(folder, bisection)
     return { result: bisection, folder }
   }
   const judged = new Map<string, readonly RepeatedRun[]>()

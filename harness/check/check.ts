@@ -14,8 +14,8 @@ import {
   parseCheck,
 } from '../../analysis/conformance/result.ts'
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
-import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
-import { useOfRun } from '../../analysis/judgement/flaws/use-of-run.ts'
+import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
+import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { lookOf, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
@@ -292,12 +292,14 @@ function commonPlanOf(check: CasePlan): Omit<Plan<CaseTrial>, 'groups' | 'finish
     reuses: true,
     // A cluster that does not form or converge is a finding of the check, not an invalid run.
     problemOf(attempt, { label, isBase }, hasAnyFormed) {
-      const hasStarted = attempt.record && flawOf(attempt.record, 'not-formed') === undefined
+      const hasStarted = attempt.record && findingOf(attempt.record, 'not-formed') === undefined
       hasAnyStarted ||= hasAnyFormed || hasStarted === true
       if (!hasAnyStarted && attempt.error && !isBase) throw attempt.error
       const { reason, observed: message } = judge(attempt, label, check)
-      if (reason === 'cpu-shortage') return { kind: 'cpuShortage', message }
-      return reason === 'interrupted' || !attempt.record ? { kind: 'failed', message } : undefined
+      if (reason === 'cpu-shortage') return { code: 'short-of-cpu', message, advice: null }
+      return reason === 'interrupted' || !attempt.record
+        ? { code: 'unfinished', message, advice: null }
+        : undefined
     },
   }
 }

@@ -6,8 +6,8 @@ import type { CaseName } from '../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED } from '../../analysis/conformance/judge.ts'
 import type { CaseResult, CheckResult, Judgement } from '../../analysis/conformance/result.ts'
 import { decisiveRun } from '../../analysis/conformance/seeds.ts'
-import { countInvalid } from '../../analysis/judgement/flaws/invalid-runs.ts'
-import type { RunProblem } from '../../analysis/judgement/flaws/use-of-run.ts'
+import { countInvalid } from '../../analysis/judgement/findings/invalid-runs.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { attributeCase, nextRepeats, whyBaseNeverStarted } from './against.ts'
 import { CASES } from './cases/registry.ts'
@@ -17,7 +17,7 @@ import type { CheckPlan } from './plan.ts'
 export type CaseRun = {
   readonly judgement: Judgement
   readonly seed: number
-  readonly rejected: readonly RunProblem[]
+  readonly rejected: readonly Finding[]
   readonly record: Pick<RunRecord, 'id' | 'durationS' | 'implementation' | 'warnings'> | undefined
 }
 

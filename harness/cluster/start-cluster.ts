@@ -2,10 +2,12 @@
  * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
  * members and waits for them to converge. Disposing of the result undoes all of that.
  */
+
 import { PEERS_FAILED } from '../../analysis/metrics/peers.ts'
 import { FORWARDING_REFUSED, when } from '../../analysis/metrics/record-warnings.ts'
 import { portOf } from '../../analysis/readers/packets/address.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
+import type { FindingCode } from '../../analysis/records/findings/finding.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding, Loopback } from '../../analysis/records/traffic.ts'
@@ -211,7 +213,7 @@ export async function startCluster(
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
   const breakdowns: Warning[] = []
-  const noteAs = (code: string) => (error: unknown) =>
+  const noteAs = (code: FindingCode) => (error: unknown) =>
     breakdowns.push({ code, message: messageOf(error), advice: null })
   network?.failed.catch(noteAs('network-lost'))
   scriptedPeers?.failed.catch(noteAs(PEERS_FAILED))

@@ -1,6 +1,7 @@
 /** Performs a plan of trials that leave run records. `scheduler.ts` orders and repeats them, and an executor makes them. */
-import type { Command, FlawKind } from '../../analysis/judgement/flaws/treatments.ts'
-import { type RunProblem, useOfRun } from '../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
+import type { Command } from '../../analysis/records/findings/declaration.ts'
+import type { Finding, FindingKind } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import type { Executor } from './executors.ts'
@@ -21,7 +22,7 @@ export type Plan<T extends Trial> = Schedule<T, RunRecord> & {
   /** Whether usable runs in `resultsDir` count as finished trials. */
   readonly reuses: boolean
   /** Replaces the validity rule of sweeps. An exception ends the experiment. */
-  readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => RunProblem | undefined
+  readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => Finding | undefined
 }
 
 /** The time to start and stop a few members and write the record. */
@@ -40,12 +41,12 @@ export function expectedMs(trials: readonly Trial[]): number {
 export function usualProblem(
   { record, error }: Attempt,
   command: Command,
-  accepted?: readonly FlawKind[],
-): RunProblem | undefined {
+  accepted?: readonly FindingKind[],
+): Finding | undefined {
   const problem = record && useOfRun(record, command, accepted).problem
   // A cluster that did not form may have been short of CPU.
-  if (error === undefined || problem?.kind === 'cpuShortage') return problem
-  return { kind: 'failed', message: error.message }
+  if (error === undefined || problem?.code === 'short-of-cpu') return problem
+  return { code: 'unfinished', message: error.message, advice: null }
 }
 
 /** `runTrials` for trials that leave run records. */

@@ -2,8 +2,10 @@
  * Performs a plan of trials: in order, as many at once as their kind allows, repeating those that are unusable. It does not
  * look into what an attempt yields, which is a run record, a cost run or the readings of an untimed trial.
  */
+
 import { plural } from '../../analysis/formatting/format.ts'
-import type { RunProblem } from '../../analysis/judgement/flaws/use-of-run.ts'
+import { isFailedRun } from '../../analysis/judgement/findings/invalid-runs.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { inParallel } from '../cluster/processes/in-parallel.ts'
 import { UserError } from '../machine/errors.ts'
 import { freeName } from '../records/store/run-id.ts'
@@ -62,7 +64,7 @@ export type TrialKind<T extends PlannedTrial, R> = {
   /** Whether an interruption has cut the attempt short. Default: such an attempt throws. */
   isCutShort?(record: R): boolean
   /** Why the attempt must be repeated. An exception ends the experiment. */
-  problemOf(attempt: Attempt<R>, trial: T): RunProblem | undefined
+  problemOf(attempt: Attempt<R>, trial: T): Finding | undefined
   /** The duration of a group, before any has been timed. */
   expectedMs(trials: readonly T[]): number
 }
@@ -91,7 +93,7 @@ class Scheduler<T extends PlannedTrial, R> {
   readonly #observer: ExperimentObserver
   readonly #failed = new AbortController()
   readonly #signal: AbortSignal
-  readonly #lostInARow = new Map<string | undefined, readonly RunProblem[]>()
+  readonly #lostInARow = new Map<string | undefined, readonly Finding[]>()
   readonly #running = new Set<T>()
   #startedAtMs = performance.now()
   #finishedGroups = 0
@@ -140,7 +142,7 @@ class Scheduler<T extends PlannedTrial, R> {
     // Of simultaneous runs only the last attempt counts, because earlier attempts overlapped with other runs.
     const first = this.#plan.isTogether ? records.length - 1 : 0
     const record = records.findLast((_, index) => index >= first && problems[index] === undefined)
-    const rejected = problems.flatMap((one) => (one && one.kind !== 'failed' ? [one] : []))
+    const rejected = problems.flatMap((one) => (one && !isFailedRun(one) ? [one] : []))
     return { trial, record, rejected, isStored: record !== undefined }
   }
 
@@ -171,14 +173,14 @@ class Scheduler<T extends PlannedTrial, R> {
         .map((one) => ({ ...one, problem }))
       return [...skipped, ...(others.length > 0 ? await this.#measure(others) : [])]
     }
-    const problems: RunProblem[] = []
+    const problems: Finding[] = []
     for (let results = unit; !this.#signal.aborted; ) {
       results = await this.#attemptAll(results)
       if (results.length === 0) break
       const unusable = results.find(({ problem }) => problem !== undefined)
       if (unusable?.problem !== undefined) {
         problems.push(unusable.problem)
-        const failures = problems.filter(({ kind }) => kind === 'failed').length
+        const failures = problems.filter(isFailedRun).length
         if (problems.length < INVALID_ATTEMPTS_MAX && failures < FAILED_ATTEMPTS_MAX) {
           this.#observer.note(`Repeating ${unusable.trial.label}: ${unusable.problem.message}`)
           continue
@@ -193,11 +195,11 @@ class Scheduler<T extends PlannedTrial, R> {
     return []
   }
 
-  #causeToGiveUp(trial: T): RunProblem | undefined {
+  #causeToGiveUp(trial: T): Finding | undefined {
     return this.#recentLosses(trial)[LOST_IN_A_ROW_MAX - 1]
   }
 
-  #recentLosses({ arm }: T): readonly RunProblem[] {
+  #recentLosses({ arm }: T): readonly Finding[] {
     return this.#lostInARow.get(arm) ?? []
   }
 

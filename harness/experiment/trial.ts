@@ -1,8 +1,8 @@
 /** A trial is one planned run. This file also has the orders in which plans arrange their trials. */
 
 import { seededRandom } from '../../agent/runtime/random.ts'
-import { INVALID_ADVICE } from '../../analysis/judgement/flaws/invalid-runs.ts'
-import type { RunProblem } from '../../analysis/judgement/flaws/use-of-run.ts'
+import { invalidAdvice } from '../../analysis/judgement/findings/invalid-runs.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { UserError } from '../machine/errors.ts'
 import type { RunOptions } from '../run/run-options.ts'
@@ -30,9 +30,9 @@ export type Attempt<R = RunRecord> = {
 /** The last attempt at a trial. It is usable unless it has a `problem`. */
 export type TrialResult<T extends PlannedTrial = Trial, R = RunRecord> = Attempt<R> & {
   readonly trial: T
-  readonly problem?: RunProblem | undefined
+  readonly problem?: Finding | undefined
   /** The problems of all attempts at the trial, including the last. */
-  readonly rejected: readonly RunProblem[]
+  readonly rejected: readonly Finding[]
   /** The trial was finished earlier, and has been read from disk. */
   readonly isStored: boolean
 }
@@ -50,7 +50,7 @@ export const SCRIPTED = {
 } as const satisfies Partial<TrialOptions>
 
 export function adviceFor({ problem, error }: TrialResult): string | undefined {
-  return problem && problem.kind !== 'failed' ? INVALID_ADVICE[problem.kind] : error?.suggestion
+  return invalidAdvice(problem) ?? error?.suggestion
 }
 
 /** The seed of a round. All its trials share it, so that their members make the same choices. */

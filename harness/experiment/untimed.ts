@@ -2,7 +2,7 @@
  * Performs trials whose clusters run under a tool, such as Valgrind or a profiler. Nothing in them is timed, so they may
  * wait for a CPU, and only memory limits how many start.
  */
-import type { RunProblem } from '../../analysis/judgement/flaws/use-of-run.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { interrupted } from '../machine/errors.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
 import { RunQueue } from '../run/pool/run-queue.ts'
@@ -54,9 +54,9 @@ export async function runUntimed<T extends ClusterTrial, R>(
       throw signal.aborted ? interrupted('interrupted during an untimed trial', error) : error
     }
   }
-  const problemOf: TrialKind<T, R>['problemOf'] = ({ record, error }): RunProblem | undefined => {
+  const problemOf: TrialKind<T, R>['problemOf'] = ({ record, error }): Finding | undefined => {
     const message = record === undefined ? error?.message : plan.whyUnusable(record)
-    return message === undefined ? undefined : { kind: 'failed', message }
+    return message === undefined ? undefined : { code: 'unfinished', message, advice: null }
   }
   await runTrials(plan, { ...plan, perform, problemOf }, context)
 }

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
+import { findingOf, storedFinding } from '../../analysis/judgement/findings/assess-run.ts'
 import { nodesFrom, restToRest } from '../cluster/peers/peer-options.ts'
 import { updateOptions } from '../cluster/workload/update-options.ts'
 import { writeDuration } from '../machine/duration.ts'
@@ -81,14 +81,14 @@ export async function performRun(
     ...(await session.runObserver()),
     async stored(record) {
       // These end in an error instead of an outcome.
-      if (flawOf(record, 'not-formed') ?? flawOf(record, 'adapter-failed')) return
+      if (findingOf(record, 'not-formed') ?? storedFinding(record, 'adapter-failed')) return
       await session.onStored?.({ result: record, folders: options })
     },
   })
-  const failure = flawOf(result, 'adapter-failed')
+  const failure = storedFinding(result, 'adapter-failed')
   if (failure === undefined) return { result, folders: options }
   const output = join(options.tracesDir, result.id, 'events.jsonl')
-  throw new UserError(failure.detail, {
+  throw new UserError(failure.message, {
     suggestion: `${failure.advice} The members' output is in ${output}`,
   })
 }

@@ -3,8 +3,12 @@
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { formatDuration, plural } from '../../analysis/formatting/format.ts'
-import { countInvalid, invalidRunWarnings } from '../../analysis/judgement/flaws/invalid-runs.ts'
-import { countedFailures } from '../../analysis/judgement/flaws/use-of-run.ts'
+import {
+  countInvalid,
+  invalidRunWarnings,
+  isFailedRun,
+} from '../../analysis/judgement/findings/invalid-runs.ts'
+import { countedFailures } from '../../analysis/judgement/findings/use-of-run.ts'
 import { type ArmRun, armCosts } from '../../analysis/metrics/overhead/arms.ts'
 import { overheadWarnings } from '../../analysis/metrics/overhead/overhead-warnings.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
@@ -98,7 +102,7 @@ export async function measureOverhead(
   const groups = trials.map((trial) => [trial])
   await runPlan({ groups, resultsDir, tracesDir, reuses: true, finished }, { ...context, executor })
   // The result needs one record to describe the machine. An invalid run serves for that as well as a valid one.
-  const sample = results.find(({ record, problem }) => record && problem?.kind !== 'failed')?.record
+  const sample = results.find(({ record, problem }) => record && !isFailedRun(problem))?.record
   const isComplete = results.length === trials.length
   if (isComplete || sample === undefined) await removeFolder(folder)
   else observer.note(`To continue: swimbench overhead --resume ${basename(folder)}`)
@@ -116,7 +120,7 @@ export async function measureOverhead(
     }),
   )
   const invalidRuns = countInvalid(results.flatMap(({ rejected }) => rejected))
-  const failures = results.flatMap((result) => {
+  const failures = results.flatMap((result): Warning[] => {
     const message = `${result.trial.label}: ${result.problem?.message}`
     const isAttempted = result.problem !== undefined && result.rejected.length > 0
     return isAttempted ? [{ code: 'run-failed', message, advice: adviceFor(result) ?? null }] : []
@@ -148,11 +152,11 @@ export async function measureOverhead(
 function incidentWarnings({ trial, record, problem, rejected }: TrialResult): Warning[] {
   if (record === undefined || problem !== undefined) return []
   const failed = [
-    ...rejected.filter(({ kind }) => kind === 'failed').map(({ message }) => message),
+    ...rejected.filter(isFailedRun).map(({ message }) => message),
     ...countedFailures(record, 'compare').map(({ signature }) => signature),
   ]
   return [
-    ...failed.map((message) => ({ code: 'run-failed', message, advice: null })),
+    ...failed.map((message): Warning => ({ code: 'run-failed', message, advice: null })),
     ...record.warnings.filter(({ code }) => code === 'capture-incomplete'),
   ].map((warning) => ({ ...warning, message: `${trial.label}: ${warning.message}` }))
 }

@@ -1,6 +1,8 @@
 /** The state of one run, which its steps and its recorders share. */
+
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
+import type { FindingCode } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
@@ -134,7 +136,7 @@ export class Run {
   }
 
   /** Ends the run with a finding of this code if `failed` rejects. */
-  dependOn(failed: Promise<unknown> | undefined, code: string): void {
+  dependOn(failed: Promise<unknown> | undefined, code: FindingCode): void {
     failed?.catch((error: unknown) => {
       this.warnings.push({ code, message: messageOf(error), advice: null })
       this.failure.abort()

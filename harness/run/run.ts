@@ -1,7 +1,7 @@
 /** One run from start to record: checks the options, measures the cluster and stores the result. */
 
 import { join } from 'node:path'
-import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
+import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { formationError } from '../cluster/formation.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
@@ -51,10 +51,10 @@ export async function recordRun(
     if (!options.signal.aborted || run.measurement.beganAtNs !== undefined) throw error
     throw interrupted('interrupted before anything was measured', error)
   }
-  const failure = flawOf(recorded, 'not-formed')
+  const failure = findingOf(recorded, 'not-formed')
   if (failure === undefined) return recorded
   const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`
-  throw formationError({ message: failure.detail, advice: failure.advice }, files)
+  throw formationError({ message: failure.message, advice: failure.advice }, files)
 }
 
 async function measureAndStore(run: Run, observer: RunObserver): Promise<RunRecord> {

@@ -9,7 +9,7 @@
 
 import { shuffle } from 'simple-statistics'
 import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf } from '../../analysis/judgement/flaws/assess-sides.ts'
+import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
 import {
   CANNOT_PUBLISH,
   requiredMetrics,

@@ -2,13 +2,13 @@
 import { writeFileSync } from 'node:fs'
 import { commandReference } from './command-reference.ts'
 import { fieldResults } from './field-results.ts'
-import { flawReference } from './flaw-reference.ts'
+import { findingReference } from './finding-reference.ts'
 import { metricReference } from './metric-reference.ts'
 
 export const GENERATED: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/commands.md': commandReference,
   'docs/reference/metrics.md': metricReference,
-  'docs/reference/flaws.md': flawReference,
+  'docs/reference/findings.md': findingReference,
   'docs/evidence/field-results.md': fieldResults,
 }
 

@@ -6,7 +6,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
-import { flawOf } from '../../analysis/judgement/flaws/assess-run.ts'
+import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import { cli } from '../support/cli.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -51,7 +51,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     assert.ok(Number(shownS) >= 2 && Math.abs(Number(shownS) - record.durationS) <= 0.5, stdout)
     assert.equal(record.config.requestedDurationS, 2)
     assert.ok(record.durationS < 8, `${record.durationS} s`)
-    assert.match(mark, flawOf(record, 'probes-skipped') ? /✗/ : /[✓!]/, stdout)
+    assert.match(mark, findingOf(record, 'probes-skipped') ? /✗/ : /[✓!]/, stdout)
     const again = await cli(['report', 'latest', '--full', '--out', folder.path])
     assert.equal(again.code, 0, again.stderr)
     assert.equal(again.stdout, stdout)

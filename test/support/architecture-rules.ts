@@ -125,15 +125,18 @@ const DECIDE = 'analysis/judgement/verdicts/decide.ts'
 const NEAR_A_TICK: Readonly<Record<string, readonly string[]>> = {
   // Its matrix counts the successes in a log, which is no verdict.
   '✓': ['analysis/reports/diagnosis/incident-blocks.ts'],
-  // These show a decision that is stored in a check or a comparison.
-  '\\bstoredMark\\(': [
-    'analysis/conformance/decision.ts',
-    'analysis/reports/comparison/comparison-document.ts',
-  ],
   // A cast would get around the type.
   '\\bas (?:Mark|Headline|VerdictBlock|Answer|Document)\\b': [],
   "\\bmark: 'good'|\\boutcome: 'passed'": [],
 }
+
+/** The first has `exitWith`, and the others report an error that was thrown. */
+const SET_EXIT_CODES = [
+  'harness/cli/command-line/exit-codes.ts',
+  'harness/cli/command-line/base-command.ts',
+  'harness/cli/command-line/start.ts',
+  'harness/cli/main.ts',
+]
 
 export const RULES: readonly Rule[] = [
   {
@@ -150,16 +153,31 @@ export const RULES: readonly Rule[] = [
     broken: {
       [DECIDE]: "const tone = 'good' as Mark",
       'harness/a.ts': "print('✓ Done')",
-      'analysis/reports/b.ts': "const tone = storedMark('good')",
       'analysis/reports/c.ts': "const verdict = { tone: 'good', text } as VerdictBlock",
       'harness/d.ts': "const decision = { mark: 'good', sentence, exitCodes }",
     },
     says: [
       'harness/a.ts: ✓',
-      'analysis/reports/b.ts: storedMark(',
       'analysis/reports/c.ts: as VerdictBlock',
       "harness/d.ts: mark: 'good'",
     ],
+  },
+  {
+    sentence: 'reports ask no questions of their own',
+    offenders: (tree) =>
+      containing(modulesIn(tree, 'analysis/reports'), /\b(?:evidenceFor|usableRun)\(/),
+    broken: { 'analysis/reports/a.ts': "decide({ evidence: [evidenceFor('a value', 1)] })" },
+    says: ['analysis/reports/a.ts: evidenceFor('],
+  },
+  {
+    sentence: 'only exitWith sets the exit code of a command',
+    offenders: (tree) =>
+      containing(
+        modulesIn(tree, 'harness/cli').filter(([path]) => !SET_EXIT_CODES.includes(path)),
+        /process\.exitCode = /,
+      ),
+    broken: { 'harness/cli/commands/a.ts': 'if (!ok) process.exitCode = 1' },
+    says: ['harness/cli/commands/a.ts: process.exitCode ='],
   },
   {
     sentence: 'folders import only from the folders below them',

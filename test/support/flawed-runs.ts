@@ -142,7 +142,7 @@ export const FLAWS = {
   'probes-timed-out': { probes: { ...FLAWLESS.probes, timedOut: 1 } },
   'rtt-unmeasured': { rtt: null, rttWithheld: 'requests and replies could not be told apart' },
   'suspicions-unreported': { ...foreign, probes: { ...FLAWLESS.probes, timedOut: null } },
-  'path-changed': warned('forwarding-changed'),
+  'forwarding-changed': warned('forwarding-changed'),
   'adapter-failed': warned('adapter-failed'),
   'cycles-partial': warned('cycles-partial'),
   'pattern-unmatched': warned('pattern-unmatched'),

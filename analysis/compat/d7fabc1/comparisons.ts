@@ -1,7 +1,7 @@
 /** Exports on comparisons and histories whose signatures changed. They serve callers of both releases. */
 
 import * as texts from '../../formatting/metric-text.ts'
-import * as values from '../../judgement/flaws/run-values.ts'
+import * as values from '../../judgement/findings/run-values.ts'
 import * as histories from '../../judgement/history/build-history.ts'
 import {
   formerCircumstanceName,

@@ -8,7 +8,7 @@ import {
 import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { exitsOf } from '../../judgement/failures/member-exits.ts'
 import { loggedErrors } from '../../judgement/failures/reported-failures.ts'
-import { flawOf } from '../../judgement/flaws/assess-run.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { lineSignature } from '../../judgement/signatures/signature.ts'
 import type { FailureIdentity, FailureKind } from '../../records/failures.ts'
 import type { MemberError } from '../../records/member-errors.ts'
@@ -194,12 +194,13 @@ export function hasDiedSinceHealing(history: History): boolean {
 /** Missed deadlines. A cluster that never formed says nothing about the schedule. */
 function lateFindings(record: RunRecord, history: History, limits: Limits): JudgedExpectation[] {
   const healedS = healedAtS(history)
-  if (healedS === undefined || history.isTruncated || flawOf(record, 'pattern-unmatched')) return []
+  if (healedS === undefined || history.isTruncated || findingOf(record, 'pattern-unmatched'))
+    return []
   // The expectations assume that the members stay the same.
   if (hasDiedSinceHealing(history)) return []
   // A member that starts during a fault may wait for its seeds.
   const lives = history.lives.filter(({ startedAtS }) => startedAtS > healedS)
-  const hang = flawOf(record, 'unfinished') && hungAtStart({ ...history, lives })
+  const hang = findingOf(record, 'unfinished') && hungAtStart({ ...history, lives })
   if (hang) return [hang]
   const stuck = history.lives.find(({ exit }) => exit?.isOverdue)
   // Under a fault, a member may wait for its peers to confirm the leave.
@@ -221,7 +222,7 @@ function doubtAbout(record: RunRecord, failures: readonly CaseFailure[]): Judgem
   if (shortage !== undefined && !isSymptom) return inconclusive('cpu-shortage', shortage)
   const names = record.marks?.map(({ name }) => name) ?? []
   if (failures.length > 0 || names.includes(MARKS.finished)) return undefined
-  const cause = (flawOf(record, 'not-formed') ?? flawOf(record, 'unfinished'))?.detail
+  const cause = (findingOf(record, 'not-formed') ?? findingOf(record, 'unfinished'))?.message
   return names.includes(MARKS.affected)
     ? inconclusive('incomplete', cause ?? 'the run ended before it was decided')
     : inconclusive('not-formed', cause ?? 'the cluster did not form')

@@ -1,7 +1,7 @@
 /** Decides which failures of cost runs count against the subject. Valgrind is blamed only on proof. */
 
 import { reportOf } from '../../readers/crash-report.ts'
-import type { ComparisonFlaw } from '../../records/comparison.ts'
+import type { SideFinding } from '../../records/comparison.ts'
 import type { Conduct } from '../../records/conduct.ts'
 import {
   COST_PHASES,
@@ -10,12 +10,12 @@ import {
   type CostRun,
 } from '../../records/cost.ts'
 import type { FailureKind, RunFailure } from '../../records/failures.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import { fisherP } from '../../statistics/fisher.ts'
-import { breakdownOf, runFailureOf } from '../failures/conduct.ts'
+import { runFailureOf, whyVoid } from '../failures/conduct.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { Failure } from '../failures/failure.ts'
 import { countFailures, describeFailure } from '../failures/run-failures.ts'
-import { treatmentOf } from '../flaws/treatments.ts'
 
 type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns'>
 
@@ -48,7 +48,7 @@ export function judgeEnding(
   { name, isCounted }: Pick<CostRun, 'name' | 'isCounted'>,
   { conduct, undone, breakdown, measured = '' }: Ending,
 ): Pick<CostRun, 'failure' | 'undecided' | 'spoiledBy'> {
-  const ofCluster = breakdownOf(conduct)
+  const ofCluster = whyVoid(conduct)
   const failure = runFailureOf(name, conduct, undone && ofCluster === undefined ? [undone] : [])
   const spoiledBy = ofCluster ?? breakdown
   if (failure === undefined) return spoiledBy === undefined ? {} : { spoiledBy }
@@ -73,9 +73,7 @@ export function keepsValues({
   spoiledBy,
 }: ReturnType<typeof judgeEnding>): boolean {
   const { shown = [] } = failure ?? undecided ?? {}
-  return (
-    spoiledBy === undefined && shown.every(({ kind }) => treatmentOf(kind, 'compare') !== 'fail')
-  )
+  return spoiledBy === undefined && shown.every(({ kind }) => effectOf(kind, 'compare') !== 'fail')
 }
 
 /** The runs that explain a change count only if one of them failed, as untimed trials do. */
@@ -107,7 +105,7 @@ export function undecidedRuns(runs: readonly CostRun[]): CostRun[] {
 }
 
 /** Even if it takes Valgrind to show a failure, the commit has a part in it unless the base fails in the same way. */
-export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): ComparisonFlaw[] {
+export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): SideFinding[] {
   const all = [...runs, ...explainingRuns]
   const isOnBase = ({ signature }: RunFailure): boolean =>
     all.some((run) => run.side === 'base' && run.undecided?.signature === signature)
@@ -119,7 +117,7 @@ export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): Compa
     .find((failure) => !isOnBase(failure) && !isConfirmed(failure, ofCandidate))
   if (own === undefined) return []
   const message = `under Valgrind, but not without it, ${describeFailure(own, 'the candidate')}`
-  return [{ kind: 'cost-undecided', message, advice: null }]
+  return [{ code: 'cost-undecided', message, advice: null }]
 }
 
 /** With Valgrind's own words, if it had any. */

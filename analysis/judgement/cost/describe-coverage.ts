@@ -1,16 +1,17 @@
 /** How much of a commit's code the phases ran, in words. */
+
 import { formatCount, plural } from '../../formatting/format.ts'
-import type { ComparisonFlaw } from '../../records/comparison.ts'
+import type { SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost } from '../../records/cost.ts'
 
 const NAMED_MAX = 3
 
 /** Denies the ✓ if the commit changes functions and none of them ran. The verdict and the exit code stay. */
-export function unreachedFlaws({ changed = [] }: Cost): ComparisonFlaw[] {
+export function unreachedFindings({ changed = [] }: Cost): SideFinding[] {
   if (changed.length === 0 || changed.some(({ ran }) => ran)) return []
   return [
     {
-      kind: 'cost-unreached',
+      code: 'cost-unreached',
       message: `no changed function ran: ${namesOf(changed)}`,
       advice: null,
     },

@@ -2,11 +2,12 @@
  * Judges the runs of `compare --cost`. Each measure of each phase is compared by itself, and any regression decides:
  * a phase that gets cheaper does not pay for one that gets dearer.
  */
+
 import { mean } from 'simple-statistics'
 import { formatCount, formatPercent } from '../../formatting/format.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
-import type { ComparisonFlaw, Verdict } from '../../records/comparison.ts'
+import type { SideFinding, Verdict } from '../../records/comparison.ts'
 import {
   COST_MEASURES,
   COST_PHASES,
@@ -16,9 +17,9 @@ import {
   type CostRun,
 } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
+import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { ComparisonEvidence } from '../verdicts/comparison.ts'
-import { usableRun } from '../verdicts/decide.ts'
 import { type CostCriteria, type JudgedCell, judgeCell, RUNS_MIN, valuesOf } from './cost-cells.ts'
 import {
   describeUndecided,
@@ -56,8 +57,6 @@ export type CostJudgement = {
   readonly deviation: number
 }
 
-export const COUNTING_FAILED = 'counting-failed'
-export const OPPOSITE_CHANGE = 'cost-opposite'
 /** Begins the names of the runs in a smaller cluster. */
 export const SMALLER_RUNS = 'smaller'
 const INTERRUPTED = 'the measurement was interrupted'
@@ -84,7 +83,7 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
     mayBeWorse.length > 0 ||
     undecided.some(({ mustBePrecise, better }) => mustBePrecise || better === 'suspicion')
   const opposite =
-    has('improvement') && !has('regression') ? oppositeFlaws(stored, cells, criteria) : []
+    has('improvement') && !has('regression') ? oppositeFindings(stored, cells, criteria) : []
   const verdict = has('regression')
     ? 'regression'
     : shortfall !== undefined || lessWork.length > 0 || opposite.length > 0
@@ -102,7 +101,7 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
   const doubts = verdict === 'regression' ? [] : doubted.slice(0, 1).map(doubtAbout)
   const undecidedExplainingRun = [undecidedText(stored.explainingRuns ?? []) ?? []]
     .flat()
-    .map((message) => ({ kind: 'cost-undecided', message, advice: null }))
+    .map((message): SideFinding => ({ code: 'cost-undecided', message, advice: null }))
   const deviations = cells
     .filter(({ mustBePrecise }) => mustBePrecise)
     .map((cell) => cell.deviation)
@@ -124,10 +123,10 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
     evidence: {
       required: [...values, ...runEvidence(stored, second)],
       failures: failureCountsOfBoth(stored, second),
-      flaws: [
+      findings: [
         ...lessWork,
         ...opposite,
-        ...unachievedFlaws(stored),
+        ...unachievedFindings(stored),
         ...doubts,
         ...undecidedExplainingRun,
         ...onlyUnderValgrind(stored),
@@ -154,9 +153,9 @@ function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: tr
     COST_MEASURES.map((measure) => ({ phase, measure })),
   )
   const values = valueEvidence(measured, [...cells, ...excused]).map((one) =>
-    hasFeatures ? { name: `${one.name} with optional features`, isPresent: one.isPresent } : one,
+    hasFeatures ? evidenceFor(`${one.name} with optional features`, one.isPresent) : one,
   )
-  return { cells, hidden, values, lessWork: lessWorkFlaws(measured.runs) }
+  return { cells, hidden, values, lessWork: lessWorkFindings(measured.runs) }
 }
 
 function cellsIn(measured: Measured, criteria: CostCriteria, hasFeatures?: true): JudgedCell[] {
@@ -177,11 +176,11 @@ function failureCountsOfBoth(stored: Measured, second: Measured | undefined): Fa
 }
 
 /** An improvement must not turn into a regression in the smaller cluster. */
-function oppositeFlaws(
+function oppositeFindings(
   stored: Measured,
   cells: readonly JudgedCell[],
   criteria: CostCriteria,
-): ComparisonFlaw[] {
+): SideFinding[] {
   const { growth, explainingRuns = [] } = stored
   if (growth === undefined) return []
   const { phase, measure, hasFeatures, members } = growth
@@ -197,23 +196,23 @@ function oppositeFlaws(
         )
   if (worse === undefined) return []
   const message = `the change depends on the size: at ${formatCount(members)} members, ${costClause(worse)}`
-  return [{ kind: OPPOSITE_CHANGE, message, advice: null }]
+  return [{ code: 'cost-opposite', message, advice: null }]
 }
 
-function unachievedFlaws({ unachieved }: Measured): ComparisonFlaw[] {
+function unachievedFindings({ unachieved }: Measured): SideFinding[] {
   if (unachieved === undefined) return []
   const message = `the base ${unachieved.symptom} in the ${unachieved.phase} phase, so only the phases before it are compared`
-  return [{ kind: 'cost-unachieved', message, advice: null }]
+  return [{ code: 'cost-unachieved', message, advice: null }]
 }
 
 /**
  * The question asked for instructions if any run was counted. CPU time then still gives the verdict, but no ✓. A subject
  * that is known beforehand to be uncountable has no counted run.
  */
-export function failedCounting({ uncountedBecause, runs }: Measured): ComparisonFlaw[] {
+export function failedCounting({ uncountedBecause, runs }: Measured): SideFinding[] {
   if (uncountedBecause === undefined || !runs.some(({ isCounted }) => isCounted)) return []
   const message = 'counting instructions failed, so the cost was judged by CPU time alone'
-  return [{ kind: COUNTING_FAILED, message, advice: null }]
+  return [{ code: 'counting-failed', message, advice: null }]
 }
 
 function phasesOf(cells: readonly JudgedCell[]): Cost['phases'] {
@@ -242,7 +241,7 @@ function valueEvidence(measured: Measured, present: readonly CostTarget[]): Evid
     )
     const phases = (missing.length > 0 ? missing : required).map(({ phase }) => phase)
     const name = `${MEASURES[measure].heading} (${phases.join(', ')})`
-    return { name, isPresent: missing.length === 0 }
+    return evidenceFor(name, required.length - missing.length, { needed: required.length })
   })
   return [...usable, ...values]
 }
@@ -257,8 +256,8 @@ function shortfallOf(runs: readonly CostRun[], values: readonly Evidence[]): str
 function runEvidence({ runs, isUnfinished }: Measured, second: Measured | undefined): Evidence[] {
   const undecided = [...undecidedRuns(runs), ...undecidedRuns(second?.runs ?? [])]
   return [
-    { name: 'the last round of runs', isPresent: !isUnfinished },
-    { name: 'the cause of every failure', isPresent: undecided.length === 0 },
+    evidenceFor('the last round of runs', !isUnfinished),
+    evidenceFor('the cause of every failure', undecided.length === 0),
   ]
 }
 
@@ -268,7 +267,7 @@ function undecidedText(runs: readonly CostRun[]): string | undefined {
   return `under Valgrind, ${failure}. That has not happened without Valgrind, but nothing shows that Valgrind is the cause`
 }
 
-function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
+function lessWorkFindings(runs: readonly CostRun[]): SideFinding[] {
   const kinds = [
     ['idle', 'probes less often'],
     ['updates', 'receives fewer updates'],
@@ -287,7 +286,7 @@ function lessWorkFlaws(runs: readonly CostRun[]): ComparisonFlaw[] {
       gap > Math.max(WORK_GAP_MIN * mean(base), rangeOf(base), rangeOf(candidate))
     if (!(share < WORK_SHARE_MIN || isSteadyLoss)) return []
     const message = `the candidate ${symptom}, and so does only ${formatPercent(share)} of the base's work`
-    return [{ kind: 'less-work', message, advice: null }]
+    return [{ code: 'less-work', message, advice: null }]
   })
 }
 
@@ -310,7 +309,7 @@ function hiddenByRestOfBase(measured: Measured, cells: readonly JudgedCell[]): C
   ).map((phase) => ({ phase, measure }))
 }
 
-function doubtAbout({ phase, measure }: CostTarget): ComparisonFlaw {
+function doubtAbout({ phase, measure }: CostTarget): SideFinding {
   const message = `a regression of ${MEASURES[measure].noun} in the ${phase} phase is not ruled out`
-  return { kind: 'cost-undecided', message, advice: null }
+  return { code: 'cost-undecided', message, advice: null }
 }

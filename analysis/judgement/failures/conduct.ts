@@ -1,9 +1,11 @@
 /** Judges a cluster that leaves no run record, such as a cost run or an untimed trial, by the rules of a comparison's runs. */
+
 import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
 import type { Conduct } from '../../records/conduct.ts'
 import type { RunFailure } from '../../records/failures.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import type { Warning } from '../../records/run-record.ts'
-import { countedFailures, standingFlaws, storedFailure } from '../flaws/use-of-run.ts'
+import { countedFailures, standingFindings, storedFailure } from '../findings/use-of-run.ts'
 import { type Failure, severityOf } from './failure.ts'
 
 /** What counts against the subject, worst first. A failure of our instruments excuses only what it may have caused. */
@@ -20,12 +22,14 @@ export function runFailureOf(
   const failures = [...failuresOfConduct(conduct), ...more].sort(
     (a, b) => severityOf(a.kind) - severityOf(b.kind),
   )
-  return storedFailure(run, conduct, failures, standingFlaws(conduct, 'compare'))
+  return storedFailure(run, conduct, failures, standingFindings(conduct, 'compare'))
 }
 
 /** Why the cluster says nothing about the subject: one of our instruments failed, or the machine ran out of memory. */
-export function breakdownOf(conduct: Conduct): string | undefined {
-  return standingFlaws(conduct, 'compare').find(({ fault }) => fault !== 'subject')?.detail
+export function whyVoid(conduct: Conduct): string | undefined {
+  return standingFindings(conduct, 'compare').find(
+    ({ code }) => effectOf(code, 'compare') === 'void',
+  )?.message
 }
 
 /** A running member that its peers gave up on. Our own tool may be the cause, so it denies a clean result and blames nobody. */

@@ -5,7 +5,7 @@ import {
   type FailureKind,
   type ShownFailure,
 } from '../../records/failures.ts'
-import { treatmentOf } from '../flaws/treatments.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import { mayBeRenamed } from '../signatures/signature.ts'
 import { isSameLogMessage } from '../signatures/varying-names.ts'
 
@@ -107,7 +107,7 @@ export function isCrashKind(kind: FailureKind): boolean {
 
 /** Whether it is ordinary under faults, so that it means something only if the base lacks it. */
 export function isRelative(kind: FailureKind): boolean {
-  return treatmentOf(kind, 'check') === 'weigh'
+  return effectOf(kind, 'check') === 'weigh'
 }
 
 /** 0 is the worst. */

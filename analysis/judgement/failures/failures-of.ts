@@ -1,19 +1,13 @@
 /**
- * Lists the failures of a run, or of any other cluster. Every command takes them from here, and `flaws/treatments.ts` says which kinds it
+ * Lists the failures of a run, or of any other cluster. Every command takes them from here, and the declarations say which kinds it
  * has a use for. One failure never hides another: each signature is listed once, the worst first.
  */
 import { isCrash } from '../../readers/crash-report.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'
 import { FAILURE_KINDS, type FailureKind } from '../../records/failures.ts'
-import { assessRun } from '../flaws/assess-run.ts'
-import {
-  type Command,
-  FLAW_KINDS,
-  type FlawKind,
-  faultOf,
-  isAbove,
-  treatmentOf,
-} from '../flaws/treatments.ts'
+import type { Command } from '../../records/findings/declaration.ts'
+import { effectOf, FINDING_KINDS, type FindingKind } from '../../records/findings/finding.ts'
+import { assessRun } from '../findings/assess-run.ts'
 import { type Failure, failureOf, severityOf } from './failure.ts'
 import { exitsOf } from './member-exits.ts'
 import {
@@ -31,11 +25,11 @@ export type RunContext = {
   /** The adapter's pattern for the last output of a member that exits by design. */
   readonly stopsItself?: RegExp | undefined
   /** Kinds to ignore, such as a CPU shortage that both sides of a comparison shared. */
-  readonly accepted?: readonly FlawKind[] | undefined
+  readonly accepted?: readonly FindingKind[] | undefined
 }
 
-/** These are listed one by one. A run has at most one failure of each other kind, which its flaw describes. */
-const ITEMIZED: readonly FlawKind[] = [
+/** These are listed one by one. A run has at most one failure of each other kind, which its finding describes. */
+const ITEMIZED: readonly FindingKind[] = [
   'exit',
   'exit-on-stop',
   'thread-crash',
@@ -43,32 +37,27 @@ const ITEMIZED: readonly FlawKind[] = [
   'race',
   'violation',
 ]
-const CLUSTER_KINDS = FLAW_KINDS.filter(
-  (kind) =>
-    faultOf(kind) === 'subject' &&
-    (FAILURE_KINDS as readonly string[]).includes(kind) &&
-    !ITEMIZED.includes(kind),
-)
+const CLUSTER_KINDS = FAILURE_KINDS.filter((kind) => !ITEMIZED.includes(kind))
 
 export function failuresOf(record: Conduct, command: Command, context: RunContext = {}): Failure[] {
   const { ofCase = [], stopsItself, accepted = [] } = context
-  const isUsed = (kind: FailureKind | FlawKind): boolean =>
-    treatmentOf(kind, command) !== 'keep' && !accepted.includes(kind as FlawKind)
+  const isUsed = (kind: FindingKind): boolean =>
+    effectOf(kind, command) !== 'none' && !accepted.includes(kind)
   const [voiding] = assessRun(
     record,
-    FLAW_KINDS.filter((kind) => isUsed(kind) && treatmentOf(kind, command) === 'void'),
+    FINDING_KINDS.filter((kind) => isUsed(kind) && effectOf(kind, command) === 'void'),
   )
   const isExplained = ({ kind }: Failure): boolean =>
-    voiding !== undefined && isAbove(voiding.kind, kind)
-  // The member itself reports a crash, a race or a violation, so no other flaw of the run excuses one.
+    voiding !== undefined && FINDING_KINDS.indexOf(voiding.code) < FINDING_KINDS.indexOf(kind)
+  // The member itself reports a crash, a race or a violation, so no other finding of the run excuses one.
   const exits = exitsOf(record, stopsItself).flatMap((exit) => {
     const failure = exitFailure(exit, record.faults)
     return isCrash(exit) || exit.memory?.isCulprit || !isExplained(failure) ? [failure] : []
   })
   const observed = [
     ...ofCase,
-    ...assessRun(record, CLUSTER_KINDS.filter(isUsed)).map(({ kind, signature, detail }) =>
-      failureOf(kind as FailureKind, signature, { observed: detail }),
+    ...assessRun(record, CLUSTER_KINDS.filter(isUsed)).map(({ code, signature, message }) =>
+      failureOf(code as FailureKind, signature, { observed: message }),
     ),
     ...(isUsed('logged-error') && isRunRecord(record)
       ? loggedErrors(record).map(errorFailure)

@@ -3,7 +3,6 @@ import { formatBytes, plural } from '../../formatting/format.ts'
 import type { MemberExit, MemoryStop } from '../../records/member-exit.ts'
 import type { RunRecord, Warning } from '../../records/run-record.ts'
 
-export const MEMORY_GROWTH = 'memory-growth'
 /** Growth is steep if it reaches both. A runtime's heap can grow this fast while it warms up, but seldom this far. */
 const STEEP = { bytesPerS: 2 ** 20, bytes: 100 * 2 ** 20 } as const
 
@@ -64,7 +63,7 @@ export function steepGrowth(uses: readonly MemoryUse[]): Warning[] {
     rest.length > 0 ? `, and that of ${plural(rest.length, 'other')} also grew steeply` : ''
   const message = `the memory of ${processName(steepest.members)} ${useText(steepest)}${others}`
   const advice = `${LEAK_ADVICE} A longer --duration shows whether the growth ends.`
-  return [{ code: MEMORY_GROWTH, message, advice }]
+  return [{ code: 'memory-growth', message, advice }]
 }
 
 /** Follows the memory per member in a report. Empty unless the members' mean growth is fast. */

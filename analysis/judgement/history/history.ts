@@ -5,6 +5,7 @@
 
 import type { Difference } from '../../metrics/comparison/circumstances.ts'
 import type { Circumstances, RunValues, Scale, Spread } from '../../records/comparison.ts'
+import type { Decision } from '../../records/decision.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { Warning } from '../../records/run-record.ts'
 
@@ -106,4 +107,6 @@ export type History = {
   readonly warnings: readonly Warning[]
   /** Describes the failed runs of the commit that was measured last. Absent if it had none. */
   readonly newestFailure?: string
+  /** Absent in the results of `buildHistory` and `sampleHistory`. */
+  readonly decision?: Decision
 }

@@ -1,7 +1,7 @@
 /** A failed run has no values, so a history without this would show a commit that only crashes as unchanged. */
 import type { RunRecord } from '../../records/run-record.ts'
 import { countFailures, describeFailures } from '../failures/run-failures.ts'
-import { useOfRun } from '../flaws/use-of-run.ts'
+import { useOfRun } from '../findings/use-of-run.ts'
 import type { History } from './history.ts'
 
 /** Considers the runs of the newest run's subject and commit. Outside a repository, that is the newest run alone. */

@@ -1,4 +1,4 @@
-/** The five sections of `compare --all`: the metrics and flaws that decide each, and the runs that they come from. */
+/** The five sections of `compare --all`: the metrics and findings that decide each, and the runs that they come from. */
 import type { MetricComparison, SectionName } from '../../records/comparison.ts'
 import type { FailureKind } from '../../records/failures.ts'
 

@@ -1,14 +1,16 @@
 /** The sixth section of `compare --all`: what a member spends in a large cluster, with the margins of `resources`. */
+
 import { formatCount } from '../../formatting/format.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
-import type { Comparison, ComparisonFlaw, Section } from '../../records/comparison.ts'
+import type { Comparison, Section, SideFinding } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
+import { evidenceFor } from '../../records/evidence.ts'
 import { cellsOf, isListed, leadingCell } from '../cost/cost-cells.ts'
 import { costClause, culpritOf } from '../cost/describe-change.ts'
-import { coverageClause, unreachedFlaws } from '../cost/describe-coverage.ts'
-import { COUNTING_FAILED, failedCounting, judgeCost, type Measured } from '../cost/judge-cost.ts'
+import { coverageClause, unreachedFindings } from '../cost/describe-coverage.ts'
+import { failedCounting, judgeCost, type Measured } from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
 import { worstOf } from './judge-sections.ts'
@@ -24,7 +26,7 @@ export function costSectionEvidence(stage: CostStage | undefined, margin: number
   const name = 'the cost section'
   if (typeof stage === 'string') {
     const applies = stage !== OTHER_EXECUTOR && !stage.startsWith('--cost needs Linux')
-    return applies ? [{ name, isPresent: false, reason: stage }] : []
+    return applies ? [evidenceFor(name, false, { reason: stage })] : []
   }
   const { required = [] } = judgeCost(stage, { margin, isGate: true }).evidence
   const missing = required.filter(({ isPresent }) => !isPresent)
@@ -32,17 +34,15 @@ export function costSectionEvidence(stage: CostStage | undefined, margin: number
     ? missing.filter((one) => one.isEssential)
     : missing
   const reason = named.map((one) => one.name).join(', ')
-  return [
-    { name, isPresent: missing.length === 0, ...(reason && { reason: `it lacks ${reason}` }) },
-  ]
+  return [evidenceFor(name, missing.length === 0, reason ? { reason: `it lacks ${reason}` } : {})]
 }
 
 /** What denies the whole its ✓, and leaves the section its verdict. */
-export function costSectionFlaws(stage: CostStage | undefined): ComparisonFlaw[] {
+export function costSectionFindings(stage: CostStage | undefined): SideFinding[] {
   return typeof stage === 'object' ? failedCounting(stage) : []
 }
 
-/** Appends the section. Its failures, other flaws and gaps make it inconclusive, and with it the whole. */
+/** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */
 export function withCostSection(
   comparison: Comparison,
   stage: CostStage,
@@ -65,7 +65,12 @@ function judgeStage(
   const name = 'cost'
   if (typeof stage === 'string') return { section: { name, verdict: 'unmeasured', summary: stage } }
   const { cost, verdict: ofValues, evidence } = judgeCost(stage, { margin, isGate: true })
-  const { verdict, failures, reason, flaws = [] } = settle({ verdict: ofValues }, evidence)
+  const {
+    verdict,
+    failures,
+    reason,
+    flaws: findings = [],
+  } = settle({ verdict: ofValues }, evidence)
   const resultOf = (summary: string, judged: Section['verdict'] = verdict, metric?: string) => {
     const bisect = [...stage.flags, '--cost', ...(metric ? ['--metric', metric] : [])]
     const regressions =
@@ -81,11 +86,11 @@ function judgeStage(
       culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
     return resultOf(`${costClause(leading)} ${size}${where}`, verdict, costMetricId(leading))
   }
-  const flaw = flaws.find(({ kind }) => kind !== COUNTING_FAILED)
-  const objection = reason ?? (failures ? failuresText(failures) : flaw?.message)
-  if (objection !== undefined) return resultOf(objection, 'inconclusive')
+  const finding = findings.find(({ kind }) => kind !== 'counting-failed')
+  const doubt = reason ?? (failures ? failuresText(failures) : finding?.message)
+  if (doubt !== undefined) return resultOf(doubt, 'inconclusive')
   // The other sections may have run the code that the phases did not, so it leaves the mark as it is.
-  const coverage = coverageClause(cost) ?? unreachedFlaws(cost)[0]?.message
+  const coverage = coverageClause(cost) ?? unreachedFindings(cost)[0]?.message
   const covered = (text: string): string => (coverage === undefined ? text : `${text}; ${coverage}`)
   if (leading && verdict === 'improvement')
     return resultOf(covered(`${costClause(leading)} ${size}`))

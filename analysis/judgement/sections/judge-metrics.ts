@@ -17,7 +17,7 @@ import type { Change, MetricComparison, Side, Verdict } from '../../records/comp
 import type { RunRecord } from '../../records/run-record.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
-import { runValues } from '../flaws/run-values.ts'
+import { runValues } from '../findings/run-values.ts'
 import { type CheckedMetric, METRIC_CHECKS, type MetricCheck, type StageName } from './checks.ts'
 
 /** The runs at the same index form a block. */

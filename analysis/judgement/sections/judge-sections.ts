@@ -2,6 +2,7 @@
  * Answers the five questions of `compare --all` from its stages. The metrics share a 2 % chance of a false regression.
  * Failed runs, false positives and errors are tests of `attribute`, ranked in that order.
  */
+
 import {
   changeClause,
   changeText,
@@ -11,11 +12,12 @@ import {
 } from '../../formatting/metric-text.ts'
 import { DEFAULT_MARGIN } from '../../metrics/comparison/judge.ts'
 import { reachesMargin } from '../../metrics/comparison/leaning.ts'
+import { when } from '../../metrics/record-warnings.ts'
 import { canPublish } from '../../metrics/updates.ts'
+import type { SideFinding } from '../../records/comparison.ts'
 import {
   type Change,
   type Comparison,
-  type ComparisonFlaw,
   type MetricComparison,
   SECTION_NAMES,
   type Section,
@@ -31,7 +33,7 @@ import {
 } from '../failures/failed-runs.ts'
 import { causeOf } from '../failures/failure.ts'
 import { failureName } from '../failures/run-failures.ts'
-import { flawsOfSides } from '../flaws/assess-sides.ts'
+import { findingsOfSides } from '../findings/assess-sides.ts'
 import { type ComparisonEvidence, settle } from '../verdicts/comparison.ts'
 import {
   CANNOT_PUBLISH,
@@ -126,12 +128,12 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
   }
 }
 
-/** The failures that decide the comparison, and the flaws of all stages. Failures of other stages only deny a ✓. */
+/** The failures that decide the comparison, and the findings of all stages. Failures of other stages only deny a ✓. */
 export function evidenceOf(stages: Stages): ComparisonEvidence {
   const measured = [...measuredIn(stages)]
   const [, decisive] =
     measured.find(([, { failures }]) => blamedSide(failures) === 'candidate') ?? measured[0] ?? []
-  const flaws = measured.flatMap(([stage, one]): ComparisonFlaw[] => {
+  const findings = measured.flatMap(([stage, one]): SideFinding[] => {
     const { base, candidate, failures } = one
     const question = {
       command: 'compare',
@@ -141,11 +143,11 @@ export function evidenceOf(stages: Stages): ComparisonEvidence {
     const hasFailures = one !== decisive && failures.base.failed + failures.candidate.failed > 0
     const message = `in the ${stage} runs, ${failuresText({ ...failures, blamed: blamedSide(failures) ?? null })}`
     return [
-      ...flawsOfSides({ base, candidate }, question),
-      ...(hasFailures ? [{ kind: 'failed-runs', message, advice: null }] : []),
+      ...findingsOfSides({ base, candidate }, question),
+      ...when(hasFailures, 'failed-runs', message, null),
     ]
   })
-  return { failures: decisive?.failures, flaws }
+  return { failures: decisive?.failures, findings }
 }
 
 /** Whether more blocks of this stage are useless: something has regressed, or nothing is open. */

@@ -3,6 +3,7 @@
  * faults, so only a difference between the sides counts.
  */
 import type { FailureIdentity } from '../../records/failures.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import type { MemberError } from '../../records/member-errors.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { fisherP, type Proportion } from '../../statistics/fisher.ts'
@@ -12,7 +13,6 @@ import { byFrequency } from '../failures/failure-tally.ts'
 import { failuresOf } from '../failures/failures-of.ts'
 import { loggedErrors } from '../failures/reported-failures.ts'
 import { isRewording } from '../failures/rewording.ts'
-import { treatmentOf } from '../flaws/treatments.ts'
 import { STAGES, type StageName } from './checks.ts'
 import type { Blocks } from './judge-metrics.ts'
 
@@ -64,9 +64,7 @@ export function weighFailures(measured: BlocksByStage): WeighedFailure[] {
 }
 
 function weighedIn(record: RunRecord): Failure[] {
-  return failuresOf(record, 'compare').filter(
-    ({ kind }) => treatmentOf(kind, 'compare') === 'weigh',
-  )
+  return failuresOf(record, 'compare').filter(({ kind }) => effectOf(kind, 'compare') === 'weigh')
 }
 
 function countIn({ stage, base, candidate }: Listed, failure: FailureIdentity): StageCounts {

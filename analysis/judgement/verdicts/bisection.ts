@@ -1,22 +1,20 @@
 /** The question that a bisection answers. Its ✓ means that the culprit is certain. */
+
 import { COST_UNFINISHED } from '../../metrics/peers.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
-import { EXIT_CODES } from '../../records/exit-codes.ts'
+import { evidenceFor } from '../../records/evidence.ts'
+import { denyingCodes } from '../../records/findings/finding.ts'
 import { isAmbiguous } from '../failures/failure.ts'
 import type { Question } from './decide.ts'
 
 export function bisectionQuestion(bisection: Bisection): Question {
   const { outcome, culprit } = bisection
-  const always = outcome === 'interrupted' ? EXIT_CODES.interrupted : EXIT_CODES.inconclusive
   if (outcome !== 'found')
-    return { required: [], objections: [{ mark: 'attention', exitCodes: { always } }] }
+    return { evidence: [], findings: [outcome === 'interrupted' ? 'stopped' : 'no-culprit'] }
+  const isDoubtful = isOnlyProbable(bisection) || stepWithOtherFailure(bisection) !== undefined
   return {
-    required: [{ name: 'a culprit', isPresent: !!culprit }],
-    objections: [
-      isOnlyProbable(bisection) && { mark: 'attention' },
-      hasUnfinishedCosts(bisection) && { mark: 'attention' },
-      stepWithOtherFailure(bisection) && { mark: 'attention' },
-    ],
+    evidence: [evidenceFor('a culprit', !!culprit)],
+    findings: [isDoubtful && 'unclear-failure', ...denyingCodes(bisection.warnings, 'bisect')],
   }
 }
 

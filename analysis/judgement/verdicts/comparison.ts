@@ -1,21 +1,21 @@
 /**
- * Decides a comparison. `settle` gives the verdict from the statistics, the failed runs and the flaws. `rule` puts that
+ * Decides a comparison. `settle` gives the verdict from the statistics, the failed runs and the findings. `rule` puts that
  * result to `decide`, for the mark and the exit codes. Reports and commands read the stored decision, and judge nothing.
  */
 
 import { formatPercent } from '../../formatting/format.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
-import {
-  type Change,
-  type Comparison,
-  type ComparisonFlaw,
-  type Decision,
-  SAME_PROGRAM,
-  type Section,
-  type Side,
+import type {
+  Change,
+  Comparison,
+  ComparisonDecision,
+  Section,
+  Side,
+  SideFinding,
 } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'
-import { EXIT_CODES } from '../../records/exit-codes.ts'
+import { evidenceFor, usableRun } from '../../records/evidence.ts'
+import { denyingCodes } from '../../records/findings/finding.ts'
 import {
   blamedSide,
   type FailureCounts,
@@ -24,13 +24,14 @@ import {
 } from '../failures/failed-runs.ts'
 import { failureName, neverStarts } from '../failures/run-failures.ts'
 import { CANNOT_PUBLISH } from '../sections/checks.ts'
-import { decide, usableRun } from './decide.ts'
+import type { Question } from './decide.ts'
+import { decide } from './decide.ts'
 
 export type ComparisonEvidence = {
   /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. Without a list there is no ✓. */
   readonly required?: readonly Evidence[] | undefined
   readonly failures?: FailureCounts | undefined
-  readonly flaws?: readonly ComparisonFlaw[] | undefined
+  readonly findings?: readonly SideFinding[] | undefined
   /** Why too few valid runs were left, if that is the case. */
   readonly shortfall?: string | undefined
 }
@@ -40,16 +41,19 @@ type Settled = Pick<
   'verdict' | 'reason' | 'changes' | 'failures' | 'flaws' | 'evidence'
 >
 
+const COMPARISON_GATES = ['regression', 'any-regression', 'inconclusive'] as const
+
 /** If the candidate lacks updates in this share of its runs, and the base fails too, the measurement has failed. */
 const OVERLOADED_SHARE = 0.25
 
 /** `timings` compares the valid runs. */
 export function settle<T extends Settled>(timings: T, evidence: ComparisonEvidence): T & Settled {
-  const { required = [], failures, flaws = [], shortfall } = evidence
+  const { required = [], failures, findings = [], shortfall } = evidence
+  const flaws = findings.map(({ code, ...rest }) => ({ kind: code, ...rest }))
   const hasGap = flaws.some((flaw) => flaw.isUnmeasured) || required.some((one) => !one.isPresent)
   const isUnmeasured = hasGap && timings.verdict !== 'regression'
   // Whatever differs between two runs of one program is not the commit's doing.
-  if (flaws.some(({ kind }) => kind === SAME_PROGRAM))
+  if (flaws.some(({ kind }) => kind === 'shared-file'))
     return { ...timings, verdict: 'inconclusive', changes: [], flaws }
   const verdict = isUnmeasured ? 'inconclusive' : timings.verdict
   const reason = verdict === 'inconclusive' ? shortfall : undefined
@@ -105,21 +109,21 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
   }
 }
 
-/** The stored flaws, and missed deliveries: a candidate that missed any gets no ✓, even if the base missed as many. */
-export function flawsOf({ flaws = [], metrics = [] }: Comparison): readonly ComparisonFlaw[] {
+/** The clauses of the stored findings, and of missed deliveries: a candidate that missed any gets no ✓, even if the base missed as many. */
+export function caveatsOf({ flaws = [], metrics = [] }: Comparison): string[] {
   const { baseLevel, candidateLevel } = metrics.find((one) => one.metric === 'updates.missed') ?? {}
-  if (!candidateLevel) return flaws
+  const messages = flaws.map(({ message }) => message)
+  if (!candidateLevel) return messages
   const [base, candidate] = [baseLevel, candidateLevel].map(formatPercent)
-  const message = `the candidate missed ${candidate} of deliveries, and the base ${base}`
-  return [...flaws, { kind: 'updates-missed', message, advice: null }]
+  return [...messages, `the candidate missed ${candidate} of deliveries, and the base ${base}`]
 }
 
-/** A ✓ needs all the evidence, a conclusive verdict, no failed run, no flaw and no other regression. */
-export function rule(comparison: Comparison, sentence = ''): Omit<Decision, 'label'> {
+/** A ✓ needs all the evidence, a conclusive verdict, no failed run, no finding and no other regression. */
+export function rule(comparison: Comparison, sentence = ''): ComparisonDecision {
   const { verdict, failures, changes = [] } = comparison
   const counts = failures ? [failures.base, failures.candidate] : []
   const isBlamed = failures?.blamed === 'candidate'
-  const isVoid = comparison.flaws?.some(({ kind }) => kind === SAME_PROGRAM) === true
+  const isVoid = comparison.flaws?.some(({ kind }) => kind === 'shared-file') === true
   const isUnstartable = counts.some(neverStarts)
   const hasExits = counts.some(({ exited }) => exited > 0)
   // A blamed candidate has no timing verdict either, so it fails every gate.
@@ -127,47 +131,29 @@ export function rule(comparison: Comparison, sentence = ''): Omit<Decision, 'lab
   // A commit that repairs a failing base has no timings to compare, and must still be able to pass the gate.
   const isRepair = failures?.blamed === 'base' && failures.candidate.failed === 0
   const areBothBroken = failures?.blamed === 'both'
-  const { error, failed, inconclusive } = EXIT_CODES
-  const { headline, exitCodeUnder } = decide({
-    // The failures that blame a side are all the evidence that there can be.
-    required:
-      isBlamed || isRepair || areBothBroken
-        ? []
-        : (comparison.evidence ?? formerEvidence(comparison)),
-    objections: [
-      verdict === 'regression' && {
-        mark: 'bad',
-        exitCodes: { regression: failed, 'any-regression': failed },
-      },
-      (areBothBroken || isVoid) && {
-        mark: 'bad',
-        exitCodes: hasExits ? { always: error } : { gated: error },
-      },
-      isUnstartable && { mark: 'attention', exitCodes: { always: error } },
-      isUndecided && !isUnstartable && { mark: 'attention', exitCodes: { inconclusive } },
-      changes.some((one) => one.verdict === 'regression') && {
-        mark: 'attention',
-        exitCodes: { 'any-regression': failed },
-      },
-      (failures !== undefined || flawsOf(comparison).length > 0) && { mark: 'attention' },
+  const isNotCompared = areBothBroken || isVoid
+  // The failures that blame a side are all the evidence that there can be.
+  const isDecidedByFailures = isBlamed || isRepair || areBothBroken
+  const question: Question<(typeof COMPARISON_GATES)[number]> = {
+    evidence: isDecidedByFailures ? [] : (comparison.evidence ?? formerEvidence(comparison)),
+    findings: [
+      verdict === 'regression' && 'regression',
+      isNotCompared && 'not-compared',
+      isNotCompared && hasExits && 'not-done',
+      isUnstartable ? 'never-starts' : isUndecided && 'inconclusive',
+      changes.some((one) => one.verdict === 'regression') && 'secondary-regression',
+      failures && 'failed-runs',
+      caveatsOf(comparison).length > 0 && 'doubtful-runs',
+      ...denyingCodes(comparison.warnings, 'compare'),
     ],
-    sentence,
-  })
-  return {
-    mark: headline.tone,
-    sentence: headline.text,
-    exitCodes: {
-      none: exitCodeUnder([]),
-      regression: exitCodeUnder(['regression']),
-      'any-regression': exitCodeUnder(['any-regression']),
-      inconclusive: exitCodeUnder(['inconclusive']),
-    },
+    gates: COMPARISON_GATES,
   }
+  return decide(question, sentence)
 }
 
 /** A comparison of an earlier release, or of `compareSides`, lists no evidence. Its verdict is all that it has. */
 function formerEvidence({ verdict }: Comparison): Evidence[] {
-  return verdict === 'inconclusive' ? [] : [{ name: 'a conclusive verdict', isPresent: true }]
+  return verdict === 'inconclusive' ? [] : [evidenceFor('a conclusive verdict', true)]
 }
 
 /** What a comparison of runs needs: a usable run of each side, and values for the metrics that decide its verdict. */
@@ -176,12 +162,12 @@ export function evidenceOfRuns(
   { metrics, options, sections }: Comparison,
 ): Evidence[] {
   const usable = (['base', 'candidate'] as const).map((side) =>
-    usableRun(sides[side].runs.length > 0, `the ${side}`),
+    usableRun(sides[side].runs.length, `the ${side}`),
   )
   if (sections !== undefined) return [...usable, ...sectionEvidence(sections)]
   const values = metrics
     .filter((metric) => countsForVerdict(metric, options))
-    .map(({ title, change }) => ({ name: `${title} on both sides`, isPresent: change !== null }))
+    .map(({ title, change }) => evidenceFor(`${title} on both sides`, change !== null))
   return [...usable, ...values]
 }
 
@@ -189,17 +175,5 @@ export function evidenceOfRuns(
 function sectionEvidence(sections: readonly Section[]): Evidence[] {
   return sections
     .filter(({ name, summary }) => name !== 'cost' && summary !== CANNOT_PUBLISH)
-    .map(({ name, verdict }) => ({
-      name: `the ${name} section`,
-      isPresent: verdict !== 'unmeasured',
-    }))
-}
-
-/** The exit code under these `--fail-on` values: the highest that any of them gives. */
-export function exitCodeUnder(
-  { exitCodes }: Pick<Decision, 'exitCodes'>,
-  failOn: readonly string[],
-): number {
-  const gates = Object.entries(exitCodes).filter(([gate]) => failOn.includes(gate))
-  return Math.max(exitCodes.none, ...gates.map(([, code]) => code))
+    .map(({ name, verdict }) => evidenceFor(`the ${name} section`, verdict !== 'unmeasured'))
 }

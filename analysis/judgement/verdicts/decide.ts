@@ -1,9 +1,16 @@
 /**
- * The one function that makes a ✓. A question lists the evidence that it needs and the objections that it has found,
- * and gets its mark, its sentence and its exit code together. The absence of objections is never enough.
+ * The one function that makes a ✓. A question lists the evidence that it needs and what was found, and gets its mark,
+ * its sentence and its exit codes together. The absence of findings is never enough.
  */
+import type { Decision } from '../../records/decision.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
+import {
+  declarationOf,
+  effectOf,
+  type FindingCode,
+  kindOf,
+} from '../../records/findings/finding.ts'
 
 declare const DECIDED: unique symbol
 
@@ -16,80 +23,74 @@ interface Decided {
 /** The published types omit the member above, so that programs can still write `'good'` in their own documents. */
 type Good = keyof Decided extends never ? 'good' : 'good' & Decided
 
-/** `good` is ✓: no action is needed. `attention` is !: usable with care. `bad` is ✗: a failure. */
-export type Mark = Good | Objection['mark']
-/** A mark as it is stored, and as a key. */
-export type MarkName = 'good' | Objection['mark']
+export type Mark = Good | 'attention' | 'bad'
 
-export type Objection = {
-  readonly mark: 'attention' | 'bad'
-  /**
-   * The exit codes that it causes, by the value of `--fail-on`. `always` applies even without that flag, and `gated`
-   * with any of its values.
-   */
-  readonly exitCodes?: Readonly<Record<string, number>>
-}
-
-export type Question = {
+export type Question<Gate extends string = string> = {
   /** An empty list gets no ✓. */
-  readonly required: readonly Evidence[]
-  readonly objections?: readonly (Objection | false | undefined)[]
-  /** What was found. It may claim success only for a good mark. The missing evidence is named after it. */
-  readonly sentence?: string | ((mark: Mark) => string)
+  readonly evidence: readonly Evidence[]
+  /** What was found. The declaration of each kind gives its effect and its exit codes. */
+  readonly findings?: readonly (FindingCode | false | undefined)[]
+  /** The values that `--fail-on` can have. */
+  readonly gates?: readonly Gate[]
 }
 
 export type Headline = { readonly tone: Mark; readonly text: string }
 
-export type Answer = {
-  readonly headline: Headline
-  /** `gates` are the values of `--fail-on`. A ✓ passes them all. */
-  exitCodeUnder(gates: readonly string[]): number
-}
-
 const SYMBOLS = { good: '✓', attention: '!', bad: '✗' } as const
+/** The gate that every ✗ fails. */
+const ANY_FAILURE = 'failure'
 
-export function decide({ required, objections: found = [], sentence = '' }: Question): Answer {
-  const objections = found.filter((one) => !!one)
-  const missing = required.filter(({ isPresent }) => !isPresent)
-  const isProven = required.length > 0 && missing.length === 0 && objections.length === 0
-  const isBad = objections.some(({ mark }) => mark === 'bad')
-  const tone = isProven ? ('good' as Mark) : isBad ? 'bad' : 'attention'
-  const text = typeof sentence === 'string' ? sentence : sentence(tone)
+/** `sentence` says what was found, and may claim success only for a good mark. The missing evidence is named after it. */
+export function decide<Gate extends string = never>(
+  { evidence, findings = [], gates = [] }: Question<Gate>,
+  sentence: string | ((mark: Decision['mark']) => string) = '',
+): Decision & { readonly exitCodes: Record<Gate | 'none', number> } {
+  const codes = findings.flatMap((code) => (code && effectOf(code) !== 'none' ? code : []))
+  const missing = evidence.filter(({ isPresent }) => !isPresent)
+  const isProven = evidence.length > 0 && missing.length === 0 && codes.length === 0
+  const isBad = codes.some((code) => effectOf(code) === 'fail')
+  const mark = isProven ? 'good' : isBad ? 'bad' : 'attention'
+  const text = typeof sentence === 'string' ? sentence : sentence(mark)
+  const exitCodeWith = (gate: Gate): number => {
+    const ofMark = gate === ANY_FAILURE && isBad ? EXIT_CODES.failed : EXIT_CODES.passed
+    const code = Math.max(ofMark, highestExitCode(codes, ['always', 'gated', gate]))
+    const isSettled = code === EXIT_CODES.failed || code === EXIT_CODES.interrupted
+    return !isSettled && missing.some(({ isEssential }) => isEssential) ? EXIT_CODES.error : code
+  }
   return {
+    mark,
     // A failure explains by itself why the rest is missing.
-    headline: { tone, text: isBad ? text : withMissing(text, missing) },
-    exitCodeUnder(gates) {
-      const isGated = gates.length > 0
-      const keys = ['always', ...(isGated ? ['gated', ...gates] : [])]
-      const codes = objections.flatMap(({ exitCodes }) =>
-        keys.flatMap((key) => exitCodes?.[key] ?? []),
-      )
-      const code = Math.max(EXIT_CODES.passed, ...codes)
-      const isSettled = code === EXIT_CODES.failed || code === EXIT_CODES.interrupted
-      const isUnusable = missing.some(({ isEssential }) => isEssential)
-      return isGated && isUnusable && !isSettled ? EXIT_CODES.error : code
-    },
+    sentence: isBad ? text : withMissing(text, missing),
+    exitCodes: Object.fromEntries([
+      ['none', highestExitCode(codes, ['always'])],
+      ...gates.map((gate) => [gate, exitCodeWith(gate)]),
+    ]),
   }
 }
 
-/** The mark of a decision that `decide` made earlier. A stored decision is never recomputed. */
-export function storedMark(mark: MarkName): Mark {
-  return mark as Mark
+function highestExitCode(codes: readonly FindingCode[], keys: readonly string[]): number {
+  const all = codes.flatMap((code) => {
+    const { exitCodes, excusedBy = [] } = declarationOf(code)
+    const isExcused = codes.some((other) => excusedBy.includes(kindOf(other)))
+    return isExcused ? [] : keys.flatMap((key) => exitCodes?.[key] ?? [])
+  })
+  return Math.max(EXIT_CODES.passed, ...all)
 }
 
-export function symbolOf(mark: Mark): string {
-  return SYMBOLS[mark as MarkName]
+/** The exit code under these `--fail-on` values: the highest that any of them gives. A ✓ passes them all. */
+export function exitCodeUnder(
+  { exitCodes }: Pick<Decision, 'exitCodes'>,
+  failOn: readonly string[] = [],
+): number {
+  return Math.max(...['none', ...failOn].map((gate) => exitCodes[gate] ?? EXIT_CODES.passed))
 }
 
-/** Lets a part of a result deny the whole its ✓. */
-export function objectionOf(mark: Mark | undefined): Objection | undefined {
-  return mark === 'attention' || mark === 'bad' ? { mark } : undefined
+export function headlineOf({ mark, sentence }: Pick<Decision, 'mark' | 'sentence'>): Headline {
+  return { tone: mark as Mark, text: sentence }
 }
 
-/** Without such a run there is nothing to judge, so every gate fails. */
-export function usableRun(isPresent: boolean, owner?: string): Evidence {
-  const name = owner === undefined ? 'a usable run' : `a usable run of ${owner}`
-  return { name, isPresent, isEssential: true }
+export function symbolOf(mark: Decision['mark']): string {
+  return SYMBOLS[mark]
 }
 
 function withMissing(text: string, missing: readonly Evidence[]): string {

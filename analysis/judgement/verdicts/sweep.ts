@@ -1,13 +1,15 @@
 /** What every sweep must show, whatever it was asked: usable runs of each configuration, and none that failed. */
-import { EXIT_CODES } from '../../records/exit-codes.ts'
+
+import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailureCount } from '../../records/failures.ts'
 import { isCrashKind } from '../failures/failure.ts'
-import { type Question, usableRun } from './decide.ts'
+import type { Question } from './decide.ts'
+import { RUN_GATES } from './run.ts'
 
 export type SweepFacts = {
   /** The names of the configurations that have no usable run. */
   readonly unmeasured?: readonly string[]
-  readonly hasUsableRun: boolean
+  readonly usableRuns: number
   /** Of the configurations in which the subject failed. */
   readonly failures: readonly FailureCount[]
   /** Whether a trial failed in all its attempts, through the subject's fault or ours. */
@@ -16,29 +18,26 @@ export type SweepFacts = {
   readonly isInterrupted: boolean
 }
 
-export function sweepQuestion(facts: SweepFacts): Required<Omit<Question, 'sentence'>> {
-  const { unmeasured = [], hasUsableRun, failures, hasLostTrial, isInterrupted } = facts
+/** `lead` is what the sweep was made for. */
+export function sweepQuestion(facts: SweepFacts, lead: Question = { evidence: [] }): Question {
+  const { unmeasured = [], usableRuns, failures, hasLostTrial, isInterrupted } = facts
   const hasCrash = failures.some(
     ({ exited, shown = [] }) => exited > 0 || shown.some(({ kind }) => isCrashKind(kind)),
   )
   return {
-    required: [
-      usableRun(hasUsableRun),
-      ...unmeasured.map((name) => ({ name: `a usable run of “${name}”`, isPresent: false })),
-      { name: 'the rest of the planned runs', isPresent: !hasLostTrial && !isInterrupted },
+    evidence: [
+      usableRun(usableRuns),
+      ...unmeasured.map((name) => evidenceFor(`a usable run of “${name}”`, 0)),
+      evidenceFor('the rest of the planned runs', !hasLostTrial && !isInterrupted),
+      ...lead.evidence,
     ],
-    objections: [
-      isInterrupted && { mark: 'attention', exitCodes: { always: EXIT_CODES.interrupted } },
-      failures.length > 0 && {
-        mark: 'bad',
-        exitCodes: hasCrash ? { exit: EXIT_CODES.failed } : {},
-      },
-      hasLostTrial && { mark: 'attention', exitCodes: { always: EXIT_CODES.error } },
-      // A sweep that lost trials cannot show that a threshold was missed.
-      facts.hasMissedThreshold && {
-        mark: 'bad',
-        exitCodes: hasLostTrial ? {} : { always: EXIT_CODES.failed },
-      },
+    findings: [
+      isInterrupted && 'stopped',
+      failures.length > 0 && (hasCrash ? 'exit' : 'configuration-failed'),
+      hasLostTrial && 'trial-lost',
+      facts.hasMissedThreshold && 'thresholds-missed',
+      ...(lead.findings ?? []),
     ],
+    gates: RUN_GATES,
   }
 }

@@ -1,6 +1,7 @@
 /** The warnings that can be derived from the report of a system call capture, each with advice. */
 
 import { formatCount, formatNumber, formatPercent, plural } from '../../formatting/format.ts'
+import type { FindingCode } from '../../records/findings/finding.ts'
 import type { Warning } from '../../records/run-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { when } from '../record-warnings.ts'
@@ -72,7 +73,7 @@ export function syscallWarnings(report: SyscallReport, tool: string | null): War
 function noTimes(report: SyscallReport): Warning[] {
   const { calls, spanS } = report
   if (calls === 0 || report.isSummary || (hasDurations(report) && spanS !== null)) return []
-  const [code, what, options] = hasDurations(report)
+  const [code, what, options]: [FindingCode, string, string] = hasDurations(report)
     ? ['no-times', 'timestamps: rates, the timeline and RTTs', '-ttt']
     : spanS !== null
       ? ['no-durations', 'call durations: active and waiting times', '-T']

@@ -3,7 +3,7 @@
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
 import { droppedIn, failuresOfConduct } from '../../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../judgement/failures/member-exits.ts'
-import { assessRun } from '../../judgement/flaws/assess-run.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import {
@@ -91,7 +91,7 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
   const [failure] = failuresOfConduct(conduct)
   if (failure !== undefined) {
     const { observed, quote } = failure.evidence
-    const summary = assessRun(conduct).find(({ kind }) => kind === failure.kind)?.summary
+    const summary = findingOf(conduct, failure.kind)?.summary
     return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
   }
   const dropped = droppedIn(record)

@@ -3,7 +3,7 @@
 import { attributionText, decisionOf, markOfCheck, standingOf } from '../../conformance/decision.ts'
 import type { CaseResult, CheckResult } from '../../conformance/result.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
-import { invalidRunWarnings } from '../../judgement/flaws/invalid-runs.ts'
+import { invalidRunWarnings } from '../../judgement/findings/invalid-runs.ts'
 import {
   asideOf,
   type Block,

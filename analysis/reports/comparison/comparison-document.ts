@@ -6,7 +6,7 @@ import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
-import { storedMark } from '../../judgement/verdicts/decide.ts'
+import { headlineOf } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
@@ -45,15 +45,14 @@ export function storedComparisonDocument(
   const primaryTable = metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
   const isCostAlone = cost !== undefined && sections === undefined
-  const { mark, label, sentence } = decisionOf(comparison)
+  const decision = decisionOf(comparison)
   return {
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
-      tone: storedMark(mark),
-      word: label ?? VERDICT_WORDS[verdict],
+      ...headlineOf(decision),
+      word: decision.label ?? VERDICT_WORDS[verdict],
       ...(failures && { quote: quoteOfFailures(failures) }),
-      text: sentence,
       isLabelled: true,
     },
     about: [],

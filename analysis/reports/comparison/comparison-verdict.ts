@@ -8,19 +8,17 @@ import {
   marginText,
   sizeText,
 } from '../../formatting/metric-text.ts'
-import { OPPOSITE_CHANGE } from '../../judgement/cost/judge-cost.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import { isRequiredMetric } from '../../judgement/sections/checks.ts'
-import { flawsOf, rule } from '../../judgement/verdicts/comparison.ts'
+import { caveatsOf, rule } from '../../judgement/verdicts/comparison.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
 import { isOnlyNotWorse, leaningOf, reachesMargin } from '../../metrics/comparison/leaning.ts'
-import {
-  type Comparison,
-  type Decision,
-  type MetricComparison,
-  SAME_PROGRAM,
-  type Verdict,
+import type {
+  Comparison,
+  ComparisonDecision,
+  MetricComparison,
+  Verdict,
 } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { asSentence } from '../document.ts'
@@ -41,7 +39,7 @@ export const IDLE_NOTE = 'No application updates were published; --updates adds 
 const COST_NOTE = 'What a member spends in a large cluster was not counted; --cost does that'
 
 /** The stored decision. Comparisons of earlier releases and of `compareSides` have none, and are decided now. */
-export function decisionOf(comparison: Comparison): Decision {
+export function decisionOf(comparison: Comparison): ComparisonDecision {
   if (comparison.decision) return comparison.decision
   const label = labelOf(comparison)
   return { ...rule(comparison, headline(comparison)), ...(label && { label }) }
@@ -77,14 +75,14 @@ export function verdictSentences(comparison: Comparison): string[] {
 
 /** The text after the label, such as "Regression". It starts with the most important thing that is established. */
 export function headline(comparison: Comparison): string {
-  const sameProgram = flawsOf(comparison).find(({ kind }) => kind === SAME_PROGRAM)
+  const sameProgram = comparison.flaws?.find(({ kind }) => kind === 'shared-file')
   if (sameProgram) return `The change was not measured: ${sameProgram.message}`
   return [...resultSentences(comparison), ...scopeSentences(comparison)].join('. ')
 }
 
 function resultSentences(comparison: Comparison): string[] {
   const { verdict, metrics, sections } = comparison
-  const caveats = flawsOf(comparison).map(({ message }) => asSentence(message))
+  const caveats = caveatsOf(comparison).map(asSentence)
   const findings = findingSentences(comparison)
   const sentences = verdict === 'regression' ? [...findings, ...caveats] : [...caveats, ...findings]
   const leading = leadingChange(comparison)
@@ -138,13 +136,13 @@ function costFindings({ failures, verdict, reason, flaws }: Comparison, cost: Co
   if (reason !== undefined) return [reason]
   // More runs would not make the values of different work comparable.
   const isLessWork = verdict === 'inconclusive' && flaws?.some(({ kind }) => kind === 'less-work')
-  const isOpposite = flaws?.some(({ kind }) => kind === OPPOSITE_CHANGE)
+  const isOpposite = flaws?.some(({ kind }) => kind === 'cost-opposite')
   const [first, ...rest] = isLessWork
     ? []
     : costSentences(cost, isOpposite ? 'improvement' : verdict)
   const ofFailures = failures ? [asSentence(failuresText(failures))] : []
   if (first === undefined) return ofFailures
-  // A flaw comes first, unless the verdict is a regression.
+  // A finding comes first, unless the verdict is a regression.
   return [flaws && verdict !== 'regression' ? asSentence(first) : first, ...rest, ...ofFailures]
 }
 
@@ -161,7 +159,7 @@ function metricSentences(comparison: Comparison): string[] {
   const primary = metrics.filter(({ role }) => role === 'primary')
   if (reason !== undefined || primary.length === 0)
     return verdictSentences(comparison).map((text) => text.replace(/\.$/, ''))
-  // A flaw already says why these are unknown.
+  // A finding already says why these are unknown.
   const isExplained = flaws.some(({ isUnmeasured }) => isUnmeasured)
   const stated = primary.filter(({ change }) => change !== null || !isExplained)
   const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']

@@ -1,5 +1,5 @@
 /** Chooses the one change outside the primary metrics that a comparison's headline names. */
-import { flawsOf } from '../../judgement/verdicts/comparison.ts'
+import { caveatsOf } from '../../judgement/verdicts/comparison.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import type { Change, Comparison } from '../../records/comparison.ts'
 import { secondaryChanges } from './change-summary.ts'
@@ -28,7 +28,7 @@ export function leadingChange(comparison: Comparison): LeadingChange | undefined
   // A saving is no headline while the candidate may be slower, or may be doing less work.
   const isDoubtful =
     failures !== undefined ||
-    flawsOf(comparison).length > 0 ||
+    caveatsOf(comparison).length > 0 ||
     comparison.reason !== undefined ||
     comparison.sections?.some((section) => section.verdict === 'inconclusive') ||
     primary.some((metric) => metric.verdict === 'inconclusive' && leaningOf(metric) === 'worse')

@@ -2,10 +2,11 @@
 
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Incident } from '../../diagnosis/model/finding.ts'
+import { diagnosisQuestion } from '../../diagnosis/question.ts'
 import { withoutEchoes } from '../../diagnosis/unread.ts'
 import { formatCount, plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
-import { decide } from '../../judgement/verdicts/decide.ts'
+import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import type { Fault } from '../../records/fault.ts'
 import {
   asideOf,
@@ -147,11 +148,7 @@ function diagnosisVerdict(
       ? 'A single member, with no peers and no gossip warnings. That is not a problem, unless it was meant to join others.'
       : `${count === 0 ? 'Healthy' : 'Gossip is healthy'} as far as this input shows: members reached each other${citation}${count === 0 ? ', with no sign of a fault' : ''}.`
     const caveat = ` The logs have ${plural(count, 'other warning or error', 'other warnings and errors')} that no rule covers.`
-    const hasContact = diagnosis.isSingle || diagnosis.contact !== undefined
-    return decide({
-      required: [{ name: 'contact between two members', isPresent: hasContact }],
-      sentence: count === 0 ? text : text + caveat,
-    }).headline
+    return headlineOf(decide(diagnosisQuestion(diagnosis), count === 0 ? text : text + caveat))
   }
   const text =
     diagnosis.status === 'problems'

@@ -15,8 +15,10 @@ import type {
 } from '../../judgement/history/history.ts'
 import { POINTS_MIN } from '../../judgement/history/steps.ts'
 import { clampOutliers } from '../../judgement/history/strays.ts'
-import { decide } from '../../judgement/verdicts/decide.ts'
+import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
+import { historyQuestion } from '../../judgement/verdicts/history.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
+import type { Decision } from '../../records/decision.ts'
 import {
   asideOf,
   asSentence,
@@ -35,7 +37,6 @@ import {
   tableOfItems,
   textColumn,
   unlessChartFails,
-  type VerdictBlock,
   warningsOf,
 } from '../document.ts'
 import {
@@ -44,7 +45,7 @@ import {
   culpritText,
   differenceText,
   endsText,
-  headlineOf,
+  headlineOf as stepHeadline,
   stepText,
   titleOf,
 } from './history-text.ts'
@@ -71,7 +72,7 @@ export function historyDocument(untrustedHistory: History): Document {
   return {
     command: 'history',
     title: titleOf(history),
-    verdict: historyVerdict(history),
+    verdict: headlineOf(history.decision ?? decideHistory(history)),
     about: [commonText(history)],
     blocks: presentOf<Block>([
       listOf(steps),
@@ -110,8 +111,12 @@ function factsOf(circumstances: History['circumstances']): Fact[] {
   ])
 }
 
+export function decideHistory(history: History): Decision {
+  return decide(historyQuestion(history), historySentence(history))
+}
+
 /** Leads with the failure of the newest runs, then the newest change for the worse, or else the newest change. */
-function historyVerdict(history: History): VerdictBlock {
+function historySentence(history: History): string {
   const { series, points, order, newestFailure } = history
   const changes = series
     .flatMap((one) => one.steps.filter(isRelevant).map((step) => ({ one, step })))
@@ -123,19 +128,14 @@ function historyVerdict(history: History): VerdictBlock {
   if (lead === undefined && searched.length === 0) {
     const ends = series.map((one) => endsText(history, one)).find((text) => text !== undefined)
     const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
-    return { tone: 'attention', text: ofFailure + presentOf([ends, tooFew]).join(' ') }
+    return ofFailure + presentOf([ends, tooFew]).join(' ')
   }
   const more = changes.length > 1 ? ` All ${changes.length} changes are listed below.` : ''
   const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
   const text = lead
-    ? `${headlineOf(history, lead.one, lead.step)}${more}`
+    ? `${stepHeadline(history, lead.one, lead.step)}${more}`
     : `No ${kind} change in ${searched.map(({ id }) => id).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
-  const hasNewestValue = series.some(({ spreads }) => !!spreads.at(-1)?.runs)
-  return decide({
-    required: [{ name: `a value at ${points.at(-1)?.label}`, isPresent: hasNewestValue }],
-    objections: [(worse || ofFailure !== '') && { mark: 'attention' }],
-    sentence: ofFailure + text,
-  }).headline
+  return ofFailure + text
 }
 
 function isRelevant({ isSlight }: HistoryStep): boolean {

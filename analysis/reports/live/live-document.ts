@@ -16,7 +16,8 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { decide } from '../../judgement/verdicts/decide.ts'
+import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
+import { liveQuestion } from '../../judgement/verdicts/run.ts'
 import { isolationsOf } from '../../metrics/detection/isolations.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
 import { rateText, updateProblems } from '../../metrics/updates.ts'
@@ -140,11 +141,8 @@ function liveVerdict(
       ? `All ${healthy.length}${qualifier} members see each other alive.`
       : 'No false suspicions observed.'
     const exited = faults.flatMap(({ kind, to }) => (kind === 'died' ? (to ?? []) : []))
-    return decide({
-      required: [{ name: "a member's view", isPresent: hasAnyView || healthy.length === 1 }],
-      objections: [exited.length > 0 && { mark: 'bad' }],
-      sentence: exited.length > 0 ? `Exited unexpectedly: ${firstFew(exited, 3)}.` : ofViews,
-    }).headline
+    const sentence = exited.length > 0 ? `Exited unexpectedly: ${firstFew(exited, 3)}.` : ofViews
+    return headlineOf(decide(liveQuestion(hasAnyView || healthy.length === 1, exited), sentence))
   }
   const names = misjudgedMembers.map((peer) => members[peer]?.address ?? '')
   const nameList = firstFew(names, 3)

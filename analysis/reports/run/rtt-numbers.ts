@@ -7,7 +7,7 @@ import {
   formatInterval,
   plural,
 } from '../../formatting/format.ts'
-import { flawOf } from '../../judgement/flaws/assess-run.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { rttSourceOf } from '../../metrics/comparison/measurement-methods.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
@@ -91,7 +91,7 @@ export function networkNumbers(record: RunRecord): HeadlineNumber[] {
     return [method('Forwarding', 'kernel', 'swimbench reads copies of the packets')]
   if (!network?.held) return []
   const addedS = 2 * network.held.p50S
-  if (flawOf(record, 'path-changed'))
+  if (findingOf(record, 'forwarding-changed'))
     return [
       numberOf('Network adds', formatDuration(addedS), 'in the virtual switch, after it took over'),
     ]

@@ -1,40 +1,49 @@
 /** Summarizes a run in one sentence: whether its results are usable, and its most important findings. */
 
 import { formatDurationShort, plural } from '../../formatting/format.ts'
+import { isCrashKind } from '../../judgement/failures/failure.ts'
+import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { errorLinesOf } from '../../judgement/failures/reported-failures.ts'
-import { flawOf } from '../../judgement/flaws/assess-run.ts'
-import { treatmentOf } from '../../judgement/flaws/treatments.ts'
-import { decide, type Mark } from '../../judgement/verdicts/decide.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
+import { standingFindings } from '../../judgement/findings/use-of-run.ts'
+import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import { runQuestion } from '../../judgement/verdicts/run.ts'
 import { healingsOf } from '../../metrics/detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import { rateText, updateProblems } from '../../metrics/updates.ts'
+import type { Decision } from '../../records/decision.ts'
+import type { Effect } from '../../records/findings/declaration.ts'
+import { effectOf } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type VerdictBlock } from '../document.ts'
 import { costClauses } from './cost-numbers.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
 
-/** So many error lines are mentioned. Many more are a flaw. */
+/** So many error lines are mentioned. Many more deny the ✓. */
 const ERROR_LINES_OF_NOTE = 100
 
 export function runVerdict(record: RunRecord): VerdictBlock {
-  const { flaws, crashes, ...question } = runQuestion(record)
-  const quote = crashes.length > 0 && {
-    quote: [...(crashes.find(({ evidence }) => evidence.quote.length > 0)?.evidence.quote ?? [])],
-  }
-  const notFormedAt = flaws.findIndex(({ kind }) => kind === 'not-formed')
+  const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
+  const quote = crashes.find(({ evidence }) => evidence.quote.length > 0)?.evidence.quote ?? []
+  return { ...headlineOf(runDecision(record)), ...(crashes.length > 0 && { quote: [...quote] }) }
+}
+
+/** The stored decision. A record of an earlier release has none, and is decided now. */
+export function runDecision(record: RunRecord): Decision {
+  return record.decision ?? decideRun(record)
+}
+
+export function decideRun(record: RunRecord): Decision {
+  const found = standingFindings(record, 'run')
+  const notFormedAt = found.findIndex(({ code }) => code === 'not-formed')
   if (notFormedAt >= 0) {
-    const causes = flaws.slice(0, notFormedAt + 1).map(({ summary }) => summary)
-    const sentence = `${asSentence(causes.join('; '))}.`
-    return { ...decide({ ...question, sentence }).headline, ...quote }
+    const causes = found.slice(0, notFormedAt + 1).map(({ summary }) => summary)
+    return decide(runQuestion(record, found), `${asSentence(causes.join('; '))}.`)
   }
-  const summaries = (isNote: boolean): string[] =>
-    flaws
-      .filter(({ kind }) => (treatmentOf(kind, 'run') === 'note') === isNote)
-      .map(({ summary }) => summary)
-  const [problems, concerns] = [summaries(false), summaries(true)]
+  const summaries = (effect: Effect): string[] =>
+    found.filter(({ code }) => effectOf(code) === effect).map(({ summary }) => summary)
   const { detection } = record
   const reported = reportedStates(record)
   const { sent, timedOut } = record.probes
@@ -54,7 +63,7 @@ export function runVerdict(record: RunRecord): VerdictBlock {
         ? 'no healthy member reported dead (patterns.suspect never matched)'
         : 'no healthy member reported dead (suspicions unknown)',
     )
-  if (timedOut === 0 && sent !== null && sent > 0 && !flawOf(record, 'cycles-partial'))
+  if (timedOut === 0 && sent !== null && sent > 0 && !findingOf(record, 'cycles-partial'))
     goodNews.push('every probe answered')
 
   const interruptions = interruptionsOf(record)
@@ -68,9 +77,9 @@ export function runVerdict(record: RunRecord): VerdictBlock {
   ]
 
   const errors = errorLinesOf(record)
-  const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !flawOf(record, 'many-errors')
-  const findings = [...faultSummary, ...problems, ...concerns]
-  const sentence = (mark: Mark): string => {
+  const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !findingOf(record, 'many-errors')
+  const findings = [...faultSummary, ...summaries('fail'), ...summaries('deny')]
+  const sentence = (mark: Decision['mark']): string => {
     const clauses = [
       ...findings,
       ...(mark === 'bad' ? [] : goodNews),
@@ -78,9 +87,7 @@ export function runVerdict(record: RunRecord): VerdictBlock {
     ]
     return `${asSentence(clauses.join('; ') || 'nothing was measured')}.`
   }
-  const result = { name: 'any result', isPresent: findings.length + goodNews.length > 0 }
-  const required = [...question.required, result]
-  return { ...decide({ ...question, required, sentence }).headline, ...quote }
+  return decide(runQuestion(record, found, findings.length + goodNews.length), sentence)
 }
 
 /** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */

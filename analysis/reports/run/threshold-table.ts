@@ -3,6 +3,7 @@
 import { ABSENT } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
 import { decide, symbolOf } from '../../judgement/verdicts/decide.ts'
+import { thresholdQuestion } from '../../judgement/verdicts/run.ts'
 import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Cell, type Table, tableOf } from '../document.ts'
@@ -15,13 +16,11 @@ export function thresholdTable(
   { thresholds }: Pick<RunRecord, 'thresholds'>,
   isOver = true,
 ): Table | undefined {
-  const rows = thresholds.map(({ text, metric, value, unit, reason, isMet }): Cell[] => {
+  const rows = thresholds.map((threshold): Cell[] => {
+    const { text, metric, value, unit, reason, isMet } = threshold
     const title = METRICS.find(({ id }) => id === metric)?.title ?? metric
     if (value === null && !isOver) return [text, ABSENT, 'open', title]
-    const { tone } = decide({
-      required: [{ name: title, isPresent: value !== null }],
-      objections: [!isMet && { mark: 'bad' }],
-    }).headline
+    const tone = decide(thresholdQuestion(threshold)).mark
     const status: Cell = { text: `${symbolOf(tone)} ${isMet ? 'met' : 'missed'}`, tone }
     return [text, reason ?? metricText(unit, value), status, title]
   })

@@ -6,7 +6,6 @@
  * many runs as would prove the goal if no false death occurred, and then the maximum number of runs if they meet the
  * goal on average. Only those two looks can accept a candidate, because more looks would accept some by chance.
  */
-import type { Evidence } from '../../records/evidence.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Judged, judge, meetsGoalOnAverage, runsToTell, type Wish } from './wish.ts'
 
@@ -68,12 +67,6 @@ export function hoursOf(records: readonly RunRecord[]): number {
  * - `open`: inconclusive.
  */
 export type Standing = 'good' | 'unseen' | 'slow' | 'wrong' | 'open'
-
-/** Runs without a false death prove little until they are long enough. */
-export function deathRateEvidence(standing: Standing): Evidence {
-  const reason = 'more runs are needed'
-  return { name: 'a bound on the false positive rate', isPresent: standing === 'good', reason }
-}
 
 export function isAdvised(standing: Standing): boolean {
   return standing === 'good' || standing === 'unseen'

@@ -1,13 +1,14 @@
 /** The base of the capture commands. It shows progress, ends the capture early on Ctrl-C, and prints the report. */
+
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { CaptureObserver } from '../../inspect/capture/capture-progress.ts'
 import type { Captured } from '../../inspect/capture/record-capture.ts'
 import type { FaultRequest } from '../../inspect/target/capture-faults.ts'
-import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import type { OptionTable, Values } from '../../machine/option.ts'
 import { faultsFrom } from '../flags/capture-flags.ts'
 import { givenNames, valuesOf } from '../flags/option-flags.ts'
 import type { terminalOptions } from '../flags/terminal-options.ts'
+import { exitAfter } from './exit-codes.ts'
 import { listenForInterruption } from './interruption.ts'
 import { ScenarioCommand } from './scenario-command.ts'
 
@@ -51,8 +52,10 @@ export abstract class CaptureCommand extends ScenarioCommand {
     const files = filesOfCapture(captureRecord, folders)
     await this.show(captureDocument(captureRecord), files)
     if (writeFailure !== undefined) throw writeFailure
-    if (captureRecord.warnings.some(({ code }) => code === 'scenario-failed')) process.exitCode = 1
-    if (captureRecord.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
+    exitAfter(
+      captureRecord.warnings.some(({ code }) => code === 'scenario-failed') && 'not-done',
+      captureRecord.outcome === 'interrupted' && 'stopped',
+    )
     if (open) await this.openPage(pageIn(files, captureRecord.id))
     return captureRecord
   }

@@ -1,28 +1,29 @@
-/**
- * Maps results to exit codes. A comparison fails only on the verdicts that --fail-on names. An interruption takes
- * precedence over every verdict.
- */
+/** The one place that sets the exit code of a command that did not throw. */
 
-import { bisectionQuestion } from '../../../analysis/judgement/verdicts/bisection.ts'
-import { exitCodeUnder, rule } from '../../../analysis/judgement/verdicts/comparison.ts'
-import { decide } from '../../../analysis/judgement/verdicts/decide.ts'
-import { runQuestion } from '../../../analysis/judgement/verdicts/run.ts'
-import { sweepQuestion } from '../../../analysis/judgement/verdicts/sweep.ts'
-import type { Bisection } from '../../../analysis/records/bisection.ts'
+import { rule } from '../../../analysis/judgement/verdicts/comparison.ts'
+import {
+  decide,
+  exitCodeUnder,
+  type Question,
+} from '../../../analysis/judgement/verdicts/decide.ts'
+import { RUN_GATES } from '../../../analysis/judgement/verdicts/run.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
+import type { Decision } from '../../../analysis/records/decision.ts'
 import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { SweepOutcome } from '../../library/session.ts'
 import { choice, repeatable } from '../../machine/option.ts'
 
-export function comparisonExitCode(
-  comparison: Comparison,
-  isInterrupted: boolean,
-  failOn: readonly string[],
-): number {
-  return isInterrupted
-    ? EXIT_CODES.interrupted
-    : exitCodeUnder(comparison.decision ?? rule(comparison), failOn)
+/** `failOn` are the values of `--fail-on`. An interruption takes precedence over every verdict. */
+export function exitWith(
+  decision: Decision,
+  failOn: readonly string[] = [],
+  isInterrupted = false,
+): void {
+  process.exitCode = isInterrupted ? EXIT_CODES.interrupted : exitCodeUnder(decision, failOn)
+}
+
+/** For a command whose result makes no claim, and so has no decision of its own. */
+export function exitAfter(...findings: NonNullable<Question['findings']>): void {
+  exitWith(decide({ evidence: [], findings }))
 }
 
 /** Says why the exit code is 0 where a pipeline's author may expect a failure. */
@@ -31,8 +32,9 @@ export function gateNote(
   failOn: readonly string[],
   isResumed: boolean,
 ): string | undefined {
-  if (comparisonExitCode(comparison, false, failOn) !== 0) return undefined
-  const isWorse = comparisonExitCode(comparison, false, ['any-regression']) === EXIT_CODES.failed
+  const decision = comparison.decision ?? rule(comparison)
+  if (exitCodeUnder(decision, failOn) !== 0) return undefined
+  const isWorse = exitCodeUnder(decision, ['any-regression']) === EXIT_CODES.failed
   if (failOn.length === 0) {
     return isResumed && (isWorse || comparison.verdict === 'inconclusive')
       ? 'The gate is off, so the exit code is 0: --resume does not restore --fail-on. Repeat that flag.'
@@ -45,32 +47,9 @@ export function gateNote(
     : undefined
 }
 
-export function bisectionExitCode(bisection: Bisection): number {
-  return decide(bisectionQuestion(bisection)).exitCodeUnder([])
-}
-
-export function runExitCode(record: RunRecord, failOn: readonly string[]): number {
-  return decide(runQuestion(record)).exitCodeUnder(failOn)
-}
-
-export function sweepExitCode(
-  { result, problems, missed }: SweepOutcome,
-  isInterrupted: boolean,
-  failOn: readonly string[],
-): number {
-  const question = sweepQuestion({
-    hasUsableRun: result.points.length > 0,
-    failures: result.failures ?? [],
-    hasLostTrial: problems.length > 0,
-    hasMissedThreshold: missed > 0,
-    isInterrupted,
-  })
-  return decide(question).exitCodeUnder(failOn)
-}
-
 /** The `--fail-on` flag of `run` and `simulate`. */
 export const failOnExit = {
   failOn: repeatable(
-    choice(['exit'])('Exit 99 if a member exits by itself, as for git bisect run.'),
+    choice(RUN_GATES)('Exit 99 if a member exits by itself, as for git bisect run.'),
   ),
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { ComparisonOutcome, RunOutcome, Session, SweepOutcome } from '../../library/session.ts'
 import { type Input, readOptions } from '../../machine/option.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
-import { comparisonExitCode, runExitCode, sweepExitCode } from './exit-codes.ts'
+import { exitWith } from './exit-codes.ts'
 import { ScenarioCommand } from './scenario-command.ts'
 
 type Outcome = RunOutcome | SweepOutcome | ComparisonOutcome
@@ -58,7 +58,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
         this.logToStderr(`Warning: ${message}. ${advice ?? ''}`)
       }
     }
-    process.exitCode = exitCodeOf(outcome, session.signal, failOn)
+    await exitFor(outcome, session.signal, failOn)
     await session.page?.end(report.page)
     if (open) await this.openPage(report.page)
     return outcome.result
@@ -86,9 +86,18 @@ async function runReport(
   }
 }
 
-function exitCodeOf(outcome: Outcome, signal: AbortSignal, failOn: readonly string[]): number {
-  if ('findings' in outcome)
-    return comparisonExitCode(outcome.result, outcome.isInterrupted, failOn)
-  if ('problems' in outcome) return sweepExitCode(outcome, signal.aborted, failOn)
-  return runExitCode(outcome.result, failOn)
+async function exitFor(
+  outcome: Outcome,
+  signal: AbortSignal,
+  failOn: readonly string[],
+): Promise<void> {
+  if ('problems' in outcome) return exitWith(outcome.decision, failOn, signal.aborted)
+  if ('findings' in outcome) {
+    const { decisionOf } = await import(
+      '../../../analysis/reports/comparison/comparison-verdict.ts'
+    )
+    return exitWith(decisionOf(outcome.result), failOn, outcome.isInterrupted)
+  }
+  const { runDecision } = await import('../../../analysis/reports/run/run-verdict.ts')
+  exitWith(runDecision(outcome.result), failOn)
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { bisectOptions, performBisect } from '../../library/bisect.ts'
-import { bisectionExitCode } from '../command-line/exit-codes.ts'
+import { exitWith } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
@@ -58,7 +58,7 @@ export default class Bisect extends LibraryCommand {
     const page = join(folder, 'report.html')
     const files = existsSync(page) ? [{ label: 'report', path: page }] : []
     await this.show(bisectionDocument(result), files)
-    process.exitCode = bisectionExitCode(result)
+    if (result.decision) exitWith(result.decision)
     return result
   }
 }

@@ -1,12 +1,13 @@
 /** `swimbench check`: the conformance suite. */
 
 import { Args } from '@oclif/core'
-import { decisionOf } from '../../../analysis/conformance/decision.ts'
+import { sharedDecisionOf } from '../../../analysis/conformance/decision.ts'
 import { CASE_NAMES, RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import type { CaseResult, CheckResult } from '../../../analysis/conformance/result.ts'
 import { performCheck } from '../../library/check.ts'
 import { checkOptions } from '../../library/options/conformance.ts'
 import { toggle } from '../../machine/option.ts'
+import { exitWith } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
@@ -75,7 +76,7 @@ export default class Check extends LibraryCommand {
     )
     const files = junit === undefined ? [] : [{ label: 'JUnit', path: junit, isInSummary: true }]
     await this.show(checkDocument(result), [{ label: 'Report', path: page }, ...files])
-    process.exitCode = decisionOf(result).exitCode
+    exitWith(sharedDecisionOf(result))
     if (open) await this.openPage(page)
     return result
   }

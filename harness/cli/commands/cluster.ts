@@ -4,11 +4,11 @@ import { Args } from '@oclif/core'
 import { nodesFrom } from '../../cluster/peers/peer-options.ts'
 import { protocolOptions } from '../../library/options/protocol.ts'
 import { openMeasured } from '../../library/subject.ts'
-import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { readOptions } from '../../machine/option.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { subjectOrDefault } from '../../subjects/default-subject.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
+import { exitAfter } from '../command-line/exit-codes.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, inputOf, valuesOf } from '../flags/option-flags.ts'
 
@@ -55,10 +55,10 @@ export default class ClusterCommand extends BaseCommand {
     const { runClusterPrompt } = await import('../interactive/cluster-prompt.ts')
     try {
       const failures = await runClusterPrompt({ ...values, nodes, program, protocol, signal })
-      if (failures > 0 && process.stdin.isTTY !== true) process.exitCode = 1
+      exitAfter(failures > 0 && process.stdin.isTTY !== true && 'not-done')
     } catch (error) {
       if (!signal.aborted) throw error
     }
-    if (signal.aborted) process.exitCode = INTERRUPTED_EXIT_CODE
+    if (signal.aborted) exitAfter('stopped')
   }
 }

@@ -96,7 +96,7 @@ export default class Compare extends LibraryCommand {
       (options, session) => performCompare(args, options, session, failOn && 'fail-on'),
       failOn,
     )
-    if ('decision' in result && process.exitCode === 0) {
+    if ('verdict' in result && process.exitCode === 0) {
       const note = gateNote(result, failOn ?? [], input['resume'] !== undefined)
       if (note !== undefined) this.logToStderr(note)
     }

@@ -7,6 +7,7 @@ import type { DoctorFinding } from '../../machine/doctor/finding.ts'
 import { refuse, toggle } from '../../machine/option.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
+import { exitAfter } from '../command-line/exit-codes.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
@@ -66,7 +67,7 @@ export default class Doctor extends BaseCommand {
       const hosts = await examineHosts(choice, interruption.signal)
       this.print(hostsReport(hosts, layout))
       const ok = [...hosts.values()].every(canRun)
-      if (!ok) process.exitCode = 1
+      exitAfter(!ok && 'not-done')
       return { ok, hosts: Object.fromEntries(hosts) }
     }
     const note = (text: string): void => this.logToStderr(text)
@@ -82,7 +83,7 @@ export default class Doctor extends BaseCommand {
     this.print(doctorReport(findings, layout))
     if (subject === undefined) this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
     const ok = canRun(findings)
-    if (!ok) process.exitCode = 1
+    exitAfter(!ok && 'not-done')
     return { ok, findings }
   }
 }

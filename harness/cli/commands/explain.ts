@@ -1,7 +1,10 @@
 /** `swimbench explain`: why were members suspected or declared dead? */
+
 import { basename, join } from 'node:path'
 import { Args } from '@oclif/core'
+import { diagnosisQuestion } from '../../../analysis/diagnosis/question.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
+import { decide } from '../../../analysis/judgement/verdicts/decide.ts'
 import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
 import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
 import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-inputs.ts'
@@ -13,6 +16,7 @@ import { writeDuration } from '../../machine/duration.ts'
 import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import { choice, text } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
+import { exitWith } from '../command-line/exit-codes.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 /** A suggested command abbreviates its list of inputs if there are more than this. */
@@ -107,8 +111,7 @@ export default class Explain extends ReportCommand {
       atS: at === undefined ? undefined : parseAt(at, diagnosis),
       again,
     })
-    if (failOn !== undefined && diagnosis.status === 'problems') process.exitCode = MISSED_EXIT_CODE
-    else if (failOn === diagnosis.status) process.exitCode = INCONCLUSIVE_EXIT_CODE
+    exitWith(decide(diagnosisQuestion(diagnosis)), failOn === undefined ? [] : [failOn])
     const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
     return explainResult(diagnosis, faults)
   }

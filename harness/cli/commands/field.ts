@@ -1,8 +1,9 @@
 /** `swimbench field`: a fixed benchmark of many implementations. */
+
 import { Args } from '@oclif/core'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
 import { fieldOptions, performField } from '../../library/field.ts'
-import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
+import { exitAfter } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
@@ -52,8 +53,7 @@ export default class Field extends LibraryCommand {
     const { hasValues } = await import('../../../analysis/metrics/field/standings.ts')
     const { fieldSummary } = await import('../../../analysis/reports/field-document.ts')
     await this.show(flags['full'] ? document : fieldSummary(result), files)
-    if (isInterrupted) process.exitCode = INTERRUPTED_EXIT_CODE
-    else if (!result.runs.some(hasValues)) process.exitCode = 1
+    exitAfter(isInterrupted && 'stopped', !result.runs.some(hasValues) && 'not-done')
     return result
   }
 }

@@ -96,14 +96,15 @@ export default class History extends ReportCommand {
     const { readHistory, readSampleHistory } = await import(
       '../../measurements/history/read-history.ts'
     )
-    const { historyDocument } = await import(
+    const { decideHistory, historyDocument } = await import(
       '../../../analysis/reports/history/history-document.ts'
     )
-    const { history, problems } =
+    const { history: read, problems } =
       args.samples === undefined
         ? await readHistory(options)
         : await readSampleHistory(args.samples, options)
     for (const problem of problems) this.warn(problem)
+    const history = { ...read, decision: decideHistory(read) }
     const document = historyDocument(history)
     await this.show(document)
     if (flags.html !== undefined) {

@@ -1,7 +1,8 @@
 /** `swimbench overhead`: measures how much spans and tracers slow a cluster down. */
+
 import type { Overhead as OverheadResult } from '../../../analysis/reports/overhead-document.ts'
 import { overheadOptions, performOverhead } from '../../library/overhead.ts'
-import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
+import { exitAfter } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
@@ -34,7 +35,7 @@ export default class Overhead extends LibraryCommand {
     const result = await this.measure(input, performOverhead)
     const { overheadDocument } = await import('../../../analysis/reports/overhead-document.ts')
     await this.show(overheadDocument(result))
-    if (result.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
+    exitAfter(result.outcome === 'interrupted' && 'stopped')
     return result
   }
 }

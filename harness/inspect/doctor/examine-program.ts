@@ -6,9 +6,9 @@
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import {
-  breakdownOf,
   droppedIn,
   failuresOfConduct,
+  whyVoid,
 } from '../../../analysis/judgement/failures/conduct.ts'
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
@@ -176,7 +176,7 @@ function conductFindings(conduct: Conduct): DoctorFinding[] {
   if (dropped !== undefined)
     findings.push(finding('conduct', 'warn', dropped.message, dropped.advice ?? undefined))
   // Without a network, for example, a killed member is declared dead like all the others.
-  const breakdown = breakdownOf(conduct)
+  const breakdown = whyVoid(conduct)
   if (breakdown === undefined) return findings
   const remedy = 'The other findings may be wrong. Run doctor again.'
   return [...findings, requiredCheck('cluster', false, breakdown, remedy)]

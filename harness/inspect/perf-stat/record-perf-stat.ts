@@ -66,7 +66,9 @@ export async function recordPerfStat(
       tool: { name: 'perf', version, options: ['stat'] },
       files: capture.files(),
       warnings: [
-        ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
+        ...problems.map(
+          (message): Warning => ({ code: 'capture-incomplete', message, advice: null }),
+        ),
         ...warnings,
         ...(cycles === 0 && !facts.updates ? [NO_CYCLES_WARNING] : []),
         ...(probeCycles.source === 'estimated' ? [ESTIMATED_CYCLES_WARNING] : []),

@@ -2,8 +2,10 @@
  * Analyzes the files that a tracer wrote, and writes a report page. If they belong to a run, the RTTs in the trace are
  * compared with those that the run's agents reported.
  */
+
 import { basename, join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { interrupted } from '../../machine/errors.ts'
@@ -59,7 +61,7 @@ export async function analyzeCapture(
   return findings
 }
 
-function noRttsWarning(run: string) {
+function noRttsWarning(run: string): Warning {
   return {
     code: 'no-reported-rtts',
     message: `the traces of ${run} contain no RTTs with sequence numbers`,

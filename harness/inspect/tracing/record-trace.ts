@@ -82,7 +82,9 @@ export async function recordTrace(
       files: capture.files(),
       warnings: [
         ...warnings,
-        ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
+        ...problems.map(
+          (message): Warning => ({ code: 'capture-incomplete', message, advice: null }),
+        ),
         ...when(
           facts.outcome === 'target-ended',
           'target-ended',

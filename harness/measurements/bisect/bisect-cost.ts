@@ -138,7 +138,7 @@ async function chooseMetric(
   const obstacle =
     failures && (failures.blamed || !hasChanged)
       ? failuresText(failures)
-      : (reason ?? evidence.flaws?.find(({ kind }) => kind === 'less-work')?.message)
+      : (reason ?? evidence.findings?.find(({ code }) => code === 'less-work')?.message)
   if (obstacle !== undefined) return stoppedAt(sha, obstacle)
   // Without a change, the step shows the largest difference that is within the margin, or undecided.
   const cell = leadingCell(cost, verdict)

@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { blamedSide, failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../../analysis/judgement/failures/run-failures.ts'
-import { flawOf } from '../../../analysis/judgement/flaws/assess-run.ts'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
@@ -25,7 +25,6 @@ import { CommitGraph, GOOD } from '../../../analysis/searches/bisection/graph.ts
 import { differences, refuseChanges } from '../../experiment/storage.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { requireWritableFolder } from '../../machine/files/writable.ts'
-import { writeStored } from '../../records/store/json-files.ts'
 import {
   BISECTION_FILE,
   findMeasurement,
@@ -63,6 +62,7 @@ import {
   type Measurer,
   type OpenedRange,
   revisionOf,
+  storeBisection,
 } from './search-commits.ts'
 
 export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
@@ -134,7 +134,7 @@ async function explainCulprit(
       ...explanation.warnings,
     ],
   })
-  await writeStored(folder, BISECTION_FILE, bisection)
+  await storeBisection(folder, bisection)
   const report = await bisectionReport(bisection, folder)
   await writeResultPage(join(folder, 'report.html'), () => report)
 }
@@ -168,7 +168,7 @@ async function conditionsIn(
 
 function unfinishedWarnings(blocks: readonly MeasuredBlock[], metric: string): Warning[] {
   const runs = Object.values(comparedRuns(blocks)).flat()
-  const flaws = runs.flatMap((record) => flawOf(record, 'cost-unfinished') ?? [])
+  const flaws = runs.flatMap((record) => findingOf(record, 'cost-unfinished') ?? [])
   return when(
     flaws.length > 0 && includesBacklog(metric),
     COST_UNFINISHED,

@@ -15,8 +15,8 @@ import {
   countFailures,
   describeFailures,
 } from '../../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf, type SideRuns } from '../../../analysis/judgement/flaws/assess-sides.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { outcomesOf, type SideRuns } from '../../../analysis/judgement/findings/assess-sides.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
 import type { RunFailure } from '../../../analysis/records/failures.ts'

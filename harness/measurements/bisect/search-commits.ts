@@ -10,6 +10,7 @@ import type {
 } from '../../../analysis/records/bisection.ts'
 import { parseBisection } from '../../../analysis/records/bisection.ts'
 import { stepTextIn } from '../../../analysis/reports/bisection-document.ts'
+import { decideBisection } from '../../../analysis/reports/bisection-verdict.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import { conclude, locationOf } from '../../../analysis/searches/bisection/conclude.ts'
 import { type Look, planLooks } from '../../../analysis/searches/bisection/decide.ts'
@@ -76,7 +77,7 @@ export async function driveBisection<M extends Measurer>(
   const { bisection, pinned } = measurer
   const folder = resumed ?? join(resultsDir, bisection.id)
   await pinConditions(folder, pinned, request)
-  await writeStored(folder, BISECTION_FILE, bisection)
+  await storeBisection(folder, bisection)
   const measure = async (build: Build): Promise<StepResult> => {
     const lookAt = await measurer.prepare(build, join(folder, build.revision.checkout.slice(0, 12)))
     for (const look of planLooks(bisection.commits.length, bisection.looks)) {
@@ -88,6 +89,12 @@ export async function driveBisection<M extends Measurer>(
   }
   await searchCommits(bisection, folder, { ...measurer, trees: opened.trees, measure }, request)
   return { ...measurer, folder }
+}
+
+/** Decides the bisection as it stands, and stores it. */
+export async function storeBisection(folder: string, bisection: Bisection): Promise<void> {
+  Object.assign(bisection, { decision: decideBisection(bisection) })
+  await writeStored(folder, BISECTION_FILE, bisection)
 }
 
 export async function readBisection(folder: string): Promise<Bisection> {
@@ -160,7 +167,7 @@ export async function searchCommits(
       'verdict' in step ? conclude(bisection) : step,
       await judge.conditions?.(folder),
     )
-    await writeStored(folder, BISECTION_FILE, bisection)
+    await storeBisection(folder, bisection)
     if (!('verdict' in step)) break
     observer.note(stepLine(step, bisection))
   }

@@ -11,10 +11,10 @@ import {
   defaultPrimary,
   outcomesOf,
   type SideRuns,
-} from '../../../analysis/judgement/flaws/assess-sides.ts'
-import { countInvalid } from '../../../analysis/judgement/flaws/invalid-runs.ts'
-import { runValues } from '../../../analysis/judgement/flaws/run-values.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+} from '../../../analysis/judgement/findings/assess-sides.ts'
+import { countInvalid } from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { runValues } from '../../../analysis/judgement/findings/run-values.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { requiredMetrics, STAGES } from '../../../analysis/judgement/sections/checks.ts'
 import { errorShareOf } from '../../../analysis/judgement/sections/judge-sections.ts'
 import type { RunValues } from '../../../analysis/records/comparison.ts'

@@ -1,7 +1,8 @@
 /** Measures the blocks of a comparison or of one step of a bisection, and saves each as it finishes. */
 
 import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { type Context, type Plan, runPlan, usualProblem } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
@@ -152,7 +153,7 @@ class BlockRunner {
     const blockMs = elapsedMs / Math.max(1, blocks.length - this.#storedCount)
     const isSubjects = ({ record }: Results[number]): boolean =>
       !!record && !!useOfRun(record, commandOf(set)).failure
-    const error = lost.find((one) => one.problem?.kind === 'failed' && !isSubjects(one))
+    const error = lost.find((one) => isFailedRun(one.problem) && !isSubjects(one))
     if (error !== undefined && this.#lostInARow >= 2) throw repeatedFailureError(error, id)
     if (isSettled?.(measured)) return this.#stop.abort()
     if (isSettled && lost.every(isSubjects)) return
@@ -190,9 +191,7 @@ async function saveBlock({ set, folder }: Pairing, results: Results): Promise<Me
   )
   const storedEntry = set.blocks.find((one) => one.block === block)
   const failures = results.flatMap(({ trial, rejected }) =>
-    rejected.flatMap(({ kind, message }) =>
-      kind === 'failed' ? `${trial.label}: ${message}` : [],
-    ),
+    rejected.filter(isFailedRun).map(({ message }) => `${trial.label}: ${message}`),
   )
   const isShort = [base, candidate].some((record) => record?.cpuDelay?.isShort)
   const problems = [...(storedEntry?.problems ?? []), ...failures]

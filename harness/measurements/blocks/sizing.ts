@@ -4,7 +4,7 @@
  */
 
 import { availableParallelism } from 'node:os'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Context } from '../../experiment/engine.ts'

@@ -5,7 +5,7 @@ import {
   type FailureCounts,
   isSuspected,
 } from '../../../analysis/judgement/failures/failed-runs.ts'
-import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/judgement/flaws/assess-sides.ts'
+import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/judgement/findings/assess-sides.ts'
 import type { StageName } from '../../../analysis/judgement/sections/checks.ts'
 import { isStageDecided } from '../../../analysis/judgement/sections/judge-sections.ts'
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'

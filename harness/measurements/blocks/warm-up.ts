@@ -2,7 +2,8 @@
 
 import { join } from 'node:path'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
-import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Context, runPlan, usualProblem } from '../../experiment/engine.ts'
 import { clusterExecutor } from '../../experiment/executors.ts'
@@ -64,7 +65,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
         }
         const problem = usualProblem(attempt, 'compare')
         // A busy machine is not a failure of the build. The measured blocks handle that case themselves.
-        if (problem?.kind !== 'failed') return
+        if (problem === undefined || !isFailedRun(problem)) return
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
         const Failure = arm === 'base' ? UserError : UnmeasurableError
         throw new Failure(message, { suggestion: attempt.error?.suggestion })

@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import { withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
   defaultPrimary,
-  flawsOfSides,
-  flawsOfTrials,
-  flawWarnings,
-} from '../../../analysis/judgement/flaws/assess-sides.ts'
-import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+  findingsOfSides,
+  findingsOfTrials,
+  findingsWithAdvice,
+} from '../../../analysis/judgement/findings/assess-sides.ts'
+import { invalidRunWarnings } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import {
   costSectionEvidence,
-  costSectionFlaws,
+  costSectionFindings,
   withCostSection,
 } from '../../../analysis/judgement/sections/cost-section.ts'
 import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
@@ -39,7 +39,7 @@ import { refuseInvalidPrimary } from '../blocks/refuse-metrics.ts'
 import { designOptions } from '../blocks/stopping.ts'
 import { capturedChanges } from './captured-changes.ts'
 import {
-  noiseFlaws,
+  noiseFindings,
   noiseOf,
   readNoiseFloor,
   refuseBelowNoise,
@@ -101,20 +101,20 @@ export async function judgeSides(
   } as const
   const evidence = all
     ? evidenceOf(all.stages)
-    : { failures: sides.failures, flaws: flawsOfSides(records, question) }
-  const flaws = [
-    ...(sides.flaws ?? []),
-    ...(evidence.flaws ?? []),
-    ...noiseFlaws(timingComparison),
-    ...costSectionFlaws(all?.cost),
-    ...flawsOfTrials(explanation?.trials),
+    : { failures: sides.failures, findings: findingsOfSides(records, question) }
+  const findings = [
+    ...(sides.findings ?? []),
+    ...(evidence.findings ?? []),
+    ...noiseFindings(timingComparison),
+    ...costSectionFindings(all?.cost),
+    ...findingsOfTrials(explanation?.trials),
   ]
   const failures = withTrialFailures(evidence.failures, explanation?.trials)
   const required = [
     ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
     ...costSectionEvidence(all?.cost, options.margin),
   ]
-  const judged = settle(timingComparison, { required, failures, flaws, shortfall })
+  const judged = settle(timingComparison, { required, failures, findings, shortfall })
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||
     judged.failures?.blamed === 'candidate'
@@ -138,7 +138,7 @@ export async function judgeSides(
     warnings: [
       ...invalidRunWarnings(invalidRuns),
       ...warnings,
-      ...flawWarnings(flaws),
+      ...findingsWithAdvice(findings),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),

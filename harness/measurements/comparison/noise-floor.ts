@@ -17,8 +17,8 @@ import { reachesMargin } from '../../../analysis/metrics/comparison/leaning.ts'
 import type {
   Circumstances,
   Comparison,
-  ComparisonFlaw,
   Side,
+  SideFinding,
 } from '../../../analysis/records/comparison.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import { parseStored } from '../../../analysis/records/parse-stored.ts'
@@ -88,7 +88,7 @@ export function refuseBelowNoise(margin: number, floor = 0): void {
  * Sometimes only the finished runs show that a floor above the margin applies. The verdict then stands, and has a caveat
  * unless a metric that decided it changed by more than the floor.
  */
-export function noiseFlaws({ verdict, metrics, options }: Comparison): ComparisonFlaw[] {
+export function noiseFindings({ verdict, metrics, options }: Comparison): SideFinding[] {
   const { margin, noiseFloor: floor = 0 } = options
   const message = marginProblem(margin, floor)
   const isClear = metrics.some(
@@ -97,7 +97,7 @@ export function noiseFlaws({ verdict, metrics, options }: Comparison): Compariso
   )
   const hasChanged = verdict === 'regression' || verdict === 'improvement'
   if (message === undefined || (hasChanged && isClear)) return []
-  return [{ kind: 'below-noise-floor', message, advice: marginAdvice(floor) }]
+  return [{ code: 'below-noise-floor', message, advice: marginAdvice(floor) }]
 }
 
 function marginAdvice(floor: number): string {

@@ -8,13 +8,16 @@ import {
   describeFailure,
 } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
-  flawsOfPrograms,
+  findingsOfPrograms,
   outcomesOf,
   type SideRuns,
-} from '../../../analysis/judgement/flaws/assess-sides.ts'
-import { countInvalid, invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
-import { runValues } from '../../../analysis/judgement/flaws/run-values.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+} from '../../../analysis/judgement/findings/assess-sides.ts'
+import {
+  countInvalid,
+  invalidRunWarnings,
+} from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { runValues } from '../../../analysis/judgement/findings/run-values.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import type { Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
 import {
@@ -29,7 +32,7 @@ import { usualMetricsOf } from '../../../analysis/metrics/comparison/metrics.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { acksEarly } from '../../../analysis/metrics/latency/early-ack.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
-import type { CompareOptions, ComparisonFlaw, Side } from '../../../analysis/records/comparison.ts'
+import type { CompareOptions, Side, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
@@ -64,8 +67,8 @@ export type ComparedSides = {
   readonly facts: readonly string[]
   readonly warnings: readonly Warning[]
   readonly invalidRuns?: InvalidRuns
-  /** Flaws of the sides' programs. */
-  readonly flaws?: readonly ComparisonFlaw[]
+  /** Findings about the sides' programs. */
+  readonly findings?: readonly SideFinding[]
   /** Absent for plain samples. */
   readonly failures?: FailureCounts
   /** Explains why there are too few valid runs or no primary metrics, if that is the case. */
@@ -180,10 +183,15 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
     warnings: [
       ...assumedRunWarnings([base, candidate]),
       ...[base, candidate].flatMap(({ samples }) =>
-        samples.problems.map((message) => ({ code: 'unreadable-sample', message, advice: null })),
+        samples.problems.map(
+          (message): Warning => ({ code: 'unreadable-sample', message, advice: null }),
+        ),
       ),
     ],
-    flaws: [...failedSampleFlaws({ base, candidate }), ...unreadSampleFlaws({ base, candidate })],
+    findings: [
+      ...failedSampleFindings({ base, candidate }),
+      ...unreadSampleFindings({ base, candidate }),
+    ],
     metrics: [...metrics.values()],
     isSelf: false,
   }
@@ -201,9 +209,9 @@ function refuseOtherUnits(base: SampleSide, candidate: SampleSide): void {
 }
 
 /** The runs that a failing candidate has left over cannot show that it is as good as its base. */
-function failedSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): ComparisonFlaw[] {
+function failedSampleFindings(sides: Readonly<Record<SideName, SampleSide>>): SideFinding[] {
   return SIDES.filter((side) => sides[side].samples.failedRuns > 0).map((side) => ({
-    kind: 'failed-runs',
+    code: 'failed-runs',
     message: `${plural(sides[side].samples.failedRuns, 'run')} of the ${side} failed`,
     advice: 'Fix the command, and measure it again.',
     ...(side === 'candidate' && { isUnmeasured: true }),
@@ -211,9 +219,9 @@ function failedSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): Compa
 }
 
 /** What could not be read is often what was slowest, such as a line that says `timeout`. */
-function unreadSampleFlaws(sides: Readonly<Record<SideName, SampleSide>>): ComparisonFlaw[] {
+function unreadSampleFindings(sides: Readonly<Record<SideName, SampleSide>>): SideFinding[] {
   return SIDES.filter((side) => sides[side].samples.unreadable > 0).map((side) => ({
-    kind: 'unreadable-sample',
+    code: 'unreadable-sample',
     message: `the ${side}'s samples have ${plural(sides[side].samples.unreadable, 'problem')}`,
     advice: 'Correct these entries. A line that starts with # is a comment.',
     ...(side === 'candidate' && { isUnmeasured: true }),
@@ -263,7 +271,9 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       id,
     ],
     warnings: [...failedRunWarnings(measured), ...shortageWarnings(measured), ...stopped],
-    flaws: isSelf ? [] : flawsOfPrograms(measured.executed?.base, measured.executed?.candidate),
+    findings: isSelf
+      ? []
+      : findingsOfPrograms(measured.executed?.base, measured.executed?.candidate),
     invalidRuns: measured.invalidRuns,
     failures: measured.failures,
     shortfall:
@@ -285,11 +295,13 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warnin
     failure && isConflict ? describeFailure(failure, `the ${side}`) : [],
   )
   return [
-    ...[...bySide.values()].map(([first, ...others]) => ({
-      code: 'run-failed',
-      message: `${first}${others.length === 0 ? '' : ` (and ${plural(others.length, 'more failed run')})`}`,
-      advice,
-    })),
+    ...[...bySide.values()].map(
+      ([first, ...others]): Warning => ({
+        code: 'run-failed',
+        message: `${first}${others.length === 0 ? '' : ` (and ${plural(others.length, 'more failed run')})`}`,
+        advice,
+      }),
+    ),
     ...when(
       conflicts.length > 0,
       'duet-failed',

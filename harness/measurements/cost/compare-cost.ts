@@ -3,14 +3,18 @@
 import { randomUUID } from 'node:crypto'
 import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { unreachedFlaws } from '../../../analysis/judgement/cost/describe-coverage.ts'
+import { unreachedFindings } from '../../../analysis/judgement/cost/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { inapplicableOf } from '../../../analysis/judgement/cost/required-evidence.ts'
-import { flawsOfPrograms, flawWarnings } from '../../../analysis/judgement/flaws/assess-sides.ts'
+import {
+  findingsOfPrograms,
+  findingsWithAdvice,
+} from '../../../analysis/judgement/findings/assess-sides.ts'
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import {
   decisionOf,
@@ -123,7 +127,7 @@ async function keepResult(
     const spare = join(temporaryDirectory(), `swimbench-${randomUUID()}`, basename(folder))
     const message = `${error.message}; the results were saved in ${spare} instead`
     const { comparison } = findings
-    const warning = { code: 'not-saved', message, advice: error.suggestion ?? null }
+    const warning: Warning = { code: 'not-saved', message, advice: error.suggestion ?? null }
     const warnings = [warning, ...comparison.warnings]
     const warned = { ...findings, comparison: { ...comparison, warnings } }
     try {
@@ -152,9 +156,11 @@ function findingsOf(
   const { builds } = setup
   const { cost, verdict, evidence } = judgeCost(measurement, { margin })
   const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
-  const ofPrograms = isSelf ? [] : flawsOfPrograms(builds.base.executed, builds.candidate.executed)
-  const unreached = verdict === 'regression' ? [] : unreachedFlaws(cost)
-  const flaws = [...ofPrograms, ...(evidence.flaws ?? []), ...unreached]
+  const ofPrograms = isSelf
+    ? []
+    : findingsOfPrograms(builds.base.executed, builds.candidate.executed)
+  const unreached = verdict === 'regression' ? [] : unreachedFindings(cost)
+  const findings = [...ofPrograms, ...(evidence.findings ?? []), ...unreached]
   const commits = [base, candidate].flatMap(({ commit }) =>
     commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
   )
@@ -168,9 +174,9 @@ function findingsOf(
     cost,
     ...(commits.length === 2 && { commits, bisectFlags }),
     metrics: [],
-    warnings: [...flawWarnings(flaws), ...warnings],
+    warnings: [...findingsWithAdvice(findings), ...warnings],
   }
-  const settled = settle(values, { ...evidence, flaws })
+  const settled = settle(values, { ...evidence, findings })
   const aboutOf = (side: SideName) => ({
     label: measurement[side].label,
     about: builds[side].revision.subject,

@@ -49,7 +49,6 @@ import {
 } from './cost-trials.ts'
 import { hasMemoryProfiles, type Profiled } from './profile-phase.ts'
 
-const NOT_PROFILED = 'cost-not-profiled'
 const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2, repeats: 6 }
 /** The profile that explains a measure where Valgrind's counts do not. */
 const VIEWS: Partial<Record<CostMeasure, Profiled['view']>> = {
@@ -162,7 +161,7 @@ export async function explainCost(
   const shortened = continuing({ ...opened, features, phases: phasesUpTo(phase) }, file.measurement)
   const view = viewOf(leading, shortened, file)
   opened.observer.note(`Measuring a smaller cluster${view ? ', and profiling each side' : ''}.`)
-  const warnings = file.measurement.warnings.filter(({ code }) => code !== NOT_PROFILED)
+  const warnings = file.measurement.warnings.filter(({ code }) => code !== 'cost-not-profiled')
   // An improvement must hold in every phase of the smaller cluster.
   const smaller =
     judgement.verdict === 'improvement'
@@ -177,7 +176,7 @@ export async function explainCost(
         if (opened.signal.aborted) return undefined
         if (!(error instanceof UserError)) throw error
         const message = `there is no flame graph: ${error.message}`
-        warnings.push({ code: NOT_PROFILED, message, advice: error.suggestion ?? null })
+        warnings.push({ code: 'cost-not-profiled', message, advice: error.suggestion ?? null })
         return undefined
       },
     )

@@ -55,7 +55,7 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
     functions: functionsBehind(judgement, file, setup),
     changed: isUncovered ? undefined : changed,
     warnings: [
-      ...(isTimed ? [{ code: 'cost-uncounted', message, advice: known?.advice ?? null }] : []),
+      ...when(isTimed, 'cost-uncounted', message, known?.advice ?? null),
       ...runWarnings(file, setup),
     ],
   })
@@ -136,7 +136,7 @@ function runWarnings({ measurement }: CostFile, { isSerial }: CostSetup): Warnin
     const runs = judgedRuns(measurement).filter((run) => run.side === side)
     const causes = runs.flatMap(({ spoiledBy }) => spoiledBy ?? [])
     const message = `${causes.length} of the ${side}'s ${runs.length} runs could not be used: ${causes[0]}`
-    return causes.length === 0 ? [] : [{ code: 'cost-runs-spoiled', message, advice: null }]
+    return when(causes.length > 0, 'cost-runs-spoiled', message, null)
   })
   const mayConflict = !isSerial && base.exited > 0 && candidate.exited > 0
   const conflict = 'members of both sides exited while several clusters ran at once'
@@ -144,9 +144,7 @@ function runWarnings({ measurement }: CostFile, { isSerial }: CostSetup): Warnin
   const abandoned = `the phases could not be run with optional features: ${abandonedBecause}`
   return [
     ...spoiled,
-    ...(abandonedBecause
-      ? [{ code: 'cost-features-failed', message: abandoned, advice: null }]
-      : []),
+    ...when(!!abandonedBecause, 'cost-features-failed', abandoned, null),
     ...when(mayConflict, 'duet-failed', conflict, SERIAL_ADVICE),
   ]
 }

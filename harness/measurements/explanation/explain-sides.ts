@@ -5,18 +5,13 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import {
-  breakdownOf,
-  droppedIn,
-  runFailureOf,
-} from '../../../analysis/judgement/failures/conduct.ts'
+import { droppedIn, runFailureOf, whyVoid } from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
   type Explanation,
   type MemberTrial,
   parseExplanation,
-  TRIAL_EXITED,
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -54,7 +49,6 @@ import {
 import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
-const NOT_EXPLAINED = 'not-explained'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** A change counts only if it repeats in independent clusters. */
@@ -94,7 +88,7 @@ export async function explainSides(
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
-  if (stored?.warnings.every(({ code }) => code !== NOT_EXPLAINED)) return stored
+  if (stored?.warnings.every(({ code }) => code !== 'not-explained')) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   observer.note(
@@ -120,7 +114,7 @@ export async function explainSides(
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
     return explanation
   } catch (error) {
-    const warning = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
+    const warning: Warning = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
     return { ...explanation, warnings: [...explanation.warnings, warning] }
   }
 }
@@ -144,7 +138,7 @@ function unexplained(reason: string, advice: string | null): Explanation {
 }
 
 function notComparedWarning(what: string, reason: string, advice: string | null): Warning {
-  return { code: NOT_EXPLAINED, message: `${what} were not compared: ${reason}`, advice }
+  return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
 }
 
 /** One side in one round. */
@@ -330,11 +324,11 @@ async function finishCluster(
   const hasExit = exits.some(({ isOnStop }) => !isOnStop)
   const problem = hasExit
     ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')
-    : (cluster.problem?.message ?? breakdownOf(conduct))
+    : (cluster.problem?.message ?? whyVoid(conduct))
   const reason = problem ?? (failure && describeFailure(failure, 'it'))
   if (reason === undefined || signal.aborted) return []
   warnings.push({
-    code: hasExit ? TRIAL_EXITED : 'trial-failed',
+    code: hasExit ? 'trial-exited' : 'trial-failed',
     message: `an untimed trial of the ${side} failed${problem ? ' and was left out' : ''}: ${reason}`,
     advice: `The members' output is in ${join(outputFolder(sides, name), OUTPUT_FILE)}`,
   })

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldOverview } from '../../../analysis/charts/field-panels.ts'
-import { countInvalid } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+import { countInvalid } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { variantTitle } from '../../../analysis/metrics/field/conditions.ts'
 import { RUNS_MIN } from '../../../analysis/metrics/field/estimate.ts'
 import { hasValues, VARIANTS, variantsOf } from '../../../analysis/metrics/field/standings.ts'
@@ -127,7 +127,7 @@ export async function measureField(options: FieldOptions): Promise<Field> {
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
       // If all attempts were rejected, one of them may still have given values.
       const isKept = problem !== undefined && hasValues(run)
-      const keptIndex = isKept ? rejected.findIndex(({ kind }) => kind === 'cpuShortage') : -1
+      const keptIndex = isKept ? rejected.findIndex(({ code }) => code === 'short-of-cpu') : -1
       const discarded = rejected.filter((_, index) => index !== keptIndex)
       field.invalidRuns = countInvalid(discarded, field.invalidRuns)
       const position = { finished: field.runs.length, planned: field.plannedRuns }

@@ -1,17 +1,14 @@
 /** The values from one attempt at a field run, and whether the run should be repeated. */
 
-import { flawOf } from '../../../analysis/judgement/flaws/assess-run.ts'
-import {
-  countedFailures,
-  type RunProblem,
-  useOfRun,
-} from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
+import { countedFailures, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { firstRemoval } from '../../../analysis/metrics/detection/member-lists.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'
 import type { FailureKind } from '../../../analysis/records/failures.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Timeline } from '../../../analysis/records/timeline.ts'
 import type { Attempt } from '../../experiment/trial.ts'
@@ -50,7 +47,7 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
       ...(problem && { problem }),
     }
   }
-  const problem = flawOf(record, 'unfinished')?.detail ?? `run outcome: ${outcome}`
+  const problem = findingOf(record, 'unfinished')?.message ?? `run outcome: ${outcome}`
   return { values, problem: publishable(problem) }
 }
 
@@ -62,11 +59,15 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
 export function reasonToRepeat(
   outcome: Outcome,
   record: RunRecord | undefined,
-): RunProblem | undefined {
+): Finding | undefined {
   const { problem: message = 'no values' } = outcome
   const mayImprove = record?.cpuDelay?.isShort && !record.cpuDelay.isOwnLoad
   if (hasValues(outcome) && !mayImprove) return undefined
-  return { kind: (record && useOfRun(record, 'field').problem?.kind) ?? 'failed', message }
+  return {
+    code: (record && useOfRun(record, 'field').problem?.code) ?? 'unfinished',
+    message,
+    advice: null,
+  }
 }
 
 /** Returns the later outcome, unless it had a problem and gave fewer values than the earlier attempt. */

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import {
   buildHistory,
   historyRun,

@@ -4,14 +4,18 @@ import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
-import { invalidRunWarnings } from '../../../analysis/judgement/flaws/invalid-runs.ts'
+import {
+  invalidRunWarnings,
+  isFailedRun,
+} from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { healthyDeaths } from '../../../analysis/metrics/detection/healthy-members.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import type { Decision } from '../../../analysis/records/decision.ts'
 import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
 import { costClauses } from '../../../analysis/reports/run/cost-numbers.ts'
-import { surveyDocument } from '../../../analysis/reports/sweep-document.ts'
+import { decidedSurvey } from '../../../analysis/reports/sweep-document.ts'
 import {
   type AdviceMetrics,
   libraryAdvice,
@@ -222,6 +226,8 @@ export async function runSweep(
   request: SweepRequest & { readonly executor: Executor },
   view: (result: TrialResult<SweepTrial>, position: Position) => StepView | undefined,
 ): Promise<string[]> {
+  // Further runs outdate the decision.
+  if (plan.decision) await writeSurveyPlan({ folder, plan: { ...plan, decision: undefined } })
   const maxRounds = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
   const order = shuffledRounds([...plan.points.entries()], maxRounds, plan.seed)
   const trials = order.flatMap(
@@ -238,7 +244,7 @@ export async function runSweep(
   const problems: string[] = []
   const finished = (results: readonly TrialResult<SweepTrial>[], position: Position) => {
     const views = results.flatMap((result) => {
-      if (result.problem?.kind === 'failed') problems.push(result.problem.message)
+      if (result.problem && isFailedRun(result.problem)) problems.push(result.problem.message)
       return view(result, position) ?? []
     })
     // A step has one line, so the other runs of a round get notes.
@@ -334,14 +340,14 @@ function detectionText(record: RunRecord): string {
 }
 
 export type WrittenSurvey = WrittenReport & {
-  /** The number of runs that missed a threshold. */
-  readonly missed: number
+  readonly decision: Decision
   /** The value of `--json`. */
   readonly summary: SurveySummary
 }
 
 export type SurveySummary = {
   readonly id: string
+  readonly decision?: Decision
   readonly points: readonly (Pick<SurveyPoint, 'side' | 'settings'> & {
     /** Folders beside `survey.json`. */
     readonly runs: readonly string[]
@@ -375,7 +381,9 @@ export async function finishSweep(
   { survey, problems }: MeasuredSweep,
   reportOptions: Parameters<typeof writeSurvey>[2],
 ): Promise<WrittenSurvey & MeasuredSweep & { readonly result: SurveySummary }> {
-  const written = await writeSurvey(survey, problems, reportOptions)
+  const plan = { ...survey.plan, decision: undefined }
+  const written = await writeSurvey({ ...survey, plan }, problems, reportOptions)
+  await writeSurveyPlan({ ...survey, plan: { ...plan, decision: written.decision } })
   return { ...written, result: written.summary, survey, problems }
 }
 
@@ -397,14 +405,21 @@ export async function writeSurvey(
   const planned = reportOptions.isInterrupted === true ? plannedRuns(plan) : undefined
   const reasons = new Map(plan.points.map(({ side, unavailable }) => [side, unavailable]))
   const skipped = [...reasons].flatMap(([side, reason]) => (reason ? [{ side, reason }] : []))
-  const document = surveyDocument({ ...plan, points, planned, skipped, invalidRuns, problems })
+  const { document, decision } = decidedSurvey({
+    ...plan,
+    points,
+    planned,
+    skipped,
+    invalidRuns,
+    problems,
+  })
   const written = await writeReport(document, folder, reportOptions)
   await writeCharts(folder, allCharts(document.blocks), 'charts/')
   const files = [...written.files, { label: 'runs', path: folder }]
   const records = points.flatMap((point) => point.records)
-  const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
   const summary = {
     id: plan.id,
+    decision,
     points: measuredPoints(points).map(summarizePoint),
     ...(records.some(({ updates }) => updates) && { capacity: capacities(points) }),
     invalidRuns,
@@ -412,7 +427,7 @@ export async function writeSurvey(
     ...(skipped.length > 0 && { skipped }),
     ...(plan.wish && { advice: adviceIn(points, plan.wish, plan.search) }),
   }
-  return { ...written, files, missed, summary }
+  return { ...written, files, decision, summary }
 }
 
 function summarizePoint(point: MeasuredPoint): SurveySummary['points'][number] {

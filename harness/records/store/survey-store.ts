@@ -7,9 +7,10 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
-import { countInvalid } from '../../../analysis/judgement/flaws/invalid-runs.ts'
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { countInvalid, isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import { decision } from '../../../analysis/records/decision.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { STAGES } from '../../../analysis/searches/advising/library-search.ts'
 import type { SurveyPoint } from '../../../analysis/searches/survey.ts'
@@ -79,6 +80,8 @@ const surveyPlan = z.object({
       }),
     )
     .min(1),
+  /** Absent while runs are being made, and before version 0.9.0. */
+  decision: decision.optional(),
 })
 
 const holdsPlan = holding(SURVEY_FILE)
@@ -166,7 +169,7 @@ export async function surveyedPoints({ folder, plan }: StoredSurvey): Promise<Su
       attempts.flatMap(({ record }) => {
         const { problem, failure } = useOfRun(record, 'sweep')
         // A run that ended early for another reason proves nothing.
-        return failure ?? (problem?.kind === 'failed' ? [] : [null])
+        return failure ?? (isFailedRun(problem) ? [] : [null])
       }),
     )
     return {

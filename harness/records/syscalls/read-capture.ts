@@ -205,7 +205,7 @@ function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]):
 }
 
 function summaryWarnings(counted: readonly CountedCall[], parts: readonly ParsedFile[]): Warning[] {
-  const summary = {
+  const summary: Warning = {
     code: 'summary-only',
     message: 'a summary has no individual calls, so rates, peers and RTTs are unknown',
     advice: `For those, record each call: ${RECOMMENDED_STRACE}`,

@@ -2,7 +2,9 @@
  * Writes a run's raw data to `traces/<id>/`, within its disk budget: `events.jsonl` with the members' output, and
  * `spans.jsonl` and `metrics.jsonl` in the format of the OpenTelemetry Collector's file exporter.
  */
+
 import { join } from 'node:path'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { isBulk, OUTPUT_FILE, outputLine } from '../../cluster/processes/member-output.ts'
 import { Receiver } from '../../cluster/telemetry/receiver.ts'
 import { usesReceiver } from '../../cluster/telemetry/routing.ts'
@@ -21,7 +23,7 @@ export function capturesRecorder(run: Run, { hasReceipts }: { hasReceipts: boole
     findings() {
       const { message, suggestion: advice = null } = run.captures?.failure() ?? {}
       return [
-        ...(message === undefined ? [] : [{ code: 'captures-cut-off', message, advice }]),
+        ...when(message !== undefined, 'captures-cut-off', message ?? '', advice),
         ...refusedTelemetryWarnings(run.captures?.receiver?.unauthorizedRequests ?? 0),
       ]
     },

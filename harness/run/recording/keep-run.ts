@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { histogramOf } from '../../../analysis/metrics/latency/rtt-histogram.ts'
 import { recordWarnings } from '../../../analysis/metrics/record-warnings.ts'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { decideRun } from '../../../analysis/reports/run/run-verdict.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { temporaryDirectory } from '../../machine/files/user-cache.ts'
@@ -62,7 +64,7 @@ export async function keepRun(
   return record
 }
 
-/** The record with its findings and the results of its thresholds. */
+/** The record with its findings, the results of its thresholds and its decision. */
 async function completeRecord(run: Run): Promise<RunRecord> {
   const record = await buildRecord(run)
   // For a cluster that never formed, warnings about its metrics would only hide the cause.
@@ -72,6 +74,7 @@ async function completeRecord(run: Run): Promise<RunRecord> {
     warnings.push(...((await recorder.findings?.(record)) ?? []))
   record.warnings.push(...warnings, ...run.parts.missing)
   record.thresholds = checkThresholds(record, run.plan.options.thresholds ?? [])
+  record.decision = decideRun(record)
   return record
 }
 
@@ -99,7 +102,7 @@ async function saveElsewhere(
     () => folder,
     () => undefined,
   )
-  const warning = {
+  const warning: Finding = {
     code: 'not-saved',
     message: `${messageOf(error)}; ${copy === undefined ? 'no copy could be saved elsewhere' : `the results were saved in ${copy} instead`}`,
     advice: (error instanceof UserError && error.suggestion) || 'Choose another folder with --out.',
@@ -109,6 +112,7 @@ async function saveElsewhere(
     outcome: 'failed',
     warnings: [warning, ...record.warnings],
   }
+  failed.decision = decideRun(failed)
   // Once a copy exists, the journal's space is better used for the record.
   if (copy !== undefined) await removeLeftovers([join(traces, JOURNAL_FILE)])
   await writeRecord(results, failed).catch(() => {})

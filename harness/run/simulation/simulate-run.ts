@@ -1,7 +1,9 @@
 /** Performs one simulated run and saves its record, with tables and a report if they are wanted. */
+
 import { join } from 'node:path'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { decideRun } from '../../../analysis/reports/run/run-verdict.ts'
 import { startSimulation } from '../../cluster/simulation/start-simulation.ts'
 import { writeRecord } from '../../records/write-run.ts'
 import { MeasuredRun, type MembersObserver } from '../measured-run.ts'
@@ -47,6 +49,7 @@ export async function simulateRun(
   if (options.report !== false) return keepRun(run)
   const record: RunRecord = { ...(await buildRecord(run)), warnings: run.warnings }
   record.thresholds = checkThresholds(record, options.thresholds ?? [])
+  record.decision = decideRun(record)
   await writeRecord(run.plan.folders.results, record)
   return record
 }

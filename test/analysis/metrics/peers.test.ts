@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assessRun } from '../../../analysis/judgement/flaws/assess-run.ts'
+import { assessRun } from '../../../analysis/judgement/findings/assess-run.ts'
 import {
   circumstancesOf,
   contradictions,
 } from '../../../analysis/metrics/comparison/circumstances.ts'
 import { peerWarnings, withoutScriptedTimings } from '../../../analysis/metrics/peers.ts'
+import { declarationOf } from '../../../analysis/records/findings/finding.ts'
 import { FLAWLESS } from '../../support/flawed-runs.ts'
 
 function amongPeers(script = {}, more = {}) {
@@ -32,7 +33,8 @@ function amongPeers(script = {}, more = {}) {
   return { ...record, warnings: peerWarnings(record) }
 }
 
-const flawsOf = (record) => assessRun(record).map(({ kind, fault }) => `${fault}: ${kind}`)
+const flawsOf = (record) =>
+  assessRun(record).map(({ code }) => `${declarationOf(code).fault}: ${code}`)
 
 test('a run among peers has costs but no timings, and that is no flaw', () => {
   const record = amongPeers()

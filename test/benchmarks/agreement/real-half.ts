@@ -1,7 +1,7 @@
 /** Runs as many real clusters at once as the machine can handle, and keeps the runs that were not short of CPU. */
 import { randomInt } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
-import { type RunProblem, useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { type RunProblem, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { planRun } from '../../../harness/library/run.ts'

@@ -1,5 +1,5 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
-import { useOfRun } from '../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'
 import { readEnvironment } from '../../../harness/machine/environment.ts'

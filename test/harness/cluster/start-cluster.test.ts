@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { breakdownOf, failuresOfConduct } from '../../../analysis/judgement/failures/conduct.ts'
+import { failuresOfConduct, whyVoid } from '../../../analysis/judgement/failures/conduct.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { shortRun } from '../../support/short-run.ts'
@@ -20,7 +20,7 @@ async function judgedAfter(code: string) {
   const conduct = started.conduct()
   return {
     isBlamed: failuresOfConduct(conduct).some(({ kind }) => kind === 'exit'),
-    isBreakdown: breakdownOf(conduct) !== undefined,
+    isBreakdown: whyVoid(conduct) !== undefined,
   }
 }
 

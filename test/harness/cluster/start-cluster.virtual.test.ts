@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import {
-  breakdownOf,
   droppedIn,
   failuresOfConduct,
+  whyVoid,
 } from '../../../analysis/judgement/failures/conduct.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { NEVER } from '../../../harness/machine/wait.ts'
@@ -29,7 +29,7 @@ function findingsAfter(scene, spec, meanwhile = async (_cluster) => {}) {
     return [
       ...failuresOfConduct(conduct).map(({ kind }) => kind),
       ...(droppedIn(conduct) ? ['dropped'] : []),
-      ...(breakdownOf(conduct) ? ['breakdown'] : []),
+      ...(whyVoid(conduct) ? ['breakdown'] : []),
     ].join(' ')
   })
 }

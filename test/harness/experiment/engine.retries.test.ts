@@ -97,7 +97,10 @@ describe('a resumed group', () => {
     const attempts = { a1: {}, 'a1-2': {}, 'a1-3': FAILED, 'a1-4': NOT_CONVERGED, a10: {} }
     for (const [id, changes] of Object.entries(attempts)) await store(folder.path, id, changes)
     const { results, ids } = await run(folder.path, mockContext(), ['a1'])
-    assert.deepEqual([ids, results[0].rejected.map(({ kind }) => kind)], ['a1-2', ['notConverged']])
+    assert.deepEqual(
+      [ids, results[0].rejected.map(({ code }) => code)],
+      ['a1-2', ['not-converged']],
+    )
   })
 })
 
@@ -117,8 +120,8 @@ describe('an unusable attempt', () => {
   })
 
   for (const [changes, kind, advice] of [
-    [SHORT_OF_CPU, 'cpuShortage', /--jobs/],
-    [NOT_CONVERGED, 'failed', /^Check the command$/],
+    [SHORT_OF_CPU, 'short-of-cpu', /--jobs/],
+    [NOT_CONVERGED, 'unfinished', /^Check the command$/],
   ] as const) {
     test(`that threw and left a record has the problem ${kind}`, async () => {
       await using folder = await temporaryFolder()
@@ -127,7 +130,7 @@ describe('an unusable attempt', () => {
         throw new UserError('did not form', { suggestion: 'Check the command' })
       })
       const [result] = (await run(folder.path, context, ['a1'])).results
-      assert.equal(result.problem?.kind, kind)
+      assert.equal(result.problem?.code, kind)
       assert.match(adviceFor(result) ?? '', advice)
     })
   }

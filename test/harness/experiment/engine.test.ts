@@ -41,7 +41,7 @@ async function run(folder: string, context: ReturnType<typeof mockContext>, ...g
   return { results, attempts: context.measured().map(({ name }) => name) }
 }
 
-const kindsOf = ({ rejected }: TrialResult) => rejected.map(({ kind }) => kind)
+const kindsOf = ({ rejected }: TrialResult) => rejected.map(({ code }) => code)
 
 describe('the engine', () => {
   test('keeps the order of the plan, and reports each group once', async () => {
@@ -82,14 +82,14 @@ describe('the engine', () => {
     const { results, attempts } = await run(folder.path, context, 'a1', 'b1', 'c1')
     assert.deepEqual(attempts, ['a1', 'a1-2', 'a1-3', 'b1', 'b1-2', 'b1-3', 'c1', 'c1'])
     assert.deepEqual(
-      results.map(({ problem }) => problem?.kind),
-      [undefined, 'cpuShortage', 'failed'],
+      results.map(({ problem }) => problem?.code),
+      [undefined, 'short-of-cpu', 'unfinished'],
     )
     const again = await run(folder.path, mockContext(), 'a1', 'b1', 'c1')
     assert.deepEqual(again.attempts, ['b1-4', 'c1'])
     assert.deepEqual(again.results.map(kindsOf), [
-      ['cpuShortage', 'notConverged'],
-      ['cpuShortage', 'cpuShortage', 'cpuShortage'],
+      ['short-of-cpu', 'not-converged'],
+      ['short-of-cpu', 'short-of-cpu', 'short-of-cpu'],
       [],
     ])
   })

@@ -5,7 +5,7 @@ import { judgeCell, leadingCell } from '../../../../analysis/judgement/cost/cost
 import { culpritOf } from '../../../../analysis/judgement/cost/describe-change.ts'
 import {
   coverageClause,
-  unreachedFlaws,
+  unreachedFindings,
 } from '../../../../analysis/judgement/cost/describe-coverage.ts'
 import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
 import { costMetricId, costMetricNamed } from '../../../../analysis/metrics/cost/cost-metrics.ts'
@@ -163,7 +163,7 @@ test('a function has most of a change only above half, and none is named for a s
 test('only a commit of which no changed function ran has a flaw, and nothing is said if that is unknown', () => {
   const outcomes = [undefined, [], [false], [true, false]].map((ran) => {
     const cost = { changed: ran?.map((one) => ({ name: 'f', file: 'a.go', line: 1, ran: one })) }
-    return [unreachedFlaws(cost).length, coverageClause(cost)?.match(/\d+/g)]
+    return [unreachedFindings(cost).length, coverageClause(cost)?.match(/\d+/g)]
   })
   assert.deepEqual(outcomes, [
     [0, undefined],

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
-  breakdownOf,
   droppedIn,
   failuresOfConduct,
   runFailureOf,
+  whyVoid,
 } from '../../../../analysis/judgement/failures/conduct.ts'
 import { failureOf } from '../../../../analysis/judgement/failures/failure.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { MEMBERS_DROPPED } from '../../../../analysis/metrics/record-warnings.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 
@@ -35,13 +35,13 @@ for (const kind of [
     const failure = runFailureOf(record.id, conductOf(kind))
     assert.equal(failure.shown[0].kind, kind)
     assert.deepEqual(failure, useOfRun(record, 'compare').failure)
-    assert.equal(breakdownOf(conductOf(kind)), undefined)
+    assert.equal(whyVoid(conductOf(kind)), undefined)
   })
 }
 
 test('a healthy cluster has no failure', () => {
   assert.equal(runFailureOf('run', conductOf()), undefined)
-  assert.equal(breakdownOf(conductOf()), undefined)
+  assert.equal(whyVoid(conductOf()), undefined)
 })
 
 test('members that never saw each other have failed', () => {
@@ -52,7 +52,7 @@ test('members that never saw each other have failed', () => {
 test('a failure of our instruments excuses a lost member list, but no crash report', () => {
   const conduct = conductOf('instrument-failed', 'peers-unknown', 'thread-crash', 'violation')
   assert.deepEqual(kindsOf(conduct), ['thread-crash', 'violation'])
-  assert.equal(breakdownOf(conduct), conduct.warnings[0].message)
+  assert.equal(whyVoid(conduct), conduct.warnings[0].message)
 })
 
 test('a failure that only the caller saw gets a signature, and ranks below a crash', () => {
@@ -72,7 +72,7 @@ test('a failure that only the caller saw gets a signature, and ranks below a cra
 test('a shortage of memory and peers that fell behind are breakdowns, and blame no member', () => {
   for (const kind of ['short-of-memory', 'peers-behind']) {
     const conduct = conductOf(kind, 'probes-unanswered')
-    assert.deepEqual([typeof breakdownOf(conduct), kindsOf(conduct)], ['string', []], kind)
+    assert.deepEqual([typeof whyVoid(conduct), kindsOf(conduct)], ['string', []], kind)
   }
 })
 
@@ -80,7 +80,7 @@ test('a dropped member is found among the warnings, and is neither a failure nor
   const warnings = ['other', MEMBERS_DROPPED].map((code) => ({ code, message: code }))
   const conduct = { ...conductOf(), warnings }
   assert.deepEqual(
-    [droppedIn(conduct), kindsOf(conduct), breakdownOf(conduct)],
+    [droppedIn(conduct), kindsOf(conduct), whyVoid(conduct)],
     [warnings[1], [], undefined],
   )
   assert.equal(droppedIn({ warnings: warnings.slice(0, 1) }), undefined)

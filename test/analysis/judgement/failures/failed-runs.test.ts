@@ -8,7 +8,7 @@ import {
   withTrialFailures,
 } from '../../../../analysis/judgement/failures/failed-runs.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { flawed, THREAD_CRASH } from '../../../support/flawed-runs.ts'
 

@@ -8,7 +8,7 @@ import { findingsOf, judgeRun } from '../../../../analysis/conformance/random/ju
 import { attribute } from '../../../../analysis/judgement/failures/attribute.ts'
 import { failuresOf } from '../../../../analysis/judgement/failures/failures-of.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { withSections } from '../../../../analysis/judgement/sections/judge-sections.ts'
 import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'

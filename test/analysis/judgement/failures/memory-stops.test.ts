@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeCase } from '../../../../analysis/conformance/judge.ts'
 import { judgeRun } from '../../../../analysis/conformance/random/judge-run.ts'
-import { MEMORY_GROWTH, steepGrowth } from '../../../../analysis/judgement/failures/memory-stops.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { steepGrowth } from '../../../../analysis/judgement/failures/memory-stops.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { CaseScript, LIMITS } from '../../../support/case-script.ts'
 import { FLAWLESS, MEMORY_STOP } from '../../../support/flawed-runs.ts'
 import { scheduleOf } from '../../../support/random-schedules.ts'
@@ -18,7 +18,7 @@ const use = (member, mibPerS, wallS) => ({
 test('growth is steep if it is both fast and large, in any one member', () => {
   assert.deepEqual(steepGrowth([use('a', 8, 5), use('b', 0.1, 3600)]), [])
   const [{ code, message }] = steepGrowth([use('a', 0, 30), use('b', 5, 30), use('c', 50, 30)])
-  assert.equal(code, MEMORY_GROWTH)
+  assert.equal(code, 'memory-growth')
   assert.match(message, /member c .*50\.0 MiB\/s.*1 other/)
 })
 

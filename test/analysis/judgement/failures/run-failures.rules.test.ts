@@ -9,8 +9,8 @@ import {
   preventsProfiling,
   quoteOf,
 } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf } from '../../../../analysis/judgement/flaws/assess-sides.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { outcomesOf } from '../../../../analysis/judgement/findings/assess-sides.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 
 const EXITS = [{ members: ['a'], code: 2, signal: null, afterS: null, lastLines: ['panic'] }]
 const run = (changes = {}) =>

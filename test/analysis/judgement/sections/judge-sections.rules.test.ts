@@ -91,12 +91,12 @@ test('exits belong to the section of errors, and count against the candidate onl
 
 test('the stage that blames the candidate decides, and failed runs of any other are a flaw', () => {
   const evidenceWith = (steady, crash) => {
-    const { failures, flaws } = evidenceOf({
+    const { failures, findings } = evidenceOf({
       steady: stageOf({ failed: steady }),
       crash: stageOf({ failed: crash }),
       updates: 'skipped',
     })
-    return [failures.candidate.failed, ...flaws.map(({ kind }) => kind)]
+    return [failures.candidate.failed, ...findings.map(({ code }) => code)]
   }
   assert.deepEqual(
     [
@@ -111,12 +111,12 @@ test('the stage that blames the candidate decides, and failed runs of any other 
 })
 
 test('a flaw of a later stage stands', () => {
-  const { flaws } = evidenceOf({
+  const { findings } = evidenceOf({
     steady: stageOf(),
     crash: stageOf({ affected: 1, changes: flawed('not-probing') }),
   })
   assert.deepEqual(
-    flaws.map(({ kind }) => kind),
+    findings.map(({ code }) => code),
     ['not-probing'],
   )
 })

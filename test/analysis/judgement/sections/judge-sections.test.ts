@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf } from '../../../../analysis/judgement/flaws/assess-sides.ts'
+import { outcomesOf } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { CANNOT_PUBLISH, requiredMetrics } from '../../../../analysis/judgement/sections/checks.ts'
 import { STAGE_LOOKS } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import {

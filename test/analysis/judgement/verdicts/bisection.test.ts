@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { bisectionQuestion } from '../../../../analysis/judgement/verdicts/bisection.ts'
-import { decide } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { answerTo } from '../../../support/answers.ts'
 
 const COMMIT = { sha: 'a', subject: 'the change' }
 const FOUND = { outcome: 'found', culprit: COMMIT, suspects: [COMMIT], steps: [] }
@@ -29,7 +29,6 @@ for (const [name, changes, mark, code] of [
   ['an interruption', { outcome: 'interrupted' }, 'attention', 130],
 ]) {
   test(`a bisection with ${name} is ${mark}, and exits with ${code}`, () => {
-    const { headline, exitCodeUnder } = decide(bisectionQuestion({ ...FOUND, ...changes }))
-    assert.deepEqual([headline.tone, exitCodeUnder([])], [mark, code])
+    assert.deepEqual(answerTo(bisectionQuestion({ ...FOUND, ...changes })), [mark, code])
   })
 }

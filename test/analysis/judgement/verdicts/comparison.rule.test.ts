@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CANNOT_PUBLISH } from '../../../../analysis/judgement/sections/checks.ts'
-import {
-  evidenceOfRuns,
-  exitCodeUnder,
-  rule,
-  settle,
-} from '../../../../analysis/judgement/verdicts/comparison.ts'
-import { usableRun } from '../../../../analysis/judgement/verdicts/decide.ts'
-import { SAME_PROGRAM } from '../../../../analysis/records/comparison.ts'
+import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { usableRun } from '../../../../analysis/records/evidence.ts'
 
 const count = (failed, more = {}) => ({ runs: 8, failed, exited: 0, ...more })
 const EXITS = count(8, { exited: 8 })
@@ -51,7 +46,7 @@ for (const [name, changes, mark, codes] of [
   ['no usable run', UNUSABLE, 'attention', [0, 1, 1, 1]],
   [
     'one program on both sides',
-    { verdict: 'inconclusive', flaws: [{ kind: SAME_PROGRAM }] },
+    { verdict: 'inconclusive', flaws: [{ kind: 'shared-file' }] },
     'bad',
     [0, 1, 1, 3],
   ],
@@ -124,18 +119,18 @@ test('a gap in the evidence leaves only a regression standing, and one program l
       (verdict) => settle({ verdict }, evidence).verdict,
     )
   const ONLY_REGRESSION = ['inconclusive', 'inconclusive', 'regression']
-  assert.deepEqual(verdictsWith({ flaws: [{ kind: 'a' }] }), [
+  assert.deepEqual(verdictsWith({ findings: [{ code: 'a' }] }), [
     'equivalent',
     'improvement',
     'regression',
   ])
   assert.deepEqual(
-    verdictsWith({ flaws: [{ kind: 'a' }, { isUnmeasured: true }] }),
+    verdictsWith({ findings: [{ code: 'a' }, { isUnmeasured: true }] }),
     ONLY_REGRESSION,
   )
   assert.deepEqual(verdictsWith({ required: [usableRun(true), usableRun(false)] }), ONLY_REGRESSION)
   const same = {
-    flaws: [{ kind: SAME_PROGRAM }],
+    findings: [{ code: 'shared-file' }],
     failures: { base: count(0), candidate: count(8) },
   }
   assert.deepEqual(verdictsWith(same), Array(3).fill('inconclusive'))
@@ -146,7 +141,7 @@ test('a settled comparison keeps what denies its ✓', () => {
   const markWith = (evidence) =>
     rule(settle({ verdict: 'equivalent' }, { required: [usableRun(true)], ...evidence })).mark
   const failures = (base) => ({ failures: { base: count(base), candidate: count(0) } })
-  assert.deepEqual([failures(0), failures(1), { flaws: [{ kind: 'a' }] }].map(markWith), [
+  assert.deepEqual([failures(0), failures(1), { findings: [{ code: 'a' }] }].map(markWith), [
     'good',
     'attention',
     'attention',

@@ -4,32 +4,24 @@ import fc from 'fast-check'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import {
   defaultPrimary,
-  flawsOfSides,
+  findingsOfSides,
   outcomesOf,
-} from '../../../../analysis/judgement/flaws/assess-sides.ts'
-import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import {
-  FLAW_KINDS,
-  faultOf,
-  treatmentOf,
-} from '../../../../analysis/judgement/flaws/treatments.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
-import {
-  evidenceOfRuns,
-  exitCodeUnder,
-  rule,
-  settle,
-} from '../../../../analysis/judgement/verdicts/comparison.ts'
+} from '../../../../analysis/judgement/findings/assess-sides.ts'
+import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
+import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
-import { parseComparison, SAME_PROGRAM } from '../../../../analysis/records/comparison.ts'
+import { parseComparison } from '../../../../analysis/records/comparison.ts'
+import { declarationOf, effectOf } from '../../../../analysis/records/findings/finding.ts'
 import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
 import { decisionOf } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
-import { FLAWLESS, flawed, type Kind } from '../../../support/flawed-runs.ts'
+import { FLAWLESS, FLAWS, flawed, type Kind } from '../../../support/flawed-runs.ts'
 
 type SidePlan = { kind: Kind | undefined; count: number; factor: number; cpu?: number }
 const BLOCKS = 8
 const GATES = ['regression', 'any-regression', 'inconclusive']
-const PROGRAM_FLAWS = [SAME_PROGRAM, 'identical-programs', 'adapters-differ']
+const PROGRAM_FLAWS = ['shared-file', 'identical-programs', 'adapters-differ']
 
 /** Judges eight blocks as `compare` does. The first `count` runs of a side have its flaw. */
 function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string) {
@@ -76,9 +68,9 @@ function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string
   const settled = settle(timings, {
     required: evidenceOfRuns(sides, timings),
     failures: { base: countFailures(outcomes.base), candidate: countFailures(outcomes.candidate) },
-    flaws: [
-      ...(program ? [{ kind: program, message: program, advice: null }] : []),
-      ...flawsOfSides(
+    findings: [
+      ...(program ? [{ code: program, message: program, advice: null }] : []),
+      ...findingsOfSides(
         { base: before.filter(isUsable), candidate: after.filter(isUsable) },
         question,
       ),
@@ -89,8 +81,8 @@ function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string
 }
 
 const clean = (factor = 1) => ({ kind: undefined, count: 0, factor })
-const relevant = FLAW_KINDS.filter(
-  (kind) => !['keep', 'weigh'].includes(treatmentOf(kind, 'compare')),
+const relevant = Object.keys(FLAWS).filter(
+  (kind) => !['none', 'weigh'].includes(effectOf(kind, 'compare')),
 )
 const side = (factor: fc.Arbitrary<number>) =>
   fc.record({
@@ -115,14 +107,15 @@ test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a st
         assert.deepEqual([program, ...codes], [undefined, 0, 0, 0])
         assert.ok(candidate.factor < 1.05)
         for (const { kind } of [base, candidate])
-          assert.ok(kind === undefined || faultOf(kind) !== 'subject', kind)
+          assert.ok(kind === undefined || declarationOf(kind).fault !== 'subject', kind)
       }
       if (decision.mark === 'bad') assert.notEqual(codes[0], 0)
       if (codes[0] === 99) assert.equal(decision.mark, 'bad')
       assert.equal(verdict === 'regression', codes[0] === 99)
       if (verdict === 'inconclusive') assert.notEqual(codes[2], 0)
       const isInnocent =
-        candidate.factor === 1 && (!candidate.kind || faultOf(candidate.kind) !== 'subject')
+        candidate.factor === 1 &&
+        (!candidate.kind || declarationOf(candidate.kind).fault !== 'subject')
       if (isInnocent && noise === 0) assert.notEqual(verdict, 'regression')
       if (program) assert.ok(decision.sentence.toLowerCase().includes(program))
 
@@ -155,8 +148,8 @@ for (const [program, factor, verdict, mark, codes] of [
   [undefined, 3, 'regression', 'bad', [0, 99, 99, 0]],
   ['identical-programs', 1, 'equivalent', 'attention', [0, 0, 0, 0]],
   ['adapters-differ', 0.5, 'improvement', 'attention', [0, 0, 0, 0]],
-  [SAME_PROGRAM, 1, 'inconclusive', 'bad', [0, 1, 1, 3]],
-  [SAME_PROGRAM, 3, 'inconclusive', 'bad', [0, 1, 1, 3]],
+  ['shared-file', 1, 'inconclusive', 'bad', [0, 1, 1, 3]],
+  ['shared-file', 3, 'inconclusive', 'bad', [0, 1, 1, 3]],
 ] as const) {
   test(`${program ?? 'no flaw'} and ${factor} times the RTT give ${verdict} and the codes ${codes}`, () => {
     const { decision, ...comparison } = judged(clean(), clean(factor), 0, program)

@@ -1,115 +1,110 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import {
-  decide,
-  objectionOf,
-  storedMark,
-  symbolOf,
-  usableRun,
-} from '../../../../analysis/judgement/verdicts/decide.ts'
+import { decide, exitCodeUnder, symbolOf } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { evidenceFor, usableRun } from '../../../../analysis/records/evidence.ts'
+import { effectOf, FINDING_KINDS } from '../../../../analysis/records/findings/finding.ts'
+import { answerTo } from '../../../support/answers.ts'
 
-const present = { name: 'instructions', isPresent: true }
-const missing = { name: 'allocations', isPresent: false }
-const toneOf = (question) => decide(question).headline.tone
+const present = evidenceFor('instructions', 1)
+const missing = evidenceFor('allocations', 0)
+const GATES = ['exit', 'regression', 'inconclusive', 'failure']
+const answer = (evidence, findings, ...gates) => answerTo({ evidence, findings, gates }, ...gates)
 
-test('the absence of objections is not enough for a ✓', () => {
-  assert.equal(toneOf({ required: [] }), 'attention')
-  assert.equal(toneOf({ required: [present, missing] }), 'attention')
-  assert.equal(toneOf({ required: [present], objections: [false, undefined] }), 'good')
+test('the absence of findings is not enough for a ✓', () => {
+  assert.deepEqual(answer([], []), ['attention', 0])
+  assert.deepEqual(answer([present, missing], []), ['attention', 0])
+  assert.deepEqual(answer([present], [false, undefined, 'busy-machine']), ['good', 0])
+})
+
+test('evidence is present once its count reaches the minimum', () => {
+  const all = [4, 5, 6].map((seen) => evidenceFor('blocks', seen, { needed: 5 }))
+  assert.deepEqual(
+    all.map(({ isPresent }) => isPresent),
+    [false, true, true],
+  )
+  assert.deepEqual(evidenceFor('a culprit', true), {
+    name: 'a culprit',
+    seen: 1,
+    needed: 1,
+    isPresent: true,
+  })
 })
 
 test('missing evidence is named, with its reason, unless a failure explains it', () => {
-  const required = [present, missing, { name: 'bytes', isPresent: false, reason: 'no capture' }]
-  assert.equal(
-    decide({ required, sentence: 'The same.' }).headline.text,
-    'The same. Missing evidence: allocations and bytes (no capture).',
+  const evidence = [present, missing, evidenceFor('bytes', 0, { reason: 'no capture' })]
+  const note = 'Missing evidence: allocations and bytes (no capture)'
+  assert.deepEqual(
+    ['The same.', 'The same', ''].map((text) => decide({ evidence }, text).sentence),
+    [`The same. ${note}.`, `The same. ${note}`, note],
   )
-  const objections = [{ mark: 'bad' }]
-  assert.equal(decide({ required, objections, sentence: 'It crashed' }).headline.text, 'It crashed')
+  assert.equal(decide({ evidence, findings: ['exit'] }, 'It crashed').sentence, 'It crashed')
+  assert.equal(decide({ evidence: [present] }, (mark) => mark).sentence, 'good')
+})
+
+test('without a usable run, nothing else is named as missing', () => {
+  const { sentence } = decide({ evidence: [missing, usableRun(0, 'the base')] })
+  assert.equal(sentence, 'Missing evidence: a usable run of the base')
 })
 
 test('without a usable run every gate fails, and a proven failure keeps its code', () => {
-  const codeOf = (exitCodes, gates) =>
-    decide({
-      required: [usableRun(false)],
-      objections: [{ mark: 'attention', exitCodes }],
-    }).exitCodeUnder(gates)
-  assert.deepEqual(
-    [
-      codeOf({}, []),
-      codeOf({}, ['regression']),
-      codeOf({ inconclusive: 3 }, ['inconclusive']),
-      codeOf({ exit: 99 }, ['exit']),
-      codeOf({ always: 130 }, ['exit']),
-    ],
-    [0, 1, 1, 99, 130],
-  )
-})
-
-test('an objection gives its code under its own gate, any gate or always', () => {
-  const codesOf = (exitCodes) => {
-    const answer = decide({ required: [present], objections: [{ mark: 'bad', exitCodes }] })
-    return [[], ['exit'], ['regression']].map(answer.exitCodeUnder)
-  }
-  assert.deepEqual(codesOf({ exit: 99 }), [0, 99, 0])
-  assert.deepEqual(codesOf({ gated: 1 }), [0, 1, 1])
-  assert.deepEqual(codesOf({ always: 3, exit: 99 }), [3, 99, 3])
-})
-
-test('a ✓ needs all evidence and no objection, and passes every gate', () => {
-  const evidence = fc.record({
-    name: fc.constant('x'),
-    isPresent: fc.boolean(),
-    isEssential: fc.constantFrom(true, undefined),
-  })
-  const objection = fc.record({
-    mark: fc.constantFrom('attention', 'bad'),
-    exitCodes: fc.dictionary(fc.constantFrom('always', 'gated', 'exit'), fc.constantFrom(1, 3, 99)),
-  })
-  const property = fc.property(
-    fc.array(evidence, { maxLength: 3 }),
-    fc.array(objection, { maxLength: 2 }),
-    (required, objections) => {
-      const { headline, exitCodeUnder } = decide({ required, objections })
-      const isProven =
-        required.length > 0 && required.every((one) => one.isPresent) && objections.length === 0
-      assert.equal(headline.tone === 'good', isProven)
-      if (isProven) assert.equal(exitCodeUnder(['exit', 'regression']), 0)
-    },
-  )
-  fc.assert(property, { seed: 1, numRuns: 500 })
-})
-
-test('the worst objection gives the mark, and the highest code wins', () => {
-  const objections = [
-    { mark: 'attention', exitCodes: { always: 3 } },
-    { mark: 'bad', exitCodes: { always: 1, exit: 99 } },
-  ]
-  const { headline, exitCodeUnder } = decide({ required: [present], objections })
-  assert.deepEqual(
-    [headline.tone, exitCodeUnder([]), exitCodeUnder(['other', 'exit'])],
-    ['bad', 3, 99],
-  )
+  const codesOf = (finding, gate) => answer([usableRun(0)], [finding], gate).slice(1)
+  assert.deepEqual(codesOf(false, 'regression'), [0, 1])
+  assert.deepEqual(codesOf('inconclusive', 'inconclusive'), [0, 1])
+  assert.deepEqual(codesOf('exit', 'exit'), [0, 99])
+  assert.deepEqual(codesOf('stopped', 'exit'), [130, 130])
 })
 
 test('only a missing run fails the gates, and one of two is enough for that', () => {
-  const codeOf = (...required) => decide({ required }).exitCodeUnder(['exit'])
+  const codeOf = (...evidence) => answer(evidence, [], 'exit')[2]
   assert.deepEqual(
     [
-      codeOf(usableRun(true), missing),
-      codeOf(usableRun(true), usableRun(false)),
-      codeOf(missing, usableRun(false)),
+      codeOf(usableRun(1), missing),
+      codeOf(usableRun(1), usableRun(0)),
+      codeOf(missing, usableRun(0)),
     ],
     [0, 1, 1],
   )
 })
 
-test('a part keeps its mark as an objection, when it is stored, and as a symbol', () => {
-  const marks = ['good', 'attention', 'bad']
+test('a finding gives its code under its own gate, any gate or always', () => {
+  const answerWith = (...findings) => answer([present], findings, 'exit', 'regression')
+  assert.deepEqual(answerWith('exit'), ['bad', 0, 99, 0])
+  assert.deepEqual(answerWith('not-compared'), ['bad', 0, 1, 1])
+  assert.deepEqual(answerWith('no-culprit'), ['attention', 3, 3, 3])
+  assert.deepEqual(answerWith('no-culprit', 'exit'), ['bad', 3, 99, 3])
+})
+
+test('a finding keeps its mark, but not its code, beside one that may have caused it', () => {
+  assert.deepEqual(answer([present], ['exit', 'network-lost'], 'exit'), ['bad', 0, 0])
+})
+
+test('several gates give the highest of their codes', () => {
+  const decision = decide({ evidence: [], findings: ['inconclusive', 'regression'], gates: GATES })
   assert.deepEqual(
-    marks.map((mark) => toneOf({ required: [present], objections: [objectionOf(mark)] })),
-    marks,
+    [[], ['inconclusive'], ['inconclusive', 'regression'], ['unknown']].map((gates) =>
+      exitCodeUnder(decision, gates),
+    ),
+    [0, 3, 99, 0],
   )
-  assert.deepEqual(marks.map(storedMark).map(symbolOf), ['✓', '!', '✗'])
+})
+
+test('a ✓ needs all evidence and no finding with an effect, and passes every gate', () => {
+  const evidence = fc.constantFrom(present, present, missing, usableRun(0))
+  const findings = fc.subarray([...FINDING_KINDS], { maxLength: 2 })
+  const property = fc.property(fc.array(evidence, { maxLength: 3 }), findings, (seen, found) => {
+    const [mark, ...codes] = answer(seen, found, ...GATES)
+    const isClean = found.every((code) => effectOf(code) === 'none')
+    assert.equal(
+      mark === 'good',
+      seen.length > 0 && seen.every((one) => one === present) && isClean,
+    )
+    if (mark === 'good') assert.deepEqual(codes, [0, 0, 0, 0, 0])
+    if (mark === 'bad') assert.notEqual(codes.at(-1), 0)
+  })
+  fc.assert(property, { seed: 1, numRuns: 500 })
+})
+
+test('each mark has its symbol', () => {
+  assert.deepEqual(['good', 'attention', 'bad'].map(symbolOf), ['✓', '!', '✗'])
 })

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decide } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { standingFindings } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { runQuestion } from '../../../../analysis/judgement/verdicts/run.ts'
+import { answerTo as answerToQuestion } from '../../../support/answers.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
-function answerTo(record) {
-  const { headline, exitCodeUnder } = decide(runQuestion(record))
-  return [headline.tone, exitCodeUnder([]), exitCodeUnder(['exit'])]
-}
+const questionOf = (record) => runQuestion(record, standingFindings(record, 'run'))
+const answerTo = (record) => answerToQuestion(questionOf(record), 'exit')
 
 test('a run needs a probe cycle, unless the subject does not report its probes', () => {
   const withSent = (sent) => ({ ...FLAWLESS, probes: { ...FLAWLESS.probes, sent } })
@@ -37,7 +36,7 @@ for (const [kinds, ...answer] of [
   [['race'], 'bad', 0, 0],
   [['hung'], 'bad', 0, 0],
   [['short-of-cpu'], 'attention', 0, 0],
-  [['path-changed'], 'good', 0, 0],
+  [['forwarding-changed'], 'good', 0, 0],
 ]) {
   test(`a run with ${kinds.join(' and ')} gives ${answer.join(', ')}`, () => {
     assert.deepEqual(answerTo(flawed(...kinds)), answer)
@@ -45,7 +44,7 @@ for (const [kinds, ...answer] of [
 }
 
 test('a cluster that did not form is no usable run', () => {
-  const [usable] = runQuestion(flawed('not-formed')).required
+  const [usable] = questionOf(flawed('not-formed')).evidence
   assert.deepEqual([usable.isPresent, usable.isEssential], [false, true])
 })
 

@@ -1,21 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
-import { decide } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { sweepQuestion } from '../../../../analysis/judgement/verdicts/sweep.ts'
+import { answerTo } from '../../../support/answers.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 
 test('--fail-on exit fails a sweep for an exit or the crash of a thread, and not for a violation', () => {
   const answers = ['exit', 'thread-crash', 'violation'].map((kind) => {
     const failures = [countFailures([useOfRun(flawed(kind), 'sweep').failure])]
-    const { headline, exitCodeUnder } = decide(sweepQuestion({ hasUsableRun: true, failures }))
-    return [headline.tone, exitCodeUnder(['exit'])]
+    return answerTo(sweepQuestion({ usableRuns: 1, failures }), 'exit')
   })
   assert.deepEqual(answers, [
-    ['bad', 99],
-    ['bad', 99],
-    ['bad', 0],
+    ['bad', 0, 99],
+    ['bad', 0, 99],
+    ['bad', 0, 0],
   ])
 })
 
@@ -24,7 +23,7 @@ const HUNG = { runs: 2, failed: 1, exited: 0, shown: [{ kind: 'hung' }] }
 // The codes are those without --fail-on, and with `exit`.
 for (const [facts, ...answer] of [
   [{}, 'good', 0, 0],
-  [{ hasUsableRun: false }, 'attention', 0, 1],
+  [{ usableRuns: 0 }, 'attention', 0, 1],
   [{ unmeasured: ['serf'] }, 'attention', 0, 0],
   [{ hasLostTrial: true }, 'attention', 1, 1],
   [{ isInterrupted: true }, 'attention', 130, 130],
@@ -40,9 +39,7 @@ for (const [facts, ...answer] of [
   ],
 ]) {
   test(`a sweep with ${JSON.stringify(facts)} gives ${answer.join(', ')}`, () => {
-    const { headline, exitCodeUnder } = decide(
-      sweepQuestion({ hasUsableRun: true, failures: [], ...facts }),
-    )
-    assert.deepEqual([headline.tone, exitCodeUnder([]), exitCodeUnder(['exit'])], answer)
+    const question = sweepQuestion({ usableRuns: 1, failures: [], ...facts })
+    assert.deepEqual(answerTo(question, 'exit'), answer)
   })
 }

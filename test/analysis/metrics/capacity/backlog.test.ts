@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assessRun } from '../../../../analysis/judgement/flaws/assess-run.ts'
+import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
 import {
   defaultPrimary,
-  flawsOfSides,
+  findingsOfSides,
   outcomesOf,
-} from '../../../../analysis/judgement/flaws/assess-sides.ts'
-import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
+} from '../../../../analysis/judgement/findings/assess-sides.ts'
+import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import {
   backlogOf,
   joinersBacklogOf,
@@ -84,7 +84,7 @@ function recordOf(peers, more = {}) {
 }
 
 const rounded = (value) => Number(value.toPrecision(6))
-const flawsOf = (peers) => assessRun(recordOf(peers)).map(({ kind }) => kind)
+const flawsOf = (peers) => assessRun(recordOf(peers)).map(({ code }) => code)
 
 test('the backlog lasts until gossip is quiet and the member lists the right peers', () => {
   assert.equal(rollout().backlogS, 30)
@@ -246,7 +246,7 @@ test('one unfinished run denies a comparison its ✓, and does not bring back th
   const compared = sides(whole, whole.with(0, rollout({ endS: 20 })))
   assert.deepEqual(defaultPrimary(compared), ['peers.cpuPerReplaced', 'memory.perAgent'])
   assert.deepEqual(
-    flawsOfSides(compared, design('peers.cpuPerReplaced')).map(({ kind }) => kind),
+    findingsOfSides(compared, design('peers.cpuPerReplaced')).map(({ code }) => code),
     ['cost-unfinished'],
   )
 })

@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Bisection } from '../../../../analysis/index.ts'
-import {
-  bisectionExitCode,
-  comparisonExitCode,
-  gateNote,
-  sweepExitCode,
-} from '../../../../harness/cli/command-line/exit-codes.ts'
-import { sampleBisection } from '../../../support/sample-bisection.ts'
+import { rule } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { exitWith, gateNote } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
+
+function comparisonExitCode(comparison, isInterrupted, failOn) {
+  const before = process.exitCode
+  exitWith(rule(comparison), failOn, isInterrupted)
+  const code = process.exitCode
+  process.exitCode = before
+  return code
+}
 
 test('a comparison fails only on the verdicts that --fail-on names', () => {
   const ending = (change: number, failOn: string[], isInterrupted = false) => {
@@ -43,24 +45,6 @@ test('any-regression covers every listed change, and regression only the verdict
   assert.equal(ending('regression', 'regression'), 0)
   assert.equal(ending('improvement', 'any-regression'), 0)
   assert.equal(comparisonExitCode({ verdict: 'regression' }, false, ['any-regression']), 99)
-})
-
-test('an inconclusive bisection has its own exit code', () => {
-  const ending = (outcome: Bisection['outcome']) => bisectionExitCode(sampleBisection({ outcome }))
-  assert.deepEqual(
-    (['found', 'range', 'no-difference', 'undecided', 'interrupted'] as const).map(ending),
-    [0, 3, 3, 3, 130],
-  )
-})
-
-test('--fail-on exit fails a simulation in which a member exited', () => {
-  const code = (exited: number, failOn: string[]) =>
-    sweepExitCode(
-      { result: { points: [{}], failures: [{ exited }] }, problems: [], missed: 0 } as never,
-      false,
-      failOn,
-    )
-  assert.deepEqual([code(1, ['exit']), code(0, ['exit']), code(1, [])], [99, 0, 0])
 })
 
 test('an exit code of 0 is explained if the gate is off, or passes a doubtful result', () => {

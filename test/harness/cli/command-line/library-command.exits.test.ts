@@ -32,14 +32,9 @@ const performed = (outcome: object, isAborted = false) =>
     }),
   )
 
-test('a sweep exits for an interruption, then for a problem, then for a missed threshold', async () => {
-  const codes = [
-    await performed({ result: { points: [{}] }, problems: ['a'], missed: 1 }, true),
-    await performed({ result: { points: [{}] }, problems: ['a'], missed: 1 }),
-    await performed({ result: { points: [{}] }, problems: [], missed: 1 }),
-    await performed({ result: { points: [{}] }, problems: [], missed: 0 }),
-  ]
-  assert.deepEqual(codes, [130, 1, 99, 0])
+test('a sweep exits with its stored code, unless it was interrupted', async () => {
+  const sweep = { result: {}, problems: [], decision: { exitCodes: { none: 99 } } }
+  assert.deepEqual([await performed(sweep), await performed(sweep, true)], [99, 130])
 })
 
 test('a run that failed or was interrupted does not exit with 0', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
 import {
   blockDifferences,

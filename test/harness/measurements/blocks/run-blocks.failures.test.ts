@@ -4,10 +4,10 @@ import assert from 'node:assert/strict'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { bisectionDocument } from '../../../../analysis/reports/bisection-document.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
-import { comparisonExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { performBisect } from '../../../../harness/library/bisect.ts'
 import { performCompare } from '../../../../harness/library/compare.ts'
 import { adapter, session } from '../../../support/experiment-kinds.ts'
@@ -48,7 +48,7 @@ async function compare(out: string, planted, options = {}) {
   const all = { out, primary: 'rtt.p50', nodes: 4, seed: 1, ...options }
   const report = await performCompare(sides, all, session(context))
   const exitCodes = [[], ['regression'], ['inconclusive']].map((failOn) =>
-    comparisonExitCode(report.result, false, failOn),
+    exitCodeUnder(report.result.decision, failOn),
   )
   return { ...report, context, exitCodes }
 }

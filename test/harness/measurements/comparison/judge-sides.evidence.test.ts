@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import { SAME_PROGRAM } from '../../../../analysis/records/comparison.ts'
+import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { judgeSides } from '../../../../harness/measurements/comparison/judge-sides.ts'
 import { keepNoiseFloor } from '../../../../harness/measurements/comparison/noise-floor.ts'
 import { FLAWLESS, FLAWS, flawed } from '../../../support/flawed-runs.ts'
@@ -88,7 +87,7 @@ for (const [name, sides, untimed, ...expected] of [
   ],
   [
     'one program',
-    { flaws: [{ kind: SAME_PROGRAM, message: 'same', advice: null }] },
+    { flaws: [{ kind: 'shared-file', message: 'same', advice: null }] },
     undefined,
     'bad',
     1,

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import type { Comparison } from '../../../../analysis/records/comparison.ts'
 import { performCompare } from '../../../../harness/library/compare.ts'
-import { noiseFlaws } from '../../../../harness/measurements/comparison/noise-floor.ts'
+import { noiseFindings } from '../../../../harness/measurements/comparison/noise-floor.ts'
 import { session } from '../../../support/experiment-kinds.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
@@ -66,7 +66,7 @@ test('a noise floor refuses at once, and one that is recognized too late costs n
 test('a result within a noise floor above the margin has a caveat', () => {
   const caveats = (change: number, noiseFloor: number) => {
     const { comparison } = sampleView({ change })
-    return noiseFlaws({ ...comparison, options: { ...comparison.options, noiseFloor } }).length
+    return noiseFindings({ ...comparison, options: { ...comparison.options, noiseFloor } }).length
   }
   assert.deepEqual(
     [caveats(0, 0.5), caveats(0.2, 0.5), caveats(2, 0.5), caveats(0, 0.04)],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { sweepExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
+import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
 import { finishSweep, openSweep, runSweep } from '../../../../harness/measurements/sweep/sweep.ts'
 import { FLAWS } from '../../../support/flawed-runs.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -39,8 +39,8 @@ async function swept(kind) {
   const outcome = await finishSweep({ survey, problems }, {})
   return [
     outcome.result.points.length,
-    sweepExitCode(outcome, false, []),
-    sweepExitCode(outcome, false, ['exit']),
+    exitCodeUnder(outcome.decision, []),
+    exitCodeUnder(outcome.decision, ['exit']),
   ]
 }
 

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   defaultPrimary,
-  flawsOfPrograms,
-  flawsOfSides,
-  flawWarnings,
+  findingsOfPrograms,
+  findingsOfSides,
+  findingsWithAdvice,
   outcomesOf,
-} from '../../../../analysis/judgement/flaws/assess-sides.ts'
+} from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { DELIVERED, FLAWLESS, flawed, type Kind } from '../../../support/flawed-runs.ts'
 
@@ -28,7 +28,7 @@ function failed(base: object[], candidate: object[], question: object = RTT) {
   return [outcomes.base, outcomes.candidate].map((list) => list.filter(Boolean).length)
 }
 const flaws = (base: object[], candidate: object[], question: object = RTT) =>
-  flawsOfSides({ base, candidate } as never, question as never)
+  findingsOfSides({ base, candidate } as never, question as never)
 
 test('a side without the primary metric fails, unless our instrument failed', () => {
   const silent = runs(0, 'exit', { rtt: null })
@@ -72,7 +72,7 @@ test('a flaw of our instruments stands if it spoils a primary metric in most run
 })
 
 test('one run with a passive member is a flaw, and a warning with its released code', () => {
-  assert.deepEqual(flawWarnings(flaws(runs(), runs(1, 'not-probing'))), [
+  assert.deepEqual(findingsWithAdvice(flaws(runs(), runs(1, 'not-probing'))), [
     {
       code: 'members-not-probing',
       message: "in 1 of the candidate's 8 runs, members-not-probing",
@@ -111,7 +111,7 @@ test('a missed crash fails the side that has it more often, and is a flaw if bot
 test('detection times that leave out missed crashes are never equivalent', () => {
   const question = { ...RTT, primary: ['detection.all'] }
   const found = flaws(runs(), runs(4, 'crashes-missed'), question)
-  assert.equal(settle({ verdict: 'equivalent' }, { flaws: found }).verdict, 'inconclusive')
+  assert.equal(settle({ verdict: 'equivalent' }, { findings: found }).verdict, 'inconclusive')
   assert.deepEqual(flaws(runs(4, 'crashes-missed'), runs(), question), [])
 })
 
@@ -161,7 +161,7 @@ test('identical programs, other adapters and one shared program are flaws', () =
       ...more,
     }) as never
   const kinds = (base: never, candidate: never) =>
-    flawsOfPrograms(base, candidate).map(({ kind }) => kind)
+    findingsOfPrograms(base, candidate).map(({ code }) => code)
   assert.deepEqual(kinds(side('1', 'built'), side('2', 'built')), [])
   assert.deepEqual(kinds(side('1', 'built'), side('1', 'built', { code: 'b' })), [
     'identical-programs',
@@ -201,7 +201,7 @@ test('a constant prefix denies the ✓, and fails only against a base that print
   }
   for (const [name, base] of Object.entries(bases)) {
     assert.equal(failed(base, prefix(24), LOADED)[1], 0, name)
-    assert.equal(flaws(base, prefix(24)).at(-1)?.kind, 'updates-unchecked', name)
+    assert.equal(flaws(base, prefix(24)).at(-1)?.code, 'updates-unchecked', name)
   }
   assert.deepEqual(failed(prefix(24), having({}), LOADED), [0, 0])
 })

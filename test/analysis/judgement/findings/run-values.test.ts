@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
+import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 

@@ -1,30 +1,29 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { assessRun } from '../../../../analysis/judgement/flaws/assess-run.ts'
-import {
-  COMMANDS,
-  FLAW_KINDS,
-  faultOf,
-  treatmentOf,
-} from '../../../../analysis/judgement/flaws/treatments.ts'
+import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
+import { isFailedRun } from '../../../../analysis/judgement/findings/invalid-runs.ts'
 import {
   FULL_RUN_FAILURES,
-  standingFlaws,
+  standingFindings,
   useOfRun,
-} from '../../../../analysis/judgement/flaws/use-of-run.ts'
-import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
-import { runExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
-import { flawed } from '../../../support/flawed-runs.ts'
+} from '../../../../analysis/judgement/findings/use-of-run.ts'
+import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { effectOf } from '../../../../analysis/records/findings/finding.ts'
+import { runDecision, runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
+import { FLAWS, flawed } from '../../../support/flawed-runs.ts'
 
-// The columns are the command, the flaws, the kind of problem and the name of the failure.
+const kindOf = (problem) => (isFailedRun(problem) ? 'failed' : problem?.code)
+const runExitCode = (record, failOn) => exitCodeUnder(runDecision(record), failOn)
+
+// The columns are the command, the findings, the kind of problem and the name of the failure.
 for (const [command, kinds, problem, failure] of [
   ['compare', ['exit'], 'failed', 'exit'],
   ['compare', ['exit', 'short-of-cpu'], 'failed', 'exit'],
   ['compare', ['exit', 'instrument-failed'], 'failed', 'exit'],
   ['compare', ['hung', 'adapter-failed'], 'failed', undefined],
-  ['compare', ['hung', 'short-of-cpu'], 'cpuShortage', 'convergence'],
-  ['compare', ['not-converged'], 'notConverged', 'convergence'],
+  ['compare', ['hung', 'short-of-cpu'], 'short-of-cpu', 'convergence'],
+  ['compare', ['not-converged'], 'not-converged', 'convergence'],
   ['compare', ['not-formed'], 'failed', 'convergence'],
   ['compare', ['unfinished'], 'failed', undefined],
   ['compare', ['peers-unknown'], 'failed', 'convergence'],
@@ -39,39 +38,32 @@ for (const [command, kinds, problem, failure] of [
   ['compare', ['updates-unjudged', 'rtt-unmeasured'], undefined, undefined],
   ['bisect', ['updates-damaged'], undefined, 'updates'],
   ['sweep', ['hung'], 'failed', 'convergence'],
-  ['sweep', ['hung', 'short-of-cpu'], 'cpuShortage', undefined],
-  ['sweep', ['not-converged'], 'notConverged', undefined],
+  ['sweep', ['hung', 'short-of-cpu'], 'short-of-cpu', undefined],
+  ['sweep', ['not-converged'], 'not-converged', undefined],
   ['sweep', ['fell-apart', 'saturated'], undefined, undefined],
   ['sweep', ['exit-on-stop'], undefined, 'exit'],
-  ['field', ['short-of-cpu'], 'cpuShortage', undefined],
+  ['field', ['short-of-cpu'], 'short-of-cpu', undefined],
   ['check', ['exit-on-stop'], 'failed', 'exit'],
 ] as const) {
   test(`in ${command}, ${kinds.join(' and ')} give the problem ${problem} and the failure ${failure}`, () => {
     const use = useOfRun(flawed(...kinds), command)
-    assert.deepEqual([use.problem?.kind, use.failure?.name], [problem, failure])
+    assert.deepEqual([kindOf(use.problem), use.failure?.name], [problem, failure])
   })
 }
 
-test('an accepted flaw is ignored, and the next one decides', () => {
+test('an accepted finding is ignored, and the next one decides', () => {
   const problem = (...kinds: Parameters<typeof flawed>) =>
-    useOfRun(flawed(...kinds), 'compare', ['short-of-cpu']).problem?.kind
+    kindOf(useOfRun(flawed(...kinds), 'compare', ['short-of-cpu']).problem)
   assert.deepEqual(
     [problem('short-of-cpu'), problem('short-of-cpu', 'hung')],
     [undefined, 'failed'],
   )
 })
 
-test("only the subject's flaws count against it", () => {
-  const counted = FLAW_KINDS.filter((kind) =>
-    COMMANDS.some((one) => one !== 'run' && ['fail', 'count'].includes(treatmentOf(kind, one))),
-  )
-  assert.deepEqual([...new Set(counted.map(faultOf))], ['subject'])
-})
-
-test('a run has a ✓ exactly if no flaw stands, and any other exit code than 0 has no ✓', () => {
-  const property = fc.property(fc.subarray([...FLAW_KINDS], { maxLength: 3 }), (kinds) => {
+test('a run has a ✓ exactly if no finding stands, and any other exit code than 0 has no ✓', () => {
+  const property = fc.property(fc.subarray(Object.keys(FLAWS), { maxLength: 3 }), (kinds) => {
     const record = flawed(...kinds)
-    const standing = assessRun(record).filter(({ kind }) => treatmentOf(kind, 'run') !== 'keep')
+    const standing = assessRun(record).filter(({ code }) => effectOf(code, 'run') !== 'none')
     const { tone, text } = runVerdict(record)
     assert.equal(tone === 'good', standing.length === 0, text)
     if (standing[0]) assert.ok(text.toLowerCase().includes(standing[0].summary.toLowerCase()), text)
@@ -122,10 +114,10 @@ test('only failures of updates and of recovery need a run of full length', () =>
   )
 })
 
-test('a flaw that voids the run is the last that stands', () => {
+test('a finding that voids the run is the last that stands', () => {
   const record = flawed('exit', 'peers-behind', 'hung', 'late-acks')
   assert.deepEqual(
-    ['compare', 'run'].map((command) => standingFlaws(record, command).map(({ kind }) => kind)),
+    ['compare', 'run'].map((command) => standingFindings(record, command).map(({ code }) => code)),
     [
       ['exit', 'peers-behind'],
       ['exit', 'peers-behind', 'hung', 'late-acks'],
@@ -133,13 +125,13 @@ test('a flaw that voids the run is the last that stands', () => {
   )
 })
 
-test('a note is kept beside the values, and what is only weighed fails no run', () => {
-  const { problem, failure, notes } = useOfRun(
+test('a denying finding is kept beside the values, and what is only weighed fails no run', () => {
+  const { problem, failure, denying } = useOfRun(
     flawed('late-acks', 'false-deaths', 'many-errors'),
     'compare',
   )
   assert.deepEqual(
-    [problem, failure, notes.map(({ kind }) => kind)],
+    [problem, failure, denying.map(({ code }) => code)],
     [undefined, undefined, ['late-acks']],
   )
 })

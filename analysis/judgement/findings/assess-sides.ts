@@ -6,20 +6,20 @@
 import { mean, sum } from 'simple-statistics'
 import { formatPercent, plural } from '../../formatting/format.ts'
 import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
-import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
 import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
-import { type ComparisonFlaw, SAME_PROGRAM } from '../../records/comparison.ts'
+import type { SideFinding } from '../../records/comparison.ts'
 import type { Executed } from '../../records/executed.ts'
 import type { UntimedTrial } from '../../records/explanation.ts'
 import type { RunFailure } from '../../records/failures.ts'
-import type { RunRecord, Warning } from '../../records/run-record.ts'
+import type { Command } from '../../records/findings/declaration.ts'
+import { declarationOf, type Finding, type FindingKind } from '../../records/findings/finding.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
-import { assessRun, type Flaw, flawOf, spoiledIn, spoils } from './assess-run.ts'
-import type { Command, FlawKind } from './treatments.ts'
+import { assessRun, findingOf, type RunFinding, spoiledIn, spoils } from './assess-run.ts'
 import { FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
 type Runs = readonly RunRecord[]
@@ -59,7 +59,7 @@ export function outcomesOf(
     ...cutUpdates({ base, candidate }),
   ])
   const shared = sharedKinds({ base, candidate })
-  const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FlawKind[]) =>
+  const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FindingKind[]) =>
     attempts.flatMap((record) => {
       const isValid = compared.includes(record) || !useOfRun(record, design.command).problem
       const { failure } = useOfRun(record, design.command, isValid ? excused : FULL_RUN_FAILURES)
@@ -72,12 +72,12 @@ export function outcomesOf(
   }
 }
 
-/** Missed crashes, failures to recover and flaws of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
-function sharedKinds({ base, candidate }: Sides<Runs>): FlawKind[] {
+/** Missed crashes, failures to recover and findings of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
+function sharedKinds({ base, candidate }: Sides<Runs>): FindingKind[] {
   return FULL_RUN_FAILURES.filter((kind) => {
     const [before, after] = [base, candidate].map((runs) => ({
       runs: runs.length,
-      failed: runs.filter((record) => flawOf(record, kind)).length,
+      failed: runs.filter((record) => findingOf(record, kind)).length,
     })) as [Proportion, Proportion]
     const { status } = attribute({ base: before, candidate: after, isRelative: true })
     const isAlike = status === 'known' || (status === 'fixed' && after.failed > 0)
@@ -86,63 +86,64 @@ function sharedKinds({ base, candidate }: Sides<Runs>): FlawKind[] {
 }
 
 /**
- * The flaws of the compared runs that deny the result a ✓: one for each kind and side. A flaw that is not the subject's
+ * The findings of the compared runs that deny the result a ✓: one for each kind and side. A finding that is not the subject's
  * stands only if most runs have it, and one that spoils metrics only if they are primary.
  */
-export function flawsOfSides(
+export function findingsOfSides(
   sides: Sides<Runs>,
   { command, primary }: ComparisonDesign,
-): ComparisonFlaw[] {
+): SideFinding[] {
   const shared = sharedKinds(sides)
-  const flaws = Object.entries(sides).flatMap(([side, runs]): ComparisonFlaw[] => {
-    const notes = runs.flatMap((record) => [
-      ...useOfRun(record, command).notes.filter((flaw) => affects(flaw, record, primary)),
+  const findings = Object.entries(sides).flatMap(([side, runs]): SideFinding[] => {
+    const found = runs.flatMap((record) => [
+      ...useOfRun(record, command).denying.filter((finding) => affects(finding, record, primary)),
       ...assessRun(record, shared),
     ])
-    return [...Map.groupBy(notes, ({ kind }) => kind).values()].flatMap((found) => {
-      const { kind, fault, summary, advice } = found[0] as Flaw
+    return [...Map.groupBy(found, ({ code }) => code).values()].flatMap((alike) => {
+      const { code, summary, advice } = alike[0] as RunFinding
+      const { fault } = declarationOf(code)
       // Even one lower bound among the costs can hide a regression.
-      const isDecisive = fault === 'subject' || kind === 'cost-unfinished'
-      if (!isDecisive && 2 * found.length <= runs.length) return []
-      const where = `in ${found.length} of the ${side}'s ${plural(runs.length, 'run')}`
+      const isDecisive = fault === 'subject' || code === 'cost-unfinished'
+      if (!isDecisive && 2 * alike.length <= runs.length) return []
+      const where = `in ${alike.length} of the ${side}'s ${plural(runs.length, 'run')}`
       const isUnmeasured = fault === 'swimbench'
       return {
-        kind,
+        code,
         message: `${where}, ${summary}`,
         advice,
         ...(isUnmeasured && { isUnmeasured }),
       }
     })
   })
-  if (!shared.includes('crashes-missed')) flaws.push(...missedCrashes(sides.candidate, primary))
-  if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return flaws
+  if (!shared.includes('crashes-missed')) findings.push(...missedCrashes(sides.candidate, primary))
+  if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return findings
   const message =
     'only the candidate reports just the ids of its updates, so it may be cutting them'
-  return [...flaws, { kind: 'updates-unchecked', message, advice: null }]
+  return [...findings, { code: 'updates-unchecked', message, advice: null }]
 }
 
 /** A crash that is never detected has no detection time, so the times of the other runs would flatter the candidate. */
-function missedCrashes(candidate: Runs, primary: readonly string[]): ComparisonFlaw[] {
-  const missed = candidate.filter((record) => flawOf(record, 'crashes-missed')).length
+function missedCrashes(candidate: Runs, primary: readonly string[]): SideFinding[] {
+  const missed = candidate.filter((record) => findingOf(record, 'crashes-missed')).length
   if (missed === 0 || !primary.some((id) => id.startsWith('detection.'))) return []
   const message = `the detection times leave out the crashes that ${missed} of the candidate's ${plural(candidate.length, 'run')} missed`
-  return [{ kind: 'crashes-missed', message, advice: null, isUnmeasured: true }]
+  return [{ code: 'crashes-missed', message, advice: null, isUnmeasured: true }]
 }
 
-function affects(flaw: Flaw, record: RunRecord, primary: readonly string[]): boolean {
-  if (flaw.fault !== 'swimbench') return true
+function affects(finding: Finding, record: RunRecord, primary: readonly string[]): boolean {
+  if (declarationOf(finding.code).fault !== 'swimbench') return true
   return primary.some((id) =>
-    flaw.kind === 'packets-unobserved' ? isUnobserved(id, record) : spoils(flaw, id),
+    finding.code === 'packets-unobserved' ? isUnobserved(id, record) : spoils(finding, id),
   )
 }
 
-/** What each side ran, as flaws. The same build on both sides is the purpose of an A/A test, so callers skip that. */
-export function flawsOfPrograms(base?: Executed, candidate?: Executed): ComparisonFlaw[] {
+/** What each side ran, as findings. The same build on both sides is the purpose of an A/A test, so callers skip that. */
+export function findingsOfPrograms(base?: Executed, candidate?: Executed): SideFinding[] {
   const relation = relatePrograms(base, candidate)
   const text = describeRelation(relation)
   if (text === undefined) return []
-  if ('path' in relation) return [{ kind: SAME_PROGRAM, ...text }]
-  return [{ kind: relation.adaptersDiffer ? 'adapters-differ' : 'identical-programs', ...text }]
+  if ('path' in relation) return [{ code: 'shared-file', ...text }]
+  return [{ code: relation.adaptersDiffer ? 'adapters-differ' : 'identical-programs', ...text }]
 }
 
 /** The scenario's usual metrics. If swimbench could not measure a side's RTT, CPU time is judged too. */
@@ -158,12 +159,12 @@ export function isMostlySpoiled(sides: Sides<Runs>, metric: string): boolean {
   )
 }
 
-/** The flaws that have advice are warnings too. The code of one of them is older than its kind. */
-export function flawWarnings(flaws: readonly ComparisonFlaw[]): Warning[] {
-  return flaws.flatMap(({ kind, message, advice }) =>
+/** A comparison also lists these among its warnings, where one of them has an older code. */
+export function findingsWithAdvice(findings: readonly SideFinding[]): Finding[] {
+  return findings.flatMap(({ code, message, advice }) =>
     advice === null
       ? []
-      : { code: kind === 'not-probing' ? MEMBERS_NOT_PROBING : kind, message, advice },
+      : { code: code === 'not-probing' ? 'members-not-probing' : code, message, advice },
   )
 }
 
@@ -299,10 +300,10 @@ function excessP(one: Runs, other: Runs, isPaired: boolean): number {
  * A tracer can itself get a member declared dead, so that never blames a commit. It denies the ✓ only if it happened in
  * several trials of the candidate, and in none of the base.
  */
-export function flawsOfTrials(trials: readonly UntimedTrial[] = []): ComparisonFlaw[] {
+export function findingsOfTrials(trials: readonly UntimedTrial[] = []): SideFinding[] {
   const affected = trials.filter(({ dropped }) => dropped !== undefined)
   if (affected.length < 2 || affected.some(({ side }) => side === 'base')) return []
   const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected`
   const advice = `Look for a member that freezes or keeps a wrong member list: ${affected[0]?.dropped}.`
-  return [{ kind: MEMBERS_DROPPED, message, advice }]
+  return [{ code: MEMBERS_DROPPED, message, advice }]
 }

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import {
   countInvalid,
   invalidRunWarnings,
-} from '../../../../analysis/judgement/flaws/invalid-runs.ts'
-import { useOfRun } from '../../../../analysis/judgement/flaws/use-of-run.ts'
+} from '../../../../analysis/judgement/findings/invalid-runs.ts'
+import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { judgeCpuDelay } from '../../../../analysis/metrics/cpu-shortage.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -16,21 +16,21 @@ const cpuDelay = judgeCpuDelay([{ source: 'steal', peakS: 2, typicalS: null }], 
 
 for (const [name, changes, kind] of [
   ['a complete run', {}, undefined],
-  ['a run that was short of CPU', { cpuDelay }, 'cpuShortage'],
-  ['a failed run that was short of CPU', { cpuDelay, outcome: 'failed' }, 'cpuShortage'],
-  ['an interrupted run that was short of CPU', { cpuDelay, outcome: 'interrupted' }, 'failed'],
-  ['an unconverged run that was short of CPU', { cpuDelay, convergenceS: null }, 'cpuShortage'],
-  ['an unconverged run', { convergenceS: null }, 'notConverged'],
-  ['a failed run', { outcome: 'failed' }, 'failed'],
+  ['a run that was short of CPU', { cpuDelay }, 'short-of-cpu'],
+  ['a failed run that was short of CPU', { cpuDelay, outcome: 'failed' }, 'short-of-cpu'],
+  ['an interrupted run that was short of CPU', { cpuDelay, outcome: 'interrupted' }, 'interrupted'],
+  ['an unconverged run that was short of CPU', { cpuDelay, convergenceS: null }, 'short-of-cpu'],
+  ['an unconverged run', { convergenceS: null }, 'not-converged'],
+  ['a failed run', { outcome: 'failed' }, 'unfinished'],
 ] as const) {
   test(`the problem of ${name} is ${kind}`, () => {
-    assert.equal(useOfRun({ ...record, ...changes }, 'compare').problem?.kind, kind)
+    assert.equal(useOfRun({ ...record, ...changes }, 'compare').problem?.code, kind)
   })
 }
 
 test('invalid runs add to earlier counts, and each kind that occurred gets a warning', () => {
-  const problems = (['cpuShortage', 'failed', 'cpuShortage'] as const).map((kind) => ({
-    kind,
+  const problems = (['short-of-cpu', 'unfinished', 'short-of-cpu'] as const).map((code) => ({
+    code,
     message: '',
   }))
   const counts = countInvalid([undefined, ...problems])

@@ -1,26 +1,32 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import {
-  COMMANDS,
-  FLAW_KINDS,
-  faultOf,
-  isAbove,
-  treatmentOf,
-} from '../../../../analysis/judgement/flaws/treatments.ts'
 import { FAILURE_KINDS } from '../../../../analysis/records/failures.ts'
+import { COMMANDS } from '../../../../analysis/records/findings/declaration.ts'
+import {
+  declarationOf,
+  effectOf,
+  FINDING_KINDS,
+  isMachineNote,
+  kindOf,
+} from '../../../../analysis/records/findings/finding.ts'
+import { RUN_KINDS } from '../../../../analysis/records/findings/run-kinds.ts'
 
-const KINDS = [...new Set([...FLAW_KINDS, ...FAILURE_KINDS])]
+const KINDS = Object.keys(RUN_KINDS)
+const faultOf = (kind) => declarationOf(kind).fault
+const isAbove = (cause, symptom) => FINDING_KINDS.indexOf(cause) < FINDING_KINDS.indexOf(symptom)
 const wordsOf = (...texts) => texts.join(' ').split(' ').sort()
 const kindsWhere = (applies) => KINDS.filter(applies).sort()
 
 const CRASHES = 'exit thread-crash'
 const AMONG_PEERS = 'probes-unanswered wrong-member-list'
-const BROKEN = `${CRASHES} ${AMONG_PEERS} not-formed peers-unknown hung`
+/** Only a case or a cost run can show these. */
+const OF_CALLERS = 'flood growth missed-expectation work-undone'
+const BROKEN = `${CRASHES} ${AMONG_PEERS} not-formed peers-unknown hung ${OF_CALLERS}`
 const REPORTED = 'exit-on-stop thread-crash-on-stop race violation'
 const BREAKDOWNS = 'instrument-failed short-of-memory peers-behind'
 const BETWEEN_COMMITS = {
   void: [BREAKDOWNS],
-  fail: [BROKEN, 'not-converged work-undone'],
+  fail: [BROKEN, 'not-converged'],
   discard: ['short-of-cpu unfinished interrupted'],
   count: [
     REPORTED,
@@ -29,7 +35,7 @@ const BETWEEN_COMMITS = {
   ],
 }
 
-/** The same rules by command, as a user meets them. All other kinds are kept. */
+/** The same rules by command, as a user meets them. All other kinds have no effect. */
 const EXPECTED = {
   run: {
     fail: [
@@ -38,7 +44,7 @@ const EXPECTED = {
       'short-of-memory unfinished interrupted excused-exit probes-skipped thresholds-missed',
       'crashes-missed false-deaths not-recovered saturated updates-damaged updates-lost',
     ],
-    note: [
+    deny: [
       'instrument-failed short-of-cpu peers-behind not-converged misconfigured no-packets',
       'updates-missed updates-unknown updates-repeated updates-unjudged updates-unchecked backlog',
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
@@ -50,15 +56,15 @@ const EXPECTED = {
   compare: {
     ...BETWEEN_COMMITS,
     weigh: ['logged-error false-deaths false-suspicions'],
-    note: [
+    deny: [
       'updates-unjudged updates-unchecked gossip-backlog cost-unfinished late-acks not-probing',
       'members-unreached packets-unobserved rtt-unmeasured suspicions-unreported',
     ],
   },
-  bisect: { ...BETWEEN_COMMITS, weigh: ['logged-error'], note: ['cost-unfinished'] },
+  bisect: { ...BETWEEN_COMMITS, weigh: ['logged-error'], deny: ['cost-unfinished'] },
   check: {
     void: [BREAKDOWNS, 'short-of-cpu interrupted'],
-    fail: [CRASHES, AMONG_PEERS, REPORTED, 'flood growth missed-expectation'],
+    fail: [CRASHES, AMONG_PEERS, REPORTED, OF_CALLERS],
     weigh: ['cpu-overload logged-error incomplete'],
   },
   sweep: {
@@ -77,35 +83,52 @@ const EXPECTED = {
 
 for (const command of COMMANDS) {
   test(`what ${command} does with each kind`, () => {
-    const treated = kindsWhere((kind) => treatmentOf(kind, command) !== 'keep')
-    const expected = Object.entries(EXPECTED[command]).flatMap(([treatment, texts]) =>
-      wordsOf(...texts).map((kind) => [kind, treatment]),
+    const treated = kindsWhere((kind) => effectOf(kind, command) !== 'none')
+    const expected = Object.entries(EXPECTED[command]).flatMap(([effect, texts]) =>
+      wordsOf(...texts).map((kind) => [kind, effect]),
     )
     assert.deepEqual(
-      Object.fromEntries(treated.map((kind) => [kind, treatmentOf(kind, command)])),
+      Object.fromEntries(treated.map((kind) => [kind, effectOf(kind, command)])),
       Object.fromEntries(expected),
     )
   })
 }
 
-test("the kinds that are not the subject's fault", () => {
+test('every code belongs to one kind', () => {
+  const codes = FINDING_KINDS.flatMap((kind) => [kind, ...(declarationOf(kind).storedAs ?? [])])
+  assert.deepEqual(codes, [...new Set(codes)])
   assert.deepEqual(
-    ['machine', 'user', 'swimbench'].map((fault) => kindsWhere((kind) => faultOf(kind) === fault)),
-    [
-      wordsOf('short-of-memory short-of-cpu probes-skipped'),
-      wordsOf(
-        'interrupted excused-exit misconfigured updates-unjudged',
-        'gossip-saturated gossip-backlog cost-unfinished',
-      ),
-      wordsOf(
-        'instrument-failed peers-behind unfinished members-unreached packets-unobserved',
-        'rtt-unmeasured suspicions-unreported path-changed adapter-failed cycles-partial pattern-unmatched',
-      ),
-    ],
+    ['members-stalled', 'hung', 'different-nodes', 'java-unnamed', 'indifferent-x'].map(kindOf),
+    ['hung', 'hung', 'different-conditions', 'symbols-missing', 'undeclared'],
   )
 })
 
-test('the failures that each voiding flaw cannot excuse', () => {
+test('a code without a declaration denies the ✓ in every command', () => {
+  assert.deepEqual(
+    [...new Set(COMMANDS.map((command) => effectOf('of-a-later-release', command)))],
+    ['deny'],
+  )
+})
+
+test("only the subject's findings count against it, and only the machine's are notes", () => {
+  const counted = kindsWhere((kind) =>
+    COMMANDS.some(
+      (one) => one !== 'run' && ['fail', 'count', 'weigh'].includes(effectOf(kind, one)),
+    ),
+  )
+  const notes = FINDING_KINDS.filter((code) => isMachineNote({ code }))
+  assert.deepEqual(
+    [counted, notes].map((kinds) => [...new Set(kinds.map(faultOf))]),
+    [['subject'], ['machine']],
+  )
+})
+
+test('every kind that excuses another is declared', () => {
+  const excuses = FINDING_KINDS.flatMap((kind) => declarationOf(kind).excusedBy ?? [])
+  assert.deepEqual(excuses.map(kindOf), excuses)
+})
+
+test('the failures that each voiding finding cannot excuse', () => {
   const unexcused = (cause) =>
     FAILURE_KINDS.filter((kind) => kind !== cause && !isAbove(cause, kind)).sort()
   const own = `${CRASHES} flood growth cpu-overload logged-error`

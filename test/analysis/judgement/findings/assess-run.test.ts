@@ -1,31 +1,35 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assessRun, flawOf } from '../../../../analysis/judgement/flaws/assess-run.ts'
-import { runValues } from '../../../../analysis/judgement/flaws/run-values.ts'
-import { FLAW_KINDS } from '../../../../analysis/judgement/flaws/treatments.ts'
+import { assessRun, findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
+import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
+import { kindOf } from '../../../../analysis/records/findings/finding.ts'
 import { DELIVERED, FLAWLESS, FLAWS, flawed, type Kind } from '../../../support/flawed-runs.ts'
 
-const kindsOf = (record: object) => assessRun(record as never).map(({ kind }) => kind)
+const kindsOf = (record: object) => assessRun(record as never).map(({ code }) => code)
 
-/** The flaws that come with another one. */
+/** The findings that come with another one. */
 const WITH: Partial<Record<Kind, Kind[]>> = {
   'cpu-overload': ['short-of-cpu'],
   'not-formed': ['unfinished'],
   'fell-apart': ['false-deaths', 'recovery-unseen', 'false-suspicions'],
-  'adapter-failed': ['instrument-failed'],
 }
 
-test('a healthy run has no flaw, with or without updates', () => {
+test('a healthy run has no finding, with or without updates', () => {
   assert.deepEqual([FLAWLESS, { ...FLAWLESS, updates: DELIVERED }].map(kindsOf), [[], []])
 })
 
-test('every kind of flaw has a sample', () => {
-  assert.deepEqual(Object.keys(FLAWS).sort(), [...FLAW_KINDS].sort())
+test('a stored finding needs no rule', () => {
+  const warnings = ['cpu-stolen', 'floor-moved', 'unheard-of'].map((code) => ({ code }))
+  assert.deepEqual(kindsOf({ ...FLAWLESS, warnings }), [
+    'cpu-stolen',
+    'bare-rtt-moved',
+    'undeclared',
+  ])
 })
 
-for (const kind of FLAW_KINDS) {
-  test(`a run with the flaw ${kind} has no unrelated one`, () => {
-    assert.deepEqual(kindsOf(flawed(kind)).sort(), [kind, ...(WITH[kind] ?? [])].sort())
+for (const kind of Object.keys(FLAWS)) {
+  test(`a run with the finding ${kind} has no unrelated one`, () => {
+    assert.deepEqual(kindsOf(flawed(kind)).sort(), [kindOf(kind), ...(WITH[kind] ?? [])].sort())
   })
 }
 
@@ -34,35 +38,32 @@ test('an interrupted run is not judged for a hang, a shortage or a split', () =>
   assert.deepEqual(kinds, ['interrupted', 'false-deaths', 'false-suspicions'])
 })
 
-test('a crash on stop is a flaw of its own only without another exit', () => {
+test('a crash on stop is a finding of its own only without another exit', () => {
   const exits = [...FLAWS.exit.exits, ...FLAWS['exit-on-stop'].exits]
   assert.deepEqual(kindsOf({ ...FLAWLESS, exits }), ['exit'])
 })
 
-test('a flaw has the signature of its crash, or else its kind', () => {
+test('a finding has the signature of its crash, or else its kind', () => {
   assert.deepEqual(
-    (['exit', 'hung'] as const).map((kind) => flawOf(flawed(kind), kind)?.signature),
+    (['exit', 'hung'] as const).map((kind) => findingOf(flawed(kind), kind)?.signature),
     ['panic: runtime error: integer divide by zero', 'hung'],
   )
 })
 
-test('a flaw keeps the observation and the advice of its warning', () => {
-  const { fault, detail, advice } = flawOf(flawed('not-formed'), 'not-formed') ?? {}
-  assert.deepEqual(
-    [fault, detail, advice],
-    ['subject', 'cluster-not-formed', 'fix cluster-not-formed'],
-  )
+test('a finding keeps the observation and the advice of its warning', () => {
+  const { message, advice } = findingOf(flawed('not-formed'), 'not-formed') ?? {}
+  assert.deepEqual([message, advice], ['cluster-not-formed', 'fix cluster-not-formed'])
 })
 
 test('the cause of an unfinished run is its scenario, or else its first warning', () => {
   const detail = (...codes: string[]) => {
     const warnings = codes.map((code) => ({ code, message: code, advice: null }))
-    return flawOf({ ...FLAWLESS, outcome: 'failed', warnings }, 'unfinished')?.detail
+    return findingOf({ ...FLAWLESS, outcome: 'failed', warnings }, 'unfinished')?.message
   }
   assert.deepEqual([detail('a', 'scenario-failed'), detail('a', 'b')], ['scenario-failed', 'a'])
 })
 
-test('silence about failures is a flaw only after a fault that the members should have noticed', () => {
+test('silence about failures is a finding only after a fault that the members should have noticed', () => {
   const isFlawed = (kind: string, more = {}) => {
     const faults = [{ kind, to: ['a'], startedAtS: 1, endedAtS: null, agreedAtS: null }]
     return kindsOf({ ...flawed('suspicions-unreported'), faults, ...more }).includes(

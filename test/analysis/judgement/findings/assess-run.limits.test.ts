@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assessRun, spoiledIn } from '../../../../analysis/judgement/flaws/assess-run.ts'
+import { assessRun, spoiledIn } from '../../../../analysis/judgement/findings/assess-run.ts'
 import { DELIVERED, FLAWLESS, FLAWS, flawed, MEMORY_STOP } from '../../../support/flawed-runs.ts'
 
 const warned = (...codes) => ({ warnings: codes.map((code) => ({ code, message: code })) })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { recoveryOf } from '../../../../analysis/judgement/flaws/recovery.ts'
+import { recoveryOf } from '../../../../analysis/judgement/findings/recovery.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 
 const fault = (kind, endedAtS, agreedAtS = null) => ({

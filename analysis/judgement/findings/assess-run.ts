@@ -1,6 +1,6 @@
 /**
- * Finds the flaws of a run. This is the only judgement of whether a run is bad; `treatments.ts` says what follows from
- * it. Records store some findings of the harness as warnings, and this is the one place that reads them back.
+ * Lists the findings of a run: those that its recorders stored, and those that follow from its figures. This is the only
+ * judgement of whether a run is bad. The declaration of each kind says what follows from it.
  */
 
 import { plural } from '../../formatting/format.ts'
@@ -12,133 +12,107 @@ import {
   healthySuspicions,
 } from '../../metrics/detection/healthy-members.ts'
 import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
-import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { mayHideSuspicions, reportedStates } from '../../metrics/detection/reported-states.ts'
-import {
-  COST_UNFINISHED,
-  DATAGRAMS_DROPPED,
-  GOSSIP_SATURATED,
-  lateAcksText,
-  PEERS_BEHIND,
-  PEERS_FAILED,
-  PEERS_MISLISTED,
-  PEERS_SUSPECTED,
-  PEERS_UNANSWERED,
-  PEERS_UNKNOWN,
-  PEERS_UNSETTLED,
-} from '../../metrics/peers.ts'
-import {
-  FORWARDING_CHANGED,
-  hasNotConverged,
-  MEMBERS_STALLED,
-  MEMBERS_UNREACHED,
-  NOT_FORMED,
-  PACKETS_UNOBSERVED,
-} from '../../metrics/record-warnings.ts'
+import { lateAcksText } from '../../metrics/peers.ts'
+import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'
+import {
+  declarationOf,
+  FINDING_KINDS,
+  type Finding,
+  type FindingCode,
+  type FindingKind,
+  kindOf,
+} from '../../records/findings/finding.ts'
 import type { MemberViolation } from '../../records/member-violation.ts'
-import type { RunRecord, Warning } from '../../records/run-record.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import { describeExits, exitsOf, lastLinesOf } from '../failures/member-exits.ts'
-import { MEMORY_GROWTH, memoryShortage } from '../failures/memory-stops.ts'
+import { memoryShortage } from '../failures/memory-stops.ts'
 import { errorLinesOf } from '../failures/reported-failures.ts'
 import { exitSignature } from '../signatures/signature.ts'
 import { recoveryOf } from './recovery.ts'
-import { type AtFault, FLAW_KINDS, type FlawKind, faultOf } from './treatments.ts'
 
-export type Flaw = {
-  readonly kind: FlawKind
-  readonly fault: AtFault
+export type RunFinding = Finding & {
+  readonly code: FindingKind
   /** A clause for a headline. */
   readonly summary: string
-  /** What was observed, for a message about this run alone. */
-  readonly detail: string
-  readonly advice: string | null
-  /** Tells this flaw from others, and stays the same when it repeats. */
+  /** Tells this finding from others, and stays the same when it repeats. */
   readonly signature: string
-  /** Prefixes of the ids of the metrics that it leaves unknown in a run that is otherwise usable. */
-  readonly spoils: readonly string[]
 }
 
-type Observation = Pick<Flaw, 'summary'> & Partial<Omit<Flaw, 'kind' | 'fault' | 'spoils'>>
-type Rule<Source> = (record: Source) => Observation | string | false | undefined
+type Observation = Pick<Finding, 'message'> & Partial<Omit<RunFinding, 'code'>>
+type Rules<Source> = Partial<
+  Record<FindingKind, (record: Source) => Observation | string | false | undefined>
+>
 
-const SPOILS: Partial<Record<FlawKind, readonly string[]>> = {
-  'members-unreached': ['cpu.', 'memory.', 'growth.', 'updates.cpuPerUpdate'],
-  'rtt-unmeasured': ['rtt.', 'lag.', 'probes.'],
-  'suspicions-unreported': ['falsePositives.suspicions', 'falsePositives.healthySuspicions'],
-}
+const SPOILING_KINDS = FINDING_KINDS.filter((kind) => declarationOf(kind).spoils)
 
 /** Tells which metrics a failure of our instruments has left unknown in this run. */
 export function spoiledIn(record: RunRecord): (metric: string) => boolean {
-  const flaws = assessRun(record, Object.keys(SPOILS) as FlawKind[])
-  return (metric) => isUnobserved(metric, record) || flaws.some((flaw) => spoils(flaw, metric))
+  const findings = assessRun(record, SPOILING_KINDS)
+  return (metric) => isUnobserved(metric, record) || findings.some((one) => spoils(one, metric))
 }
 
-export function spoils(flaw: Flaw, metric: string): boolean {
-  return flaw.spoils.some((prefix) => metric.startsWith(prefix))
+export function spoils({ code }: Finding, metric: string): boolean {
+  return declarationOf(code).spoils?.some((prefix) => metric.startsWith(prefix)) ?? false
 }
 
-/** The flaws among `kinds`, causes before their symptoms. A cluster that left no run record has only those of its conduct. */
-export function assessRun(record: Conduct, kinds: readonly FlawKind[] = FLAW_KINDS): Flaw[] {
-  return kinds.flatMap((kind) => {
-    const conductRules: Partial<Record<FlawKind, Rule<Conduct>>> = CONDUCT_RULES
-    const found = isRunRecord(record) ? RULES[kind](record) : conductRules[kind]?.(record)
+/**
+ * At most one finding of each of these kinds, causes before their symptoms. A kind that has a rule below is found by that
+ * rule alone, and any other by its stored code.
+ */
+export function assessRun(
+  record: Conduct,
+  kinds: readonly FindingKind[] = FINDING_KINDS,
+): RunFinding[] {
+  return kinds.flatMap((code) => {
+    const found = observe(record, code)
     if (!found) return []
-    const finding = typeof found === 'string' ? { summary: found } : found
-    const defaults = { detail: finding.summary, advice: null, signature: kind }
-    return { kind, fault: faultOf(kind), spoils: SPOILS[kind] ?? [], ...defaults, ...finding }
+    const observed: Observation = typeof found === 'string' ? { message: found } : found
+    const { message, advice = null, signature = code } = observed
+    const summary = observed.summary ?? declarationOf(code).summary ?? message
+    return { code, message, advice, summary, signature }
   })
 }
 
-export function flawOf(record: Conduct, kind: FlawKind): Flaw | undefined {
+export function findingOf(record: Conduct, kind: FindingKind): RunFinding | undefined {
   return assessRun(record, [kind])[0]
+}
+
+function observe(record: Conduct, kind: FindingKind): Observation | string | false | undefined {
+  const [ofCluster, ofRun] = [CLUSTER_RULES[kind], RUN_RULES[kind]]
+  if (ofCluster) return ofCluster(record)
+  if (ofRun) return isRunRecord(record) && ofRun(record)
+  return storedOfKind(record, kind)
 }
 
 /** A few errors are ordinary under faults. This many deny a run its ✓. */
 const MANY_ERROR_LINES = 1000
 
 /** These need no measurement, so they also apply to clusters that leave no run record. */
-const CONDUCT_RULES = {
-  'instrument-failed': (record) =>
-    warned(record, [
-      'network-lost',
-      'captures-cut-off',
-      'adapter-failed',
-      'simulator-failed',
-      PEERS_FAILED,
-    ]),
+const CLUSTER_RULES: Rules<Conduct> = {
   'short-of-memory': memoryShortage,
   exit: (record) => exited(record, false),
   'thread-crash': (record) => threadCrashed(record, false),
-  'peers-behind': (record) => warned(record, [PEERS_BEHIND]),
-  'not-formed': (record) =>
-    warned(record, [NOT_FORMED], 'the cluster did not form, so nothing was measured'),
   'not-converged': (record) => {
-    const partialViews = warned(record, ['partial-views'])
-    return (
-      (isRunRecord(record) ? hasNotConverged(record) : partialViews) && {
-        detail: 'the members did not all see each other',
-        ...partialViews,
-        summary: 'not every member saw every other one alive',
-      }
-    )
+    const partialViews = storedFinding(record, 'partial-views')
+    if (!isRunRecord(record)) return partialViews
+    return hasNotConverged(record) && (partialViews ?? 'the members did not all see each other')
   },
   'peers-unknown': (record) =>
-    !warned(record, [PEERS_BEHIND, PEERS_FAILED]) && warned(record, [PEERS_UNKNOWN]),
-  'probes-unanswered': (record) => warned(record, [PEERS_UNANSWERED]),
-  'wrong-member-list': (record) => warned(record, [PEERS_MISLISTED]),
+    !storedFinding(record, 'peers-behind', 'peers-failed') &&
+    storedFinding(record, 'peers-unknown'),
   'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
   'thread-crash-on-stop': (record) => threadCrashed(record, true),
   race: (record) => reported(record, 'race', (race) => race),
   violation: (record) =>
     reported(record, 'violation', (message) => `a member reported a violation: ${message}`),
-} satisfies Partial<Record<FlawKind, Rule<Conduct>>>
+}
 
-const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
-  ...CONDUCT_RULES,
+const RUN_RULES: Rules<RunRecord> = {
   'cpu-overload': (record) => {
-    const shortage = record.cpuDelay?.isOwnLoad && flawOf(record, 'short-of-cpu')
+    const shortage = record.cpuDelay?.isOwnLoad && findingOf(record, 'short-of-cpu')
     return shortage && `the members' own load made the machine ${shortage.summary}`
   },
   'short-of-cpu': (record) => {
@@ -146,19 +120,18 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
     return shortage && `short of CPU: ${shortage}`
   },
   unfinished: (record) =>
-    record.outcome === 'failed' && {
-      detail: record.warnings[0]?.message ?? 'the run failed',
-      ...warned(record, ['scenario-failed', 'network-lost']),
-      summary: 'the run failed',
-    },
+    record.outcome === 'failed' &&
+    (storedFinding(record, 'scenario-failed', 'network-lost') ??
+      record.warnings[0]?.message ??
+      'the run failed'),
   interrupted: (record) =>
     record.outcome === 'interrupted' && {
-      summary: warned(record, ['run-recovered'])
+      summary: storedFinding(record, 'run-recovered')
         ? 'the run was killed: results are incomplete'
         : 'the run was interrupted',
-      detail: record.warnings[0]?.message ?? 'the run was interrupted',
+      message: record.warnings[0]?.message ?? 'the run was interrupted',
     },
-  hung: (record) => record.outcome !== 'interrupted' && warned(record, [MEMBERS_STALLED]),
+  hung: (record) => record.outcome !== 'interrupted' && storedFinding(record, 'members-stalled'),
   'fell-apart': fellApart,
   // The member's host was lost, or the scenario had misconfigured it.
   'excused-exit': (record) => {
@@ -176,7 +149,7 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
     return isKnown && `${plural(missed, 'crash', 'crashes')} not detected by every survivor`
   },
   'false-deaths': (record) => times('healthy members declared dead', healthyDeaths(record)),
-  'not-recovered': (record) => warned(record, ['not-agreed']) && recovery(record).failure,
+  'not-recovered': (record) => storedFinding(record, 'not-agreed') && recovery(record).failure,
   saturated: (record) => ofUpdates(record, 'saturated', 'Compare at a lower --updates rate'),
   'updates-damaged': (record) => !!record.updates?.damaged && ofUpdates(record, 'damaged'),
   'updates-lost': (record) => hasLostUpdates(record) && ofUpdates(record, 'missed'),
@@ -189,15 +162,17 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
   'updates-repeated': (record) => ofUpdates(record, 'repeated'),
   backlog: (record) => ofUpdates(record, 'backlog', 'Compare at a lower --updates rate'),
   'updates-unjudged': (record) => ofUpdates(record, 'unjudged', 'Use a longer --duration.'),
-  overwhelmed: (record) => warned(record, [DATAGRAMS_DROPPED, PEERS_SUSPECTED]),
-  // A backlog that was followed to its end is a finding, and leaves the costs comparable.
-  'gossip-saturated': (record) => !!record.peers?.backlogS && warned(record, [GOSSIP_SATURATED]),
+  // Only in a run: a tool such as Valgrind can overwhelm any member.
+  overwhelmed: (record) => storedOfKind(record, 'overwhelmed'),
+  // A backlog that was followed to its end leaves the costs comparable.
+  'gossip-saturated': (record) =>
+    !!record.peers?.backlogS && storedFinding(record, 'gossip-saturated'),
   'gossip-backlog': (record) =>
-    warned(record, [PEERS_UNSETTLED, ...(record.peers?.backlogS ? [] : [GOSSIP_SATURATED])]),
-  'cost-unfinished': (record) => warned(record, [COST_UNFINISHED]),
+    record.peers?.backlogS
+      ? storedFinding(record, 'peers-unsettled')
+      : storedFinding(record, 'peers-unsettled', 'gossip-saturated'),
   'late-acks': lateAcksText,
   'updates-unchecked': (record) => ofUpdates(record, 'unchecked'),
-  'memory-growth': (record) => warned(record, [MEMORY_GROWTH]),
   'many-errors': (record) => {
     const { lines, text } = errorLinesOf(record)
     return lines >= MANY_ERROR_LINES && text
@@ -206,18 +181,7 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
   'no-packets': ({ traffic }) =>
     traffic?.packetsPerMemberPerSecond === 0 && 'no member sent a packet during the measurement',
   misconfigured: ({ faults }) => hasMisconfiguration(faults) && 'a misconfiguration was injected',
-  'members-unreached': (record) =>
-    warned(
-      record,
-      [MEMBERS_UNREACHED],
-      'pauses, crashes, CPU and memory metrics may have missed the gossiping process',
-    ),
   'states-unreported': statesUnreported,
-  'not-probing': (record) => warned(record, [MEMBERS_NOT_PROBING]),
-  'unreadable-events': (record) =>
-    warned(record, ['unreadable-events'], 'some member output could not be parsed'),
-  'packets-unobserved': (record) =>
-    warned(record, [PACKETS_UNOBSERVED], 'the packet observer missed packets'),
   'false-suspicions': (record) => times('healthy members suspected', healthySuspicions(record)),
   'disturbed-suspicions': (record) =>
     times('members with an injected fault suspected', disturbedSuspicions(record)),
@@ -227,27 +191,24 @@ const RULES: Readonly<Record<FlawKind, Rule<RunRecord>>> = {
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
     rtt === null &&
     rttWithheld !== undefined && {
-      summary: `swimbench could not measure RTT: ${rttWithheld}`,
+      message: `swimbench could not measure RTT: ${rttWithheld}`,
       advice:
         'Let the members print `probes` events, or give the adapter patterns.rtt or a decoder.',
     },
   'suspicions-unreported': (record) =>
     mayHideSuspicions(record) && 'suspicions are unknown, because the members never reported one',
-  'path-changed': (record) => warned(record, [FORWARDING_CHANGED]),
-  // One cause of `instrument-failed`. `run` reports it as an error in the adapter.
-  'adapter-failed': (record) => warned(record, ['adapter-failed']),
-  'cycles-partial': (record) => warned(record, ['cycles-partial']),
-  'pattern-unmatched': (record) => warned(record, ['pattern-unmatched']),
 }
 
-/** The first warning that has one of these codes. Its message is the summary, unless another is given. */
-function warned(
-  { warnings }: Conduct,
-  codes: readonly Warning['code'][],
-  summary?: string,
-): Observation | undefined {
-  const found = warnings.find(({ code }) => codes.includes(code))
-  return found && { summary: summary ?? found.message, detail: found.message, advice: found.advice }
+/** The first stored finding that has one of these codes. */
+export function storedFinding(
+  { warnings }: Pick<Conduct, 'warnings'>,
+  ...codes: FindingCode[]
+): Finding | undefined {
+  return warnings.find(({ code }) => codes.includes(code))
+}
+
+function storedOfKind({ warnings }: Conduct, kind: FindingKind): Finding | undefined {
+  return warnings.find(({ code }) => kindOf(code) === kind)
 }
 
 function ofUpdates(
@@ -256,7 +217,7 @@ function ofUpdates(
   advice: string | null = null,
 ): Observation | undefined {
   const problem = updateProblems(record).find((one) => one.kind === kind)
-  return problem && { summary: problem.summary, advice }
+  return problem && { message: problem.summary, advice }
 }
 
 function hasLostUpdates({ updates }: RunRecord): boolean {
@@ -275,7 +236,7 @@ function exited(record: Conduct, isOnStop: boolean): Observation | undefined {
   const lines = lastLinesOf(exits).slice(0, 3).join(' / ')
   return {
     summary: describeExits(all, record.config.nodes),
-    detail: `${describeExits(exits, record.config.nodes)}${lines && `: ${lines}`}`,
+    message: `${describeExits(exits, record.config.nodes)}${lines && `: ${lines}`}`,
     signature: exitSignature(first),
   }
 }
@@ -289,7 +250,7 @@ function threadCrashed({ crashes = [] }: Conduct, isOnStop: boolean): Observatio
     : 'reported a crash and kept running'
   return {
     summary: `a member ${event}: ${signature}`,
-    detail: `${members[0]}: ${signature}`,
+    message: `${members[0]}: ${signature}`,
     signature,
   }
 }
@@ -302,8 +263,8 @@ function reported(
   const first = violations.find((one) => one.kind === kind)
   if (first === undefined) return undefined
   const { signature, member, lines } = first
-  const detail = `${member}: ${kind === 'violation' ? lines[0] : signature}`
-  return { summary: summaryOf(signature), detail, signature }
+  const message = `${member}: ${kind === 'violation' ? lines[0] : signature}`
+  return { summary: summaryOf(signature), message, signature }
 }
 
 /** With no injected fault, members were declared dead, and some member's view was still incomplete at the end. */
@@ -320,7 +281,7 @@ function fellApart({ faults, falsePositives, sizes, config, outcome }: RunRecord
 
 function recovery(record: RunRecord): ReturnType<typeof recoveryOf> {
   if (!reportedStates(record).membership) return {}
-  return recoveryOf(record, warned(record, ['not-agreed']) !== undefined)
+  return recoveryOf(record, storedFinding(record, 'not-agreed') !== undefined)
 }
 
 function statesUnreported(record: RunRecord): string | false {
@@ -328,7 +289,7 @@ function statesUnreported(record: RunRecord): string | false {
   // `peers-unknown` covers what members report about scripted peers.
   if (record.peers !== undefined) return false
   // Faults that missed the gossiping process explain why nothing was reported.
-  if (warned(record, [MEMBERS_UNREACHED])) return false
+  if (storedFinding(record, 'members-unreached')) return false
   if (!membership)
     return 'failure detection is unknown: the implementation reported no member states'
   return (

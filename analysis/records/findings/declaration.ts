@@ -1,0 +1,111 @@
+/** What the declaration of a kind of finding says, and the policies that several kinds share. */
+import type { RunFailure } from '../failures.ts'
+
+/** Only the subject's findings count against it. `user` stands for the options, the input files and Ctrl-C. */
+export type AtFault = 'subject' | 'machine' | 'swimbench' | 'user'
+
+/** What a finding does to the result that has it: `fail` gives ✗, `deny` gives !, and `none` leaves the ✓. */
+export type Effect = 'fail' | 'deny' | 'none'
+
+/**
+ * What the finding of one run does to a command that makes many runs.
+ *
+ * - `fail`: the run's values are not used, and it counts against the subject.
+ * - `count`: its values are used, and it counts against the subject.
+ * - `weigh`: it is ordinary, and counts only against a side that has it more often than the other. A plain comparison
+ *   ignores it; `--all`, `--against` and `bisect --error` attribute it.
+ * - `discard`: its values are not used. Its other findings still count.
+ * - `void`: its values are not used, and the kinds that are declared after this one do not count, because it may have
+ *   caused them. A crash report, a race and a violation always count.
+ * - `deny`: its values are used, but the command's result gets no ✓.
+ */
+export type TrialEffect = Effect | 'count' | 'weigh' | 'discard' | 'void'
+
+/** `check` stands for every conformance case, the random one included, and for their bisection. */
+export const COMMANDS = ['run', 'compare', 'bisect', 'check', 'sweep', 'field'] as const
+export type Command = (typeof COMMANDS)[number]
+
+export type Policy = {
+  readonly effect: Effect
+  /** A command that is not listed takes `others`, and without that ignores the finding. */
+  readonly inTrials?: Readonly<Partial<Record<Exclude<Command, 'run'> | 'others', TrialEffect>>>
+  /** Why the default does not apply. The manual shows it. */
+  readonly because: string
+}
+
+export type Declaration = {
+  readonly fault: AtFault
+  /** One sentence for the manual. The code that finds it words the message, which has the figures. */
+  readonly meaning: string
+  readonly policy: Policy
+  /** Further codes under which released files store this kind. `*` stands for any text. */
+  readonly storedAs?: readonly string[]
+  /** The clause for a headline, if the message is too long for one. */
+  readonly summary?: string
+  /** For a failure other than an exit: what a side did, as in `the candidate hung`. */
+  readonly predicate?: string
+  /** The group under which stored results count that failure. The default is `convergence`. */
+  readonly countedAs?: RunFailure['name']
+  /** Prefixes of the ids of the metrics that it leaves unknown in a run that is otherwise usable. */
+  readonly spoils?: readonly string[]
+  /** By the value of `--fail-on`. `always` applies even without that flag, and `gated` with any of its values. */
+  readonly exitCodes?: Readonly<Record<string, number>>
+  /** Kinds that may have caused this one. Beside any of them, it has no exit codes. */
+  readonly excusedBy?: readonly string[]
+  /** No run is of use until the command or adapter is fixed, so a summary keeps the advice. */
+  readonly isSetUp?: true
+}
+
+/** The default. */
+export const DENIES: Policy = {
+  effect: 'deny',
+  inTrials: { others: 'deny' },
+  because: 'The result is not clean, which is the default for whatever was noticed',
+}
+
+export const FAILS: Policy = {
+  effect: 'fail',
+  inTrials: { others: 'fail' },
+  because: 'The subject is broken or worse',
+}
+
+export const MACHINE_NOTE: Policy = {
+  effect: 'none',
+  because: 'It is a note about the machine, and says nothing about the subject',
+}
+
+export const METHOD_NOTE: Policy = {
+  effect: 'none',
+  because: 'It says how to read the figures, which allow for it',
+}
+
+export const DETAILS_ONLY: Policy = {
+  effect: 'none',
+  because: 'It affects only raw data, pages or explanations, and no figure that is judged',
+}
+
+export const JUDGED_ELSEWHERE: Policy = {
+  effect: 'none',
+  because: 'It explains missing evidence or another finding, which has the effect',
+}
+
+type More = Omit<Declaration, 'fault' | 'meaning' | 'policy'>
+
+/** Keeps the literal types of `storedAs`, from which the closed type of codes is derived. */
+function declarerFor(fault: AtFault) {
+  return <const Extra extends More = Record<never, never>>(
+    meaning: string,
+    policy: Policy = DENIES,
+    more?: Extra,
+  ): Omit<Declaration, keyof More> & NoInfer<Extra> => ({
+    fault,
+    meaning,
+    policy,
+    ...(more as Extra),
+  })
+}
+
+export const ofSubject = declarerFor('subject')
+export const ofMachine = declarerFor('machine')
+export const ofSwimbench = declarerFor('swimbench')
+export const ofUser = declarerFor('user')

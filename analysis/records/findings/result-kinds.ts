@@ -1,0 +1,107 @@
+/** The kinds of finding about a result of many runs, or of none: comparisons, builds, searches, histories and diagnoses. */
+import { EXIT_CODES } from '../exit-codes.ts'
+import {
+  DENIES,
+  DETAILS_ONLY,
+  FAILS,
+  JUDGED_ELSEWHERE,
+  MACHINE_NOTE,
+  METHOD_NOTE,
+  ofMachine,
+  ofSubject,
+  ofSwimbench,
+  ofUser,
+} from './declaration.ts'
+
+const { error, failed, inconclusive, interrupted } = EXIT_CODES
+
+// biome-ignore format: one kind per line
+export const RESULT_KINDS = {
+  // Any command
+  stopped: ofUser('The command was interrupted', DENIES, { exitCodes: { always: interrupted } }),
+  'not-done': ofSwimbench('The command could not do all of its work', DENIES, { exitCodes: { always: error } }),
+
+  // The verdict of a comparison
+  regression: ofSubject('The candidate is worse', FAILS, { exitCodes: { regression: failed, 'any-regression': failed } }),
+  'secondary-regression': ofSubject('A measurement other than the primary metrics is worse', DENIES, { exitCodes: { 'any-regression': failed } }),
+  inconclusive: ofSwimbench('A regression is neither shown nor ruled out', DENIES, { exitCodes: { inconclusive } }),
+  'never-starts': ofSubject('A side never formed a cluster', DENIES, { exitCodes: { always: error } }),
+  'not-compared': ofSubject('Both sides failed, or ran one program although their code differs', FAILS, { exitCodes: { gated: error } }),
+  'failed-runs': ofSubject('Runs of a side failed'),
+  'doubtful-runs': ofSubject('Runs had a finding that has an effect, or the candidate missed deliveries'),
+  'below-noise-floor': ofUser('The margin is below the noise floor of the machine'),
+
+  // Builds
+  'shared-file': ofUser('The sides ran one program although their code differs'),
+  'may-share-program': ofUser('A comparison of an earlier release may have run one program on both sides'),
+  'identical-programs': ofUser('Both sides built the same program'),
+  'adapters-differ': ofUser('The sides were started or read by different adapters'),
+
+  // Cost
+  'less-work': ofSubject('The candidate did less work than the base'),
+  'cost-opposite': ofSubject('An improvement is a regression in a smaller cluster'),
+  'cost-unachieved': ofSubject('The base could not finish a phase'),
+  'cost-undecided': ofSwimbench('A regression or a failure under Valgrind is not ruled out'),
+  'cost-unreached': ofSwimbench('None of the changed functions ran'),
+  'counting-failed': ofSwimbench('Counting instructions failed, so CPU time was judged'),
+  'cost-uncounted': ofSwimbench('The subject’s instructions cannot be counted', METHOD_NOTE),
+  'cost-features-failed': ofSwimbench('The runs with optional features failed', METHOD_NOTE),
+  'cost-runs-spoiled': ofSwimbench('Cost runs were spoiled and repeated', JUDGED_ELSEWHERE),
+  'cost-not-profiled': ofSwimbench('The functions behind a change could not be found', DETAILS_ONLY),
+
+  // The runs and samples of a comparison
+  'unreadable-sample': ofUser('A sample could not be read, and was left out', METHOD_NOTE),
+  'unreadable-record': ofUser('A stored run could not be read, and was left out', METHOD_NOTE),
+  'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),
+  'numbers-as-runs': ofUser('Each number was taken for one run', METHOD_NOTE),
+  'different-conditions': ofUser('The runs differ in their settings, machine or method', METHOD_NOTE, { storedAs: ['different-*'] }),
+  'drift-not-excluded': ofUser('The runs were not interleaved', METHOD_NOTE),
+  'before-the-end': ofUser('Fewer blocks were measured than planned', METHOD_NOTE),
+  'stopped-early': ofSwimbench('The measurement was given up', METHOD_NOTE),
+  'primary-not-measured': ofUser('No run has a primary metric', JUDGED_ELSEWHERE),
+  'too-few-runs': ofUser('There are too few runs for a verdict', JUDGED_ELSEWHERE),
+  'missing-values': ofUser('Some runs lack a primary metric', METHOD_NOTE),
+  'unpaired-runs': ofSwimbench('Runs were left out, because the other run of their block is missing', METHOD_NOTE),
+  'unbalanced-order': ofSwimbench('One side ran first more often', METHOD_NOTE),
+  'duet-failed': ofSubject('The two clusters could not run at the same time', METHOD_NOTE),
+  'change-drifts': ofSubject('The change grew or shrank from block to block', METHOD_NOTE),
+  zeros: ofSubject('A change is absolute, because some runs measured zero', METHOD_NOTE),
+  normalized: ofUser('RTTs were divided by the baseline RTT', METHOD_NOTE),
+  'no-bare-rtt': ofUser('Runs without a baseline RTT could not be normalized', METHOD_NOTE, { storedAs: ['no-floor'] }),
+  'noise-floor-unused': ofUser('The stored noise floor does not apply', METHOD_NOTE),
+  'bare-rtt-differs': ofMachine('The baseline RTT differs between the sides', METHOD_NOTE, { storedAs: ['floor-differs'] }),
+  'not-explained': ofSwimbench('The system calls or profiles of the sides were not compared', DETAILS_ONLY),
+  'trial-failed': ofSwimbench('An untimed trial failed', JUDGED_ELSEWHERE, { storedAs: ['trial-exited'] }),
+  'shared-cpu-shortage': ofMachine('Both sides were short of CPU in some blocks', MACHINE_NOTE),
+  'noisy-blocks': ofMachine('RTT varied widely on both sides in some blocks', MACHINE_NOTE),
+  outliers: ofMachine('A run’s value is an outlier, and was kept', MACHINE_NOTE),
+  drift: ofMachine('A metric drifted on both sides during the measurement', MACHINE_NOTE),
+
+  // Checks and bisections
+  'case-failed': ofSubject('A conformance case failed', FAILS, { exitCodes: { always: failed } }),
+  'case-undecided': ofSwimbench('A conformance case was not decided', DENIES, { exitCodes: { always: inconclusive } }),
+  'unclear-failure': ofSubject('A failure is neither explained by a case, nor blamed on a commit, nor known'),
+  'no-culprit': ofSwimbench('A bisection did not find one commit', DENIES, { exitCodes: { always: inconclusive } }),
+
+  // Sweeps
+  'trial-lost': ofSwimbench('A planned run failed in all its attempts', DENIES, { exitCodes: { always: error } }),
+  'configuration-failed': ofSubject('The subject failed with some settings', FAILS),
+  'goal-missed': ofSubject('No configuration meets the goal or carries the updates', FAILS),
+  'goal-unclear': ofSubject('The runs do not show that a configuration is best, meets the goal or scales'),
+  'side-unavailable': ofUser('An implementation could not be installed or built', JUDGED_ELSEWHERE),
+  'no-valid-run': ofSwimbench('A configuration has no valid run', JUDGED_ELSEWHERE),
+
+  // Histories
+  'got-worse': ofSubject('A metric has a change point for the worse'),
+  'newest-failed': ofSubject('Runs of the newest commit failed'),
+  strays: ofSubject('One or two outliers in a row were left out of the search for change points', METHOD_NOTE),
+  'too-few-for-change-points': ofUser('A metric has too few points for change points', JUDGED_ELSEWHERE),
+  'off-line': ofUser('Runs of commits outside the first-parent history were left out', METHOD_NOTE),
+  'dirty-runs': ofUser('Runs with uncommitted changes were not searched for change points', METHOD_NOTE),
+  'ordered-by-time': ofUser('The commits are ordered by their first run', METHOD_NOTE),
+  'single-runs': ofUser('Most commits have a single run', METHOD_NOTE),
+
+  // Diagnoses and the live page
+  incident: ofSubject('The input shows an incident', DENIES, { exitCodes: { gated: failed } }),
+  undiagnosed: ofUser('The input shows neither an incident nor a healthy cluster', DENIES, { exitCodes: { inconclusive } }),
+}
