@@ -17,7 +17,7 @@ import { type Unread, unreadIn } from './unread.ts'
 
 /** A reason why the absence of findings does not prove health. */
 export type Gap =
-  | { readonly kind: 'no-gossip' | 'no-contact' | 'own-seed' }
+  | { readonly kind: 'no-gossip' | 'only-harmless' | 'no-contact' | 'own-seed' }
   | { readonly kind: 'blind-spot' | 'unrecognized' | 'fatal' }
   | { readonly kind: 'isolated'; readonly writers: readonly string[] }
   | { readonly kind: 'dropped'; readonly count: number }
@@ -77,8 +77,11 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const isFatal = unread.groups.some((group) => group.isFatal)
   const contact = firstContact(history)
   const noContact = history.events.length === 0 ? 'no-gossip' : 'no-contact'
+  const isOnlyHarmless =
+    history.events.length + unread.count === 0 && coverage.some(({ notes }) => notes)
   const candidates: readonly (Gap | false)[] = [
     isFatal && { kind: 'fatal' },
+    isOnlyHarmless && { kind: 'only-harmless' },
     unread.groups.some(({ isGossip, isFatal }) => isGossip && !isFatal) && { kind: 'unrecognized' },
     coverage.some(({ warnings }) => warnings.some((warning) => warning.isBlindSpot)) && {
       kind: 'blind-spot',
@@ -90,7 +93,11 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     leaderless.length > 0 && { kind: 'leaderless', events: leaderless },
     joining.length > 0 && { kind: 'joining', events: joining },
     lacksPeers && joining.length === 0 && { kind: 'own-seed' },
-    findings.length === 0 && !isQuiet && !contact && !isFatal && { kind: noContact },
+    findings.length === 0 &&
+      !isQuiet &&
+      !contact &&
+      !isFatal &&
+      !isOnlyHarmless && { kind: noContact },
   ]
   const gaps = candidates.filter((gap) => gap !== false)
   const isolated = findings.length + gaps.length > 0 || isQuiet ? [] : isolatedWriters(history)

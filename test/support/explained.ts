@@ -4,18 +4,18 @@ import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
 import { explainResult } from '../../analysis/reports/diagnosis/explain-result.ts'
 import { readLogs } from './read-logs.ts'
 
-export function explained(files, kubernetes) {
+export const explained = (files, kubernetes) => explainResult(diagnosed(files, kubernetes))
+
+export function diagnosed(files, kubernetes) {
   const texts = Object.entries(Array.isArray(files) ? { oak: files } : files)
   const { observations, coverage } = readLogs(
     Object.fromEntries(texts.map(([name, lines]) => [`${name}.log`, lines.join('\n')])),
   )
   const store = new ObservationStore()
   for (const observation of observations) store.add(observation)
-  return explainResult(
-    diagnose(
-      store,
-      coverage.map((source) => ({ ...source, kubernetes })),
-    ),
+  return diagnose(
+    store,
+    coverage.map((source) => ({ ...source, kubernetes })),
   )
 }
 

@@ -10,9 +10,11 @@ import { profileMarkedIn, profileOf, profileTracedIn } from '../products/registr
 import type { LogEvent } from './log-event.ts'
 import type { MessageMatch } from './match-message.ts'
 import type { Fact } from './products/message-table.ts'
+import { MESSAGE_TABLES } from './products/registry.ts'
 
 type SkipReason = 'unrelated' | 'unrecognized' | 'too-long' | 'malformed'
 
+const NOTES = MESSAGE_TABLES.flatMap(({ notes = [] }) => notes)
 const UNRECOGNIZED_MAX = 50
 const WARNINGS_MAX = 1000
 const PODS_MAX = 5000
@@ -41,6 +43,7 @@ export class LogCoverage {
   readonly #namespaces = new Set<string>()
   #context: string | undefined
   readonly #addedWarnings: CoverageWarning[] = []
+  readonly #notes = new Set<string>()
   #rows = 0
   #understood = 0
   #isMixed = false
@@ -69,6 +72,8 @@ export class LogCoverage {
     if (suggestedProfile) this.#suggestedProfiles.add(suggestedProfile)
     if (isKnown) {
       this.#understood += 1
+      for (const [pattern, note] of facts.length === 0 ? NOTES : [])
+        if (pattern.test(text)) this.#notes.add(note)
       for (const fact of facts)
         if (fact.kind === 'cluster-size') this.#largestSize = Math.max(this.#largestSize, fact.size)
       return
@@ -159,6 +164,7 @@ export class LogCoverage {
           ...(this.#context !== undefined && { context: this.#context }),
         },
       }),
+      ...(this.#notes.size > 0 && { notes: [...this.#notes] }),
       assumedWriter: this.assumedWriter,
       fromS: this.#fromS,
       toS: this.#toS,

@@ -60,6 +60,8 @@ export type SourceCoverage = {
   /** The number of unread warnings and errors, including those that are too rare to be kept in `unread`. */
   readonly unreadCount?: number
   readonly warnings: readonly CoverageWarning[]
+  /** Explains the errors that are known to be harmless. */
+  readonly notes?: readonly string[]
   /** The member name assumed for log lines without a host or pod label. It is derived from the file's path. */
   readonly assumedWriter?: string | undefined
   /** Set if the input came from Kubernetes. */

@@ -105,6 +105,8 @@ export type Variant =
   | 'format'
   /** `merged-clusters`: two servers have each started a Raft cluster. */
   | 'bootstrap'
+  /** `stray-traffic`: the client connects only to the RPC port. */
+  | 'rpc-client'
   /** `bad-seed`: the seed does not resolve, has no port, or has the wrong port. With no variant, it is malformed. */
   | 'dns'
   | 'no-port'

@@ -123,6 +123,8 @@ type Rejection = {
   readonly isOutbound?: boolean | undefined
   /** The observer requires encryption, and the sender used none. */
   readonly isPlaintext?: boolean | undefined
+  /** The connection went to the RPC port of Consul or Nomad, and not to the gossip port. */
+  readonly isRpcPort?: boolean | undefined
   /** The observer cannot load its own key. */
   readonly isInvalid?: boolean | undefined
   /**

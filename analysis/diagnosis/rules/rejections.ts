@@ -1,6 +1,6 @@
 /** The rules for members that reject each other's traffic. */
 
-import { only, peersIn } from '../history/events.ts'
+import { byTime, only, overlaps, peersIn, spanOf, widened } from '../history/events.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
@@ -62,11 +62,40 @@ export function rejectedMembers(
   const byOutsider = Map.groupBy(rejections, outsiderOf)
   const undecided = byOutsider.get('') ?? []
   byOutsider.delete('')
-  return [...byOutsider]
+  const blamed = [...byOutsider]
     .map(([member, events]) => ({ member, events: events as readonly Event[] }))
     .concat(hubs.find(undecided))
     .map(({ member, events }) => {
       const byPeers = events.filter(({ subject }) => subject === member)
       return { member, evidence: events, isCertain: peersIn(byPeers, member).size >= 2 }
     })
+  return withoutWitnesses(blamed)
+}
+
+/** A fault shows in some logs this much earlier or later than in others. */
+const SAME_TIME_S = 10
+
+/**
+ * Some errors do not name the peer, as that of a TCP fallback ping. A member that has only those, while several others
+ * reject one member for the same reason, has met that member too. Its errors are evidence against that one.
+ */
+function withoutWitnesses<One extends Conclusion & { readonly evidence: readonly Event[] }>(
+  blamed: readonly One[],
+): One[] {
+  const culpritOf = ({ evidence }: One): One | undefined => {
+    const isUnnamed = ({ subject, traits }: Event) =>
+      subject === '' && traits.kind === 'rejection' && !traits.isInvalid
+    if (!evidence.every(isUnnamed)) return undefined
+    return blamed.find(
+      (other) =>
+        other.isCertain &&
+        other.evidence.some(({ signal }) => signal === evidence[0]?.signal) &&
+        overlaps(widened(spanOf(other.evidence), SAME_TIME_S), spanOf(evidence)),
+    )
+  }
+  const byCulprit = Map.groupBy(blamed, culpritOf)
+  return (byCulprit.get(undefined) ?? []).map((one) => {
+    const witnessed = (byCulprit.get(one) ?? []).flatMap(({ evidence }) => evidence)
+    return { ...one, evidence: one.evidence.concat(witnessed).sort(byTime) }
+  })
 }

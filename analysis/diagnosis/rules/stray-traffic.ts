@@ -38,27 +38,42 @@ export const strayTraffic: Rule = {
         signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
       const foreignProtocol = sourceEvents.filter(isForeign)
       const ambiguous = sourceEvents.filter((event) => !isForeign(event))
-      const stray = isStray(source, ambiguous, history) ? ambiguous : []
+      // A port that expects encryption rejects an HTTP request as plain text, before it reads the first byte.
+      const isSameClient =
+        source !== '' &&
+        foreignProtocol.length > 0 &&
+        !isMember(source, history) &&
+        ambiguous.every(isPlaintext)
+      const stray = isSameClient || isStray(source, ambiguous, history) ? ambiguous : []
       const evidence = [...foreignProtocol, ...stray].sort(byTime)
       if (evidence.length === 0) return []
       // Older versions do not log the client, and the member that logs this is not at fault.
       const attribution =
         source === '' ? { member: undefined, isUnattributed: true } : { member: source }
-      return [{ ...attribution, evidence, symptoms: [], isCertain: foreignProtocol.length > 0 }]
+      const isAtRpc = evidence.every(({ traits }) => 'isRpcPort' in traits && traits.isRpcPort)
+      const variant = isAtRpc ? 'rpc-client' : undefined
+      const isCertain = foreignProtocol.length > 0
+      return [{ ...attribution, evidence, symptoms: [], isCertain, variant }]
     })
   },
+}
+
+function isMember(source: string, history: History): boolean {
+  return history.members.has(source) || syncsWith(source, history).length > 0
+}
+
+function isPlaintext({ traits }: Event): boolean {
+  return traits.kind === 'rejection' && (traits.isPlaintext === true || traits.reason === 'garbage')
 }
 
 function isStray(source: string, events: readonly Event[], history: History): boolean {
   if (events.length < SILENT_CONNECTIONS_MIN) return false
   const isSilent = ({ traits }: Event): boolean => traits.kind === 'stream'
-  const isPlaintext = ({ traits }: Event): boolean =>
-    traits.kind === 'rejection' && (traits.isPlaintext === true || traits.reason === 'garbage')
-  const isMember = history.members.has(source) || syncsWith(source, history).length > 0
-  if (source !== '' && !isMember && events.every(isPlaintext) && isScheduled(events, history))
+  const isListed = isMember(source, history)
+  if (source !== '' && !isListed && events.every(isPlaintext) && isScheduled(events, history))
     return true
   // A host that is in no member list may be a member with another key, unless it never sends any data.
-  if (!isMember)
+  if (!isListed)
     return (
       events.every(isSilent) &&
       ((source !== '' && history.hasRoster) ||

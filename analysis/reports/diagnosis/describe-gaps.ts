@@ -115,6 +115,11 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
       return describeLeaderless(gap.events, diagnosis)
     case 'joining':
       return gap.events.map((attempt) => describeJoining(attempt, diagnosis))
+    case 'only-harmless':
+      return {
+        message: 'these errors are harmless, and say nothing about the health of the cluster',
+        advice: null,
+      }
     case 'no-gossip':
       return { message: 'no gossip or membership events were found', advice: COLLECT }
     case 'own-seed':
@@ -184,8 +189,9 @@ const HARMLESS: Readonly<Record<Harmless['kind'], string>> = {
 
 /** Log warnings that need no action. */
 export function describeHarmless(diagnosis: Diagnosis): string[] {
-  return diagnosis.harmless.map(
+  const passed = diagnosis.harmless.map(
     ({ kind, events }) =>
       `${countsText(events)} ${HARMLESS[kind]}${citationOf(events[0], diagnosis)}`,
   )
+  return [...new Set(diagnosis.coverage.flatMap(({ notes = [] }) => notes)), ...passed]
 }

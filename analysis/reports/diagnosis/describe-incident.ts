@@ -4,8 +4,9 @@ import { byTime } from '../../diagnosis/history/events.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
 import { type CauseFinding, type Incident, isShallow } from '../../diagnosis/model/finding.ts'
 import { formatDuration } from '../../formatting/format.ts'
+import { writersText, writerText } from './advice-context.ts'
 import { describeFinding, type FindingText, groupTitle } from './describe-finding.ts'
-import { citationOf, countsText, namesText } from './evidence-text.ts'
+import { citationOf, countsText } from './evidence-text.ts'
 import { spanText } from './time-text.ts'
 
 export function describeIncident(incident: Incident, diagnosis: Diagnosis): FindingText {
@@ -27,7 +28,11 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
     crashLoopCount === 0
       ? 'flapping; each was declared dead repeatedly, and back in between'
       : `flapping; the process was down repeatedly, and restarted in between${crashLoopCount < findings.length ? ` (shown for ${crashLoopCount} of them)` : ''}`
-  const evidence = evidenceOf(incident)
+  // One line reports both members that share a node ID.
+  const lineOf = (event: Event) => `${event.atS} ${citationOf(event, diagnosis) || event.id}`
+  const all = evidenceOf(incident)
+  const evidence =
+    variant === 'node-id' ? [...new Map(all.map((one) => [lineOf(one), one])).values()] : all
   const lastStartS = findings.reduce((last, one) => Math.max(last, one.fromS), fromS)
   const when = spanText(fromS, lastStartS, diagnosis)
   const isOutage = first.cause === 'down' || first.cause === 'unreachable'
@@ -50,7 +55,10 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
     : { ...example, summary: first.cause === 'flapping' ? flappingSummary : example.summary }
   return {
     ...text,
-    text: `${groupTitle(members, scope.places)}: ${text.summary}${isCertain ? '' : ' (unconfirmed)'}`,
+    text: `${groupTitle(
+      members.map((one) => writerText(one, diagnosis.history)),
+      scope.places,
+    )}: ${text.summary}${isCertain ? '' : ' (unconfirmed)'}`,
     evidence: `${countsText(evidence)}${when && `; the first for each member ${when}`}`,
   }
 }
@@ -74,9 +82,12 @@ export function statusText(incident: Incident, diagnosis: Diagnosis): string {
 }
 
 /** Names the affected members briefly. */
-export function affectedText({ scope, members, findings }: Incident): string {
+export function affectedText(
+  { scope, members, findings }: Incident,
+  { history }: Diagnosis,
+): string {
   if (scope.kind === 'cluster') return 'whole cluster'
-  if (scope.kind === 'group') return namesText(members)
+  if (scope.kind === 'group') return writersText(members, history)
   const otherEnd = findings[0]?.otherEnd
   return `${scope.member ?? 'unidentified'}${otherEnd ? ` or ${otherEnd}` : ''}`
 }

@@ -5,6 +5,7 @@ import { faultText } from '../../formatting/fault-text.ts'
 import { ABSENT, plural } from '../../formatting/format.ts'
 import type { Fault } from '../../records/fault.ts'
 import { type Block, type Fact, part, presentOf, tableOf, textOf } from '../document.ts'
+import { writerText } from './advice-context.ts'
 import { affectedText, describeIncident, evidenceOf, statusText } from './describe-incident.ts'
 import { citationOf, locationText, namesText, referencesTo } from './evidence-text.ts'
 import { spanText, timeText } from './time-text.ts'
@@ -32,7 +33,7 @@ export function findingBlocks(incidents: readonly Incident[], diagnosis: Diagnos
     const { cause, isCertain, fromS, endedAtS } = incident
     const ended = endedAtS === undefined ? ABSENT : timeText(endedAtS, diagnosis)
     return [
-      affectedText(incident),
+      affectedText(incident, diagnosis),
       cause,
       isCertain ? 'yes' : 'no',
       timeText(fromS, diagnosis),
@@ -78,7 +79,15 @@ function factsOf(incident: Incident, index: number, diagnosis: Diagnosis): (Bloc
   const status = statusText(incident, diagnosis)
   const facts = presentOf<Fact>([
     status === '' ? undefined : ['Status', status],
-    scope.kind === 'group' ? ['Members', namesText(members, MEMBERS_MAX)] : undefined,
+    scope.kind === 'group'
+      ? [
+          'Members',
+          namesText(
+            members.map((one) => writerText(one, diagnosis.history)),
+            MEMBERS_MAX,
+          ),
+        ]
+      : undefined,
     ['Evidence', evidence + citationOf(evidenceOf(incident)[0], diagnosis)],
     candidates === '' ? undefined : ['Causes', candidates],
     ['Confirm', confirm],

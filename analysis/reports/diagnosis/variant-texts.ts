@@ -35,6 +35,12 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   'slow-probes': ({ transport }) => ({
     summary: `its probes time out while its streams work; both use ${transport === 'http2' ? 'HTTP/2' : 'TCP'}, although the log mentions UDP`,
   }),
+  'rpc-client': () => ({
+    summary:
+      'an HTTP client, such as a scraper, connects to the RPC port; this does no harm to membership',
+    confirm: 'look for a scraper or health check at that address',
+    fix: 'point it at the HTTP port instead',
+  }),
   'hang-up': () => ({
     summary: 'gossip connections are accepted and then closed without an answer',
     confirm:

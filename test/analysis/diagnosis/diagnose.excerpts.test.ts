@@ -1,7 +1,8 @@
 /** Short logs whose obvious reading is wrong: they end too early, blame a victim, or lost their line breaks. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { explained, verdict } from '../../support/explained.ts'
+import { describeIncident } from '../../../analysis/reports/diagnosis/describe-incident.ts'
+import { diagnosed, explained, verdict } from '../../support/explained.ts'
 import { START_S } from '../../support/log-formats.ts'
 
 const time = (afterS) => new Date((START_S + afterS) * 1000).toISOString()
@@ -266,5 +267,76 @@ describe('a paste', () => {
     ]
     const [{ cause, evidence }] = explained([0, 60].flatMap(broken)).findings
     assert.deepEqual([cause, evidence.map(({ line }) => line)], ['bad-seed', [1, 3]])
+  })
+})
+
+test("a node ID that the writer shares is one report, and the file's name is no member's", () => {
+  const line =
+    "Failed to join 10.0.0.2: Member 'elm' has conflicting node ID '1' with this agent's ID"
+  const diagnosis = diagnosed([line])
+  const { text, evidence } = describeIncident(diagnosis.incidents[0], diagnosis)
+  assert.match(text, /\(elm, the member that wrote oak\.log\)/)
+  assert.equal(evidence, '1 conflict report')
+})
+
+describe('plain text on an encrypted gossip port', () => {
+  const plain = [16, 88, 185].map((afterS) =>
+    list(
+      afterS,
+      'failed to receive: Encryption is configured but remote state is not encrypted from=10.0.0.80:5200',
+      'ERROR',
+    ),
+  )
+  const rpc = (host) =>
+    consul(0, `agent.server.rpc: unrecognized RPC byte: byte=71 conn=from=${host}:4100`, 'ERROR')
+
+  test('is from a scraper if that host sends HTTP to the RPC port', () => {
+    assert.deepEqual(named(explained([rpc('10.0.0.80'), ...plain])), ['10.0.0.80 stray-traffic'])
+  })
+
+  test("is not explained by another host's HTTP, which is not said to reach the gossip port", () => {
+    const result = explained([rpc('10.0.0.81'), ...plain])
+    assert.deepEqual(named(result), ['10.0.0.80 key-mismatch', '10.0.0.81 stray-traffic'])
+    assert.match(result.findings.find(({ member }) => member === '10.0.0.81').text, /RPC port/)
+  })
+})
+
+test('rejected coordinates are explained by the clock only if their duration is not positive', () => {
+  const rejected = (duration) =>
+    explained([
+      consul(
+        0,
+        `agent.client.serf.lan: serf: Rejected coordinate from ash: round trip time not in valid range, duration ${duration} is not a positive value less than 10s`,
+        'ERROR',
+      ),
+    ])
+  assert.match(rejected('0s').harmless[0], /clock/)
+  assert.match(rejected('-3ms').reasons[0].message, /harmless/)
+  assert.deepEqual([rejected('0s').status, rejected('12s').harmless], ['inconclusive', []])
+})
+
+describe('an encryption error that names no peer', () => {
+  const error = 'Remote state is encrypted and encryption is not configured'
+  const joins = ['ash 10.0.0.1', 'elm 10.0.0.2', 'fir 10.0.0.3', 'oak 10.0.0.4'].map((member) =>
+    serf(0, `EventMemberJoin: ${member}`),
+  )
+  const rejecting = [20, 22, 24].map((afterS) =>
+    list(afterS, `failed to receive: ${error} from=10.0.0.4:4000`, 'ERROR'),
+  )
+  const blamedWith = (afterS) =>
+    named(
+      explained({
+        ash: [...joins, list(afterS, `Failed fallback ping: ${error}`, 'ERROR')],
+        elm: [...joins, ...rejecting],
+        fir: [...joins, ...rejecting],
+      }),
+    )
+
+  test('counts against the member that others reject at that time', () => {
+    assert.deepEqual(blamedWith(23), ['oak key-mismatch'])
+  })
+
+  test('is a fault of its own at another time', () => {
+    assert.deepEqual(blamedWith(4000), ['ash key-mismatch', 'oak key-mismatch'])
   })
 })

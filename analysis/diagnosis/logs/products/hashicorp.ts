@@ -1,5 +1,5 @@
 /** Messages of HashiCorp's products: Serf, and Consul and Nomad, which embed it. */
-import { hostOf, joinFailures, standardAddress } from './go-errors.ts'
+import { HTTP_BYTES, hostOf, joinFailures, senderOf, standardAddress } from './go-errors.ts'
 import {
   FOUND_NO_PEERS,
   harmless,
@@ -84,6 +84,12 @@ export const serf: MessageTable = {
       harmless,
     ],
   ],
+  notes: [
+    [
+      /Rejected coordinate from .{1,300} duration (?:0s|-\d)/,
+      'coordinates were rejected because the clock is coarse or was set back; they only estimate RTTs, and do not affect membership',
+    ],
+  ],
   sharedRows: [
     [/(?:^Node name: |Node name: ['"])([^'"\s]+)/, ([subject]) => ({ kind: 'self', subject })],
     [
@@ -108,6 +114,18 @@ const raftPeer: MessageParser = (_, { text, field }) => {
   const peer = { kind: 'raft-peer', subject: hostOf(address) } as const
   if (/connection refused/.test(text)) return { ...peer, isRefused: true }
   return /not find address for server/i.test(text) ? { ...peer, isUnlisted: true } : peer
+}
+
+/** memberlist's message types for compressed, encrypted and labelled streams. */
+const GOSSIP_BYTES = ['9', '10', '244']
+
+/** The first byte of a connection to the RPC port shows which protocol the client speaks. */
+const foreignRpc: MessageParser = ([inText], { field, text }) => {
+  const byte = inText || field('byte')
+  if (GOSSIP_BYTES.includes(byte)) return { kind: 'bad-seed', reason: 'rpc-port', seed: '' }
+  const subject = hostOf(senderOf(text) || senderOf(field('conn')))
+  if (!HTTP_BYTES.includes(byte) || subject === '') return undefined
+  return { kind: 'rejection', reason: 'http', subject, isOutbound: false, isRpcPort: true }
 }
 
 /** Consul's banner, joins and the leader's view of members, in the formats before and after 1.7. */
@@ -184,15 +202,8 @@ export const consul: MessageTable = {
       { kind: 'self', hasLeader: true },
     ],
     [/^(?:server|client) starting leave/, { kind: 'stopping' }],
-    // These bytes are memberlist's message types for compressed, encrypted and labelled streams, so gossip was sent to
-    // the RPC port. Nomad logs this too.
-    [
-      /unrecognized RPC byte(?:: (\d+))?/,
-      ([byte], { field }) =>
-        ['9', '10', '244'].includes(byte || field('byte'))
-          ? { kind: 'bad-seed', reason: 'rpc-port', seed: '' }
-          : undefined,
-    ],
+    // Nomad logs this too.
+    [/unrecognized RPC byte(?:: (\d+))?/, foreignRpc],
   ],
 }
 

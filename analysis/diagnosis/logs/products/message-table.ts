@@ -49,6 +49,8 @@ export type MessageTable = {
   readonly topic?: RegExp
   /** The patterns and their parsers, tried in order. A match also identifies the product. */
   readonly rows: readonly Row[]
+  /** Explanations of `harmless` messages that are logged as errors. */
+  readonly notes?: readonly (readonly [pattern: RegExp, explanation: string])[]
   /** Rows whose wording other programs share. */
   readonly sharedRows?: readonly Row[]
 }
