@@ -1,7 +1,8 @@
 /** A member's CPU use, traffic, memory and ack latency in a run among scripted peers, on one time axis. */
 import { formatBytes, formatDuration, formatPercent } from '../formatting/format.ts'
-import { type Usage, usageOverTime } from '../metrics/capacity/member-cost.ts'
+import { memberCost, type Usage, usageOverTime } from '../metrics/capacity/member-cost.ts'
 import type { PeersRecord } from '../records/peers.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import { bytesAxis, durationAxis, linearAxis, round, titled } from './axes.ts'
 import { type Chart, type ChartOption, color, fn } from './chart.ts'
 import { timeOption } from './layouts.ts'
@@ -43,6 +44,8 @@ const PANELS: readonly Panel[] = [
   },
 ]
 
+const PEAK_CAPTION =
+  ' A dotted line is the peak, which comes from the time at rest: a second with a whole state sync, if there was one.'
 const ACK_CHART = 'member-acks'
 const HEIGHT_PX = 240
 /** More lines than this would hide the data, so they get no labels. */
@@ -57,9 +60,12 @@ type Frame = {
 
 export const MEMBER_COST_CHARTS: readonly string[] = [...PANELS.map(({ id }) => id), ACK_CHART]
 
-export function memberCostCharts(peers: PeersRecord): Chart[] {
+export function memberCostCharts(peers: PeersRecord, faults: RunRecord['faults']): Chart[] {
   const frame = frameOf(peers)
-  return [...usageCharts(peers, frame), ...ackChart(peers, frame)]
+  return [
+    ...usageCharts(peers, memberCost({ peers, faults })?.peak, frame),
+    ...ackChart(peers, frame),
+  ]
 }
 
 function frameOf({ samples, changedAtS }: PeersRecord): Frame {
@@ -125,7 +131,12 @@ function ackChart({ acks }: PeersRecord, { range, marks, caption }: Frame): Char
   ]
 }
 
-function usageCharts(peers: PeersRecord, { range, marks, caption }: Frame): Chart[] {
+/** The peak of the report may be computed, or from the warm-up. It then lies above the curve, and gets a line of its own. */
+function usageCharts(
+  peers: PeersRecord,
+  peak: Usage | undefined,
+  { range, marks, caption }: Frame,
+): Chart[] {
   const intervals = usageOverTime(peers).filter(({ atS }) => atS >= 0)
   return PANELS.flatMap(({ axis, unit, lines, ...heading }) => {
     const keys = Object.values(lines)
@@ -139,14 +150,25 @@ function usageCharts(peers: PeersRecord, { range, marks, caption }: Frame): Char
       tooltip: { valueFormatter: fn(unit) },
       data: known.map((usage) => [round(usage.atS), round(usage[key] ?? 0)]),
     }))
-    const values = known.flatMap((usage) => keys.map((key) => usage[key] ?? 0))
+    const observed = (key: keyof Usage) => known.map((usage) => usage[key] ?? 0)
+    const peaks = keys.flatMap((key, index) => {
+      const value = peak?.[key] ?? 0
+      return observed(key).every((one) => one < value) ? { value, index } : []
+    })
+    const peakLines = peaks.map(({ value, index }) => ({
+      ...series[index],
+      name: `${series[index]?.name} peak`,
+      lineStyle: { type: 'dotted' },
+      data: [range.fromS, range.toS].map((atS) => [round(atS), round(value)]),
+    }))
+    const values = [...keys.flatMap(observed), ...peaks.map(({ value }) => value)]
     const yAxis = titled(axis, unit === 'bytes' ? bytesAxis(values) : linearAxis('percent'))
     const format = unit === 'bytes' ? formatBytes : formatPercent
     return {
       ...heading,
-      summary: heading.summary + caption,
+      summary: heading.summary + caption + (peaks.length > 0 ? PEAK_CAPTION : ''),
       heightPx: HEIGHT_PX,
-      option: timeOption(range, yAxis, series, marks),
+      option: timeOption(range, yAxis, [...series, ...peakLines], marks),
       table: {
         columns: ['time', ...Object.keys(lines)],
         rows: known.map((one) => [

@@ -1,6 +1,7 @@
 /** Overlays several measurements on one scale: their RTT distributions, and their medians over time. */
 
 import { formatCount, formatDuration, plural } from '../formatting/format.ts'
+import { roughPercentiles } from '../metrics/latency/missing-percentile.ts'
 import { type Ranked, rank } from '../metrics/latency/ranked.ts'
 import type { Samples } from '../metrics/latency/samples.ts'
 import { summarizeSamples } from '../metrics/latency/summarize-latency.ts'
@@ -94,9 +95,18 @@ function legendOf(series: readonly ChartOption[]): ChartOption {
 function heightAndTable(
   measurements: readonly RankedMeasurement[],
 ): Pick<Chart, 'heightPx' | 'table'> {
-  const rows = measurements.map(({ name, samples }) => {
-    const { count, p50, p90, p99, max, jitter } = summarizeSamples([samples])
-    return [name, formatCount(count), ...[p50, p90, p99, max, jitter].map(formatDuration)]
+  const rows = measurements.map(({ name, samples, rtts }) => {
+    const rtt = summarizeSamples([samples])
+    const rough = roughPercentiles(rtt, rtts)
+    const percentiles = (['p50', 'p90', 'p99'] as const).map((key) =>
+      rtt[key] === null ? `~${formatDuration(rough[key])}` : formatDuration(rtt[key]),
+    )
+    return [
+      name,
+      formatCount(rtt.count),
+      ...percentiles,
+      ...[rtt.max, rtt.jitter].map(formatDuration),
+    ]
   })
   return {
     heightPx: 300 + 14 * Math.min(measurements.length, NAMES_MAX),

@@ -39,7 +39,7 @@ export function runCharts(
   probes: ProbeTable | undefined,
   changes: readonly ViewChange[],
 ): Chart[] {
-  if (record.peers !== undefined) return memberCostCharts(record.peers)
+  if (record.peers !== undefined) return memberCostCharts(record.peers, record.faults)
   const { probeTimeoutS } = record.implementation.settings
   const { durationS, faults, messages } = record
   const measuredMembers = record.perAgent.map(({ agent }) => agent)

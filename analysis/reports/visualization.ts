@@ -5,6 +5,9 @@ import { chartsTogether, type Measured } from '../charts/overlay.ts'
 import { probeCharts } from '../charts/run-charts.ts'
 import { plural } from '../formatting/format.ts'
 import { figuresOf } from '../metrics/latency/cycle-figures.ts'
+import { roughPercentiles } from '../metrics/latency/missing-percentile.ts'
+import { rank } from '../metrics/latency/ranked.ts'
+import { rttsOf } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { Distribution, RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
@@ -83,15 +86,16 @@ function overlayPart(visualizations: readonly Visualization[]): Part | undefined
 
 /** All measurements have the same chart ids, so each gets a prefix to keep them unique in the page. */
 function measurementPart(
-  { name, rtt, relayed, lag, charts, notes }: Visualization,
+  { name, probes, rtt, relayed, lag, charts, notes }: Visualization,
   id: string,
 ): Part | undefined {
   const [first, ...otherCharts] = charts.map((chart) => ({ ...chart, id: `${id}-${chart.id}` }))
+  const withRough = { ...rtt, rough: roughPercentiles(rtt, rank([rttsOf(probes)])) }
   return part('answer', id, name, [
     ...notes.map(asideOf),
     first === undefined ? textOf('no answered probe was found') : undefined,
     chartsOf([first]),
     chartsOf(otherCharts),
-    latencyTable({ rtt, relayed, lag }),
+    latencyTable({ rtt: withRough, relayed, lag }),
   ])
 }

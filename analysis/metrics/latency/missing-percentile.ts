@@ -1,9 +1,10 @@
 /** For a percentile with too few samples, computes how many it needs and how long a run would take to collect them. */
 
 import { formatDurationShort, plural } from '../../formatting/format.ts'
-import type { RunRecord } from '../../records/run-record.ts'
+import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import { samplesNeeded } from './quantile-interval.ts'
-import { PERCENTILES, type PercentileName } from './summarize-latency.ts'
+import type { Ranked } from './ranked.ts'
+import { PERCENTILE_NAMES, PERCENTILES, type PercentileName } from './summarize-latency.ts'
 
 /** The suggested run is this much longer than necessary, so that a few timeouts do not matter. */
 const MARGIN = 1.1
@@ -36,6 +37,15 @@ export function roughPercentile(
   return (
     rough?.[percentile] ?? (slowerCount === 0 ? max : (directlyAcked[slowerCount]?.answerS ?? null))
   )
+}
+
+/** The observed values of the percentiles that `rtt` lacks, as a run's record has them in `rough`. */
+export function roughPercentiles(
+  rtt: Distribution,
+  ranked: Ranked,
+): Partial<Record<PercentileName, number>> {
+  const names = PERCENTILE_NAMES.filter((name) => rtt.count > 0 && rtt[name] === null)
+  return Object.fromEntries(names.map((name) => [name, ranked.quantile(PERCENTILES[name])]))
 }
 
 /** The longest probe interval, in milliseconds, at which the same run would have enough samples. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
 import { visualizationDocument, visualize } from '../../../analysis/reports/visualization.ts'
 import { partIds, partIn, rowsIn, saidIn } from '../../support/in-document.ts'
@@ -41,6 +42,16 @@ describe('a visualization', () => {
     assert.equal(partIn(document, first).title, '<one>')
     assert.equal(saidIn(partIn(document, first)), 'from a log')
     assert.equal(rowsIn(document, 'RTT and scheduling lag')[0]?.[1], '120')
+  })
+
+  test('shows a percentile without an interval as rough, in the chart as in the table', () => {
+    const inputs = [measurements('one', 4), measurements('two', 5)]
+    // Of 120 samples, the p99 is the second largest.
+    const [, p99S] = Array.from(inputs[0].probes.answerS).sort((a, b) => b - a)
+    const document = visualizationDocument(inputs.map(visualize))
+    const inTable = rowsIn(document, 'RTT and scheduling lag').find(([name]) => name === 'p99')
+    const inChart = rowsIn(document, 'Statistics by input')[0]
+    assert.deepEqual([inTable?.[1], inChart?.[4]], Array(2).fill(`~${formatDuration(p99S)}`))
   })
 
   test('says when there is no data', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { memberCostCharts } from '../../../../analysis/charts/member-cost.ts'
 import { growthOf } from '../../../../analysis/metrics/capacity/growth.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
@@ -34,6 +35,19 @@ describe("a member's cost", () => {
       replaced: 4,
       cpuSPerReplaced: 0.125,
     })
+  })
+
+  test('has its peak in the chart, also if that comes from the time at rest', () => {
+    const cpuLines = (extraCpuS) =>
+      memberCostCharts(peersOf(ROLLOUT, extraCpuS), [])[0].option.series.map(({ data }) =>
+        Math.max(...data.map(([, value]) => value)),
+      )
+    assert.deepEqual(cpuLines(0.5), [0.625])
+    const peers = peersOf(ROLLOUT, 0)
+    // The first second of the warm-up, which the chart does not show, takes half a core more.
+    peers.samples[0].cpuS -= 0.5
+    const [curve, peak] = memberCostCharts(peers, [])[0].option.series
+    assert.deepEqual([curve.data[0][1], peak.data[0][1]], [0.125, 0.375])
   })
 
   test('in a quiet run is at rest in the measurement', () => {
