@@ -101,7 +101,12 @@ const costFunction = readonlyObject({
   isChanged: z.literal(true).optional(),
   /** Set if it was found in the second profile. */
   hasFeatures: z.literal(true).optional(),
-  /** The function into which it was inlined. In 0.7.0: the program's function that calls this one of the runtime. */
+  /** For a changed function: the function into which it was inlined. */
+  inlinedInto: z.string().optional(),
+  /**
+   * For a function of the runtime: the program's function whose calls lead to the change. New results charge such a cost
+   * to that function itself. Beside `isChanged`, which only 0.8.0 stored with it, it means `inlinedInto`.
+   */
   caller: z.string().optional(),
 })
 

@@ -10,6 +10,7 @@ import {
   keysInCommand,
   keysInSettings,
   type MemberSettings,
+  readsAsWords,
 } from '../../analysis/readers/logs/secrets/given-keys.ts'
 import { KnownValues } from '../../analysis/readers/logs/secrets/known-values.ts'
 import { SecretLines } from '../../analysis/readers/logs/secrets/secret-lines.ts'
@@ -37,6 +38,8 @@ const knownCommands = new Map<string, string>()
 const allSecrets = new KnownValues()
 /** These are also masked in swimbench's own text, because they cannot be a part of a result. */
 const distinctSecrets = new KnownValues()
+/** Words that are among `allSecrets` only because they have the length of a key. */
+const possibleKeys = new Set<string>()
 const seenVariables = new Map<string, string>()
 const publicNames = new Set<string>()
 
@@ -70,7 +73,10 @@ export function rememberSettings(settings: MemberSettings): void {
   const text = [args.join(' '), ...args, ...variables, ...files].join('\n')
   const named = [...settingValues(text), ...secretsIn(text)].flatMap(withParts)
   for (const secret of named) if (!isCommonValue(secret)) allSecrets.add(secret)
-  for (const key of keysInSettings(settings)) allSecrets.add(key)
+  for (const key of keysInSettings(settings)) {
+    allSecrets.add(key)
+    if (readsAsWords(key) && !named.includes(key)) possibleKeys.add(key)
+  }
 }
 
 /** Learns a key with which packets are decrypted. */
@@ -159,6 +165,11 @@ function isInPath(text: string, [from, to]: Span): boolean {
 /** Masks what a member printed: remembered secrets, and anything else that looks like one. */
 export function maskLog(text: string): string {
   return redact(maskReport(text))
+}
+
+/** Masks what a member says that it is. Results are grouped by that, and words that a program calls itself are no key. */
+export function maskIdentity(text: string): string {
+  return possibleKeys.has(text) ? maskDistinct(text) : maskLog(text)
 }
 
 /** Masks what a build printed. The source code that it quotes stays readable. */

@@ -128,11 +128,11 @@ function withoutMoved(
 function describe(
   name: string,
   side: SideCounts,
-): Pick<CostFunction, 'name' | 'file' | 'line' | 'isChanged' | 'caller'> {
+): Pick<CostFunction, 'name' | 'file' | 'line' | 'isChanged' | 'inlinedInto'> {
   const edit = side.editIn(name)
   if (edit !== undefined)
     return {
-      ...(isNamedAs(name, edit) ? { name } : { name: edit.name, caller: name }),
+      ...(isNamedAs(name, edit) ? { name } : { name: edit.name, inlinedInto: name }),
       ...placeOf(edit),
     }
   const { file = '', line = 0 } = side.find(name) ?? {}

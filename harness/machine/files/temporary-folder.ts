@@ -1,4 +1,5 @@
 /** A folder for files that are needed only for a moment. */
+import { accessSync, constants } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
@@ -7,15 +8,24 @@ import { noteCreated } from './ownership.ts'
 import { temporaryDirectory } from './user-cache.ts'
 import { removeFolder, removeFolderSync } from './write.ts'
 
+/** The path of a Unix socket may have 103 bytes. This leaves room for our folder, a member's, and the socket's name. */
+const SOCKET_PARENT_BYTES_MAX = 60
+
 const liveFolders = new Set<string>()
 
 function removeLiveFolders(): void {
   for (const path of liveFolders) removeFolderSync(path)
 }
 
-/** The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. */
-export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
-  const parent = temporaryDirectory()
+/**
+ * The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. One that
+ * `holdsSockets` is made in /tmp if the path of TMPDIR is too long for them.
+ */
+export async function temporaryFolder({
+  holdsSockets = false,
+} = {}): Promise<AsyncDisposable & { readonly path: string }> {
+  const isTooLong = Buffer.byteLength(temporaryDirectory()) > SOCKET_PARENT_BYTES_MAX
+  const parent = holdsSockets && isTooLong && isWritable('/tmp') ? '/tmp' : temporaryDirectory()
   const path = await mkdtemp(join(parent, 'swimbench-')).catch(failedToWrite(parent))
   noteCreated(path)
   if (liveFolders.size === 0) process.on('exit', removeLiveFolders)
@@ -29,5 +39,14 @@ export async function temporaryFolder(): Promise<AsyncDisposable & { readonly pa
       await removeFolder(path)
       release()
     },
+  }
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK)
+    return true
+  } catch {
+    return false
   }
 }

@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import {
   maskCommand,
   maskedJson,
+  maskIdentity,
   maskLog,
   maskOutput,
   maskSecrets,
@@ -247,6 +248,46 @@ test('settings that only have the length of a key stay in the logs', () => {
   })
   for (const text of [...args, ...Object.values(environment), 'leave_on_signals'])
     assert.equal(maskLog(text), text)
+})
+
+test('a name in the environment is no key, although it has the length of one', () => {
+  const environment = {
+    SERVICE: 'gossip-directory',
+    ANY: 'ledger_directory',
+    OTHER: 'LedgerDirectory2',
+    APP_TITLE: 'Gossip Directory',
+    CLUSTER: 'prod-gossip-ring',
+    AWS_REGION: 'ap-southeast-12b',
+    HOSTNAME: 'gossipdirectorya',
+    OTEL_SERVICE_NAME: 'membership-directory-for-staging',
+  }
+  rememberSettings({ ...NO_SETTINGS, environment })
+  for (const value of Object.values(environment)) {
+    assert.ok([16, 24, 32].includes(value.length), value)
+    assert.equal(maskLog(`starting ${value} now`), `starting ${value} now`)
+  }
+})
+
+test('a key of words stays masked, and so does a generated one in a variable for names', () => {
+  const environment = {
+    GOSSIP_KEY: 'velvet-plinthers',
+    A: 'otter-mango-wolf',
+    B: 'my-gossip-secret',
+    C: 'YELLOW SUBMARINE',
+    D: 'qwertyuiopasdfgh',
+    SERVICE: 'q7Zk2LmXw9Rt4VbN',
+    CLUSTER: 'qZk-LmXwRt_VbNpQ',
+    NAME: keyOf('a variable for names', 16).toString('hex'),
+  }
+  rememberSettings({ ...NO_SETTINGS, environment })
+  for (const value of Object.values(environment))
+    assert.equal(maskLog(`opened with ${value} today`), 'opened with *** today', value)
+})
+
+test('a program may call itself by words that could be a key, but not by a named or generated key', () => {
+  const environment = { A: 'acme-ring-daemon', RING_KEY: 'acme-ring-opener', B: 'w3Hd8PqLs5Yc1JfT' }
+  rememberSettings({ ...NO_SETTINGS, environment })
+  assert.deepEqual(Object.values(environment).map(maskIdentity), [environment.A, '***', '***'])
 })
 
 test('a hexadecimal key is left out of a stored command, and an id stays', () => {

@@ -2,7 +2,8 @@
  * Finds the gossip keys that a member is given. A key may have any name, so only its length reveals it: 16, 24 or 32
  * bytes, as hexadecimal digits, as base64 or as they stand.
  */
-import { looksGenerated } from './appearance.ts'
+import { isWordToken, looksGenerated } from './appearance.ts'
+import { isSecretName } from './names.ts'
 import { isCommonValue } from './settings.ts'
 
 export type MemberSettings = {
@@ -27,6 +28,12 @@ const STRUCTURED = /^(?:-|[\w-]+(?:[.:/=,]+[\w-]+)+$)/
 const CLASS_NAME = /^(?:[A-Z]+[a-z]{2,}\d*)+$/
 /** Their values name modules, which stack traces name too. */
 const LOGGING_VARIABLE = /(?:^|_)(?:LOG|LOGGER|LEVEL|DEBUG)$/
+/** Words with separators or capitals between them, and perhaps numbers: `Gossip Directory`, `eu-west-1b`, `gossipServer2`. */
+const WORDS =
+  /^(?:[A-Za-z]+\d{0,4}[a-z]?|\d{1,5}[a-z]?)(?:[-_/ ]+(?:[A-Za-z]+\d{0,4}[a-z]?|\d{1,5}[a-z]?))*$/
+/** Their values say what a member is, or where it runs. */
+const NAMING_VARIABLE =
+  /(?:^|_)(?:\w*NAME|NAMESPACE|ID|SERVICE|APP|APPLICATION|CLUSTER|GROUP|ROLE|TITLE|LABEL|TAG|REGION|ZONE|DATACENTER|DC|ENV|ENVIRONMENT|PROFILE|MODE|VERSION)$/i
 const ID_OPTION = /(?:\b|_)(?:id|name|cluster|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i
 
 /** The bytes that a key in hexadecimal or base64 stands for, one per character. */
@@ -60,14 +67,35 @@ export function keysInCommand(command: string): string[] {
   )
 }
 
+/** Whether a value could as well be a name as a key that somebody has made up. */
+export function readsAsWords(value: string): boolean {
+  const hasWords = /[-_/ ]/.test(value)
+    ? !isMixedCode(value)
+    : !looksGenerated(value) || CLASS_NAME.test(value)
+  return WORDS.test(value) && hasWords
+}
+
+/** A part of base64 between its separators has capitals inside. */
+function isMixedCode(value: string): boolean {
+  return value.split(/[-_/ ]/).some((part) => /^.+[A-Z]/.test(part) && isMixed(part))
+}
+
+/** A passphrase such as `correct-horse-battery-go` is a key, unless its variable says that it is a name. */
+function isName(variable: string, value: string): boolean {
+  if (!readsAsWords(value) || isSecretName(variable)) return false
+  if (NAMING_VARIABLE.test(variable)) return true
+  const isIdentifier = IDENTIFIER.test(value) || CLASS_NAME.test(value)
+  return isIdentifier && !isWordToken(value) && !isSecretName(value)
+}
+
 /**
  * Ordinary text often has the length of a key, and masking it would spoil logs and stack traces. So a key that is not
- * encoded must look generated, or be a whole value that is not evidently something else. Words with separators count
- * only in the environment, because as an argument they are usually a program's name.
+ * encoded must look generated, or be a whole value that is not evidently something else. A passphrase counts
+ * only in the environment, because as an argument it is usually a program's name.
  */
 export function keysInSettings({ args, environment, files, ownNames }: MemberSettings): string[] {
   const variables = Object.entries(environment).flatMap(([name, value]) =>
-    LOGGING_VARIABLE.test(name) ? [] : value,
+    LOGGING_VARIABLE.test(name) || isName(name, value) ? [] : value,
   )
   const texts = [...args, ...variables, ...files]
   // Unless it is the value of an option, such a word is the class to run.
