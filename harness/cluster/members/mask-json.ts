@@ -5,9 +5,9 @@ import {
   type JsonMasking,
   maskJsonValues,
 } from '../../../analysis/readers/logs/secrets/json-values.ts'
-import { maskDistinct, maskLog } from '../../machine/credentials.ts'
+import { maskDistinct, maskIdentity, maskLog } from '../../machine/credentials.ts'
+import { Announcements } from './announcements.ts'
 import { excerpt, type LineDefaults, type ParsedLine, parseAgentLine } from './parse-agent-line.ts'
-import { ViolationLines } from './violation-lines.ts'
 
 const unchanged = (text: string): string => text
 
@@ -19,6 +19,7 @@ const EVENT_FIELDS: JsonMasking['fields'] = new Map([
   ...['agent', 'peer', 'peers', 'targets', 'by', 'id', 'replaces', 'payload'].map(
     (name) => [name, maskDistinct] as const,
   ),
+  ...['implementation', 'transport', 'rttMethod'].map((name) => [name, maskIdentity] as const),
 ])
 
 const OTLP_FIELDS: JsonMasking['fields'] = new Map(
@@ -39,7 +40,7 @@ const OTLP_FIELDS: JsonMasking['fields'] = new Map(
 /** Parses the event lines of one process, so that neither an event nor its stored line has a secret. */
 export class MaskedEvents {
   readonly #isForeign: boolean
-  readonly #violations = new ViolationLines()
+  readonly #announcements = new Announcements()
   readonly #masking: JsonMasking = {
     maskText: memoized(maskLog),
     maskName: memoized(maskDistinct),
@@ -53,12 +54,12 @@ export class MaskedEvents {
 
   /** A line that is not a valid event is returned unmasked. It is a log line, and `maskedProblem` describes it. */
   parse(line: string, defaults?: LineDefaults): { parsed: ParsedLine; line: string } {
-    const parsed = parseAgentLine(line, defaults, this.#violations)
+    const parsed = parseAgentLine(line, defaults, this.#announcements)
     if (!parsed.ok || !(this.#isForeign || parsed.event.event === 'error')) return { parsed, line }
     const value = parseJson(line)
     if (!isObject(value) || !maskJsonValues(value, this.#masking)) return { parsed, line }
     const masked = JSON.stringify(value)
-    return { parsed: parseAgentLine(masked, defaults, this.#violations), line: masked }
+    return { parsed: parseAgentLine(masked, defaults, this.#announcements), line: masked }
   }
 }
 

@@ -6,8 +6,8 @@ import { z } from 'zod'
 import { type AgentEvent, VIOLATION_CODE } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES, PROBE_OUTCOMES } from '../../../agent/protocol/event.ts'
 import { isObject, parseJson } from '../../../analysis/readers/logs/fields.ts'
-import { areMemberRows, type MemberRow } from './member-rows.ts'
-import { ViolationLines } from './violation-lines.ts'
+import { Announcements } from './announcements.ts'
+import { areMemberRows, type MemberRow, type ReceivedProbes } from './member-rows.ts'
 
 const count = z.number().int().nonnegative()
 const timeNs = z.number().int()
@@ -137,6 +137,9 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
   }),
 ])
 
+/** One direct ack, from a member that knows nothing about its other probes. It counts only if `ready` has `"acks": true`. */
+const ack = z.object({ event: z.literal('ack'), ...common, peer: agent, rttNs: count })
+
 /** The optional fields for which every release has refused an invalid value. Never add one. */
 const STRICT_FIELDS = new Map<unknown, readonly string[]>([
   ['ready', ['contract', 'pid', 'implementation', 'transport', 'settings']],
@@ -154,18 +157,23 @@ const PROBLEM_TEXT_CHARS = 160
 /** Values for fields that a line may omit: the agent, if its process hosts only one, and the line's arrival time. */
 export type LineDefaults = { readonly agent?: string; readonly timeNs?: number }
 
-/** Reads one line of an agent's stdout. Pass the same `violations` for all lines of a process: it remembers `ready`. */
+/** Reads one line of an agent's stdout. Pass the same `announcements` for all lines of a process: it remembers `ready`. */
 export function parseAgentLine(
   line: string,
   defaults: LineDefaults = {},
-  violations: ViolationLines = new ViolationLines(),
+  announcements: Announcements = new Announcements(),
 ): ParsedLine {
   const value = parseJson(line)
   if (value === undefined) return { ok: false, problem: `not JSON: ${excerpt(line)}` }
-  if (isObject(value) && value['event'] === 'ready') violations.takeReady(value)
-  if (isObject(value) && value['event'] === 'violation' && violations.isOurs(value))
+  if (isObject(value) && value['event'] === 'ready') announcements.takeReady(value)
+  if (isObject(value) && value['event'] === 'violation' && announcements.isOurViolation(value))
     Object.assign(value, { event: 'error', code: VIOLATION_CODE, fatal: false })
-  const parsed = parseEvent(isObject(value) ? withDefaults(value, defaults) : value)
+  const completed = isObject(value) ? withDefaults(value, defaults) : value
+  if (isObject(value) && value['event'] === 'ack' && announcements.hasAcks) {
+    const { data } = ack.safeParse(completed)
+    if (data !== undefined) return { ok: true, event: cycleOf(data, announcements.nextCycle()) }
+  }
+  const parsed = parseEvent(completed)
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     const where = issue?.path.join('.') ?? ''
@@ -189,6 +197,24 @@ export function parseAgentLine(
     return { ok: false, problem: `a row names a peer that is not listed: ${excerpt(line)}` }
   }
   return { ok: true, event }
+}
+
+/** The same cycle as a match of `patterns.rtt` gives. */
+function cycleOf(
+  { agent, timeNs, peer, rttNs }: z.infer<typeof ack>,
+  cycle: number,
+): ReceivedProbes {
+  const sentNs = timeNs - rttNs
+  const rows = [[cycle, 0, sentNs, sentNs, timeNs, 'acked']] as const
+  return {
+    event: 'probes',
+    agent,
+    timeNs,
+    targets: [peer],
+    rows,
+    source: 'log',
+    isAnsweredOnly: true,
+  }
 }
 
 /** Changes `line`, because a merged copy is slow at the rate of update events. */

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import type { AgentEvent } from '../../../../agent/index.ts'
 import { zeroCounters } from '../../../../agent/protocol/counters.ts'
+import { Announcements } from '../../../../harness/cluster/members/announcements.ts'
 import { parseAgentLine } from '../../../../harness/cluster/members/parse-agent-line.ts'
 
 const agent = '127.0.0.1:9000'
@@ -204,4 +205,27 @@ test('an unusable identity is ignored, and a nanosecond timestamp is an identity
     ok: true,
     event: { ...event, id: '1700000000000000000' },
   })
+})
+
+test('an ack line is an answered probe cycle, but only from a member that has announced such lines', () => {
+  const read = (ready: object, rttNs: number) => {
+    const announcements = new Announcements()
+    const parse = (line: object) =>
+      parseAgentLine(JSON.stringify(line), { agent, timeNs: 5000 }, announcements)
+    parse({ event: 'ready', ...ready })
+    return parse({ event: 'ack', peer: '127.0.0.1:9001', rttNs })
+  }
+  assert.deepEqual(read({ acks: true }, 400), {
+    ok: true,
+    event: {
+      event: 'probes',
+      agent,
+      timeNs: 5000,
+      targets: ['127.0.0.1:9001'],
+      rows: [[1, 0, 4600, 4600, 5000, 'acked']],
+      source: 'log',
+      isAnsweredOnly: true,
+    },
+  })
+  assert.deepEqual([read({}, 400).ok, read({ acks: true }, -1).ok], [false, false])
 })
