@@ -2,16 +2,6 @@
 import type { RunRecord } from '../records/run-record.ts'
 import { summarizeLatency } from './latency/summarize-latency.ts'
 
-const SERIAL_GROUPS = ['rtt', 'answer', 'lag', 'bareRtt', 'cpu']
-
-/** Whether parallel runs lack the metric with this id. */
-export function needsSerialRuns(metric: string): boolean {
-  return (
-    metric === 'updates.cpuPerUpdate' ||
-    SERIAL_GROUPS.some((group) => metric.startsWith(`${group}.`))
-  )
-}
-
 /** Removes these metrics from the record of a parallel run. */
 export function withoutDistortedMetrics(record: RunRecord): RunRecord {
   if (record.parallel === undefined) return record

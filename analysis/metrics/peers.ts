@@ -24,11 +24,6 @@ const PROBE_TIMEOUT_S = 0.5
 const BACKLOG_MIN = 100
 const QUEUE_WARNINGS_MAX = 3
 
-/** Whether the metric with this id would measure the script. A run among peers has only what a member spends. */
-export function isScriptedMetric(metric: string): boolean {
-  return /^(?:rtt|answer|bareRtt|relayed|detection|news|falsePositives|updates)\./.test(metric)
-}
-
 /** Removes the timings that would measure the script instead of the member. */
 export function withoutScriptedTimings(record: RunRecord): RunRecord {
   if (record.peers === undefined) return record

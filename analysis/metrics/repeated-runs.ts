@@ -62,8 +62,7 @@ function estimate(metric: Definition, records: readonly RunRecord[]): RunsFigure
   })
   const [first] = runs
   // An update percentile is null where deliveries are missing, so the mean of the other runs would look too good.
-  const isBiased =
-    metric.id.startsWith('updates.') && unit === 'seconds' && runs.length < records.length
+  const isBiased = metric.source === 'updates' && unit === 'seconds' && runs.length < records.length
   if (first === undefined || isBiased) return undefined
   const expected = sweep?.expected?.(first.record)
   const short = sweep?.heading ?? title

@@ -10,6 +10,7 @@ import { isUnfinished } from './capacity/backlog.ts'
 import {
   CATALOGUE,
   includesBacklog,
+  isFrom,
   isUnobserved,
   type MeasuredFigures,
 } from './comparison/metrics.ts'
@@ -154,7 +155,7 @@ function updateObstacle(
   metric: string,
   { exits, faults = [] }: Partial<Pick<RunRecord, 'exits' | 'faults'>>,
 ): string | undefined {
-  if (!metric.startsWith('updates.')) return undefined
+  if (!isFrom(metric, 'updates')) return undefined
   if (exits?.some(({ isOnStop }) => !isOnStop)) return 'a member exited'
   if (metric === 'updates.damaged' && updates.prefixChars !== undefined) return prefixText(updates)
   if (/^updates\.(damaged|repeated)$/.test(metric)) return undefined

@@ -1,5 +1,7 @@
 /** Finds, before a run begins, thresholds that are certain to be missed because the run cannot measure their metric. */
+
 import { formatCount, plural } from '../formatting/format.ts'
+import { isFrom, needs } from './comparison/metrics.ts'
 import { durationFor, secondsFor } from './latency/missing-percentile.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
 import { PERCENTILE_LABELS, PERCENTILE_NAMES, PERCENTILES } from './latency/summarize-latency.ts'
@@ -32,13 +34,13 @@ export function findUndecidable(
 ): Undecidable | undefined {
   for (const { text, metric } of thresholds) {
     const problem = `${text} cannot be evaluated`
-    if (metric.startsWith('detection.') && plan.crashS === undefined && !plan.isPlayedWith) {
+    if (needs(metric, 'crashes') && plan.crashS === undefined && !plan.isPlayedWith) {
       return {
         problem: `${problem}: no member crashes in this scenario`,
         advice: 'Add --scenario crash.',
       }
     }
-    if (metric === 'bareRtt.p50' && !plan.bareRtt) {
+    if (needs(metric, 'baseline') && !plan.bareRtt) {
       const advice = 'Leave out --no-bare-rtt.'
       return { problem: `${problem}: this run does not measure it`, advice }
     }
@@ -75,8 +77,7 @@ function sufficientOption(samples: number, plan: RunPlan): string {
 /** How many probes have to be answered before the metric has a value. */
 export function samplesFor(metric: string): number {
   if (metric === 'probes.lost') return 1
-  const [, name] = /^(?:rtt|lag)\.(.+)$/.exec(metric) ?? []
-  if (name === undefined) return 0
-  const percentile = PERCENTILE_NAMES.find((one) => PERCENTILE_LABELS[one] === name)
+  if (!isFrom(metric, 'rtt', 'lag')) return 0
+  const percentile = PERCENTILE_NAMES.find((one) => metric.endsWith(`.${PERCENTILE_LABELS[one]}`))
   return percentile === undefined ? 1 : samplesNeeded(PERCENTILES[percentile])
 }

@@ -19,7 +19,7 @@ type FigureGrowth = { readonly figure: RunsFigureName; readonly growth: Growth }
 const SATURATION: readonly string[] = ['gossip-saturated', 'gossip-backlog']
 
 export const COST_FIGURES = Object.entries(RUNS_FIGURES)
-  .filter(([, { id }]) => id.startsWith('peers.'))
+  .filter(([, { source }]) => source === 'peers')
   .map(([key]) => key as RunsFigureName)
 
 const VERBS: Readonly<Record<GrowthShape, string>> = {

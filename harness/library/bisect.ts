@@ -5,6 +5,7 @@ import { BLOCKS_MIN } from '../../analysis/metrics/comparison/judge.ts'
 import {
   METRICS,
   type Metric,
+  needs,
   PEER_METRICS,
   usualMetrics,
 } from '../../analysis/metrics/comparison/metrics.ts'
@@ -184,7 +185,7 @@ export async function bisectRequestFrom(
   if (hasPeers) refuseScriptedMetrics([metric.id])
   const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
-  const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
+  const sizing = sizingFrom(runOptions, given, { baseline: needs(metric.id, 'baseline') })
   return {
     ...runs,
     runOptions,

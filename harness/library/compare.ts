@@ -1,6 +1,7 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 
 import { randomInt } from 'node:crypto'
+import { needs } from '../../analysis/metrics/comparison/metrics.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
 import { refuseScriptedMetrics } from '../cluster/peers/peer-options.ts'
 import { UserError } from '../machine/errors.ts'
@@ -159,7 +160,7 @@ export async function performCompare(
   const steady = stages ? withoutUpdates(given) : given
   const runs = await interleavedRuns(valuesFor(steady), steady)
   const baseline =
-    normalizeBy !== undefined || primary?.some((id) => id.startsWith('bareRtt.')) === true
+    normalizeBy !== undefined || primary?.some((id) => needs(id, 'baseline')) === true
   const request = {
     // Without `sides`, a resumed comparison keeps its stored commits, although their branches may have moved.
     ...questionFrom(sides, given),

@@ -1,5 +1,7 @@
 /** Makes sure, before anything is started, that a run can evaluate its thresholds. */
+
 import { plural } from '../../analysis/formatting/format.ts'
+import { needs } from '../../analysis/metrics/comparison/metrics.ts'
 import { secondsFor } from '../../analysis/metrics/latency/missing-percentile.ts'
 import { findUndecidable, mostDemanding } from '../../analysis/metrics/undecidable.ts'
 import { refuseScriptedMetrics } from '../cluster/peers/peer-options.ts'
@@ -49,7 +51,7 @@ export function refuseUndecidable(
   const { thresholds = [], nodes, protocol, durationMs, bareRtt, program, preset } = options
   const metrics = thresholds.map(({ metric }) => metric)
   if (options.peers !== undefined) refuseScriptedMetrics(metrics)
-  const updateMetric = metrics.find((id) => id.startsWith('updates.'))
+  const updateMetric = metrics.find((id) => needs(id, 'load'))
   if (updateMetric !== undefined && options.updates === undefined) {
     refuse(`${updateMetric} is measured only under load`, 'Add a rate, such as --updates 10.')
   }
@@ -79,9 +81,7 @@ export function refuseUndecidable(
 }
 
 function refuseUnsimulated(metrics: readonly string[]): void {
-  const metric = metrics.find((id) =>
-    /^(?:rtt|bareRtt|relayed|lag|news|probes|messages|cpu|memory|updates\.cpuPerUpdate)\b/.test(id),
-  )
+  const metric = metrics.find((id) => needs(id, 'no-simulator'))
   if (metric === undefined) return
   refuse(
     `${metric} is not measured when a library is simulated`,
@@ -91,7 +91,7 @@ function refuseUnsimulated(metrics: readonly string[]): void {
 
 /** Only a virtual network counts traffic. */
 function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedScenario): void {
-  const metric = metrics.find((id) => id.startsWith('traffic.'))
+  const metric = metrics.find((id) => needs(id, 'traffic-counts'))
   if (metric === undefined || world === 'virtual-network') return
   refuse(
     `${metric} is measured only in a virtual network`,

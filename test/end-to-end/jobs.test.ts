@@ -4,8 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, it } from 'node:test'
 import { runCharts } from '../../analysis/charts/run-charts.ts'
-import { METRICS } from '../../analysis/metrics/comparison/metrics.ts'
-import { needsSerialRuns } from '../../analysis/metrics/parallel-run.ts'
+import { METRICS, needs } from '../../analysis/metrics/comparison/metrics.ts'
 import { clusterExecutor } from '../../harness/experiment/executors.ts'
 import { type CompareOptions, compare } from '../../harness/library/api.ts'
 import { storedPlan } from '../../harness/measurements/blocks/block-set.ts'
@@ -53,7 +52,10 @@ describe('--jobs', { skip: await networkMissing() }, () => {
     const record = await pool.run({ ...options, name: 'parallel' }, { progress() {}, note() {} })
     const measured = METRICS.filter(({ of }) => typeof of(record) === 'number').map(({ id }) => id)
     assert.ok(measured.includes('memory.perAgent'))
-    assert.deepEqual(measured.filter(needsSerialRuns), [])
+    assert.deepEqual(
+      measured.filter((id) => needs(id, 'serial-runs')),
+      [],
+    )
     const { probes } = await readRunData(join(options.resultsDir, record.id))
     assert.deepEqual(
       runCharts(record, probes, []).filter(({ id }) => id.startsWith('rtt')),

@@ -4,6 +4,7 @@
  * metrics, 0.2 % for the members' counters, and 1 % for the untimed trials. `--all` adds 0.2 % for the counters of its
  * runs with updates.
  */
+
 import type {
   Change,
   CompareOptions,
@@ -13,13 +14,14 @@ import type {
 import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
+import { isFrom } from '../comparison/metrics.ts'
 import { trialChanges } from './trial-changes.ts'
 
 const SECONDARY_ALPHA = 0.005
 /** Fewer runs than this give too poor an estimate of the spread between runs. */
 const RUNS_MIN = 4
 /** These metrics do not depend on the machine's speed, which drifts between runs that were not interleaved. */
-const UNTIMED = /^(?:memory|messages|traffic)\./
+const UNTIMED = ['memory', 'messages', 'traffic'] as const
 /** For timing metrics of runs that were not interleaved, the margin is multiplied by this to allow for drift. */
 const DRIFT_MARGINS = 4
 
@@ -53,7 +55,7 @@ export function withChanges(
 
 /** Excludes the baseline RTT, because it measures the machine and not the implementation under test. */
 function isSecondary({ role, metric, change }: MetricComparison): boolean {
-  return role === 'exploratory' && change !== null && !metric.startsWith('bareRtt.')
+  return role === 'exploratory' && change !== null && !isFrom(metric, 'bareRtt')
 }
 
 function changeOf(metric: MetricComparison): Change[] {
@@ -96,7 +98,7 @@ function isEstablished(
       )
   const count = Math.min(...groups.map(({ length }) => length))
   if (count < RUNS_MIN) return false
-  const margins = isPaired || UNTIMED.test(metric.metric) ? 1 : DRIFT_MARGINS
+  const margins = isPaired || isFrom(metric.metric, ...UNTIMED) ? 1 : DRIFT_MARGINS
   const margin = margins * onScale(metric.margin)
   const size = Math.abs(onScale(metric.change ?? 0))
   if (size < margin || size === 0) return false

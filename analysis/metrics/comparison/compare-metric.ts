@@ -12,7 +12,7 @@ import type { Quantity } from '../../records/quantity.ts'
 import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../statistics/effect.ts'
 import { blockWeights } from './block-weights.ts'
 import { backlogConflict, lacksBacklog, rttSourceConflict } from './measurement-methods.ts'
-import { includesBacklog, METRICS } from './metrics.ts'
+import { includesBacklog, isFrom, METRICS } from './metrics.ts'
 import { meanOnScale, type ScaleTransform, scaleTransformOf } from './scale.ts'
 
 /** The default two-sided significance level. */
@@ -61,7 +61,7 @@ export function effectOf(
 }
 
 function conflictIn(runs: Side['runs'], metric: string): string | undefined {
-  if (metric.startsWith('rtt.')) return rttSourceConflict(runs)
+  if (isFrom(metric, 'rtt')) return rttSourceConflict(runs)
   return metric === 'peers.backlog' ? backlogConflict(runs) : undefined
 }
 
@@ -78,7 +78,7 @@ function estimateEffect(
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
   const blocks = isPaired ? blocksOf(base, candidate, read, transform) : []
-  const isRtt = quantity.id.startsWith('rtt.')
+  const isRtt = isFrom(quantity.id, 'rtt')
   const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
   // An unpaired run is excluded from both the change and the levels that are reported with it.
   const [before, after] =

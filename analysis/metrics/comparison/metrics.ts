@@ -37,7 +37,43 @@ export type Metric = Quantity & {
  */
 export type Estimator = 'mean' | 'positive-mean' | 'rate'
 
+/** What a run must have for a metric to be measured. */
+type Need =
+  | ('load' | 'crashes' | 'baseline' | 'traffic-counts')
+  /** Clusters that share a machine distort the metric. */
+  | 'serial-runs'
+  /** Among scripted peers, the metric would measure the script. */
+  | 'real-peers'
+  /** A library's simulator does not report it. */
+  | 'no-simulator'
+
+/** The sources of metrics, and what they need. A metric's id begins with its source. */
+const SOURCES = {
+  rtt: ['serial-runs', 'real-peers', 'no-simulator'],
+  answer: ['serial-runs', 'real-peers'],
+  lag: ['serial-runs', 'no-simulator'],
+  bareRtt: ['baseline', 'serial-runs', 'real-peers', 'no-simulator'],
+  detection: ['crashes', 'real-peers'],
+  falsePositives: ['real-peers'],
+  news: ['real-peers', 'no-simulator'],
+  probes: ['no-simulator'],
+  messages: ['no-simulator'],
+  traffic: ['traffic-counts'],
+  cpu: ['serial-runs', 'no-simulator'],
+  memory: ['no-simulator'],
+  updates: ['load', 'real-peers'],
+  growth: [],
+  convergence: [],
+  reconvergence: [],
+  peers: [],
+  field: [],
+} as const satisfies Record<string, readonly Need[]>
+
+type Source = keyof typeof SOURCES
+
 export type Definition = Metric & {
+  readonly source: Source
+  readonly needs: readonly Need[]
   readonly estimator: Estimator
   /** Only reported: never a threshold, and never compared between two sides. */
   readonly isDescriptive?: true
@@ -243,7 +279,9 @@ export const CATALOGUE = catalogue([
   }),
   updateMetric('damaged', 'damaged deliveries', 'count', (one) => one.damaged ?? null, RARE_EVENT),
   updateMetric('repeated', 'repeated deliveries', 'count', (one) => one.repeated, RARE_EVENT),
-  updateMetric('cpuPerUpdate', 'CPU time per update', 'seconds', (one) => one.cpuPerUpdate),
+  updateMetric('cpuPerUpdate', 'CPU time per update', 'seconds', (one) => one.cpuPerUpdate, {
+    needs: [...SOURCES.updates, ...SOURCES.cpu],
+  }),
   updateMetric('bytesPerUpdate', 'bytes sent per update', 'bytes', (one) => one.bytesPerUpdate, {
     sweep: { key: 'updateBytes', heading: 'sent/update' },
   }),
@@ -317,6 +355,15 @@ export function catalogue(definitions: readonly Definition[]): readonly Definiti
   return definitions
 }
 
+/** Whether the metric with this id is in the catalogue, and comes from one of the sources. */
+export function isFrom(id: string, ...sources: readonly Source[]): boolean {
+  return CATALOGUE.some((one) => one.id === id && sources.includes(one.source))
+}
+
+export function needs(id: string, need: Need): boolean {
+  return CATALOGUE.some((one) => one.id === id && one.needs.includes(need))
+}
+
 /** The title of a metric, capitalized for use as a label. */
 export function labelOf(id: string): string {
   const title = CATALOGUE.find((definition) => definition.id === id)?.title
@@ -366,7 +413,7 @@ export function bareRttP50S({ bareRtt }: Pick<RunRecord, 'bareRtt'>): number | n
 }
 
 function metric(
-  id: string,
+  id: Source | `${Source}.${string}`,
   title: string,
   unit: Quantity['unit'],
   of: Metric['of'],
@@ -375,18 +422,22 @@ function metric(
   const estimator = unit === 'seconds' ? 'positive-mean' : 'mean'
   const defaults = { better: 'lower', marginAbsolute: null, scalesWithBareRtt: false } as const
   const ofComplete: Metric['of'] = (record) => (isUnobserved(id, record) ? null : of(record))
-  return { id, title, unit, of: ofComplete, estimator, ...defaults, ...details }
+  const source = id.split('.')[0] as Source
+  const needs = SOURCES[source]
+  return { id, title, unit, of: ofComplete, source, needs, estimator, ...defaults, ...details }
 }
 
 /** Whether a metric comes from packets, and the observer missed some. Its value may then be too high or too low. */
 export function isUnobserved(id: string, record: MeasuredFigures): boolean {
   if (!record.network?.unobserved) return false
   const source = record.measuredUnder?.rttSource
-  if (/^(rtt|lag|probes)\./.test(id)) return source === 'decoder' || source === 'inferred'
+  if (isFrom(id, 'rtt', 'lag', 'probes')) return source === 'decoder' || source === 'inferred'
   if (record.witnessed === null) return false
   // Our agents report their own messages and suspicions.
   const isOurs = record.implementation?.name === 'swimbench'
-  return /^(answer|news)\./.test(id) || (!isOurs && /^messages\.|suspicions$/i.test(id))
+  return (
+    isFrom(id, 'answer', 'news') || (!isOurs && (isFrom(id, 'messages') || /suspicions$/i.test(id)))
+  )
 }
 
 function updateMetric(
@@ -439,7 +490,7 @@ function restAndPeak(
 }
 
 function latencies(
-  id: string,
+  id: Source,
   title: string,
   of: (record: MeasuredFigures) => Distribution | null | undefined,
   details?: Details,

@@ -1,6 +1,6 @@
 /** The option `--peers`, and the subjects and places for which it is refused. */
 
-import { isScriptedMetric } from '../../../analysis/metrics/peers.ts'
+import { needs } from '../../../analysis/metrics/comparison/metrics.ts'
 import { integer, refuse } from '../../machine/option.ts'
 import { framesBroadcasts } from '../../subjects/foca/foca.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -82,7 +82,7 @@ export function refusePeersWith(flag: string): never {
 }
 
 export function refuseScriptedMetrics(metrics: readonly string[]): void {
-  const metric = metrics.find(isScriptedMetric)
+  const metric = metrics.find((id) => needs(id, 'real-peers'))
   if (metric === undefined) return
   refuse(
     `${metric} is not measured with --peers, because it would measure their script`,

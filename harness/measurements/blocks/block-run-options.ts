@@ -1,6 +1,5 @@
 /** The options that all runs of a comparison, sweep or bisection share. */
-import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
-import { needsSerialRuns } from '../../../analysis/metrics/parallel-run.ts'
+import { isFrom, needs, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Jobs } from '../../experiment/executors.ts'
 import { storable, type Values } from '../../experiment/storage.ts'
 import { writeDuration } from '../../machine/duration.ts'
@@ -46,8 +45,8 @@ export function ableToMeasure(
   options: BlockRunOptions,
   metrics: readonly string[] = [],
 ): BlockRunOptions {
-  const needsCounts = metrics.some((id) => id.startsWith('traffic.'))
-  const needsOneLength = metrics.length > 0 && !metrics.some((id) => id.startsWith('peers.'))
+  const needsCounts = metrics.some((id) => needs(id, 'traffic-counts'))
+  const needsOneLength = metrics.length > 0 && !metrics.some((id) => isFrom(id, 'peers'))
   const { untilRest: _, ...ofOneLength } = options
   const timed = needsOneLength ? ofOneLength : options
   return needsCounts ? { ...timed, network: 'virtual' } : timed
@@ -115,7 +114,7 @@ export async function refuseParallel(
   const { crashMs } = await findScenario(options.scenario)
   const serialOnlyMetric = (
     metrics ?? usualMetrics(crashMs !== undefined, options.updates !== undefined)
-  ).find(needsSerialRuns)
+  ).find((id) => needs(id, 'serial-runs'))
   if (serialOnlyMetric === undefined) return
   refuse(
     `the metric ${serialOnlyMetric}: ${DISTORTION_REASON}`,

@@ -1,6 +1,6 @@
 /** Refuses, before anything is built, metrics that the planned runs cannot judge. */
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
-import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS, needs } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Undecidable } from '../../../analysis/metrics/undecidable.ts'
 import { closest } from '../../machine/closest.ts'
 import { refuse } from '../../machine/option.ts'
@@ -34,13 +34,13 @@ export function refuseUnmeasurable(
 }
 
 function whyMissing(id: string, { scenario, updates, bareRtt }: Runs): Undecidable | undefined {
-  if (id.startsWith('updates.') && updates === undefined) {
+  if (needs(id, 'load') && updates === undefined) {
     const advice = 'Add a rate, such as --updates 10.'
     return { problem: `${id} is measured only under load`, advice }
   }
-  if (id.startsWith('detection.') && scenario === 'steady')
+  if (needs(id, 'crashes') && scenario === 'steady')
     return { problem: `${id} is measured only if members crash`, advice: 'Add --scenario crash.' }
-  if (id.startsWith('bareRtt.') && !bareRtt)
+  if (needs(id, 'baseline') && !bareRtt)
     return { problem: 'these runs have no baseline RTT', advice: 'Leave out --no-bare-rtt.' }
   return undefined
 }
