@@ -21,7 +21,7 @@ import type { CaptureBudget } from './recording/capture-budget.ts'
 import { FaultLog } from './recording/fault-log.ts'
 import { Measurement } from './recording/measurement.ts'
 import { Parts } from './recording/parts.ts'
-import { oldNewsS, type Truth } from './recording/view-log.ts'
+import { oldNewsS, ViewLog } from './recording/view-log.ts'
 import type { Witnessed } from './recording/witnessed.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import type { RunPhases, RunState } from './run-phases.ts'
@@ -53,8 +53,9 @@ type Captures = Required<Pick<ClusterObserver, 'line'>> & {
 
 export class Run {
   readonly plan: RunPlan
-  readonly truth: Truth
   readonly measurement: Measurement
+  /** Separate from the record's view log, because the live page evaluates it before late events have arrived. */
+  readonly liveViews: ViewLog
   readonly faultLog = new FaultLog()
   readonly parts = new Parts()
   /** The findings that arose while the run went on. */
@@ -74,6 +75,7 @@ export class Run {
   captures: Captures | undefined
   cluster: Cluster | undefined
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
+  isFormed = false
   convergenceS: number | null = null
   /** The traffic of the virtual network during the measurement, and the cost of carrying it. */
   networkUsage: NetworkUsage | undefined
@@ -89,12 +91,13 @@ export class Run {
   constructor(plan: RunPlan) {
     this.plan = plan
     this.stop = AbortSignal.any([plan.options.signal, this.failure.signal])
-    this.truth = {
+    const truth = {
       outages: () => [...outagesOf(this.faults), ...isolationsOf(this.faults, this.addresses)],
       agents: () => this.addresses,
       oldNewsS: oldNewsS(plan.options),
     }
-    this.measurement = new Measurement({ ...this.truth, cpuWaitOf: (pid) => this.cpuWaits.of(pid) })
+    this.measurement = new Measurement({ ...truth, cpuWaitOf: (pid) => this.cpuWaits.of(pid) })
+    this.liveViews = new ViewLog(truth)
   }
 
   get addresses(): readonly string[] {

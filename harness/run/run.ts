@@ -12,7 +12,7 @@ import { onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../records/chart-renderers.ts'
 import { newRunId } from '../records/store/run-id.ts'
 import { abandonRun, createRun } from '../records/store/store.ts'
-import { MeasuredRun } from './measured-run.ts'
+import { measure } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { hasQuietWarmUp } from './quiet-warm-up.ts'
 import { budgetNote } from './recording/capture-budget.ts'
@@ -65,7 +65,7 @@ async function measureAndStore(run: Run, observer: RunObserver): Promise<RunReco
   await using _hosts = await openHosts(run)
   const diskNote = budgetNote(options)
   if (diskNote !== undefined) observer.note(diskNote)
-  const [measured] = await Promise.allSettled([new MeasuredRun(run).measure(startMembers)])
+  const [measured] = await Promise.allSettled([measure(run, startMembers)])
   // A write failure is the likely cause of any other error. Otherwise, the measurements so far are kept.
   const failure = run.captures?.failure()
   if (measured.status === 'rejected') throw failure ?? measured.reason

@@ -17,7 +17,8 @@ export type MeasuredProcess = Pick<
   LaunchedProcess,
   'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
 > &
-  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes' | 'logLinesCut'>>
+  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes' | 'logLinesCut'>> &
+  Partial<Pick<LaunchedProcess, 'unmatchedDeadPattern' | 'adapterFailure'>>
 
 export class AgentLife {
   readonly agent: string

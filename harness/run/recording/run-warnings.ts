@@ -13,10 +13,10 @@ import {
   when,
 } from '../../../analysis/metrics/record-warnings.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import { adapterFailures } from '../../cluster/processes/conduct-log.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
-import { adapterWarnings } from '../adapter-warnings.ts'
 import { datagramErrorsOf, type MeasuredProcess } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
@@ -52,6 +52,19 @@ export async function runWarnings(
       'apt-get install fonts-dejavu-core, then: swimbench report latest',
     ),
   ]
+}
+
+/** Results that may reflect the adapter instead of the program. */
+function adapterWarnings({ detection }: RunRecord, processes: MeasuredProcess[]): Warning[] {
+  const failures = adapterFailures(processes)
+  if (failures.length > 0) return failures
+  const pattern = processes[0]?.unmatchedDeadPattern
+  return when(
+    pattern !== undefined && detection.length > 0,
+    'pattern-unmatched',
+    `a member was killed, but the adapter's patterns.dead never matched a member of the cluster: ${pattern}`,
+    "Compare the pattern with the members' output in events.jsonl, or run for longer.",
+  )
 }
 
 function notProbing(record: RunRecord, measurement: Measurement): Warning[] {

@@ -6,7 +6,7 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { decideRun } from '../../../analysis/reports/run/run-verdict.ts'
 import { startSimulation } from '../../cluster/simulation/start-simulation.ts'
 import { writeRecord } from '../../records/write-run.ts'
-import { MeasuredRun, type MembersObserver } from '../measured-run.ts'
+import { type MembersObserver, measure } from '../measured-run.ts'
 import type { Members } from '../recorders/recorder.ts'
 import { buildRecord } from '../recording/build-record.ts'
 import { keepRun } from '../recording/keep-run.ts'
@@ -29,7 +29,7 @@ export async function performSimulated(
   const run = new Run({ folders, options, scenario, environment, observer, startedAt: new Date() })
   using phases = observer && new RunPhases(observer, run.state, 'starting', () => run.nowMs)
   if (phases) run.phases = phases
-  await new MeasuredRun(run).measure(startSimulated)
+  await measure(run, startSimulated)
   return run
 }
 
