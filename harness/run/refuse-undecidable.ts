@@ -89,10 +89,12 @@ function refuseUnsimulated(metrics: readonly string[]): void {
   )
 }
 
-/** Only a virtual network counts traffic. */
-function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedScenario): void {
+/** Traffic is counted in a virtual network, and on a loopback interface whose packets are captured. */
+function refuseUncountedTraffic(metrics: readonly string[], planned: PlannedScenario): void {
+  const { world, loopback } = planned
   const metric = metrics.find((id) => needs(id, 'traffic-counts'))
   if (metric === undefined || world === 'virtual-network') return
+  if (loopback === 'private' || loopback === 'captured') return
   refuse(
     `${metric} is measured only in a virtual network`,
     world === 'simulated'

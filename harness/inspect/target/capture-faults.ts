@@ -23,7 +23,10 @@ import { stageOn } from '../../run/scenarios/stage.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { withSurvivor } from './survivor-stage.ts'
 
-export type FaultRequest = Pick<RunOptions, 'scenario' | 'scenarioOptions' | 'weather' | 'seed'>
+export type FaultRequest = Pick<
+  RunOptions,
+  'scenario' | 'scenarioOptions' | 'weather' | 'seed' | 'network'
+>
 
 export type RecordedFaults = Required<Pick<CaptureRecord, 'scenario' | 'faults'>>
 

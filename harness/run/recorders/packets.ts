@@ -43,7 +43,11 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
   if (measurement.beganAtNs === undefined) return {}
   if (observer === undefined) {
     const hasNoSource = !program.isOurs && measurement.cycles.source === undefined
-    return hasNoSource ? { rttWithheld: 'packets are observed only with --network virtual' } : {}
+    const rttWithheld =
+      run.plan.scenario.loopback === 'uncaptured'
+        ? 'packets cannot be captured here, and the members report no RTT'
+        : 'packets are observed only with --network virtual'
+    return hasNoSource ? { rttWithheld } : {}
   }
   const { source, withheld, coverage, statistics, hasDecoded, packetRtt } = observer
   if (source === undefined) measurement.cycles.clear()

@@ -54,7 +54,7 @@ function headOf(run: Run): Partial<RunRecord> {
 }
 
 function measuredUnder(run: Run, ready: AgentLife['ready']): RunRecord['measuredUnder'] {
-  const { options } = run.plan
+  const { options, scenario } = run.plan
   const rttSource = run.measurement.cycles.source
   return {
     spans: options.spans,
@@ -66,6 +66,7 @@ function measuredUnder(run: Run, ready: AgentLife['ready']): RunRecord['measured
     ...(ready?.rttMethod !== undefined &&
       (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),
     ...(rttSource !== undefined && { rttSource }),
+    ...(scenario.loopback && { loopback: scenario.loopback }),
     ...(run.network && { forwarding: run.network.forwarding }),
   }
 }

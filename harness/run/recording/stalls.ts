@@ -37,7 +37,8 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
     const hasReported = newest !== undefined && newest.timeNs >= endedAtNs
     if (newest !== undefined && !hasReported && ready?.implementation?.name === 'swimbench')
       return 'did not answer the request for its final report'
-    const packets = sendRhythms?.get(hostOf(agent))
+    // Members that share a loopback interface are known by their whole address.
+    const packets = sendRhythms?.get(agent) ?? sendRhythms?.get(hostOf(agent))
     const packetSilence = silenceOf(packets, COUNT_MIN.packets)
     if (packetSilence) return `sent no packets in the last ${packetSilence}`
     // A member may report its probes in batches, so missing reports need other evidence.
