@@ -3,6 +3,7 @@
 import { formatCount } from '../formatting/format.ts'
 import { isListed, runningAt, transitionsOf } from '../metrics/detection/member-lists.ts'
 import type { Life } from '../records/timeline.ts'
+import { UNKNOWN_MEMBER } from '../records/traffic.ts'
 import type { JudgedExpectation } from './expectations.ts'
 import type { Limits } from './limits.ts'
 import { type History, MARKS } from './verdict.ts'
@@ -84,12 +85,14 @@ export function bystanderRemoved(history: History, fromS = 0): JudgedExpectation
 }
 
 export function flood(
-  { traffic }: History,
+  { traffic, lives }: History,
   { floodPacketsPerS }: Limits,
 ): JudgedExpectation | undefined {
   const floodedS = new Map<string, number>()
   for (const { member, fromS, toS, udp, tcp } of traffic ?? []) {
-    const rate = (udp.packets + tcp.packets) / (toS - fromS)
+    // Of what unknown members sent, one of them has sent at least an equal share.
+    const senders = member === UNKNOWN_MEMBER ? lives.length : 1
+    const rate = (udp.packets + tcp.packets) / (toS - fromS) / senders
     const durationS = rate > floodPacketsPerS ? (floodedS.get(member) ?? 0) + toS - fromS : 0
     floodedS.set(member, durationS)
     if (durationS < FLOOD_S) continue
@@ -97,7 +100,7 @@ export function flood(
       state: 'violated',
       reason: 'flood',
       expected: `no member sends more than ${formatCount(floodPacketsPerS)} packets/s for ${FLOOD_S} s`,
-      observed: `${member} sent ${formatCount(rate)} packets/s`,
+      observed: `${member === UNKNOWN_MEMBER ? 'a member' : member} sent ${formatCount(rate)} packets/s`,
       atS: toS,
     }
   }

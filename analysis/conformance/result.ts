@@ -5,6 +5,7 @@ import type { FailureBlame } from '../judgement/failures/attribute.ts'
 import { invalidRuns } from '../records/cpu-delay.ts'
 import { failureIdentity, runFailure, shownFailure } from '../records/failures.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'
+import { LOOPBACKS } from '../records/traffic.ts'
 import { EXPECTATIONS } from './expectations.ts'
 import { CASE_NAMES, RANDOM } from './guarantees.ts'
 import { limits } from './limits.ts'
@@ -192,6 +193,8 @@ const checkResult = z.object({
   simulation: z
     .object({ runs: z.number(), isRepeatable: z.boolean(), notes: z.array(text).readonly() })
     .optional(),
+  /** Only if the members shared a loopback interface. `leftOut`: the cases that cannot run there, if the user chose it. */
+  loopback: z.object({ kind: z.enum(LOOPBACKS), leftOut: caseNames }).optional(),
   /** Only with `--against`. */
   against: z
     .object({

@@ -2,6 +2,7 @@
 
 import { formatBytes, formatDurationShort, formatNumber } from '../formatting/format.ts'
 import { runningAt } from '../metrics/detection/member-lists.ts'
+import { UNKNOWN_MEMBER } from '../records/traffic.ts'
 import {
   type Expectation,
   type ExpectationResult,
@@ -90,7 +91,8 @@ export function ratesIn(history: History, fromS: number, toS: number): Rates {
   const rates = { udp: zero(), tcp: zero(), all: zero() }
   for (const sample of history.traffic ?? []) {
     const overlapS = Math.min(toS, sample.toS) - Math.max(fromS, sample.fromS)
-    if (overlapS <= 0 || !running.includes(sample.member)) continue
+    const isOfRunning = running.includes(sample.member) || sample.member === UNKNOWN_MEMBER
+    if (overlapS <= 0 || !isOfRunning) continue
     const weight = overlapS / (sample.toS - sample.fromS) / (toS - fromS) / running.length
     for (const protocol of PROTOCOLS) {
       for (const rate of [rates[protocol], rates.all]) {

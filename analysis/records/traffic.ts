@@ -1,6 +1,6 @@
 /**
- * Traffic that members sent, counted in the virtual network: whole IPv4 packets with their IP and UDP or TCP headers,
- * whether or not a fault then dropped them. Telemetry, a host's loopback traffic and ICMP are excluded.
+ * Traffic that members sent, counted in the virtual network or on loopback: whole IPv4 packets with their IP and UDP or TCP headers,
+ * whether or not a fault then dropped them. Telemetry, what a member sends to itself and ICMP are excluded.
  */
 import { z } from 'zod'
 import { count } from './schemas.ts'
@@ -19,6 +19,9 @@ export const networkTraffic = z.object({
 
 export type MemberTraffic = z.infer<typeof memberTraffic>
 export type NetworkTraffic = z.infer<typeof networkTraffic>
+
+/** On loopback, stands for a member whose socket had closed before swimbench could see who held it. */
+export const UNKNOWN_MEMBER = 'unknown'
 
 export function noTraffic(member: string): MemberTraffic {
   return { member, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } }

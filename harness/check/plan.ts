@@ -17,6 +17,7 @@ import type { RunOptions } from '../run/run-options.ts'
 import type { Fingerprint } from '../subjects/fingerprint.ts'
 import type { LibrarySimulator } from '../subjects/simulator.ts'
 import { CASES } from './cases/registry.ts'
+import type { LoopbackPlan } from './loopback-cases.ts'
 
 export type CheckPlan = {
   readonly cases: readonly CaseName[]
@@ -32,6 +33,8 @@ export type CheckPlan = {
     'preset' | 'protocol' | 'program' | 'seed' | 'warmupMs' | 'isSimulated' | 'simulator'
   >
   readonly simulation?: Simulation | undefined
+  /** Undefined in the virtual network, and in a simulation. */
+  readonly onLoopback?: LoopbackPlan | undefined
   readonly resultsDir: string
   readonly tracesDir: string
   /** The shell command for this plan on real processes, without its cases and seed. */
@@ -87,10 +90,21 @@ export function simulationOf(
 export function trialsOf(
   name: CaseName,
   scenario: string,
-  { run, simulation }: CasePlan,
+  { run, simulation, onLoopback }: CasePlan,
   runs = simulation?.runs,
 ): CaseTrial[] {
-  const options = { ...SCRIPTED, ...run, scenario, nodes: CASES[name].members ?? CASE_MEMBERS }
+  if (onLoopback?.unrunnable[name] !== undefined) return []
+  // In the virtual network, all cases take the path that network faults need.
+  const network = onLoopback
+    ? ({ network: 'loopback' } as const)
+    : ({ forwarding: 'switch' } as const)
+  const options = {
+    ...SCRIPTED,
+    ...network,
+    ...run,
+    scenario,
+    nodes: CASES[name].members ?? CASE_MEMBERS,
+  }
   if (runs === undefined) return [{ name, label: name, options }]
   if (simulation?.unmodelled[name] !== undefined) return []
   return Array.from({ length: runs }, (_, index) => ({

@@ -91,6 +91,7 @@ export function summarize(
         notes: simulation.notes,
       },
     }),
+    ...(plan.onLoopback && { loopback: plan.onLoopback.loopback }),
     ...(against && { against: { ...withoutPlan(against), ...ofBase } }),
     invalidRuns: countInvalid(allRuns.flatMap(({ rejected }) => rejected)),
   }
@@ -111,16 +112,7 @@ function caseResult(
 ): CaseResult {
   const { command, simulation } = plan
   const representative = representativeRun(name, plan, finished)
-  const unmodelledReason = simulation?.unmodelled[name]
-  const judgement: Judgement =
-    unmodelledReason === undefined
-      ? (representative?.judgement ?? INTERRUPTED)
-      : {
-          ...INTERRUPTED,
-          result: 'not-simulated',
-          reason: 'not-modelled',
-          observed: unmodelledReason,
-        }
+  const judgement = withoutRun(name, plan) ?? representative?.judgement ?? INTERRUPTED
   const runs = finished.commit
     .get(name)
     ?.map(({ judgement: { result, reason, signature }, record, seed }) => ({
@@ -137,13 +129,22 @@ function caseResult(
     name,
     summary: CASES[name].summary,
     ...judgement,
-    runs: runs ?? (simulation ? [] : [{ result, reason, folder: null }]),
+    runs:
+      runs ?? (simulation || reason === 'not-modelled' ? [] : [{ result, reason, folder: null }]),
     durationS: representative?.record?.durationS ?? 0,
     timeline: null,
     repeat,
     ...(against && { against }),
     ...(simulation && { approximations: approximationsIn(representative) }),
   }
+}
+
+/** The judgement of a case that the simulator or the network cannot run. */
+function withoutRun(name: CaseName, { simulation, onLoopback }: CheckPlan): Judgement | undefined {
+  const observed = simulation?.unmodelled[name] ?? onLoopback?.unrunnable[name]
+  if (observed === undefined) return undefined
+  const result = simulation ? 'not-simulated' : 'inconclusive'
+  return { ...INTERRUPTED, result, reason: 'not-modelled', observed }
 }
 
 function attributionOf(

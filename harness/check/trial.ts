@@ -203,7 +203,7 @@ export function caseScenario(
   }
   return {
     summary: testCase.summary,
-    needs: ['network', 'processes', 'timeline'],
+    needs: [...(testCase.conditions ? (['network'] as const) : []), 'processes', 'timeline'],
     async run(stage) {
       const trial = new CaseDriver(stage, limits)
       // The run has already waited for the cluster to form.

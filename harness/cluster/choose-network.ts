@@ -7,8 +7,14 @@ import { UserError } from '../machine/errors.ts'
 import { canCapture, namespaceObstacle, type Obstacle } from '../network/network-access.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 
-export type NetworkRequest = {
-  readonly program: Pick<MemberProgram, 'name' | 'isOurs' | 'rttSource' | 'network' | 'isServer'>
+type Program = Pick<
+  MemberProgram,
+  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'isServer'
+>
+type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
+
+type NetworkRequest = {
+  readonly program: Program
   /** Undefined leaves the choice to the program, and then to the machine. */
   readonly isVirtual?: boolean | undefined
   /** The packets are to be saved. */
@@ -37,7 +43,7 @@ export async function chooseNetwork(request: NetworkRequest): Promise<NetworkCho
 
 function serverRefusal(name: string, { reason, advice = '' }: Obstacle): UserError {
   return new UserError(
-    `${name} may contact other machines, so it needs a virtual network, which cannot be created: ${reason}`,
+    `${name} may exchange traffic with other machines, so it needs a virtual network, which cannot be created: ${reason}`,
     { suggestion: `${advice}\nTo run it without isolation, add --network loopback.`.trim() },
   )
 }
@@ -53,9 +59,55 @@ export function fallbackNote({ loopback, obstacle }: NetworkChoice): string | un
   return `The members run on this machine's loopback, without isolation (${obstacle.reason}). ${lost}${remedy}`
 }
 
-/** The sides of a comparison share one kind of network, so one adapter's wish for loopback holds for all. */
-export function commonNetwork(programs: readonly Pick<MemberProgram, 'network'>[]): {
-  network?: 'loopback'
-} {
-  return programs.some(({ network }) => network === 'loopback') ? { network: 'loopback' } : {}
+const notified = new WeakSet<object>()
+
+/** Tells of a fallback once, however many stages or commits a command has. */
+export function noteFallback(choice: NetworkChoice, observer: { note(text: string): void }): void {
+  const note = fallbackNote(choice)
+  if (note === undefined || notified.has(observer)) return
+  notified.add(observer)
+  observer.note(note)
+}
+
+/** Whether the user has asked for loopback, by the option or in an adapter. One side's adapter decides for all sides. */
+export function isLoopbackChosen(programs: readonly Program[], network: NetworkOption): boolean {
+  return (network ?? programs.find((program) => program.network)?.network) === 'loopback'
+}
+
+/**
+ * The option that gives all sides' runs one network. On this machine, our agent follows the other programs without it,
+ * because `withCommonRttSource` makes it need packets too.
+ */
+export function networkOfSides(
+  programs: readonly Program[],
+  { network, hosts }: { readonly network?: NetworkOption; readonly hosts?: unknown },
+): { readonly network?: 'loopback' | 'virtual' } {
+  if (hosts !== undefined)
+    return network !== 'loopback' && programs.some(({ isOurs }) => !isOurs)
+      ? { network: 'virtual' }
+      : {}
+  return isLoopbackChosen(programs, network) ? { network: 'loopback' } : {}
+}
+
+/** The one network of all sides of a measurement. Our agent follows the other programs, to stay comparable. */
+export async function chooseCommonNetwork(
+  programs: readonly Program[],
+  network: NetworkOption,
+): Promise<NetworkChoice> {
+  const program =
+    programs.find(({ isServer }) => isServer) ??
+    programs.find(({ isOurs }) => !isOurs) ??
+    programs[0]
+  if (program === undefined || network === 'virtual') return {}
+  const isVirtual = isLoopbackChosen(programs, network) ? false : undefined
+  const choice = await chooseNetwork({ program, isVirtual })
+  // The adapter of another side is no consent to run a server without isolation.
+  if (program.isServer && choice.obstacle && network !== 'loopback')
+    throw serverRefusal(program.name, choice.obstacle)
+  return choice
+}
+
+/** Whether clusters of these programs cannot run at the same time: their ports are fixed, and there is one loopback. */
+export async function mustTakeTurns(programs: readonly Program[]): Promise<boolean> {
+  return programs.some(({ ports }) => ports) && (await namespaceObstacle()) !== undefined
 }

@@ -1,7 +1,9 @@
 /** The backends that perform one attempt at a trial: clusters of processes, or simulations in worker threads. */
+
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { mustTakeTurns } from '../cluster/choose-network.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { raisePriority } from '../run/pool/pool-priority.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
@@ -27,7 +29,13 @@ export interface Executor extends AsyncDisposable {
 /** The limit for `--jobs auto`, because a single event loop reads the output of all clusters. */
 const AUTO_CLUSTERS_MAX = 32
 /** Baselines and spans only serve RTT metrics, which parallel runs do not have. */
-const PARALLEL_OPTIONS = { network: 'virtual', bareRtt: false, spans: false } as const
+const PARALLEL_OPTIONS = { bareRtt: false, spans: false } as const
+
+/** In parallel runs our agent gets the virtual network too, unless loopback was chosen. */
+function parallelOptions({ network, program }: RunOptions): Partial<RunOptions> {
+  const isVirtual = network !== 'loopback' && (program.isOurs || network !== undefined)
+  return { ...PARALLEL_OPTIONS, ...(isVirtual && { network: 'virtual' }) }
+}
 
 /** Starts each cluster when the machine has room for it. With one job, records keep their RTT and CPU metrics. */
 export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
@@ -40,8 +48,9 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
   return {
     width,
     async run(trialOptions, observer, rejected) {
-      const options = { ...trialOptions, ...(isParallel && PARALLEL_OPTIONS) }
-      const clustersMax = clustersForRepeat(rejected) ?? width
+      const options = { ...trialOptions, ...(isParallel && parallelOptions(trialOptions)) }
+      const isAlone = isParallel && (await mustTakeTurns([options.program]))
+      const clustersMax = isAlone ? 1 : (clustersForRepeat(rejected) ?? width)
       using monitor = new RunMonitor(options, isParallel)
       const isRepeat = rejected !== undefined
       using _queueSlot = await queue.enter({ options, monitor, clustersMax, isRepeat })

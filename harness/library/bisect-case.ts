@@ -4,6 +4,7 @@ import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { Schedule } from '../../analysis/conformance/random/schedule.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { CaseBisectRequest, CommitPlan } from '../check/bisect-case.ts'
+import { planLoopback } from '../check/loopback-cases.ts'
 import type { Context } from '../experiment/engine.ts'
 import {
   flagName,
@@ -59,12 +60,13 @@ export const caseOptions = {
   retention,
 }
 
-const { build, start } = methodOptions
+const { build, start, network } = methodOptions
 const allOptions = {
   ...caseOptions,
   ...protocolOptions,
   build,
   start,
+  network,
   warmup,
   seed,
   jobs,
@@ -97,7 +99,8 @@ export async function performCaseBisect(
   owner.pin({ seed })
   const { bisectCase } = await import('../check/bisect-case.ts')
   const context = await session.experimentContext()
-  if (!given.simulate && context.executor === undefined) await requireNetwork()
+  const needsNamespaces = name === RANDOM || given.network === 'virtual'
+  if (!given.simulate && context.executor === undefined && needsNamespaces) await requireNetwork()
   return await bisectCase({
     ...range,
     ...context,
@@ -148,11 +151,15 @@ async function planFor(
   const unchecked = needsBothBuilds(subject, followed)
     ? await buildCommit(folder, revision, { ...settings, checked: false }, building)
     : undefined
+  const asked = { programs: [run.program], network: given.network, cases: [name], named: [name] }
+  const isOnThisMachine = !given.simulate && context.executor === undefined
+  const onLoopback = isOnThisMachine ? await planLoopback(asked, context.observer) : undefined
   const side = randomSide(run, subject, given, unchecked?.run)
   return {
     ...expectations,
     run: { ...run, seed: given.seed, warmupMs },
     simulation,
+    onLoopback,
     jobs: given.jobs,
     build,
     side,

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { CASE_MEMBERS, CASE_NAMES, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
+import { planLoopback } from '../check/loopback-cases.ts'
 import type { CheckPlan } from '../check/plan.ts'
 import type { Context } from '../experiment/engine.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
@@ -61,10 +62,11 @@ export async function performCheck(
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
   const context = { ...(await session.experimentContext()), owner }
-  if (!given.simulate && context.executor === undefined) await requireNetwork()
+  const isOnThisMachine = !given.simulate && context.executor === undefined
   const named = given.case ?? (given.schedule === undefined ? [ALL] : [])
   const cases = CASE_NAMES.filter((name) => named.includes(name) || named.includes(ALL))
   const hasRandom = named.includes(RANDOM) || given.schedule !== undefined
+  if (isOnThisMachine && (hasRandom || given.network === 'virtual')) await requireNetwork()
   const random = hasRandom ? await import('./random-case.ts') : undefined
   const schedule =
     given.schedule === undefined ? undefined : await random?.readSchedule(given.schedule)
@@ -82,8 +84,19 @@ export async function performCheck(
   }
   const { warmupMs, ...expectations } = expectationsOf(given, subject)
   const realProcessSpec = spec && simulation ? pinnedSpec(spec, subject.program) : spec
+  const programs = [subject, ...(base?.built ? [base.built.subject] : [])].map(
+    ({ program }) => program,
+  )
+  const asked = {
+    programs,
+    network: given.network,
+    named,
+    cases: hasRandom ? ([...cases, RANDOM] as const) : cases,
+  }
+  const onLoopback = isOnThisMachine ? await planLoopback(asked, session) : undefined
   const plan = {
-    cases,
+    cases: cases.filter((name) => !onLoopback?.loopback.leftOut.includes(name)),
+    onLoopback,
     ...expectations,
     attempts,
     jobs,

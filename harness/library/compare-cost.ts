@@ -29,6 +29,7 @@ const REPEATED_OPTIONS = [
   'build',
   'start',
   'serial',
+  'network',
   ...Object.keys(protocolOptions),
 ]
 
@@ -42,7 +43,7 @@ export function bisectFlagsFrom(table: OptionTable, input: Input): string[] {
 export function costSubjectsFrom(
   given: Given<typeof interleavedOptions>,
   own: readonly string[],
-): Pick<CostSubjects, 'size' | 'project' | 'settings' | 'isSerial'> {
+): Pick<CostSubjects, 'size' | 'project' | 'settings' | 'isSerial' | 'network'> {
   const allowed = ['cost', 'seed', 'out', 'resume', ...REPEATED_OPTIONS, ...own]
   const conflict = Object.keys(given).find((name) => !allowed.includes(name))
   if (conflict !== undefined) {
@@ -56,5 +57,6 @@ export function costSubjectsFrom(
     project: projectFrom(given),
     settings: settingsRequest(given),
     isSerial: given.serial,
+    network: given.network,
   }
 }

@@ -138,22 +138,29 @@ export async function planRun(
   const { extendedForThresholds } = await import('../run/refuse-undecidable.ts')
   const planned =
     given.duration === undefined ? await extendedForThresholds(options, session) : options
-  return {
+  const complete = {
     ...planned,
     warmupMs: given.warmup ?? neededWarmUpMs(planned),
     network: options.network ?? (await impliedNetwork(options, session)),
   }
+  // Our agent never falls back, and its start should not wait for this.
+  if (!isOurs || values.packets) {
+    const { plannedScenario } = await import('../run/scenarios/planned-scenario.ts')
+    const { networkNote } = await plannedScenario(complete)
+    if (networkNote !== undefined) session.note(networkNote)
+  }
+  return complete
 }
 
 /** `--forwarding` implies the virtual network. Network faults on the live page need it, so it is used where possible. */
 async function impliedNetwork(
-  { forwarding, hosts, agentsPerProcess, nodes }: RunOptions,
+  { forwarding, hosts, agentsPerProcess, nodes, program }: RunOptions,
   { isLive }: Pick<Session, 'isLive'>,
 ): Promise<'virtual' | undefined> {
   if (forwarding !== undefined) return 'virtual'
   const isSmall = nodes <= HOSTS_PER_CORE * availableParallelism()
-  if (!isLive || hosts !== undefined || agentsPerProcess > 1 || !isSmall) return undefined
-  const { thisMachine } = await import('../machine/doctor/examine.ts')
-  const { virtualNetwork } = await import('../machine/doctor/kernel.ts')
-  return (await virtualNetwork(thisMachine())).status === 'ok' ? 'virtual' : undefined
+  if (!isLive || program.network || hosts !== undefined || agentsPerProcess > 1 || !isSmall)
+    return undefined
+  const { namespaceObstacle } = await import('../network/network-access.ts')
+  return (await namespaceObstacle()) === undefined ? 'virtual' : undefined
 }

@@ -105,6 +105,13 @@ export const directOptions = {
   }),
 }
 
+/** `--network` of the commands other than `run`. */
+export const localNetwork = choice(['loopback', 'virtual'])('Network that connects the members.', {
+  description:
+    'loopback: a port on 127.0.0.1 for each member, without network faults; the default where namespaces are forbidden. virtual: a network namespace for each member, and never a fallback.',
+  group: 'network',
+})
+
 type DirectOptionValues = Values<typeof directOptions>
 type RequiredOption =
   | 'nodes'

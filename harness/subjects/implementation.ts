@@ -89,7 +89,7 @@ export interface MemberProgram extends Traits {
   readonly network?: 'loopback' | undefined
   /** The port of the member with this index, if the program dictates it. Undefined if it has no such member. */
   readonly ports?: ((index: number) => number | undefined) | undefined
-  /** A third-party server, which may contact other machines. Only an explicit choice runs it without isolation. */
+  /** Third-party code that may contact other machines, or listens for them. Only an explicit choice runs it without isolation. */
   readonly isServer?: boolean | undefined
   /** The adapter feature that keeps it from running on remote hosts, if any. */
   readonly localOnly?: string | undefined

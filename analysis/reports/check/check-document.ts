@@ -30,7 +30,7 @@ const WORST_FIRST = ['failed', 'inconclusive', 'not-guaranteed', 'not-simulated'
 
 /** `linkTo` makes a path relative to the document. */
 export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
-  const { implementation, cases, limits, simulation, against } = check
+  const { implementation, cases, limits, simulation, against, loopback } = check
   const casesWith = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
   const { text, quote, failed } = decisionOf(check)
   const ordered = WORST_FIRST.flatMap(casesWith).toSorted(
@@ -65,7 +65,8 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
   return {
     command: 'check',
     title:
-      `${simulation ? 'Simulated conformance' : 'Conformance'} of ${implementation.name} ${implementation.version ?? ''}`.trim(),
+      `${simulation ? 'Simulated conformance' : 'Conformance'} of ${implementation.name} ${implementation.version ?? ''}`.trim() +
+      (loopback ? ', on loopback' : ''),
     verdict: { tone: markOfCheck(check), text, quote },
     about: [
       check.id,
@@ -81,6 +82,12 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
             { texts: [0, 1] },
           )
         : undefined,
+      textOf(loopback?.leftOut.length ? `Not run on loopback: ${loopback.leftOut.join(', ')}` : ''),
+      textOf(
+        loopback?.kind === 'uncaptured'
+          ? 'Traffic was not counted, so no case could find a flood'
+          : '',
+      ),
       ...detailsOf(false),
       part(
         'detail',

@@ -9,14 +9,18 @@ import { commandFacts, coverageFacts, failureFacts } from './random-text.ts'
 export function junitXml(check: CheckResult): string {
   const { implementation, cases, durationS, startedAt, simulation } = check
   const decision = decisionOf(check)
-  const count = (element: string) =>
-    cases.filter((one) => elementOf(one, decision) === element).length
+  const leftOut = check.loopback?.leftOut ?? []
+  const elements = [
+    ...cases.map((one) => elementOf(one, decision)),
+    ...leftOut.map(() => 'skipped'),
+  ]
+  const count = (element: string) => elements.filter((one) => one === element).length
   const suite = `swimbench.check.${implementation.name}${simulation ? '.simulated' : ''}`
-  const totals = html`tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" time="${durationS.toFixed(3)}"`
+  const totals = html`tests="${elements.length}" failures="${count('failure')}" errors="${count('error')}" time="${durationS.toFixed(3)}"`
   return asXml(html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites ${totals}>
   <testsuite name="${suite}" ${totals} skipped="${count('skipped')}" timestamp="${startedAt.replace(/\.\d+Z$/, '')}">
-${cases.map((one) => testCase(one, suite, elementOf(one, decision)))}  </testsuite>
+${cases.map((one) => testCase(one, suite, elementOf(one, decision)))}${leftOut.map((name) => leftOutCase(name, suite))}  </testsuite>
 </testsuites>
 `)
 }
@@ -26,6 +30,10 @@ function elementOf({ name, result }: CaseResult, decision: CheckDecision): strin
   if (decision.failed.includes(name)) return 'failure'
   if (decision.undecided.includes(name)) return 'error'
   return result === 'passed' ? undefined : 'skipped'
+}
+
+function leftOutCase(name: string, suite: string): Html {
+  return html`    <testcase name="${name}" classname="${suite}" time="0.000"><skipped message="not run on loopback"/></testcase>\n`
 }
 
 function testCase(caseResult: CaseResult, suite: string, element: string | undefined): Html {

@@ -24,7 +24,7 @@ export function loadFacts(record: RunRecord): Fact[] {
       'memory per agent',
       formatBytes(memory.rssBytesPerAgent) + growthSuffix(record),
     ],
-    ...(network === null ? [] : networkFacts(network, measuredUnder.forwarding === 'kernel')),
+    ...(network === null ? [] : networkFacts(network, measuredUnder)),
     measuredUnder.spans && telemetry !== null && ['telemetry', spansText(telemetry)],
     ...(runtime === null
       ? []
@@ -38,12 +38,15 @@ export function loadFacts(record: RunRecord): Fact[] {
 }
 
 /** The traffic through the virtual network, and the time that it added to each round trip. */
-function networkFacts(network: NonNullable<RunRecord['network']>, isKernel: boolean): Fact[] {
+function networkFacts(
+  network: NonNullable<RunRecord['network']>,
+  { forwarding, loopback }: RunRecord['measuredUnder'],
+): Fact[] {
   const { packets, bytes, lost, delayed, cpuS, held } = network
   const carried = `${plural(packets, 'packet')}, ${formatBytes(bytes)}`
-  if (isKernel) {
+  if (forwarding === 'kernel') {
     return [
-      ['virtual network', `${carried}, forwarded by the kernel`],
+      loopback ? ['loopback', carried] : ['virtual network', `${carried}, forwarded by the kernel`],
       ['packet observer CPU', formatDuration(cpuS)],
     ]
   }

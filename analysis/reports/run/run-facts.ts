@@ -2,6 +2,7 @@
 
 import { formatBytes, formatDuration, formatNumber, plural } from '../../formatting/format.ts'
 import {
+  backendOf,
   circumstanceName,
   circumstanceText,
   settingsOf,
@@ -18,7 +19,7 @@ export function environmentFacts(record: RunRecord): Fact[] {
   )
   return [
     ['started', record.startedAt],
-    [circumstanceName('world'), circumstanceText('world', record.world)],
+    [circumstanceName('world'), circumstanceText('world', backendOf(record))],
     ['implementation', implementationText(implementation)],
     ...(implementation.notes ?? []).map((note): Fact => ['adapter note', note]),
     ['commit', commitText(commit)],

@@ -20,7 +20,7 @@ const commandLineOptions = { list: toggle('List the cases without running them.'
 export default class Check extends LibraryCommand {
   static override summary = 'Test a membership implementation for correctness.'
   static override description =
-    'Runs each case on a small cluster in a virtual network, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive; with --simulate, one that cannot be modelled is not-simulated. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
+    'Runs each case on a small cluster, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive; with --simulate, one that cannot be modelled is not-simulated. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
   static override usage = 'check [WHAT] [FLAGS]'
   static override args = {
     what: Args.string({

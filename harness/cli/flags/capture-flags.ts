@@ -27,7 +27,7 @@ import {
   withDefaults,
 } from '../../machine/option.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
-import { directOptions } from '../../run/run-options.ts'
+import { directOptions, localNetwork } from '../../run/run-options.ts'
 import { terminalOptions } from './terminal-options.ts'
 
 export const TARGET_HELP =
@@ -40,15 +40,21 @@ export const targetArgs = {
   }),
 }
 
-export const faultOptions = { ...scenarioOptions, ...conditionOptions, seed: directOptions.seed }
+export const faultOptions = {
+  ...scenarioOptions,
+  ...conditionOptions,
+  network: localNetwork,
+  seed: directOptions.seed,
+}
 
-/** Undefined if `input` asks for no fault. */
+/** Undefined if `input` asks for no fault, and for no particular network. */
 export async function faultsFrom(input: Input): Promise<FaultRequest | undefined> {
   const table = await withScenario(faultOptions, input['scenario'])
   const given = Object.entries(input).filter(([name]) => Object.hasOwn(table, name))
   const values = withDefaults(table, readOptions(table, Object.fromEntries(given)))
-  const faults = { ...(await scenarioFrom(values)), seed: values.seed }
-  return faults.scenario === 'steady' && faults.weather === undefined ? undefined : faults
+  const { seed, network } = values
+  const faults = { ...(await scenarioFrom(values)), seed, ...(network && { network }) }
+  return faults.scenario === 'steady' && !faults.weather && !network ? undefined : faults
 }
 
 /** Each command picks the options that it needs, in the order of its help. */

@@ -8,6 +8,7 @@ import {
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
+import { betweenMembers } from './unknown-senders.ts'
 
 /** Undefined for a host without a member. */
 export type MemberAt = (host: string) => string | undefined
@@ -62,7 +63,8 @@ export class CycleInference {
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
-    let transfers = this.#log.transfers.filter(({ from, to }) => memberAt(from) && memberAt(to))
+    const between = betweenMembers(this.#log.transfers, memberAt)
+    let { transfers } = between
     let inference = inferCycles(transfers)
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
@@ -90,7 +92,9 @@ export class CycleInference {
       // Skip cycles already reported. A later analysis may pick a different message from the same probe tick, so allow
       // a quarter of a period.
       if (sentNs <= last.sentNs + (periodNs ?? 0) / 4) return []
-      const closed = closedCycle(cycle, last.count + 1, periodNs, (host) => memberAt(host) ?? host)
+      // Without a period, only answered requests count.
+      const timeoutNs = between.hasUnknownSenders ? null : periodNs
+      const closed = closedCycle(cycle, last.count + 1, timeoutNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
       this.#reported.set(cycle.prober, { count: last.count + 1, sentNs })
       return { ...closed, transport: this.#log.transport }

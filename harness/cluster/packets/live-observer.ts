@@ -10,6 +10,7 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { isBetterSource, type RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { monotonicEpochNs, nowNs } from '../../machine/now-ns.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
@@ -184,8 +185,11 @@ export class LiveObserver {
       }
       const { endedNs, isAnsweredOnly } = cycle
       this.#source = 'inferred'
-      this.#export('inferred', cycle, endedNs)
-      this.#listener({ ...probesEvent(cycle, endedNs), source: 'inferred', isAnsweredOnly })
+      // On loopback, the time is that which the target took to answer. Without a known prober, it counts for the target.
+      const hasProber = cycle.prober !== UNKNOWN_MEMBER
+      if (hasProber) this.#export('inferred', cycle, endedNs)
+      const counted = hasProber ? cycle : { ...cycle, prober: cycle.target, target: UNKNOWN_MEMBER }
+      this.#listener({ ...probesEvent(counted, endedNs), source: 'inferred', isAnsweredOnly })
     }
   }
 

@@ -4,10 +4,12 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { type Packet, TCP_FLAGS } from '../../../analysis/readers/packets/packet.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import { Connection, type Exchange, setUpExchanges } from './connection-set-up.ts'
+import { type LoggedTransfer, portsNamedIn } from './unknown-senders.ts'
 
-type MutableTransfer = { -readonly [Field in keyof Transfer]: Transfer[Field] }
+type MutableTransfer = { -readonly [Field in keyof LoggedTransfer]: LoggedTransfer[Field] }
 
 /** One direction of a TCP connection. */
 type Flow = {
@@ -41,7 +43,7 @@ export class TransferLog {
   }
 
   /** The messages of that transport, without those that set up a connection. */
-  get transfers(): readonly Transfer[] {
+  get transfers(): readonly LoggedTransfer[] {
     const transfers = this.#transfers[this.transport]
     const exchanges = transfers.map((one) => this.#exchanges.get(one))
     const setUps = setUpExchanges(new Set(exchanges.filter((one) => one !== undefined)))
@@ -52,7 +54,10 @@ export class TransferLog {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     if (typeof packet === 'string' || packet.icmp !== undefined) return
     const { from, to } = ends ?? { from: hostOf(packet.from), to: hostOf(packet.to) }
-    const transfer = { from, to, sentNs, arrivesNs, bytes: packet.length }
+    const transfer: MutableTransfer = { from, to, sentNs, arrivesNs, bytes: packet.length }
+    if (from === UNKNOWN_MEMBER) transfer.numbers = portsNamedIn(packet.payload)
+    if (from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER)
+      transfer.connection = [packet.from, packet.to].sort().join(' ')
     if (packet.protocol === 'udp') this.#transfers.udp.push(transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)
     else if ((packet.flags & (TCP_FLAGS.syn | TCP_FLAGS.ack)) === TCP_FLAGS.syn) this.#open(packet)

@@ -25,6 +25,7 @@ import { type Launch, type StartedMember, startMember } from '../adapted/start-m
 import { CrashWatch, lastWordsIn } from '../members/crash-watch.ts'
 import { ObserverIds } from '../members/event-ids.ts'
 import { LogBudget } from '../members/log-budget.ts'
+import { withLoopbackAddresses } from '../members/loopback-addresses.ts'
 import { MaskedEvents, maskedProblem } from '../members/mask-json.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
 import {
@@ -387,7 +388,9 @@ export class LaunchedProcess {
       this.#noteProblem(isKept ? maskedProblem(parsed.problem, line, maskLog(logLine)) : '')
       return this.#log(logLine, 'stdout')
     }
-    const { event } = parsed
+    const event = this.program.isOurs
+      ? parsed.event
+      : withLoopbackAddresses(parsed.event, (address) => this.#directory.onLoopback(address))
     if (event.event === 'error') Object.assign(event, { message: plainLine(event.message) })
     await this.#observer.line?.(this, event.event === 'error' ? JSON.stringify(event) : line, true)
     if (this.addresses.includes(event.agent)) this.#take(event)

@@ -3,6 +3,7 @@ import { isAbsolute, resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
+import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { refusePeersWith } from '../../cluster/peers/peer-options.ts'
 import { nodeIndex, type ToolLaunch, withNodeNamed } from '../../cluster/processes/tool-launch.ts'
 import { refuseUpdates, type UpdateLoad } from '../../cluster/workload/update-options.ts'
@@ -138,6 +139,10 @@ export async function openTargetOrCluster(
       'Omit the address.',
     )
   }
+  const networkNote = faults
+    ? faults.scenario.networkNote
+    : fallbackNote(await chooseNetwork({ program: subject.program }))
+  if (networkNote !== undefined) note?.(networkNote)
   if (address !== undefined && address.port !== 0) {
     note?.(`Nothing is listening on ${request.address}, so swimbench starts a cluster there.`)
   }
@@ -167,6 +172,7 @@ export function refusePeersOutside({ peers, request, join }: TargetOrClusterOpti
 
 /** The flag that asked for faults, for messages. */
 function faultFlag({ scenario, weather }: FaultRequest): string {
+  if (weather === undefined && scenario === 'steady') return '--network'
   if (weather === undefined) return `--scenario ${scenario}`
   return weather.loss === undefined ? '--delay' : '--loss'
 }

@@ -18,7 +18,7 @@ import {
   text,
   toggle,
 } from '../../machine/option.ts'
-import { directOptions } from '../../run/run-options.ts'
+import { directOptions, localNetwork } from '../../run/run-options.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { leaveSignalOf } from '../../subjects/from-adapter.ts'
 import type { Subject } from '../../subjects/subject.ts'
@@ -94,6 +94,7 @@ export const checkOptions = {
     min: 1,
     max: 10_000,
   }),
+  network: localNetwork,
   junit: text('Write the results as JUnit XML.', { placeholder: '<file>' }),
   resume: text('Continue an interrupted check: its id, or `latest`.', { placeholder: '<id>' }),
   out,
@@ -138,6 +139,8 @@ export function refuseContradictions(given: GivenOptions): void {
   if (given.runs !== undefined && !given.simulate && given.schedule === undefined) {
     refuse('--runs needs --simulate', 'On real processes, --attempts repeats a failing case.')
   }
+  if (given.simulate && given.network !== undefined)
+    refuse('--network does not apply to --simulate')
   for (const name of ['attempts', 'jobs'] as const) {
     if (given.simulate && given[name] !== undefined)
       refuse(`--${name} does not apply to --simulate`, '--runs sets the number of seeds per case.')

@@ -13,7 +13,7 @@ import {
 } from '../../machine/option.ts'
 import { type BlockRunOptions, isParallel } from '../../measurements/blocks/block-run-options.ts'
 import type { Sizing } from '../../measurements/blocks/sizing.ts'
-import { directOptions } from '../../run/run-options.ts'
+import { directOptions, localNetwork } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation, subjectFolder } from '../../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
@@ -42,6 +42,7 @@ export const methodOptions = {
   spans,
   bareRtt,
   transport,
+  network: localNetwork,
   forwarding,
   ...conditionOptions,
   build: command("Command that builds a commit of your project: 'cargo build --release'.", {
@@ -118,6 +119,7 @@ export async function interleavedRuns(
       'Remove --jobs.',
     )
   }
+  const { network = forwarding && 'virtual' } = values
   const project = projectFrom(values)
   const request = settingsRequest(values)
   const { preset, protocol } = chooseSettings(swimbench, {
@@ -136,7 +138,8 @@ export async function interleavedRuns(
       protocol,
       spans,
       transport,
-      ...(forwarding && { forwarding, network: 'virtual' as const }),
+      ...(forwarding && { forwarding }),
+      ...(network && { network }),
       bareRtt,
       ...(peers !== undefined && { peers, bareRtt: false }),
       jobs,

@@ -50,7 +50,7 @@ import { type Pairing, runBlocks } from '../blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
 import { hadConflict } from '../blocks/warm-up.ts'
 import { checkContract } from '../building/check-contract.ts'
-import { requireNetworkOfRuns } from '../building/network-needs.ts'
+import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import type { Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten } from '../building/side.ts'
 import { idleMark, shortageWarnings } from '../comparison/sides.ts'
@@ -209,6 +209,7 @@ async function openSearch(
   )
   await requireNetworkOfRuns([good], options, request)
   const base = await buildCommit({ ...request, settings }, good)
+  await announceNetwork([base.program], { ...request, runOptions: options })
   let runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
   let { isSerial } = request

@@ -1,4 +1,5 @@
 /** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
+import { networkOfSides } from '../../cluster/choose-network.ts'
 import { balancedPairs, seedOf, type Trial } from '../../experiment/trial.ts'
 import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
 import type { Build } from '../building/side.ts'
@@ -18,8 +19,6 @@ export function blockTrials(
   seed: number,
 ): BlockTrial[][] {
   const programs = SIDES.map((side) => builds[side].program)
-  // Other programs need a virtual host each. The built-in agent then uses the same network, to keep it comparable.
-  const needsHosts = programs.some(({ isOurs }) => !isOurs)
   return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
     order.map((arm, position) => ({
       name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
@@ -29,7 +28,7 @@ export function blockTrials(
       options: {
         ...runOptions,
         ...builds[arm].settings,
-        ...(needsHosts && { network: 'virtual' }),
+        ...networkOfSides(programs, runOptions),
         program: withCommonRttSource(builds[arm].program, programs, runOptions.isRttFromPackets),
         seed: seedOf(seed, index + 1),
         ...(runOptions.isSized && { phasePosition: runOptions.isDuet && position === 1 ? 1 : 0 }),

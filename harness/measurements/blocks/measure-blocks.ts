@@ -14,7 +14,7 @@ import { refuse } from '../../machine/option.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { checkContract } from '../building/check-contract.ts'
-import { requireNetworkOfRuns } from '../building/network-needs.ts'
+import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 import {
@@ -129,6 +129,11 @@ async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
   const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
   const isSized = sizing !== undefined
   const { builds, settings } = await buildSides(request, isSized)
+  await announceNetwork(
+    SIDES.map((side) => builds[side].program),
+    request,
+    criteria?.stage !== undefined,
+  )
   const requestedOptions = withWarmup(
     sizing && !request.runOptions.isSized
       ? beforeSizing(request.runOptions, sizing, settings)

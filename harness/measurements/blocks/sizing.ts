@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import type { Context } from '../../experiment/engine.ts'
 import type { Values } from '../../experiment/storage.ts'
 import { busySettings } from '../../inspect/target/target-or-cluster.ts'
@@ -99,7 +100,9 @@ export async function sizeRuns(
   context: Context,
 ): Promise<Sized> {
   context.observer.note(WARMING_UP)
-  let tested = await chooseDuet(sides, context)
+  const takesTurns = await mustTakeTurns(Object.values(sides.builds).map(({ program }) => program))
+  const serial = { ...sides, runOptions: { ...sides.runOptions, isDuet: undefined } }
+  let tested = await chooseDuet(takesTurns ? serial : sides, context)
   if (hasDifferentSources(tested)) {
     context.observer.note('Only one side reports its probes, so both are timed from their packets.')
     tested = { ...tested, runOptions: { ...tested.runOptions, isRttFromPackets: true } }

@@ -1,12 +1,17 @@
-/** Refuses a measurement whose members cannot get a virtual network, before anything is built for it. */
+/** Refuses a measurement whose members need a virtual network and cannot get one, if possible before anything is built. */
 
+import {
+  chooseCommonNetwork,
+  isLoopbackChosen,
+  noteFallback,
+} from '../../cluster/choose-network.ts'
 import type { Context } from '../../experiment/engine.ts'
-import { thisMachine } from '../../machine/doctor/examine.ts'
-import { virtualNetwork } from '../../machine/doctor/kernel.ts'
 import { UserError } from '../../machine/errors.ts'
 import { repositoryAt } from '../../machine/git.ts'
+import { namespaceObstacle } from '../../network/network-access.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
-import { hasConditions } from '../../run/scenarios/planned-scenario.ts'
+import { disturbsPackets } from '../../run/scenarios/planned-scenario.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationIn } from '../../subjects/registry.ts'
@@ -20,24 +25,13 @@ type Source = {
   readonly project?: ProjectCommands | undefined
 }
 
-/** Other systems than Linux have a refusal of their own. */
 export async function requireNetwork(): Promise<void> {
-  if (process.platform !== 'linux') return
-  const { status, detail, advice } = await virtualNetwork(thisMachine())
-  if (status === 'ok') return
-  throw new UserError(`the members need a virtual network, which cannot be created: ${detail}`, {
-    suggestion: advice ?? undefined,
-  })
-}
-
-/** Only our agent can do without one, unless `isAlwaysNeeded`. */
-export async function requireNetworkFor(
-  revisions: readonly Revision[],
-  source: Source,
-  isAlwaysNeeded: boolean,
-): Promise<void> {
-  const areOurs = await Promise.all(revisions.map((revision) => isOurAgent(revision, source)))
-  if (isAlwaysNeeded || areOurs.includes(false)) await requireNetwork()
+  const obstacle = await namespaceObstacle()
+  if (obstacle === undefined) return
+  throw new UserError(
+    `the members need a virtual network, which cannot be created: ${obstacle.reason}`,
+    { suggestion: obstacle.advice },
+  )
 }
 
 /** Runs on other hosts, or by a caller's own executor, do not use this machine's network. */
@@ -47,13 +41,39 @@ export async function requireNetworkOfRuns(
   { executor, repositoryFolder }: Pick<Context, 'executor'> & Source,
 ): Promise<void> {
   const { project, hosts, network, peers, jobs = 1 } = runOptions
-  if (executor !== undefined || hosts !== undefined) return
+  if (executor !== undefined || hosts !== undefined || network === 'loopback') return
   const isVirtual =
     network === 'virtual' ||
     peers !== undefined ||
-    jobs !== 1 ||
-    hasConditions(await findScenario(runOptions.scenario), runOptions)
-  await requireNetworkFor(revisions, { repositoryFolder, project }, isVirtual)
+    disturbsPackets(await findScenario(runOptions.scenario), runOptions) ||
+    (jobs !== 1 && (await hasOurAgent(revisions, { repositoryFolder, project })))
+  if (isVirtual) await requireNetwork()
+}
+
+/** Says once if the members fall back to loopback. A full gate does not, because it would pass on less than it promises. */
+export async function announceNetwork(
+  programs: readonly MemberProgram[],
+  request: Pick<Context, 'executor' | 'observer'> & { readonly runOptions: BlockRunOptions },
+  isFullGate = false,
+): Promise<void> {
+  const { hosts, network } = request.runOptions
+  if (request.executor !== undefined || hosts !== undefined) return
+  const choice = await chooseCommonNetwork(programs, network)
+  if (isFullGate && choice.obstacle && !isLoopbackChosen(programs, network)) {
+    const { reason, advice = '' } = choice.obstacle
+    throw new UserError(`--all needs a virtual network, which cannot be created: ${reason}`, {
+      suggestion: `${advice}\nTo judge what loopback can show, add --network loopback.`.trim(),
+    })
+  }
+  noteFallback(choice, request.observer)
+}
+
+export async function hasOurAgent(
+  revisions: readonly Revision[],
+  source: Source,
+): Promise<boolean> {
+  const areOurs = await Promise.all(revisions.map((revision) => isOurAgent(revision, source)))
+  return areOurs.includes(true)
 }
 
 /** Anticipates the subject that `buildSide` will find. It refuses an unknown project itself. */

@@ -41,6 +41,7 @@ export async function measureCostStage(
       ...request,
       size: {},
       project: runOptions.project,
+      network: runOptions.network,
       settings: request.settings,
       seed: steady.seed,
     }

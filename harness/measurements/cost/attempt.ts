@@ -31,6 +31,8 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly peerWork: PeerWork | undefined
   readonly phases: readonly CostPhaseName[]
   readonly isCounted: boolean
+  /** The kernel counts the traffic of a namespace, so on loopback that of one member is unknown. */
+  readonly isOnLoopback?: boolean
   /** Whether one of our member programs may stop its timers among scripted peers. */
   readonly stopsTimers?: boolean | undefined
   /** Set in the second profile. */
@@ -105,7 +107,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       nodes: peerWork ? 1 : INITIAL_COPIES,
       peers: peerWork?.initialPeers,
       arePeersPaced: true,
-      isVirtual: true,
+      isVirtual: !spec.isOnLoopback,
       // The other side may be a build of our agent that has no key.
       key: false,
       features: spec.features,
@@ -137,7 +139,10 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const tooLong = new WorkUndone('did not finish its work', `it took over ${RUN_MS_MAX / 1000} s`)
   using _deadline = setTimeout(() => stopped.abort(tooLong), RUN_MS_MAX)
   await using profilers = new AsyncDisposableStack()
-  const metered = attachMeters({ ...spec, signal }, { cluster, reports, callgrind, profilers })
+  const metered = attachMeters(
+    { ...spec, signal },
+    { cluster, network: started.network, reports, callgrind, profilers },
+  )
   const { problem } = started.formation
   const offers = problem ? [] : offersOf(spec, metered, reports)
   const worked = problem
@@ -183,7 +188,7 @@ async function performPhases(
 
 /** Under Valgrind, CPU time, memory and leaks can come only from the copies. */
 function offersOf(
-  { isCounted, peerWork }: CostRunSpec,
+  { isCounted, peerWork, isOnLoopback }: CostRunSpec,
   { measured, canPublish }: MeteredCluster,
   reports: Reports,
 ): CostOffer[] {
@@ -200,7 +205,7 @@ function offersOf(
     allocations: values?.['allocations'] !== undefined,
     allocatedBytes: values?.['allocatedBytes'] !== undefined,
     liveBytes: (!isCounted || !peerWork) && gauges?.['liveBytes'] !== undefined,
-    sentBytes: true,
+    sentBytes: !isOnLoopback,
     updates: canPublish,
   }
   return (Object.keys(isOffered) as CostOffer[]).filter((offer) => isOffered[offer])

@@ -78,16 +78,32 @@ export class CopyPhases {
     const roundMs = (members - 1) * protocol.probeIntervalMs
     const windowMs = Math.min(IDLE.msMax, roundMs * Math.max(1, Math.round(IDLE.ms / roundMs)))
     await waitFor(IDLE.settleMs, signal)
+    const { loopbackPackets } = this.#metered
+    const before = await loopbackPackets?.()
     const window = await this.#measure('idle', [], () => waitFor(windowMs, signal))
     const { own, copy } = window
-    if (copy.packets === 0) throw new WorkUndone('stopped probing', 'its members sent nothing')
-    const ownShare = own.packets / own.durationMs / (copy.packets / copy.durationMs)
+    const rates = loopbackPackets
+      ? this.#loopbackRates(before, await loopbackPackets())
+      : { own: own.packets / own.durationMs, copy: copy.packets / copy.durationMs }
+    if (rates?.copy === 0) throw new WorkUndone('stopped probing', 'its members sent nothing')
+    const ownShare = rates ? rates.own / rates.copy : 1
     if (ownShare < PACKET_SHARE_MIN)
       throw new WorkUndone('fell behind its copies', 'it sent far fewer packets than they did')
     const equivalentMs = own.durationMs * ownShare
     const phase = phaseOf('idle', window, equivalentMs, equivalentMs / protocol.probeIntervalMs)
     const gapsMs = this.#copies([]).flatMap((member) => probeGapMs(member) ?? [])
     return gapsMs.length === 0 ? phase : { ...phase, done: protocol.probeIntervalMs / mean(gapsMs) }
+  }
+
+  /** The packets between two readings, of the measured member and of an average copy. Undefined without a capture. */
+  #loopbackRates(
+    before: ReadonlyMap<string, number> | undefined,
+    after: ReadonlyMap<string, number> | undefined,
+  ): { readonly own: number; readonly copy: number } | undefined {
+    if (before === undefined || after === undefined) return undefined
+    const packetsOf = (member: string): number =>
+      (after.get(member) ?? 0) - (before.get(member) ?? 0)
+    return { own: packetsOf(this.#metered.measured), copy: mean(this.#copies([]).map(packetsOf)) }
   }
 
   /** The members publish in turn. */

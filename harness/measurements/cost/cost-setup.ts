@@ -1,7 +1,10 @@
 /** Builds the sides of a cost measurement with its settings, and chooses the cluster in which they run. */
+
 import { join } from 'node:path'
 import { formatCount } from '../../../analysis/formatting/format.ts'
 import { COST_PHASES, type CostMeasurement } from '../../../analysis/records/cost.ts'
+import { chooseCommonNetwork, mustTakeTurns, noteFallback } from '../../cluster/choose-network.ts'
+import { refusePeersWith } from '../../cluster/peers/peer-options.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { readMachine } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'
@@ -9,11 +12,12 @@ import { requireWritableFolder } from '../../machine/files/writable.ts'
 import { requireLinux } from '../../machine/platform.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
+import type { RunOptions } from '../../run/run-options.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { SideName } from '../blocks/block-set.ts'
-import { requireNetworkFor } from '../building/network-needs.ts'
+import { hasOurAgent, requireNetwork } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, type ProjectCommands, refuseOverwritten } from '../building/side.ts'
 import { attemptCostRun } from './attempt.ts'
@@ -33,6 +37,7 @@ export type CostSubjects = Pick<CostSetup, 'signal' | 'observer' | 'isSerial'> &
   readonly project: ProjectCommands | undefined
   readonly settings: SettingsRequest | undefined
   readonly seed: number
+  readonly network?: RunOptions['network']
   /** Default: the working directory. */
   readonly repositoryFolder?: string | undefined
 }
@@ -70,14 +75,17 @@ export async function openCost(
       : { [stored.among === 'peers' ? 'peers' : 'nodes']: stored.members }
   const subjects = { ...requested, size }
   const valgrind = await callgrindAvailability(thisMachine())
-  // Only our agent is counted without a network.
-  await requireNetworkFor(Object.values(revisions), { repositoryFolder, project }, !valgrind.ok)
+  // Our agent is counted without a network. If it cannot be counted, it runs among scripted peers.
+  const isOurs = await hasOurAgent(Object.values(revisions), { repositoryFolder, project })
+  if (isOurs ? !valgrind.ok : size.peers !== undefined || requested.network === 'virtual')
+    await requireNetwork()
   if (!valgrind.ok)
     observer.note(`${valgrind.reason}, so instructions cannot be counted. ${valgrind.advice}`)
   const amongPeers = await openWith(revisions, subjects, tracesDir, {
     ...settings,
     preferred: NO_OWN_SYNCS,
   })
+  if (amongPeers.loopback !== undefined && size.peers !== undefined) refusePeersWith('loopback')
   const obstacle = size.peers === undefined ? await whyNotAmongPeers(amongPeers) : undefined
   if (obstacle !== undefined)
     observer.note(`Using real copies instead of scripted peers: ${obstacle}.`)
@@ -111,8 +119,14 @@ async function openWith(
   await refuseOverwritten([builds.base, builds.candidate])
   const hasAgent = Object.values(builds).some((one) => one.settings === undefined)
   const { preset = 'default', changed = {} } = subjects.settings ?? {}
+  const programs = [builds.base.program, builds.candidate.program]
+  const others = programs.filter(({ isOurs }) => !isOurs)
+  const choice = await chooseCommonNetwork(others, subjects.network)
+  const { loopback } = choice
+  noteFallback(choice, observer)
   return {
-    ...costCluster([builds.base.program, builds.candidate.program], size),
+    ...costCluster(programs, size),
+    loopback,
     builds,
     source: await readChangedSource(repositoryFolder, builds),
     protocol: chooseSettings(swimbench, hasAgent ? settings : {}).protocol,
@@ -121,17 +135,24 @@ async function openWith(
     tracesDir,
     signal,
     observer,
-    isSerial,
+    isSerial: isSerial || (await mustTakeTurns(programs)),
     machine: thisMachine(),
     attempt: attemptCostRun,
     build,
-    conditions: { cpuModel: readMachine().cpuModel, preset, settings: digestOf(changed) },
+    conditions: {
+      cpuModel: readMachine().cpuModel,
+      preset,
+      settings: digestOf(changed),
+      ...(loopback && { loopback }),
+    },
   }
 }
 
 /** A user's program may name memberlist's decoder and still use TLS, or never join its first member. */
 async function whyNotAmongPeers(setup: CostSetup): Promise<string | undefined> {
   const { isBuiltIn, isOurs } = setup.builds.base.program
+  if (setup.format !== undefined && setup.loopback !== undefined)
+    return 'scripted peers need the virtual network'
   if (setup.format === undefined || isBuiltIn || isOurs) return undefined
   const trial = { ...setup, members: TRIAL_PEERS, phases: ['join' as const] }
   const performed: PerformedRun[] = []

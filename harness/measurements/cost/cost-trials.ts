@@ -1,4 +1,5 @@
 /** Cost runs as trials of the experiment engine: pairs of one run of each side, and the stored form of each attempt. */
+
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import {
@@ -15,6 +16,7 @@ import {
   type CostPhaseName,
   type CostRun,
 } from '../../../analysis/records/cost.ts'
+import type { Loopback } from '../../../analysis/records/traffic.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { timeLeft } from '../../experiment/progress.ts'
 import { seedOf } from '../../experiment/trial.ts'
@@ -43,6 +45,8 @@ export type CostSetup = CostCluster &
     /** What the commit has changed. Undefined if that is not known. */
     readonly source?: Readonly<Record<SideName, SideSource>> | undefined
     readonly seed: number
+    /** Undefined in the virtual network. */
+    readonly loopback?: Loopback | undefined
     /** One cluster at a time. */
     readonly isSerial?: boolean | undefined
     readonly tracesDir: string
@@ -190,6 +194,7 @@ async function performAttempt(
       peerWork: format && peerWork(format, members),
       phases: phasesOf(setup, kind),
       features: setup.features,
+      isOnLoopback: setup.loopback !== undefined,
       stopsTimers: !setup.keepsTimers,
       seed: seedOf(setup.seed, number),
       tracesDir,

@@ -17,6 +17,8 @@ export type MeteredMember = {
   readonly process: Pick<LaunchedProcess, 'pid' | 'send' | 'program'>
   /** Set if it runs under Valgrind. */
   readonly callgrind?: Callgrind | undefined
+  /** The network counters of its namespace are then not its own. */
+  readonly isOnLoopback?: boolean | undefined
   /** The gauges with which it started. */
   readonly gauges: CountersEvent['gauges']
   /** Asks it for its counters. Undefined if it has none. */
@@ -98,7 +100,7 @@ export class Meter {
     const functions = dump && ownWork(dump.functions)
     const resources = this.#resourcesWith(after)
     const totals = {
-      sentBytes: now.sentBytes - start.sentBytes,
+      ...(!this.#member.isOnLoopback && { sentBytes: now.sentBytes - start.sentBytes }),
       ...increase('allocations', before?.values, after?.values),
       ...increase('allocatedBytes', before?.values, after?.values),
       // Under Valgrind, CPU time, resident memory and some descriptors are Valgrind's, and live memory is read roughly.

@@ -10,6 +10,7 @@ import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { Payloads } from '../../cluster/workload/payloads.ts'
 import type { Callgrind } from '../../machine/tools/callgrind.ts'
+import type { ObservedNetwork } from '../../network/observed-network.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { Meter } from './meter.ts'
 import { type Profiled, profilerFor } from './profile-phase.ts'
@@ -22,6 +23,8 @@ export type MeteredCluster = {
   /** The address of the measured member. */
   readonly measured: string
   readonly canPublish: boolean
+  /** On loopback, where meters see no traffic: the packets that each member has sent and received so far, if they are captured. */
+  readonly loopbackPackets?: () => Promise<ReadonlyMap<string, number> | undefined>
   /** Aborted when the run is interrupted, has taken too long, or has lost a member. */
   readonly signal: AbortSignal
   meterOf(member: string): Meter
@@ -47,11 +50,13 @@ const UPDATE_BYTES = { min: 24, max: 230 }
 type MeterSpec = Pick<MeteredCluster, 'protocol' | 'members' | 'signal'> & {
   readonly program: MemberProgram
   readonly seed: number
+  readonly isOnLoopback?: boolean
   readonly profiled?: Profiled | undefined
 }
 
 type MeterParts = {
   readonly cluster: ProcessCluster
+  readonly network?: ObservedNetwork | undefined
   readonly reports: Reports
   readonly callgrind: Callgrind | undefined
   readonly profilers: AsyncDisposableStack
@@ -91,6 +96,7 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       gauges,
       counters,
       signal,
+      isOnLoopback: spec.isOnLoopback,
       ...(member === measured && { callgrind }),
     })
   }
@@ -102,6 +108,9 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
     canPublish: reports.canPublish || program.adapted?.adapter.publish !== undefined,
     signal,
     meterOf: (member) => getOrInsert(meters, member, () => openMeter(member)),
+    ...(spec.isOnLoopback && {
+      loopbackPackets: async () => parts.network && packetsIn(parts.network),
+    }),
     nextPayload,
     publish(member) {
       const payload = nextPayload()
@@ -119,6 +128,13 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       return profilers.use(await profilerFor(slotOf(measured), spec.profiled, signal)).stop
     },
   }
+}
+
+async function packetsIn(network: ObservedNetwork): Promise<Map<string, number>> {
+  const packets = new Map<string, number>()
+  for (const { member, udp, tcp } of [...(await network.traffic()), ...(await network.received())])
+    packets.set(member, (packets.get(member) ?? 0) + udp.packets + tcp.packets)
+  return packets
 }
 
 /** What the members have printed that a cost run needs. */

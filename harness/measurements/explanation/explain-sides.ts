@@ -3,6 +3,7 @@
  * that the tools do not affect the timed runs. Each is a trial of the experiment engine: first under strace, then under a
  * profiler. Memory is sampled throughout.
  */
+
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { droppedIn, runFailureOf, whyVoid } from '../../../analysis/judgement/failures/conduct.ts'
@@ -15,6 +16,7 @@ import {
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import type { Context } from '../../experiment/engine.ts'
@@ -34,6 +36,7 @@ import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { writeStored } from '../../records/store/json-files.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
 import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
 import {
@@ -84,13 +87,14 @@ export async function explainSides(
   context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
-  const { signal, observer, executor, isSerial } = context
+  const { signal, observer, executor } = context
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
   if (stored?.warnings.every(({ code }) => code !== 'not-explained')) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
+  const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
   observer.note(
     `Tracing and profiling both sides in untimed trials (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
   )
@@ -236,7 +240,8 @@ async function performTrial(
   { name, signal, partner }: UntimedTurn,
 ): Promise<TrialReadings> {
   const { sides, isSerial, watch } = session
-  const { builds, runOptions, set } = sides
+  const { runOptions, set } = sides
+  const { loopback } = await chooseCommonNetwork(programsOf(sides), runOptions.network)
   await using scratch = await temporaryFolder()
   await using resources = new AsyncDisposableStack()
   const unfinished = new Map<string, TrialCluster>()
@@ -250,7 +255,7 @@ async function performTrial(
       transport: runOptions.transport,
       seed: seedOf(set.seed, trial.round),
       phasePosition: trial.round % 2 === 0 ? (0 as const) : (1 as const),
-      isVirtual: SIDES.some((side) => !builds[side].program.isOurs),
+      isVirtual: loopback === undefined && programsOf(sides).some(({ isOurs }) => !isOurs),
       outputPath: join(outputFolder(sides, folder), OUTPUT_FILE),
     }
     const cluster = resources.use(await startTrialCluster(spec, runOptions.updates))
@@ -412,4 +417,8 @@ async function countMessages(
     const period = member.period({ fromNs: before.atNs, toNs: after.atNs })
     return { messages: { ...period, sent: Object.fromEntries(sent) } }
   }
+}
+
+function programsOf({ builds }: Sides): MemberProgram[] {
+  return SIDES.map((side) => builds[side].program)
 }

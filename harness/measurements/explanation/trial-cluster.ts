@@ -47,7 +47,7 @@ export interface TrialCluster extends AsyncDisposable {
 
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 
-/** Members outside a virtual network must report their own messages. */
+/** Outside a virtual network, our agents report their own messages. */
 export async function startTrialCluster(
   spec: ClusterSpec,
   updates?: UpdateLoad,
@@ -69,7 +69,7 @@ export async function startTrialCluster(
     {
       event(_, event) {
         workload?.take(event)
-        if (event.event === 'stats' && !isVirtual)
+        if (event.event === 'stats' && !isVirtual && spec.program.isOurs)
           sent.set(event.agent, { atNs: event.timeNs, totals: event.messages.sent })
       },
     },
@@ -117,7 +117,7 @@ export async function startTrialCluster(
   }
 }
 
-/** What each member has sent into the virtual network, by message type if a decoder can read it. */
+/** What each member has sent, where packets are captured, by message type if a decoder can read it. */
 async function trafficOf({
   cluster,
   packetObserver,

@@ -34,6 +34,7 @@ import {
   loadOf,
   type PointLoad,
 } from '../../../analysis/searches/update-capacity.ts'
+import { networkOfSides } from '../../cluster/choose-network.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor, formingInTurn } from '../../experiment/executors.ts'
 import { type Position, type StepView, timeLeft } from '../../experiment/progress.ts'
@@ -76,7 +77,7 @@ import {
   storedOptions,
   withWarmup,
 } from '../blocks/block-run-options.ts'
-import { requireNetworkOfRuns } from '../building/network-needs.ts'
+import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 import { fitSideBySide } from './side-by-side.ts'
 
@@ -153,15 +154,18 @@ export async function measureSweep(
   const conditions = await Promise.all(
     options.map(async (one) => hasConditions(await findScenario(one.scenario), one)),
   )
+  if (options[0]) await announceNetwork(programs, { ...request, runOptions: options[0] })
+  // Our agent gets the virtual network too, where its traffic is counted.
+  const isVirtual = conditions.includes(true) || programs.every(({ isOurs }) => isOurs)
   const trialOptions = options.map((common, index) => {
     const { program, settings } = builds[index]?.build ?? {}
-    // Other programs need a virtual host each. The built-in agent then uses the same network, to keep it comparable.
     return (
       program && {
         ...common,
         ...settings,
         program: withCommonRttSource(program, programs),
-        network: 'virtual' as const,
+        ...networkOfSides(programs, common),
+        ...(isVirtual && { network: common.network ?? 'virtual' }),
         // If one point needs the virtual switch, all use it.
         forwarding:
           common.forwarding ?? (conditions.includes(true) ? ('switch' as const) : undefined),

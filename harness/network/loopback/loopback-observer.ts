@@ -1,10 +1,10 @@
 /** Counts and logs the packets between the members on one loopback interface, and discards all others. */
-import { type MemberTraffic, noTraffic } from '../../../analysis/records/traffic.ts'
+import { type MemberTraffic, noTraffic, UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { Contacts } from '../messages.ts'
 import { ContactLog } from '../switch/contact-log.ts'
 import type { PacketLog } from '../switch/packet-log.ts'
 import { type LocalhostPacket, readLocalhostPacket } from './localhost-packet.ts'
-import { describeEnds, UNKNOWN_MEMBER } from './packet-ends.ts'
+import { describeEnds } from './packet-ends.ts'
 import { OTHER_PROGRAM, type PortOwners } from './port-owners.ts'
 
 /** A packet from its IP header on, and its send time on CLOCK_REALTIME. */

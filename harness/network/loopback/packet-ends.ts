@@ -1,8 +1,5 @@
 /** Writes and parses the comment that names the two ends of a packet on loopback, which its addresses do not. */
 
-/** Stands for a member whose socket had closed before swimbench could see who held it. */
-export const UNKNOWN_MEMBER = 'unknown'
-
 /** Each is the address of a member, or `UNKNOWN_MEMBER`. */
 export type PacketEnds = { readonly from: string; readonly to: string }
 

@@ -55,6 +55,8 @@ export const scalecube: KnownImplementation = builtIn({
   settings: translate(PRESETS.lan).map(([setting]) => setting),
   overridable: ['name', 'advertise'],
   reportsSettings: true,
+  // Its transport listens on every interface, and reads Java serialization.
+  isServer: true,
   configure,
   command({ program, version, name, port, advertise, seeds, preset, protocol, changed }) {
     const options = {

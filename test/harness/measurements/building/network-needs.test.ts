@@ -23,9 +23,12 @@ test('without namespaces, only runs that need a virtual network on this machine 
     isRefused(serf, {}, { executor: {} }),
     isRefused(serf),
     isRefused(commit, { project: { start: './member {address}' } }),
+    isRefused(serf, { jobs: 'auto' }),
+    isRefused(agent, { jobs: 'auto', network: 'loopback' }),
+    isRefused(serf, { network: 'virtual' }),
     isRefused(agent, { peers: 100 }),
     isRefused(agent, { jobs: 'auto' }),
     isRefused(agent, { weather: { loss: 0.1 } }),
   ])
-  assert.deepEqual(refusals, [false, false, false, true, true, true, true, true])
+  assert.deepEqual(refusals, [...Array(7).fill(false), ...Array(4).fill(true)])
 })

@@ -1,0 +1,44 @@
+/**
+ * Prepares inference for programs that open a socket for each message. On loopback, such a socket has closed before
+ * swimbench sees who held it, so the sender is unknown. There are two kinds:
+ *
+ * - The reply comes back to the same socket. Request and reply then belong together, and the prober stays unknown.
+ * - The reply is sent to the prober's own port. The request must then name that port, so the first member that a message
+ *   names is taken for its sender. A wrong guess leaves a request without its reply, so only answered requests count.
+ */
+import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
+import { LOCALHOST } from '../../network/lan.ts'
+
+/** With an unknown end, `connection` is set for UDP too. `numbers` are those in the text of an unknown sender. */
+export type LoggedTransfer = Transfer & { readonly numbers?: readonly string[] }
+
+/** Below this share, such messages are joins and state syncs beside the probes, and are left out. */
+const UNKNOWN_SHARE_MIN = 0.2
+const SEARCHED_BYTES = 1024
+const PORT = /(?<!\d)\d{4,5}(?!\d)/g
+
+export function portsNamedIn(payload: Uint8Array): string[] {
+  return Buffer.from(payload.subarray(0, SEARCHED_BYTES)).toString('latin1').match(PORT) ?? []
+}
+
+/** The transfers between members. `hasUnknownSenders` says that some of their senders are unknown or guessed. */
+export function betweenMembers(
+  all: readonly LoggedTransfer[],
+  memberAt: (host: string) => string | undefined,
+): { readonly transfers: readonly Transfer[]; readonly hasUnknownSenders: boolean } {
+  const known = all.filter(({ from, to }) => memberAt(from) && memberAt(to))
+  const unknown = all.filter(({ from, to }) => from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER)
+  if (unknown.length <= UNKNOWN_SHARE_MIN * all.length)
+    return { transfers: known, hasUnknownSenders: false }
+  const replies = unknown.filter(({ to }) => to === UNKNOWN_MEMBER)
+  const answered = new Set(replies.map(({ connection }) => connection))
+  const resolved = unknown.flatMap((transfer) => {
+    if (answered.has(transfer.connection)) return transfer
+    const named = (transfer.numbers ?? []).map((port) => memberAt(`${LOCALHOST}:${port}`))
+    const from = named.find((member) => member !== undefined && member !== transfer.to)
+    return from === undefined ? [] : { ...transfer, from }
+  })
+  const transfers = [...known, ...resolved].sort((a, b) => a.sentNs - b.sentNs)
+  return { transfers, hasUnknownSenders: true }
+}
