@@ -249,7 +249,7 @@ function delayedTelemetry({ runtime, config }: RecordWithoutWarnings): Warning[]
   return when(
     longestS > TELEMETRY_DELAY_S_MAX,
     'telemetry-delayed',
-    `a telemetry thread was up to ${formatDuration(longestS)} late; RTTs are not affected, the protocol thread does not wait for it`,
+    `a telemetry thread was up to ${formatDuration(longestS)} late, which does not affect RTTs`,
     `The machine is busy or span export is slow. ${config.agentsPerProcess > 1 ? 'Lower --agents-per-process, or use' : 'Use'} --no-spans.`,
   )
 }
@@ -290,7 +290,7 @@ function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): W
     // Host load does not affect a simulation, which runs on virtual time.
     world !== 'simulated' && parallel === undefined && loadAverage1m > cores,
     'busy-machine',
-    `the machine was busy when the run began: load ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')}`,
+    `the load was ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')} when the run began`,
     'Run on an idle machine for comparable results.',
   )
 }

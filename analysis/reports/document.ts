@@ -7,6 +7,7 @@
 import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
 import type { Mark, Question } from '../judgement/verdicts/decide.ts'
+import { isMachineNote } from '../records/findings/finding.ts'
 import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 
@@ -253,6 +254,18 @@ export function linksOf(links: readonly Link[]): Block | undefined {
 
 export function warningsOf(warnings: readonly ReportWarning[]): Block | undefined {
   return warnings.length === 0 ? undefined : { kind: 'warnings', warnings }
+}
+
+/** Notes about the machine are no warnings about the subject, so renderers put them into one line without a mark. */
+export function splitNotes(all: readonly ReportWarning[]): {
+  warnings: ReportWarning[]
+  note: string | undefined
+} {
+  const notes = all.filter(isMachineNote).map(({ message }) => message)
+  return {
+    warnings: all.filter((one) => !isMachineNote(one)),
+    note: notes.length === 0 ? undefined : `About this machine: ${notes.join('; ')}.`,
+  }
 }
 
 export function chartsOf(

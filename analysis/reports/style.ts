@@ -97,6 +97,7 @@ section {
   font: 700 0.75rem/1.05rem system-ui, sans-serif; text-align: center;
 }
 .warnings p { margin: 0; }
+.machine-note { color: var(--muted); font-size: 0.92rem; }
 .warnings .advice { color: var(--muted); font-size: 0.92rem; }
 .plain { display: grid; gap: 0.75rem; list-style: none; margin: 0; padding: 0; }
 .plain p { margin: 0; }

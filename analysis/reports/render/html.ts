@@ -6,7 +6,7 @@
 import type { Chart } from '../../charts/chart.ts'
 import { plural } from '../../formatting/format.ts'
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
-import { asSentence, type ReportWarning, tableOf } from '../document.ts'
+import { asSentence, type ReportWarning, splitNotes, tableOf } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 import { graphHtml } from './html-graph.ts'
 import { tableHtml } from './html-table.ts'
@@ -146,11 +146,14 @@ ${asTable === undefined ? undefined : html`<details><summary>Show as a table</su
 }
 
 /** Warnings, each with its advice. `framed` renders a section with a heading. `within` renders a list inside another section. */
-function warningsHtml(warnings: readonly ReportWarning[], where: 'framed' | 'within'): Html {
+function warningsHtml(all: readonly ReportWarning[], where: 'framed' | 'within'): Html {
+  const { warnings, note } = splitNotes(all)
+  const noteHtml = note === undefined ? undefined : html`<p class="machine-note">${note}</p>`
+  if (warnings.length === 0) return html`${noteHtml}`
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>
       html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${advice}</p>`}</li>`,
   )}</ul>`
-  if (where === 'within') return html`<div class="warnings">${items}</div>`
-  return html`<section class="warnings" aria-labelledby="warnings-title"><h2 id="warnings-title">${plural(warnings.length, 'warning')}</h2>${items}</section>`
+  if (where === 'within') return html`<div class="warnings">${items}</div>${noteHtml}`
+  return html`<section class="warnings" aria-labelledby="warnings-title"><h2 id="warnings-title">${plural(warnings.length, 'warning')}</h2>${items}</section>${noteHtml}`
 }

@@ -10,6 +10,7 @@ import {
   type Part,
   type Piece,
   presentOf,
+  splitNotes,
   type Table,
   type Text,
   type Timeline,
@@ -53,13 +54,14 @@ function blockText(block: Block, level: number): string {
       return tableLines(['', ''], block.facts, ['---', '---'])
     case 'list':
       return listLines(block.items.map(({ text, notes = [] }) => [text, ...notes]))
-    case 'warnings':
-      return block.warnings
-        .map(({ message, advice }) => {
-          const hint = advice === null ? '' : ` – ${markdownText(advice)}`
-          return `- ⚠️ ${markdownText(asSentence(message))}${hint}`
-        })
-        .join('\n')
+    case 'warnings': {
+      const { warnings, note } = splitNotes(block.warnings)
+      const items = warnings.map(({ message, advice }) => {
+        const hint = advice === null ? '' : ` – ${markdownText(advice)}`
+        return `- ⚠️ ${markdownText(asSentence(message))}${hint}`
+      })
+      return [items.join('\n'), markdownText(note ?? '')].filter(Boolean).join('\n\n')
+    }
     case 'table':
       return tableText(block)
     case 'graph':

@@ -13,6 +13,7 @@ import {
   type Link,
   type Part,
   plainText,
+  splitNotes,
   type Table,
   type Tone,
   tellingColumns,
@@ -98,11 +99,18 @@ function blockLines(block: Block, layout: Layout): string[] {
         ...wrap(paintText(text, paint), columns, `${INDENT}· `, `${INDENT}  `),
         ...notes.flatMap((note) => wrap(paintText(note, paint), columns, `${INDENT}  `)),
       ])
-    case 'warnings':
-      return block.warnings.flatMap(({ message, advice }) => [
-        ...wrap(printable(message), columns, `  ${paint('yellow', '!')} `, '    '),
-        ...(advice === null ? [] : wrap(`→ ${printable(advice)}`, columns, '    ', '      ')),
-      ])
+    case 'warnings': {
+      const { warnings, note } = splitNotes(block.warnings)
+      return [
+        ...warnings.flatMap(({ message, advice }) => [
+          ...wrap(printable(message), columns, `  ${paint('yellow', '!')} `, '    '),
+          ...(advice === null ? [] : wrap(`→ ${printable(advice)}`, columns, '    ', '      ')),
+        ]),
+        ...(note === undefined
+          ? []
+          : wrap(paintText({ text: note, look: 'quiet' }, paint), columns, INDENT)),
+      ]
+    }
     // Paths stay whole: a broken one can be neither clicked nor copied.
     case 'links': {
       const rows = block.links.flatMap(({ label, path, viewer }) => [
