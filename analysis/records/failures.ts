@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { memberExit } from './member-exit.ts'
 import { readonlyObject } from './schemas.ts'
 
-/** The ways in which a subject can fail, worst first. `judgement/findings/treatments.ts` says what each command does with each. */
+/** The ways in which a subject can fail, worst first. `findings/run-kinds.ts` says what each command does with each. */
 export const FAILURE_KINDS = [
   'exit',
   'thread-crash',
@@ -11,6 +11,7 @@ export const FAILURE_KINDS = [
   'thread-crash-on-stop',
   'race',
   'violation',
+  'hung-on-stop',
   'flood',
   'growth',
   'not-formed',

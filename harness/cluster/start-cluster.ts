@@ -235,6 +235,7 @@ export async function startCluster(
         ...warnings,
         ...breakdowns,
         ...adapterFailures(cluster.processes),
+        ...conductLog.findings(),
         ...dropped.warnings(),
         ...(scriptedPeers?.misconduct() ?? []),
       ],

@@ -17,6 +17,7 @@ import { lateAcksText } from '../../metrics/peers.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'
+import { FAULTS } from '../../records/fault-kinds.ts'
 import {
   declarationOf,
   FINDING_KINDS,
@@ -87,6 +88,8 @@ function observe(record: Conduct, kind: FindingKind): Observation | string | fal
   return storedOfKind(record, kind)
 }
 
+/** One stall of the machine skips a few cycles. */
+const SKIPPED = { few: 20, share: 0.1 }
 /** A few errors are ordinary under faults. This many deny a run its ✓. */
 const MANY_ERROR_LINES = 1000
 
@@ -105,6 +108,7 @@ const CLUSTER_RULES: Rules<Conduct> = {
     storedFinding(record, 'peers-unknown'),
   'exit-on-stop': (record) => !exited(record, false) && exited(record, true),
   'thread-crash-on-stop': (record) => threadCrashed(record, true),
+  'hung-on-stop': hungOnStop,
   race: (record) => reported(record, 'race', (race) => race),
   violation: (record) =>
     reported(record, 'violation', (message) => `a member reported a violation: ${message}`),
@@ -188,6 +192,15 @@ const RUN_RULES: Rules<RunRecord> = {
   // Probes to a crashed member are expected to time out, but in a healthy cluster none should.
   'probes-timed-out': ({ probes: { timedOut }, faults, peers }) =>
     !!timedOut && faults.length === 0 && !peers && `${plural(timedOut, 'probe')} timed out`,
+  // Faults explain these two.
+  'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
+  'malformed-datagrams': (record) =>
+    record.faults.length === 0 && storedFinding(record, 'malformed-datagrams'),
+  'many-cycles-skipped': ({ probes: { intended, skipped, sent }, faults }) =>
+    faults.length === 0 &&
+    (skipped ?? 0) <= (sent ?? 0) &&
+    (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
+    `${skipped} of ${intended} probe cycles were skipped`,
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
     rtt === null &&
     rttWithheld !== undefined && {
@@ -239,6 +252,20 @@ function exited(record: Conduct, isOnStop: boolean): Observation | undefined {
     message: `${describeExits(exits, record.config.nodes)}${lines && `: ${lines}`}`,
     signature: exitSignature(first),
   }
+}
+
+/** A member may wait for its peers to confirm that it leaves, so a fault that keeps them from it is an excuse. */
+function hungOnStop(record: Conduct): Finding | undefined {
+  const { faults = [], hosts } = record
+  const isStarved =
+    isRunRecord(record) && (record.outcome === 'interrupted' || cpuShortage(record) !== undefined)
+  if (isStarved || hosts?.some(({ lostAtS }) => lostAtS !== null)) return undefined
+  const hindering = faults.filter(({ kind }) => kind !== 'leave' && kind !== 'join')
+  const lasting = hindering.filter(
+    ({ kind, endedAtS }) => endedAtS === null && FAULTS[kind].target !== 'process',
+  )
+  const onLeave = hindering.length === 0 ? storedFinding(record, 'hung-on-leave') : undefined
+  return onLeave ?? (lasting.length === 0 ? storedFinding(record, 'hung-on-stop') : undefined)
 }
 
 function threadCrashed({ crashes = [] }: Conduct, isOnStop: boolean): Observation | undefined {

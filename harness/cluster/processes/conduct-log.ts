@@ -1,19 +1,24 @@
-/** Collects what a cluster's members themselves show to be wrong: exits, crash reports, races and violations. */
+/** Collects what a cluster's members themselves show to be wrong: exits, hangs, crash reports, races and violations. */
+
 import type { ErrorEvent } from '../../../agent/contract.ts'
+import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { CrashLog, type LoggedErrors } from '../members/crash-log.ts'
-import type { LaunchedProcess } from './launched-process.ts'
+import type { EndRequest, LaunchedProcess } from './launched-process.ts'
 import { ViolationLog } from './violation-log.ts'
 
 /** A simulated process has none of the optional parts. */
 export type EndedProcess = Pick<LaunchedProcess, 'addresses'> &
-  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes'>>
+  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes' | 'ignoredRequest'>>
 
 export class ConductLog {
   /** In the order in which the processes ended. Includes those that never became ready. */
   readonly #exits: MemberExit[] = []
+  /** The first member that ignored each kind of request, and how many did. */
+  readonly #hung = new Map<EndRequest['kind'], { first: string; graceMs: number; count: number }>()
   readonly #violations = new ViolationLog()
   readonly #crashes: CrashLog
   readonly #errors: LoggedErrors
@@ -33,12 +38,26 @@ export class ConductLog {
   takeEnd(process: EndedProcess): MemberExit | undefined {
     for (const crash of process.crashes?.survived ?? [])
       this.#crashes.take(process.addresses, crash)
+    if (process.ignoredRequest) this.#takeHang(process.addresses, process.ignoredRequest)
     const exit = process.unexpectedExit ?? process.crashOnStop
     if (exit === undefined) return undefined
     const logged = this.#errors.forget(process.crashes?.endingLogLines ?? [])
     if (logged.length > 0) exit.formerSignatures = [...(exit.formerSignatures ?? []), ...logged]
     this.#exits.push(exit)
     return exit
+  }
+
+  #takeHang([first = '']: readonly string[], { kind, graceMs }: EndRequest): void {
+    getOrInsert(this.#hung, kind, () => ({ first, graceMs, count: 0 })).count++
+  }
+
+  findings(): Warning[] {
+    return [...this.#hung].map(([kind, { first, graceMs, count }]) => ({
+      code: `hung-on-${kind}`,
+      message: `${first}${count > 1 ? ` and ${count - 1} more` : ''} had to be killed ${formatDurationShort(graceMs / 1000)} after being told to ${kind}`,
+      advice:
+        'Look for a deadlock in its shutdown. A member must exit on leave, on shutdown and at the end of stdin.',
+    }))
   }
 
   recorded(secondsAt: (atNs: number) => number): Pick<Conduct, 'exits' | 'crashes' | 'violations'> {

@@ -93,6 +93,8 @@ const ABANDON_MS = 500
 /** Serf keeps running for some seconds after a graceful leave, so that the leave reaches all members. */
 const LEAVE_GRACE_MS = 10_000
 
+export type EndRequest = { readonly kind: 'leave' | 'stop'; readonly graceMs: number }
+
 export class LaunchedProcess {
   readonly number: number
   readonly addresses: readonly string[]
@@ -124,6 +126,7 @@ export class LaunchedProcess {
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
+  readonly #endRequests: (EndRequest & { readonly dueAtNs: number })[] = []
   condition: ProcessCondition = 'starting'
   #requestedEnd: 'stopped' | 'killed' | undefined
   #readyAgents = new Set<string>()
@@ -203,6 +206,13 @@ export class LaunchedProcess {
   /** It was told to leave or stop, and had to be killed. */
   get isOverdue(): boolean {
     return this.condition === 'stopped' && this.exit?.signal === 'SIGKILL'
+  }
+
+  /** The request that it did not obey, although it had the usual time for it. */
+  get ignoredRequest(): EndRequest | undefined {
+    const { exit } = this
+    if (exit === undefined || !this.isOverdue) return undefined
+    return this.#endRequests.find(({ dueAtNs }) => dueAtNs <= exit.atNs)
   }
 
   /** Undefined unless the process has ended without being told to. */
@@ -319,7 +329,7 @@ export class LaunchedProcess {
     if (this.#departedAgents.size < this.addresses.length) return
     this.crashes.noteStop(nowNs())
     this.#requestedEnd ??= 'stopped'
-    void endWithin(this.#command, this.#leaveMs + LEAVE_GRACE_MS)
+    void this.#awaitEnd({ kind: 'leave', graceMs: this.#leaveMs + LEAVE_GRACE_MS })
   }
 
   /** Asks the process to shut down, and kills it if its graceful leave and its last telemetry take too long. */
@@ -332,8 +342,16 @@ export class LaunchedProcess {
     if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
     // Only a running member that speaks the contract has final events worth waiting for.
     const isAbandoned = this.condition === 'starting' || !this.#speaksContract
-    await endWithin(this.#command, isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs)
+    const graceMs = isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs
+    if (isAbandoned || flushMs < FLUSH_MS) await endWithin(this.#command, graceMs)
+    else await this.#awaitEnd({ kind: 'stop', graceMs })
     await this.finished
+  }
+
+  async #awaitEnd(request: EndRequest): Promise<void> {
+    // A timer may fire a little early by this clock.
+    this.#endRequests.push({ ...request, dueAtNs: nowNs() + 0.9 * request.graceMs * 1e6 })
+    await endWithin(this.#command, request.graceMs)
   }
 
   /** The first lines of a running program that should print events, and prints only other text. */

@@ -1,9 +1,11 @@
 /** Stands in for the process of a simulated member, which the run record expects. */
+
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Exit } from '../../machine/command.ts'
 import type { LastWords } from '../members/crash-watch.ts'
 import type { ReceivedEvent } from '../members/member-rows.ts'
+import type { EndRequest } from '../processes/launched-process.ts'
 
 /** Receives what simulated members would have printed, as a `ProcessObserver` does for real ones. */
 export type SimulationObserver = {
@@ -27,6 +29,7 @@ export class SimulatedProcess {
   unexpectedExit: MemberExit | undefined
   /** It did not finish its leave, and was killed. */
   isOverdue = false
+  ignoredRequest: EndRequest | undefined
   #end = 'simulated'
   readonly #startedAtNs: number
 

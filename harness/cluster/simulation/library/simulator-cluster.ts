@@ -185,6 +185,7 @@ export class SimulatorCluster implements Cluster {
     await this.#simulator.send({ command: 'leave', member })
     await this.until(() => process.exit !== undefined, LEAVE_MS_MAX, this.#options.signal)
     process.isOverdue = process.exit === undefined && !this.#options.signal.aborted
+    if (process.isOverdue) process.ignoredRequest = { kind: 'leave', graceMs: LEAVE_MS_MAX }
     await this.kill(member)
     return requestedAtNs
   }
