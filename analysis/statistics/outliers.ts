@@ -6,7 +6,7 @@
 import { mean, median, medianAbsoluteDeviation } from 'simple-statistics'
 
 /** The limit that the authors recommend. */
-const Z_MAX = 3.5
+export const Z_MAX = 3.5
 /** Converts the median absolute deviation of normally distributed values to their standard deviation. */
 const TO_DEVIATION = 1.4826
 /** With fewer values, any of them may look like an outlier. */

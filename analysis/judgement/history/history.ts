@@ -80,6 +80,8 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
    */
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
+  /** Set if the newest value does not fit the level since the last change point. */
+  readonly departure?: { readonly value: number; readonly level: number }
   /** If no point has a value: the median of the rough values of the newest point, for display only. */
   readonly rough?: number
 }
@@ -105,7 +107,7 @@ export type History = {
   /** Excluded groups of runs, most similar first. */
   readonly others: readonly OtherGroup[]
   readonly warnings: readonly Warning[]
-  /** Describes the failed runs of the commit that was measured last. Absent if it had none. */
+  /** Describes what went wrong in the runs of the newest commit, or of the one that was measured last. Absent if it had none. */
   readonly newestFailure?: string
   /** Absent in the results of `buildHistory` and `sampleHistory`. */
   readonly decision?: Decision

@@ -1,22 +1,85 @@
 /** A failed run has no values, so a history without this would show a commit that only crashes as unchanged. */
+import type { CostMeasurement } from '../../records/cost.ts'
+import type { RunFailure } from '../../records/failures.ts'
+import { declarationOf, effectOf } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { countFailures, describeFailures } from '../failures/run-failures.ts'
-import { useOfRun } from '../findings/use-of-run.ts'
-import type { History } from './history.ts'
+import type { RunFinding } from '../findings/assess-run.ts'
+import { commonFindings } from '../findings/common-findings.ts'
+import { standingFindings, useOfRun } from '../findings/use-of-run.ts'
+import type { History, HistoryRun, LineCommit } from './history.ts'
 
-/** Considers the runs of the newest run's subject and commit. Outside a repository, that is the newest run alone. */
-export function newestFailureIn(records: readonly RunRecord[]): Pick<History, 'newestFailure'> {
-  const newest = records.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)
-  if (newest === undefined) return {}
-  const { commit, implementation } = newest
-  const isOfSameCode = (one: RunRecord): boolean =>
-    commit !== null &&
-    !commit.dirty &&
-    one.commit?.sha === commit.sha &&
-    !one.commit.dirty &&
-    one.implementation.name === implementation.name
-  const runs = records.filter((one) => one === newest || isOfSameCode(one))
-  const count = countFailures(runs.map((one) => useOfRun(one, 'compare').failure))
+/** A run or a cost run, whether or not it has values. */
+export type Attempt = Pick<HistoryRun, 'id' | 'commit'> & {
+  readonly startedAt: string
+  readonly subject: string
+  readonly failure: RunFailure | undefined
+  /** What else makes its values doubtful. */
+  readonly findings: readonly RunFinding[]
+}
+
+export function attemptOf(record: RunRecord): Attempt {
+  const { id, commit, startedAt, implementation } = record
+  const findings = standingFindings(record, 'run').filter(
+    ({ code }) =>
+      declarationOf(code).fault === 'subject' &&
+      (effectOf(code) === 'fail' || effectOf(code, 'compare') === 'deny'),
+  )
+  const { failure } = useOfRun(record, 'compare')
+  return { id, commit, startedAt, subject: implementation.name, failure, findings }
+}
+
+/** The candidate's come last. A failure that only Valgrind has shown counts too, because it left the run without values. */
+export function costAttemptsOf(measurement: CostMeasurement, id: string): Attempt[] {
+  const { startedAt, runs, secondProfile } = measurement
+  return (['base', 'candidate'] as const).flatMap((side) => {
+    const { commit, subject } = measurement[side]
+    return [...runs, ...(secondProfile?.abandonedBecause ? [] : (secondProfile?.runs ?? []))]
+      .filter((run) => run.side === side && run.spoiledBy === undefined)
+      .map(({ failure, undecided }) => ({
+        id,
+        commit,
+        startedAt,
+        subject,
+        failure: failure ?? undecided,
+        findings: [],
+      }))
+  })
+}
+
+/**
+ * Considers the newest commit in `line`, and the one that was measured last, which need not be the same. Outside a
+ * repository, that is the newest run alone.
+ */
+export function newestFailureIn(
+  attempts: readonly Attempt[],
+  line: readonly LineCommit[] = [],
+): Pick<History, 'newestFailure'> {
+  const byTime = attempts.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt))
+  const measured = new Set(attempts.map(({ commit }) => commit?.sha))
+  const head = line.findLast(({ sha }) => measured.has(sha))
+  const ofHead = head && byTime.findLast(({ commit }) => commit?.sha === head.sha)
+  const [newestFailure] = [ofHead, byTime.at(-1)].flatMap(
+    (newest) => (newest && troubleOf(newest, attempts)) || [],
+  )
+  return newestFailure === undefined ? {} : { newestFailure }
+}
+
+function troubleOf(newest: Attempt, attempts: readonly Attempt[]): string | undefined {
+  const { commit, subject } = newest
+  const isOfSameCode = (one: Attempt): boolean =>
+    one.subject === subject &&
+    one.commit?.sha === commit?.sha &&
+    one.commit?.dirty === commit?.dirty &&
+    (commit?.dirty === false || one.id === newest.id)
+  const runs = attempts.filter(isOfSameCode)
   const owner = commit === null ? newest.id : commit.sha.slice(0, 8)
-  return count.failed === 0 ? {} : { newestFailure: describeFailures(count, owner) }
+  const failures = describeFailures(countFailures(runs.map(({ failure }) => failure)), owner)
+  return (
+    failures ||
+    commonFindings(
+      runs.map(({ findings }) => findings),
+      `${owner}'s`,
+    )[0]?.message
+  )
 }

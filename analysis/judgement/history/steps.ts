@@ -15,7 +15,7 @@ import type { Spread } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
-import { seriesNoise, strayValues } from '../../statistics/outliers.ts'
+import { seriesNoise, strayValues, Z_MAX } from '../../statistics/outliers.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 
@@ -30,7 +30,7 @@ const BARE_RTT_MOVED = 0.05
 /** A point that has a value and no uncommitted changes. */
 type UsablePoint = { readonly index: number; readonly value: number }
 
-export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps'>
+export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'departure'>
 
 /** Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. */
 export function findSteps(
@@ -57,11 +57,32 @@ export function findSteps(
     const after = inliers.slice(index, edges[order + 2])
     return stepOf(points, { before, after }, quantity, transform, { p, sizeMin })
   })
+  const level = inliers.slice(edges.at(-2)).map(({ value }) => transform.toScale(value))
+  const departure = departureOf(spreads, level, transform, seriesNoise(scaled))
   return {
+    ...(departure && { departure }),
     considered: count,
     strays: considered.filter((_, position) => strays.has(position)).map(({ index }) => index),
     steps,
   }
+}
+
+/**
+ * A change needs several points before it is a change point, so the newest value is compared with the last level itself,
+ * as an outlier would be. It may have uncommitted changes.
+ */
+function departureOf(
+  spreads: readonly Spread[],
+  level: readonly number[],
+  transform: ScaleTransform,
+  noise: number,
+): HistorySeries['departure'] {
+  const newest = spreads.at(-1)?.median ?? null
+  if (newest === null) return undefined
+  const usual = median([...level])
+  const distance = Math.abs(transform.toScale(newest) - usual)
+  if (distance <= Math.max(transform.marginOnScale, Z_MAX * noise)) return undefined
+  return { value: newest, level: meanOnScale([usual], transform) ?? 0 }
 }
 
 type Sides = { readonly before: readonly UsablePoint[]; readonly after: readonly UsablePoint[] }

@@ -1,20 +1,23 @@
 /** The question that a history answers: has any metric become worse for good? */
 import { evidenceFor } from '../../records/evidence.ts'
-import { denyingCodes } from '../../records/findings/finding.ts'
+import { denying } from '../../records/findings/finding.ts'
 import type { History } from '../history/history.ts'
 import { POINTS_MIN } from '../history/steps.ts'
 import type { Question } from './decide.ts'
 
 export function historyQuestion({ series, points, newestFailure, warnings }: History): Question {
   const steps = series.flatMap((one) => one.steps).filter(({ isSlight }) => !isSlight)
-  const isSearched = series.some(({ considered }) => considered >= POINTS_MIN)
-  const newestValues = series.filter(({ spreads }) => spreads.at(-1)?.runs).length
+  const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
+  const newest = points.at(-1)?.label
   return {
-    evidence: isSearched ? [evidenceFor(`a value at ${points.at(-1)?.label}`, newestValues)] : [],
+    evidence: searched.map(({ id, spreads }) =>
+      evidenceFor(`a value of ${id} at ${newest}`, spreads.at(-1)?.runs ?? 0),
+    ),
     findings: [
       steps.some(({ direction }) => direction === 'worse') && 'got-worse',
+      series.some(({ departure }) => departure) && 'newest-departs',
       newestFailure !== undefined && 'newest-failed',
-      ...denyingCodes(warnings, 'compare'),
+      denying(warnings, 'compare').length > 0 && 'doubtful-runs',
     ],
   }
 }

@@ -76,13 +76,8 @@ export function effectOf(code: FindingCode, command: Command = 'run'): TrialEffe
 }
 
 /** Of the findings that a command of many runs has stored, those that deny its ✓. */
-export function denyingCodes(
-  findings: readonly Finding[] | undefined,
-  command: Command,
-): FindingCode[] {
-  return (findings ?? [])
-    .map(({ code }) => code)
-    .filter((code) => effectOf(code, command) === 'deny')
+export function denying(findings: readonly Finding[] | undefined, command: Command): Finding[] {
+  return (findings ?? []).filter(({ code }) => effectOf(code, command) === 'deny')
 }
 
 export function isMachineNote({ code }: Partial<Finding>): boolean {

@@ -28,7 +28,7 @@ export const RESULT_KINDS = {
   'never-starts': ofSubject('A side never formed a cluster', DENIES, { exitCodes: { always: error } }),
   'not-compared': ofSubject('Both sides failed, or ran one program although their code differs', FAILS, { exitCodes: { gated: error } }),
   'failed-runs': ofSubject('Runs of a side failed'),
-  'doubtful-runs': ofSubject('Runs had a finding that has an effect, or the candidate missed deliveries'),
+  'doubtful-runs': ofSubject('Runs or samples had a finding that has an effect, or the candidate missed deliveries'),
   'below-noise-floor': ofUser('The margin is below the noise floor of the machine'),
 
   // Builds
@@ -50,14 +50,14 @@ export const RESULT_KINDS = {
   'cost-not-profiled': ofSwimbench('The functions behind a change could not be found', DETAILS_ONLY),
 
   // The runs and samples of a comparison
-  'unreadable-sample': ofUser('A sample could not be read, and was left out', METHOD_NOTE),
-  'unreadable-record': ofUser('A stored run could not be read, and was left out', METHOD_NOTE),
+  'unreadable-sample': ofUser('A sample could not be read, and was left out'),
+  'unreadable-record': ofUser('A stored run could not be read, and was left out'),
   'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),
   'numbers-as-runs': ofUser('Each number was taken for one run', METHOD_NOTE),
   'different-conditions': ofUser('The runs differ in their settings, machine or method', METHOD_NOTE, { storedAs: ['different-*'] }),
   'drift-not-excluded': ofUser('The runs were not interleaved', METHOD_NOTE),
-  'before-the-end': ofUser('Fewer blocks were measured than planned', METHOD_NOTE),
-  'stopped-early': ofSwimbench('The measurement was given up', METHOD_NOTE),
+  'before-the-end': ofUser('Fewer blocks were measured than planned'),
+  'stopped-early': ofSwimbench('The measurement was given up'),
   'primary-not-measured': ofUser('No run has a primary metric', JUDGED_ELSEWHERE),
   'too-few-runs': ofUser('There are too few runs for a verdict', JUDGED_ELSEWHERE),
   'missing-values': ofUser('Some runs lack a primary metric', METHOD_NOTE),
@@ -93,6 +93,7 @@ export const RESULT_KINDS = {
 
   // Histories
   'got-worse': ofSubject('A metric has a change point for the worse'),
+  'newest-departs': ofSubject('The newest value does not fit the level before it'),
   'newest-failed': ofSubject('Runs of the newest commit failed'),
   strays: ofSubject('One or two outliers in a row were left out of the search for change points', METHOD_NOTE),
   'too-few-for-change-points': ofUser('A metric has too few points for change points', JUDGED_ELSEWHERE),

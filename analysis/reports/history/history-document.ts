@@ -19,6 +19,7 @@ import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import { historyQuestion } from '../../judgement/verdicts/history.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type { Decision } from '../../records/decision.ts'
+import { denying } from '../../records/findings/finding.ts'
 import {
   asideOf,
   asSentence,
@@ -43,6 +44,7 @@ import {
   bisectText,
   commonText,
   culpritText,
+  departureText,
   differenceText,
   endsText,
   headlineOf as stepHeadline,
@@ -124,18 +126,21 @@ function historySentence(history: History): string {
   const worse = changes.find(({ step }) => step.direction === 'worse')
   const lead = worse ?? changes[0]
   const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
-  const ofFailure = newestFailure === undefined ? '' : `${asSentence(newestFailure)}. `
+  const departure = series.map((one) => departureText(history, one)).find(Boolean)
+  const doubts = denying(history.warnings, 'compare').map(({ message }) => message)
+  const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
   if (lead === undefined && searched.length === 0) {
     const ends = series.map((one) => endsText(history, one)).find((text) => text !== undefined)
     const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
-    return ofFailure + presentOf([ends, tooFew]).join(' ')
+    return presentOf([...caveats, ends, tooFew]).join(' ')
   }
+  if (lead === undefined && departure !== undefined) return [...caveats, departure].join(' ')
   const more = changes.length > 1 ? ` All ${changes.length} changes are listed below.` : ''
   const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
   const text = lead
     ? `${stepHeadline(history, lead.one, lead.step)}${more}`
     : `No ${kind} change in ${searched.map(({ id }) => id).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
-  return ofFailure + text
+  return presentOf([...caveats, departure, text]).join(' ')
 }
 
 function isRelevant({ isSlight }: HistoryStep): boolean {

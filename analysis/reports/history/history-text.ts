@@ -39,6 +39,16 @@ export function headlineOf(
   return `${id} ${change > 0 ? 'rose' : 'fell'} by ${size} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
 }
 
+/** Undefined if the newest value fits its level. */
+export function departureText(
+  { points }: History,
+  { id, unit, departure }: HistorySeries,
+): string | undefined {
+  if (departure === undefined) return undefined
+  const [value, level] = [departure.value, departure.level].map((one) => metricText(unit, one))
+  return `${id} is ${value} at ${points.at(-1)?.label}, against ${level} before; further runs will show whether that lasts.`
+}
+
 /** The first and the last value of a series. Undefined if it has none. */
 export function endsText(
   { points }: History,

@@ -1,8 +1,10 @@
 /** Writes, finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
+
 import { join } from 'node:path'
 import { achievedPhases, listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
 import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
+import { type Attempt, costAttemptsOf } from '../../../analysis/judgement/history/newest-failure.ts'
 import {
   type CostMeasurement,
   type CostRun,
@@ -136,16 +138,22 @@ export async function readCost(folder: string): Promise<CostMeasurement> {
 
 export async function recordedCostRuns(
   resultsDir: string,
-): Promise<{ readonly runs: HistoryRun[]; readonly problems: string[] }> {
+): Promise<{
+  readonly runs: HistoryRun[]
+  readonly attempts: Attempt[]
+  readonly problems: string[]
+}> {
   const ids = await recordedFolders(resultsDir, holding(COST_FILE))
   for (const parent of await recordedFolders(resultsDir, holding(BLOCKS_FILE, BISECTION_FILE))) {
     const inner = await recordedFolders(join(resultsDir, parent), holding(COST_FILE))
     ids.push(...inner.map((name) => `${parent}/${name}`))
   }
-  const found = { runs: [] as HistoryRun[], problems: [] as string[] }
+  const found = { runs: [] as HistoryRun[], attempts: [] as Attempt[], problems: [] as string[] }
   for (const id of ids) {
     try {
-      found.runs.push(...costHistoryRuns(await readCost(join(resultsDir, id)), id))
+      const measurement = await readCost(join(resultsDir, id))
+      found.runs.push(...costHistoryRuns(measurement, id))
+      found.attempts.push(...costAttemptsOf(measurement, id))
     } catch (error) {
       found.problems.push(messageOf(error))
     }

@@ -12,7 +12,11 @@ import {
 } from '../../../analysis/judgement/history/build-history.ts'
 import { usualCostMetrics } from '../../../analysis/judgement/history/cost-history.ts'
 import type { History } from '../../../analysis/judgement/history/history.ts'
-import { newestFailureIn } from '../../../analysis/judgement/history/newest-failure.ts'
+import {
+  type Attempt,
+  attemptOf,
+  newestFailureIn,
+} from '../../../analysis/judgement/history/newest-failure.ts'
 import type { Since } from '../../../analysis/judgement/history/points.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
@@ -97,7 +101,10 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
   const records = recorded.runs
     .map(({ record }) => record)
     .filter(({ config }) => scenario === undefined || config.scenario === scenario)
-  return { history: { ...history, ...newestFailureIn(records) }, problems }
+  const unreadable = recorded.broken.filter(({ folder }) =>
+    existsSync(join(folder, RUN_FILE)),
+  ).length
+  return { history: withGaps(history, records.map(attemptOf), line, unreadable), problems }
 }
 
 /** From the runs of `compare --cost`, `compare --all` and `bisect --cost`. */
@@ -107,7 +114,7 @@ async function readCostHistory(
 ): Promise<ReadHistory> {
   const { resultsDir, scenario, since } = options
   if (scenario !== undefined) refuse('cost metrics have no --scenario', 'Omit --scenario.')
-  const { runs, problems } = await recordedCostRuns(resultsDir)
+  const { runs, attempts, problems } = await recordedCostRuns(resultsDir)
   if (runs.length === 0) {
     throw new UserError(`there are no cost runs in ${resultsDir}`, {
       suggestion: 'Record some: swimbench compare HEAD~1 HEAD --cost',
@@ -126,7 +133,23 @@ async function readCostHistory(
     like,
   })
   if (history === undefined) throw nothingLeft(options)
-  return { history, problems }
+  return { history: withGaps(history, attempts, line, problems.length), problems }
+}
+
+/** Adds what has no point: the failures of the newest commit, and the records that could not be read. */
+function withGaps(
+  history: History,
+  attempts: readonly Attempt[],
+  line: CommitLine | undefined,
+  unreadable: number,
+): History {
+  const message = `${plural(unreadable, 'record')} could not be read`
+  const gaps = when(unreadable > 0, 'unreadable-record', message, 'Repair or remove each of them.')
+  return {
+    ...history,
+    ...newestFailureIn(attempts, line?.commits),
+    warnings: [...history.warnings, ...gaps],
+  }
 }
 
 /** `argument` is `label=file`. */

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { newestFailureIn } from '../../../../analysis/judgement/history/newest-failure.ts'
+import {
+  attemptOf,
+  costAttemptsOf,
+  newestFailureIn,
+} from '../../../../analysis/judgement/history/newest-failure.ts'
 import { historyDocument } from '../../../../analysis/reports/history/history-document.ts'
+import { measuredCost } from '../../../support/cost-runs.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 import { steppedHistory } from '../../../support/sample-history.ts'
 
@@ -10,7 +15,7 @@ const at = (day, sha, record = FLAWLESS) => ({
   startedAt: `2026-01-0${day}T00:00:00.000Z`,
   commit: { sha, dirty: false },
 })
-const hasFailure = (...records) => 'newestFailure' in newestFailureIn(records)
+const hasFailure = (...records) => 'newestFailure' in newestFailureIn(records.map(attemptOf))
 
 test('only the failures of the commit that was measured last count', () => {
   assert.equal(hasFailure(at(2, 'b', flawed('exit')), at(1, 'a')), true)
@@ -37,6 +42,55 @@ test('a failure with uncommitted changes, or of another subject, is not that of 
   const dirty = { commit: { sha: 'b', dirty: true } }
   assert.equal(hasFailure({ ...failed, ...dirty }, newest), false)
   assert.equal(hasFailure(failed, { ...newest, ...dirty }), false)
-  assert.equal(hasFailure({ ...failed, implementation: { name: 'other' } }, newest), false)
+  assert.equal(
+    hasFailure({ ...failed, implementation: { ...failed.implementation, name: 'other' } }, newest),
+    false,
+  )
   assert.equal(hasFailure({ ...failed, commit: null }), true)
+})
+
+test('the newest commit counts even if an older one was measured after it', () => {
+  const attempts = [at(1, 'b', flawed('exit')), at(2, 'a')].map(attemptOf)
+  const hasFailureOn = (...shas) =>
+    'newestFailure' in
+    newestFailureIn(
+      attempts,
+      shas.map((sha) => ({ sha })),
+    )
+  assert.deepEqual([hasFailureOn('a', 'b', 'unmeasured'), hasFailureOn('b', 'a')], [true, false])
+})
+
+test('a run of the newest commit that got ✗ or would deny a comparison its ✓ counts, and an ordinary ! does not', () => {
+  assert.deepEqual(
+    ['false-deaths', 'not-probing', 'false-suspicions', 'interrupted'].map((kind) =>
+      hasFailure(at(1, 'a', flawed(kind))),
+    ),
+    [true, true, false, false],
+  )
+})
+
+test('the failures of cost runs count for their own side', () => {
+  const measured = measuredCost()
+  const sideOf = (sha) => ({ subject: 'mine', commit: { sha, dirty: false } })
+  const { failure } = attemptOf(flawed('exit'))
+  const failureWith = (side, more) => {
+    const runs = measured.runs.map((run) => (run.side === side ? { ...run, ...more } : run))
+    const measurement = {
+      ...measured,
+      startedAt: '2026',
+      base: sideOf('old'),
+      candidate: sideOf('new'),
+      runs,
+    }
+    return newestFailureIn(costAttemptsOf(measurement, 'id')).newestFailure?.match(/old|new/)?.[0]
+  }
+  assert.deepEqual(
+    [
+      failureWith('candidate', { failure }),
+      failureWith('candidate', { undecided: failure }),
+      failureWith('candidate', { failure, spoiledBy: 'our fault' }),
+      failureWith('base', { failure }),
+    ],
+    ['new', 'new', undefined, undefined],
+  )
 })
