@@ -38,7 +38,7 @@ export type Headline = { readonly tone: Mark; readonly text: string }
 
 const SYMBOLS = { good: '✓', attention: '!', bad: '✗' } as const
 /** The gate that every ✗ fails. */
-const ANY_FAILURE = 'failure'
+export const ANY_FAILURE = 'failure'
 
 /** `sentence` says what was found, and may claim success only for a good mark. The missing evidence is named after it. */
 export function decide<Gate extends string = never>(

@@ -1,14 +1,17 @@
 /** The question that a single run answers: did the cluster work, and can its figures be used? */
 
+import { detectionTimes, watchedS } from '../../metrics/detection/detection-times.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { Finding, FindingCode } from '../../records/findings/finding.ts'
 import type { RunRecord, ThresholdResult } from '../../records/run-record.ts'
 import type { Question } from './decide.ts'
+import { ANY_FAILURE } from './decide.ts'
 
 const UNUSABLE: readonly FindingCode[] = ['instrument-failed', 'short-of-memory', 'not-formed']
 
-export const RUN_GATES = ['exit'] as const
+export const RUN_GATES = ['exit', ANY_FAILURE] as const
 
 /** `statements` counts what the report can say about the run, good or bad. */
 export function runQuestion(
@@ -22,6 +25,7 @@ export function runQuestion(
     evidence: [
       usableRun(isUsable),
       ...probeEvidence(record),
+      ...watchEvidence(record),
       evidenceFor('any result', statements),
     ],
     findings,
@@ -49,4 +53,18 @@ function probeEvidence({ probes, peers, config }: RunRecord): Evidence[] {
   if (probes.sent === null || peers !== undefined || config.nodes < 2) return []
   const reason = 'use a longer --duration'
   return [evidenceFor('a probe cycle', probes.sent, { reason })]
+}
+
+/**
+ * A run that is over before a silent member would be noticed shows nothing about false positives. Where suspicions are
+ * reported, the first of them would show. A crash that was detected proves that the run was long enough.
+ */
+function watchEvidence(record: RunRecord): Evidence[] {
+  const { falsePositives, detection, config } = record
+  const hasDetected = detection.some(({ firstDeadS }) => firstDeadS !== null)
+  if (falsePositives.deaths === null || config.nodes < 2 || hasDetected) return []
+  const { suspectS, deadS } = detectionTimes(record)
+  const needed = reportedStates(record).suspicions ? suspectS : deadS
+  const reason = `use --duration ${Math.ceil(needed)}s or more`
+  return [evidenceFor('a run as long as failure detection', watchedS(record), { needed, reason })]
 }

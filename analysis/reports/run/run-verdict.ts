@@ -8,6 +8,7 @@ import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { standingFindings } from '../../judgement/findings/use-of-run.ts'
 import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import { runQuestion } from '../../judgement/verdicts/run.ts'
+import { detectionTimes, watchedS } from '../../metrics/detection/detection-times.ts'
 import { healingsOf } from '../../metrics/detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
@@ -47,7 +48,6 @@ export function decideRun(record: RunRecord): Decision {
   const { detection } = record
   const reported = reportedStates(record)
   const { sent, timedOut } = record.probes
-  const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
 
   // Claim a good result only for states that the implementation reports.
   const goodNews = costClauses(record)
@@ -56,13 +56,7 @@ export function decideRun(record: RunRecord): Decision {
   if (detection.length > 0 && detection.every(({ allDeadS }) => allDeadS !== null)) {
     goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
   }
-  if (suspicions === 0 && reported.suspicions) goodNews.push('no false positives')
-  else if (deaths === 0 && !reported.suspicions)
-    goodNews.push(
-      record.implementation.suspectReports === 'expected'
-        ? 'no healthy member reported dead (patterns.suspect never matched)'
-        : 'no healthy member reported dead (suspicions unknown)',
-    )
+  goodNews.push(...falsePositiveClauses(record))
   if (timedOut === 0 && sent !== null && sent > 0 && !findingOf(record, 'cycles-partial'))
     goodNews.push('every probe answered')
 
@@ -88,6 +82,23 @@ export function decideRun(record: RunRecord): Decision {
     return `${asSentence(clauses.join('; ') || 'nothing was measured')}.`
   }
   return decide(runQuestion(record, found, findings.length + goodNews.length), sentence)
+}
+
+/** Says no more than the run was long enough to show. */
+function falsePositiveClauses(record: RunRecord): string[] {
+  const { suspectS, deadS } = detectionTimes(record)
+  const hasDetected = record.detection.some(({ firstDeadS }) => firstDeadS !== null)
+  const couldShowDeath = hasDetected || watchedS(record) >= deadS
+  if (reportedStates(record).suspicions) {
+    if (healthySuspicions(record) !== 0) return []
+    if (couldShowDeath) return ['no false positives']
+    return watchedS(record) >= suspectS ? ['no healthy member suspected'] : []
+  }
+  if (healthyDeaths(record) !== 0 || !couldShowDeath) return []
+  const isExpected = record.implementation.suspectReports === 'expected'
+  return [
+    `no healthy member reported dead (${isExpected ? 'patterns.suspect never matched' : 'suspicions unknown'})`,
+  ]
 }
 
 /** The run's title: `4 swimbench agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */

@@ -50,6 +50,6 @@ export function gateNote(
 /** The `--fail-on` flag of `run` and `simulate`. */
 export const failOnExit = {
   failOn: repeatable(
-    choice(RUN_GATES)('Exit 99 if a member exits by itself, as for git bisect run.'),
+    choice(RUN_GATES)('Exit 99 if a member exits by itself (exit), or for every ✗ (failure).'),
   ),
 }

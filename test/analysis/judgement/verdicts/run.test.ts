@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { standingFindings } from '../../../../analysis/judgement/findings/use-of-run.ts'
 import { runQuestion } from '../../../../analysis/judgement/verdicts/run.ts'
+import { decideRun } from '../../../../analysis/reports/run/run-verdict.ts'
 import { answerTo as answerToQuestion } from '../../../support/answers.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
@@ -56,4 +57,75 @@ test('only a lone member, and one among scripted peers, needs no probe cycle', (
     records.map((record) => answerTo(record)[0]),
     ['good', 'attention', 'good'],
   )
+})
+
+test('--fail-on failure fails every ✗, and no !', () => {
+  const codeOf = (kind) => answerToQuestion(questionOf(flawed(kind)), 'failure')[2]
+  assert.deepEqual(
+    [
+      'hung',
+      'violation',
+      'false-deaths',
+      'exit',
+      'interrupted',
+      'false-suspicions',
+      'instrument-failed',
+    ].map(codeOf),
+    [99, 99, 99, 99, 130, 0, 1],
+  )
+})
+
+test('a run shows the absence of false positives only if it lasts as long as their detection', () => {
+  // A silent member is suspected after 1 s, and declared dead after 4 s.
+  const timers = { settings: { probeIntervalS: 0.5 }, suspicion: { leastS: 3, mostS: 9 } }
+  const claimsOf = (name) =>
+    [0.9, 1, 3.9, 4].map((durationS) => {
+      const implementation = { ...FLAWLESS.implementation, ...timers, name }
+      const falsePositives = { suspicions: name === 'swimbench' ? 0 : null, deaths: 0 }
+      const { mark, sentence } = decideRun({
+        ...FLAWLESS,
+        implementation,
+        falsePositives,
+        durationS,
+      })
+      return `${mark} ${/false positives|suspected|reported dead/.exec(sentence) ?? '-'}`
+    })
+  assert.deepEqual(claimsOf('swimbench'), [
+    'attention -',
+    'good suspected',
+    'good suspected',
+    'good false positives',
+  ])
+  assert.deepEqual(claimsOf('mine'), [
+    'attention -',
+    'attention -',
+    'attention -',
+    'good reported dead',
+  ])
+})
+
+test('a member that hangs when told to stop or leave fails a run, unless a fault or the machine may have held it', () => {
+  const fault = (kind, endedAtS) => ({
+    kind,
+    to: ['a'],
+    startedAtS: 1,
+    endedAtS,
+    agreedAtS: endedAtS,
+  })
+  const isFound = (code, more) => {
+    const record = { ...FLAWLESS, warnings: [{ code, message: code, advice: null }], ...more }
+    return questionOf(record).findings.includes('hung-on-stop')
+  }
+  const circumstances = [
+    {},
+    { faults: [fault('leave', null)] },
+    { faults: [fault('crash', null)] },
+    { faults: [fault('cut', 2)] },
+    { faults: [fault('cut', null)] },
+    { outcome: 'interrupted' },
+    { cpuDelay: flawed('short-of-cpu').cpuDelay },
+    { hosts: [{ lostAtS: 1, members: [] }] },
+  ]
+  const foundIn = (code) => circumstances.map((more) => Number(isFound(code, more))).join('')
+  assert.deepEqual([foundIn('hung-on-stop'), foundIn('hung-on-leave')], ['11110000', '11000000'])
 })
