@@ -8,6 +8,7 @@ import type { Evidence } from '../records/evidence.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
 import type { RunFailure, ShownFailure } from '../records/failures.ts'
+import { denying } from '../records/findings/finding.ts'
 import {
   type Attribution,
   type CaseResult,
@@ -107,7 +108,8 @@ export function isUsable({ reason }: Pick<CaseResult, 'reason'>): boolean {
 }
 
 /** A case that passed, and a usable run of each side. The fixed cases and the random case each need their own. */
-function evidenceOfCheck({ cases, against }: CheckResult): Evidence[] {
+function evidenceOfCheck(check: CheckResult): Evidence[] {
+  const { cases, against } = check
   const fixed = cases.filter(({ random }) => random === undefined)
   const random = cases.find((one) => one.random)?.random
   const hasFixedRun = fixed.some((one) => [one, ...one.runs].some(isUsable))
@@ -115,11 +117,29 @@ function evidenceOfCheck({ cases, against }: CheckResult): Evidence[] {
   const isCutShort = random?.failures[0]?.against?.status === 'inconclusive'
   const canRunBase = against?.problem === undefined && against?.neverStarted === undefined
   const hasBaseRun = against?.usableRuns !== 0 && (isCutShort || random?.base?.usable !== 0)
+  // Without a base, a failure that fails no case, such as a logged error, cannot fail the check either.
+  const hasFailedCase = cases.some(({ result }) => result === 'failed')
+  const ofBase = (name: string): Evidence =>
+    hasFailedCase
+      ? usableRun(canRunBase && hasBaseRun, name)
+      : evidenceFor(`a usable run of ${name}`, canRunBase && hasBaseRun)
   return [
     usableRun((hasFixedRun || fixed.length === 0) && (isCutShort || random?.judged !== 0)),
-    ...(against ? [usableRun(canRunBase && hasBaseRun, against.name)] : []),
+    ...(against && hasFailures(check) ? [ofBase(against.name)] : []),
     evidenceFor('a case that passed', cases.filter(({ result }) => result === 'passed').length),
   ]
+}
+
+/** A commit without failures has no new ones, whatever its base did. Only a failure needs the base to be judged. */
+function hasFailures({ cases }: CheckResult): boolean {
+  return cases.some(
+    ({ result, shown = [], random }) =>
+      result === 'failed' ||
+      result === 'not-guaranteed' ||
+      shown.length > 0 ||
+      (random?.failures.length ?? 0) > 0 ||
+      !!random?.rareErrors,
+  )
 }
 
 /** `31 of 35 random runs judged` */
@@ -152,7 +172,8 @@ export function standingOf({
 /** Why a check without a failed case still has no ✓. */
 function doubtAbout(check: CheckResult, undecided: readonly CaseResult[]): string | undefined {
   const { cases, against } = check
-  if (against?.neverStarted !== undefined)
+  const needsBase = hasFailures(check)
+  if (needsBase && against?.neverStarted !== undefined)
     return `${against.name} never started, so nothing was compared: ${against.neverStarted}`
   const [unclear] = against
     ? [...undecided, ...cases].flatMap((one) => unclearText(one, against.name))
@@ -162,6 +183,9 @@ function doubtAbout(check: CheckResult, undecided: readonly CaseResult[]): strin
   if (caveat) return caveat
   const exit = unexplainedExit(check)
   if (exit !== undefined) return `In ${exit.run}, ${exitText(exit)}`
+  const [finding] = denying(check.warnings, 'check')
+  if (finding !== undefined) return finding.message.replace(/^in /, 'In ')
+  if (!needsBase) return undefined
   return against?.problem && `${against.name} could not be run, so nothing was compared`
 }
 

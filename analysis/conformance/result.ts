@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { FailureBlame } from '../judgement/failures/attribute.ts'
 import { invalidRuns } from '../records/cpu-delay.ts'
 import { failureIdentity, runFailure, shownFailure } from '../records/failures.ts'
+import { finding } from '../records/findings/finding.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'
 import { LOOPBACKS } from '../records/traffic.ts'
 import { EXPECTATIONS } from './expectations.ts'
@@ -211,6 +212,8 @@ const checkResult = z.object({
     })
     .optional(),
   invalidRuns: invalidRuns.optional(),
+  /** The findings of the fixed cases' runs that fail no case, but deny the ✓. Absent if there were none. */
+  warnings: z.array(finding).readonly().optional(),
   /** The runs in which a member exited unexpectedly, including discarded attempts. Absent if there were none. */
   exits: z.array(runFailure).readonly().optional(),
   /** Absent in files of earlier releases. */

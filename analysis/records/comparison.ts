@@ -174,6 +174,8 @@ const section = readonlyObject({
   verdict: z.enum([...verdict.options, 'unmeasured']),
   /** The figures behind the verdict, or why there are none. */
   summary: z.string(),
+  /** It is unmeasured, and no ✓ needs it: the subject has no updates. Absent before version 0.9.0. */
+  isInapplicable: z.literal(true).optional(),
   /** Each has a clause for the headline, and the flags with which `bisect` follows it. */
   regressions: z
     .array(readonlyObject({ headline: z.string(), bisect: z.array(z.string()).readonly() }))

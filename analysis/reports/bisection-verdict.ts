@@ -14,11 +14,12 @@ import { METRICS } from '../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import type { Decision } from '../records/decision.ts'
+import { denying } from '../records/findings/finding.ts'
 import { soughtFailure, startsFailing } from '../searches/bisection/failure-search.ts'
 import { CommitGraph, GOOD } from '../searches/bisection/graph.ts'
 import type { Proportion } from '../statistics/fisher.ts'
 import { IDLE_NOTE } from './comparison/comparison-verdict.ts'
-import { presentOf, type VerdictBlock } from './document.ts'
+import { asSentence, presentOf, type VerdictBlock } from './document.ts'
 
 const WORDS: Readonly<Record<Bisection['outcome'], string>> = {
   found: 'Found',
@@ -88,6 +89,10 @@ export function decideBisection(bisection: Bisection): Decision {
     sentences.push(`${IDLE_NOTE}.`)
   if (isOnlyProbable(bisection)) sentences.push(NO_STACK_NOTE)
   if (isOver && hasUnfinishedCosts(bisection)) sentences.push(UNFINISHED_NOTE)
+  const others = denying(bisection.warnings, 'bisect').filter(
+    ({ code }) => code !== 'cost-unfinished',
+  )
+  if (isOver) sentences.push(...others.map(({ message }) => `${asSentence(message)}.`))
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))

@@ -16,7 +16,9 @@ import { reachChart } from '../charts/update-charts.ts'
 import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
+import { commonFindings } from '../judgement/findings/common-findings.ts'
 import { invalidRunWarnings } from '../judgement/findings/invalid-runs.ts'
+import { denyingIn } from '../judgement/findings/use-of-run.ts'
 import { decide, headlineOf } from '../judgement/verdicts/decide.ts'
 import { sweepQuestion } from '../judgement/verdicts/sweep.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
@@ -280,7 +282,9 @@ function decideSweep(lead: Lead | undefined, sweep: Sweep): Decision {
   const isInterrupted = planned !== undefined && records.length < planned
   // A search for settings plans more configurations than it needs, and an interruption is named by itself.
   const needed = sweep.wish || isInterrupted ? [] : points
+  const doubts = commonFindings(records.map((record) => denyingIn(record, 'sweep')))
   const facts = {
+    hasDoubtfulRuns: doubts.length > 0,
     unmeasured: needed.filter((point) => point.records.length === 0).map(pointName),
     usableRuns: records.length,
     failures: failing.map(({ count }) => count),
@@ -291,6 +295,7 @@ function decideSweep(lead: Lead | undefined, sweep: Sweep): Decision {
   const sentence = presentOf([
     ...failing.map(({ name, count }) => describeFailures(count, `“${name}”`)),
     missed > 0 ? `${plural(missed, 'run')} missed a threshold` : undefined,
+    ...doubts.map(({ message }) => asSentence(message)),
     lead?.text,
   ]).join('. ')
   return decide(sweepQuestion(facts, lead?.question), sentence)

@@ -15,7 +15,7 @@ import {
 } from '../../analysis/conformance/result.ts'
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
 import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
-import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
+import { denyingIn, useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { lookOf, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
@@ -310,6 +310,7 @@ function caseRunOf(result: TrialResult<CaseTrial>, plan: CheckPlan): CaseRun {
     judgement: judge(result, trial.label, plan),
     seed: trial.options.seed,
     rejected,
+    denying: record && denyingIn(record, 'check'),
     record: record && {
       id: record.id,
       durationS: record.durationS,

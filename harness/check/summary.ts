@@ -6,6 +6,8 @@ import type { CaseName } from '../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED } from '../../analysis/conformance/judge.ts'
 import type { CaseResult, CheckResult, Judgement } from '../../analysis/conformance/result.ts'
 import { decisiveRun } from '../../analysis/conformance/seeds.ts'
+import type { RunFinding } from '../../analysis/judgement/findings/assess-run.ts'
+import { commonFindings } from '../../analysis/judgement/findings/common-findings.ts'
 import { countInvalid } from '../../analysis/judgement/findings/invalid-runs.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -18,6 +20,8 @@ export type CaseRun = {
   readonly judgement: Judgement
   readonly seed: number
   readonly rejected: readonly Finding[]
+  /** Its findings that deny the check a ✓ without failing a case. */
+  readonly denying?: readonly RunFinding[] | undefined
   readonly record: Pick<RunRecord, 'id' | 'durationS' | 'implementation' | 'warnings'> | undefined
 }
 
@@ -66,6 +70,7 @@ export function summarize(
   }
   const isUnsettled =
     against?.base !== undefined && (lacksBaseRuns || nextRepeats(plan, finished).length > 0)
+  const warnings = commonFindings(allRuns.map(({ denying = [] }) => denying))
   return {
     schemaVersion: 1,
     id: basename(folder),
@@ -93,6 +98,7 @@ export function summarize(
     }),
     ...(plan.onLoopback && { loopback: plan.onLoopback.loopback }),
     ...(against && { against: { ...withoutPlan(against), ...ofBase } }),
+    ...(warnings.length > 0 && { warnings }),
     invalidRuns: countInvalid(allRuns.flatMap(({ rejected }) => rejected)),
   }
 }

@@ -11,7 +11,6 @@ import { shuffle } from 'simple-statistics'
 import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
 import {
-  CANNOT_PUBLISH,
   requiredMetrics,
   STAGES,
   type StageName,
@@ -49,7 +48,7 @@ function poolOf(stage: StageName): RunRecord[][] {
 
 function replay(stage: StageName): MeasuredStage | string {
   const pairs = shuffle(poolOf(stage), random).map((pair) => shuffle(pair, random))
-  if (pairs.length === 0) return CANNOT_PUBLISH
+  if (pairs.length === 0) return 'the subject cannot publish updates'
   const looks = STAGE_LOOKS[stage].map((count) => {
     const [base = [], candidate = []] = [0, 1].map((side) =>
       pairs.slice(0, count).flatMap((pair) => pair[side] ?? []),

@@ -1,4 +1,5 @@
 /** Judges one run of the random case from its record. Unlike a fixed case, a run can have several failures. */
+
 import {
   failureOf,
   hidesOthers,
@@ -8,7 +9,9 @@ import {
 import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { exitsOf } from '../../judgement/failures/member-exits.ts'
 import { loggedErrors } from '../../judgement/failures/reported-failures.ts'
+import type { RunFinding } from '../../judgement/findings/assess-run.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
+import { denyingIn } from '../../judgement/findings/use-of-run.ts'
 import { lineSignature } from '../../judgement/signatures/signature.ts'
 import type { FailureIdentity, FailureKind } from '../../records/failures.ts'
 import type { MemberError } from '../../records/member-errors.ts'
@@ -48,6 +51,8 @@ export type JudgedRun = {
   readonly isInstrumentFailure?: boolean
   /** Who removed a running member without a fault. A stall of the machine can do that too, so it is no failure. */
   readonly removal?: string | undefined
+  /** Its findings that deny a ✓ without being failures. Empty if the schedule misleads the members. */
+  readonly denying?: readonly RunFinding[]
   /** The kinds of step that took effect, and `views` if those were judged. */
   readonly exercised: readonly string[]
 }
@@ -100,6 +105,7 @@ export function judgeRun(
     doubt,
     isInstrumentFailure: whyBroken(record) !== undefined,
     removal: doubt === undefined && history ? unexplainedRemoval(history, schedule) : undefined,
+    denying: isMisled ? [] : denyingIn(record, 'check'),
     exercised: [
       ...new Set(steps.map((name) => name.slice(RANDOM_MARKS.step.length))),
       ...(hasViews ? ['views'] : []),

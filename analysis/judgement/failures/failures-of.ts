@@ -42,7 +42,7 @@ const CLUSTER_KINDS = FAILURE_KINDS.filter((kind) => !ITEMIZED.includes(kind))
 export function failuresOf(record: Conduct, command: Command, context: RunContext = {}): Failure[] {
   const { ofCase = [], stopsItself, accepted = [] } = context
   const isUsed = (kind: FindingKind): boolean =>
-    effectOf(kind, command) !== 'none' && !accepted.includes(kind)
+    !['none', 'deny'].includes(effectOf(kind, command)) && !accepted.includes(kind)
   const [voiding] = assessRun(
     record,
     FINDING_KINDS.filter((kind) => isUsed(kind) && effectOf(kind, command) === 'void'),

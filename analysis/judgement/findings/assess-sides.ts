@@ -13,14 +13,21 @@ import type { Executed } from '../../records/executed.ts'
 import type { UntimedTrial } from '../../records/explanation.ts'
 import type { RunFailure } from '../../records/failures.ts'
 import type { Command } from '../../records/findings/declaration.ts'
-import { declarationOf, type Finding, type FindingKind } from '../../records/findings/finding.ts'
+import {
+  declarationOf,
+  effectOf,
+  FINDING_KINDS,
+  type Finding,
+  type FindingKind,
+} from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
 import { assessRun, findingOf, type RunFinding, spoiledIn, spoils } from './assess-run.ts'
-import { FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
+import { commonFindings } from './common-findings.ts'
+import { denyingIn, FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
 type Runs = readonly RunRecord[]
 type Sides<T> = { readonly base: T; readonly candidate: T }
@@ -85,36 +92,24 @@ function sharedKinds({ base, candidate }: Sides<Runs>): FindingKind[] {
   })
 }
 
-/**
- * The findings of the compared runs that deny the result a ✓: one for each kind and side. A finding that is not the subject's
- * stands only if most runs have it, and one that spoils metrics only if they are primary.
- */
+/** The findings of the compared runs that deny the result a ✓. One that spoils metrics stands only if they are primary. */
 export function findingsOfSides(
   sides: Sides<Runs>,
   { command, primary }: ComparisonDesign,
 ): SideFinding[] {
   const shared = sharedKinds(sides)
   const findings = Object.entries(sides).flatMap(([side, runs]): SideFinding[] => {
-    const found = runs.flatMap((record) => [
-      ...useOfRun(record, command).denying.filter((finding) => affects(finding, record, primary)),
+    const found = runs.map((record) => [
+      ...denyingIn(record, command).filter(
+        (one) => !isOfMetrics(one) || affects(one, record, primary),
+      ),
       ...assessRun(record, shared),
     ])
-    return [...Map.groupBy(found, ({ code }) => code).values()].flatMap((alike) => {
-      const { code, summary, advice } = alike[0] as RunFinding
-      const { fault } = declarationOf(code)
-      // Even one lower bound among the costs can hide a regression.
-      const isDecisive = fault === 'subject' || code === 'cost-unfinished'
-      if (!isDecisive && 2 * alike.length <= runs.length) return []
-      const where = `in ${alike.length} of the ${side}'s ${plural(runs.length, 'run')}`
-      const isUnmeasured = fault === 'swimbench'
-      return {
-        code,
-        message: `${where}, ${summary}`,
-        advice,
-        ...(isUnmeasured && { isUnmeasured }),
-      }
-    })
+    return commonFindings(found, `the ${side}'s`).map((one) =>
+      isOfMetrics(one) ? { ...one, isUnmeasured: true } : one,
+    )
   })
+  findings.push(...newFindings(sides, command))
   if (!shared.includes('crashes-missed')) findings.push(...missedCrashes(sides.candidate, primary))
   if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return findings
   const message =
@@ -130,8 +125,36 @@ function missedCrashes(candidate: Runs, primary: readonly string[]): SideFinding
   return [{ code: 'crashes-missed', message, advice: null, isUnmeasured: true }]
 }
 
+/**
+ * The findings against the subject that a comparison does not judge by themselves, but that the candidate has more often
+ * than chance explains. Whatever else is compared, such a commit is not as good as its base.
+ */
+function newFindings({ base, candidate }: Sides<Runs>, command: Command): Finding[] {
+  const kinds = FINDING_KINDS.filter(
+    (kind) =>
+      declarationOf(kind).fault === 'subject' &&
+      effectOf(kind) !== 'none' &&
+      ['none', 'weigh'].includes(effectOf(kind, command)),
+  )
+  const [before, after] = [base, candidate].map((runs) =>
+    runs.map((record) => assessRun(record, kinds)),
+  ) as [RunFinding[][], RunFinding[][]]
+  return commonFindings(after, "the candidate's").flatMap((finding) => {
+    const [ofBase, ofCandidate] = [before, after].map((runs) => ({
+      runs: runs.length,
+      failed: runs.flat().filter(({ code }) => code === finding.code).length,
+    })) as [Proportion, Proportion]
+    const { status } = attribute({ base: ofBase, candidate: ofCandidate, isRelative: true })
+    return status === 'new' ? { ...finding, advice: null } : []
+  })
+}
+
+/** Whether it means that we failed to measure certain metrics. */
+function isOfMetrics({ code }: Finding): boolean {
+  return code === 'packets-unobserved' || declarationOf(code).spoils !== undefined
+}
+
 function affects(finding: Finding, record: RunRecord, primary: readonly string[]): boolean {
-  if (declarationOf(finding.code).fault !== 'swimbench') return true
   return primary.some((id) =>
     finding.code === 'packets-unobserved' ? isUnobserved(id, record) : spoils(finding, id),
   )

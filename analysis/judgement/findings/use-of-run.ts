@@ -19,9 +19,9 @@ export type RunUse = {
   readonly problem: RunFinding | undefined
   /** What counts against the subject. */
   readonly failure: RunFailure | undefined
-  /** The findings that deny the command's result a ✓, and nothing else. */
-  readonly denying: readonly RunFinding[]
 }
+
+const UNUSABLE: readonly TrialEffect[] = ['fail', 'discard', 'void']
 
 /** Failures that only a run of full length can show, and only if its conditions were valid. */
 export const FULL_RUN_FAILURES = FINDING_KINDS.filter(
@@ -38,12 +38,9 @@ export function useOfRun(
   accepted: readonly FindingKind[] = [],
 ): RunUse {
   const findings = standingFindings(record, command, accepted)
-  const withEffect = (...effects: TrialEffect[]): RunFinding[] =>
-    findings.filter(({ code }) => effects.includes(effectOf(code, command)))
   return {
-    problem: withEffect('fail', 'discard', 'void')[0],
+    problem: findings.find(({ code }) => UNUSABLE.includes(effectOf(code, command))),
     failure: storedFailure(record.id, record, countedFailures(record, command, accepted), findings),
-    denying: withEffect('deny'),
   }
 }
 
@@ -53,12 +50,23 @@ export function standingFindings(
   command: Command,
   accepted: readonly FindingKind[] = [],
 ): RunFinding[] {
-  const findings = assessRun(
-    record,
-    FINDING_KINDS.filter((kind) => effectOf(kind, command) !== 'none' && !accepted.includes(kind)),
+  const kinds = FINDING_KINDS.filter(
+    (kind) => effectOf(kind, command) !== 'none' && !accepted.includes(kind),
   )
+  return upToVoiding(assessRun(record, kinds), command)
+}
+
+function upToVoiding(findings: RunFinding[], command: Command): RunFinding[] {
   const voidAt = findings.findIndex(({ code }) => effectOf(code, command) === 'void')
   return voidAt < 0 ? findings : findings.slice(0, voidAt + 1)
+}
+
+/** The findings that deny the command's result a ✓, and nothing else. */
+export function denyingIn(record: Conduct, command: Command): RunFinding[] {
+  const kinds = FINDING_KINDS.filter((kind) => ['deny', 'void'].includes(effectOf(kind, command)))
+  return upToVoiding(assessRun(record, kinds), command).filter(
+    ({ code }) => effectOf(code, command) === 'deny',
+  )
 }
 
 /** The failures that count against the subject in this command, worst first. */

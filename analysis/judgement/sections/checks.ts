@@ -45,6 +45,8 @@ export const METRIC_CHECKS: readonly MetricCheck[] = [
     isRequired,
     title: 'failure detection',
   }),
+  // It includes the start of the processes, so only a doubling is a regression.
+  check('detection', 'steady', 'convergence', { marginMin: 1, title: 'joining' }),
   check('updates', 'updates', 'updates.latency.p50', { marginMin: 0.2, isRequired }),
   check('updates', 'updates', 'updates.cpuPerUpdate', { marginMin: 0.15 }),
   check('updates', 'updates', 'updates.missed', { fine: 'no new misses', title: 'update loss' }),
@@ -75,8 +77,6 @@ export const FALSE_POSITIVES: Partial<Record<FailureKind, { text: string; metric
     metric: 'falsePositives.healthySuspicions',
   },
 }
-
-export const CANNOT_PUBLISH = 'the subject cannot publish updates'
 
 export function requiredMetrics(stage: StageName): string[] {
   return METRIC_CHECKS.filter((one) => one.stage === stage && one.isRequired).map(

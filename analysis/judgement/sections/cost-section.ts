@@ -18,16 +18,11 @@ import { worstOf } from './judge-sections.ts'
 /** A text says why the cost has no runs. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Measured & { readonly flags: readonly string[] }) | string
 
-export const OTHER_EXECUTOR = 'not tried, because the runs are made by another executor'
-
 /** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
 export function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
   if (stage === undefined) return []
   const name = 'the cost section'
-  if (typeof stage === 'string') {
-    const applies = stage !== OTHER_EXECUTOR && !stage.startsWith('--cost needs Linux')
-    return applies ? [evidenceFor(name, false, { reason: stage })] : []
-  }
+  if (typeof stage === 'string') return [evidenceFor(name, false, { reason: stage })]
   const { required = [] } = judgeCost(stage, { margin, isGate: true }).evidence
   const missing = required.filter(({ isPresent }) => !isPresent)
   const named = missing.some((one) => one.isEssential)

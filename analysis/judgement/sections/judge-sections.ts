@@ -36,7 +36,6 @@ import { failureName } from '../failures/run-failures.ts'
 import { findingsOfSides } from '../findings/assess-sides.ts'
 import { type ComparisonEvidence, settle } from '../verdicts/comparison.ts'
 import {
-  CANNOT_PUBLISH,
   type CheckedMetric,
   FALSE_POSITIVES,
   METRIC_CHECKS,
@@ -98,14 +97,19 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
     ...checked.flatMap((one) => metricFindings(one, measured.get(one.stage)?.flags ?? [])),
     ...missingFindings(stages, checked),
   ]
-  const sections = SECTION_NAMES.map((name) =>
-    sectionOf(
+  const steady = measured.get('steady')
+  const hasNoUpdates =
+    steady !== undefined && !(canPublish(steady.base) && canPublish(steady.candidate))
+  const sections = SECTION_NAMES.map((name): Section => {
+    const section = sectionOf(
       name,
-      findings.filter(({ section }) => section === name),
-    ),
-  )
+      findings.filter((finding) => finding.section === name),
+    )
+    const isInapplicable = name === 'updates' && hasNoUpdates && section.verdict === 'unmeasured'
+    return isInapplicable ? { ...section, isInapplicable } : section
+  })
   const verdicts = sections
-    .filter(({ summary }) => summary !== CANNOT_PUBLISH)
+    .filter(({ isInapplicable }) => !isInapplicable)
     .map(({ verdict }) => verdict)
   const worst = worstOf(verdicts)
   // A metric that two stages have is shown once, with its worse result.
@@ -143,7 +147,10 @@ export function evidenceOf(stages: Stages): ComparisonEvidence {
     const hasFailures = one !== decisive && failures.base.failed + failures.candidate.failed > 0
     const message = `in the ${stage} runs, ${failuresText({ ...failures, blamed: blamedSide(failures) ?? null })}`
     return [
-      ...findingsOfSides({ base, candidate }, question),
+      // The detection section weighs the false positives.
+      ...findingsOfSides({ base, candidate }, question).filter(
+        ({ code }) => !(code in FALSE_POSITIVES),
+      ),
       ...when(hasFailures, 'failed-runs', message, null),
     ]
   })
@@ -236,6 +243,7 @@ const FAILURE_SECTIONS = { exit: 'errors', convergence: 'detection', updates: 'u
 const REPORTED_KINDS: readonly FailureKind[] = [
   'thread-crash',
   'thread-crash-on-stop',
+  'hung-on-stop',
   'race',
   'violation',
 ]

@@ -3,7 +3,7 @@
 import { COST_UNFINISHED } from '../../metrics/peers.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import { evidenceFor } from '../../records/evidence.ts'
-import { denyingCodes } from '../../records/findings/finding.ts'
+import { denying } from '../../records/findings/finding.ts'
 import { isAmbiguous } from '../failures/failure.ts'
 import type { Question } from './decide.ts'
 
@@ -14,7 +14,10 @@ export function bisectionQuestion(bisection: Bisection): Question {
   const isDoubtful = isOnlyProbable(bisection) || stepWithOtherFailure(bisection) !== undefined
   return {
     evidence: [evidenceFor('a culprit', !!culprit)],
-    findings: [isDoubtful && 'unclear-failure', ...denyingCodes(bisection.warnings, 'bisect')],
+    findings: [
+      isDoubtful && 'unclear-failure',
+      denying(bisection.warnings, 'bisect').length > 0 && 'doubtful-runs',
+    ],
   }
 }
 

@@ -15,7 +15,9 @@ import type {
 } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
-import { denyingCodes } from '../../records/findings/finding.ts'
+import type { RunFailure } from '../../records/failures.ts'
+import type { Finding } from '../../records/findings/finding.ts'
+import { denying, kindOf } from '../../records/findings/finding.ts'
 import {
   blamedSide,
   type FailureCounts,
@@ -23,7 +25,6 @@ import {
   isSuspected,
 } from '../failures/failed-runs.ts'
 import { failureName, neverStarts } from '../failures/run-failures.ts'
-import { CANNOT_PUBLISH } from '../sections/checks.ts'
 import type { Question } from './decide.ts'
 import { decide } from './decide.ts'
 
@@ -91,11 +92,16 @@ function withFailures({ reason, ...timings }: Settled, counts: FailureCounts): S
   const isRepaired = side === 'base' && failureName(base) === 'updates' && candidate.failed === 0
   if (isRepaired && verdict !== 'inconclusive') return { ...judged, verdict: 'improvement' }
   const failsAlways = [base, candidate].some(
-    ({ runs, failed, example }) => failed === runs && !example?.exits[0]?.isOnStop,
+    ({ runs, failed, example }) => failed === runs && !isOnStop(example),
   )
   const lacksUpdates = !!candidate.undelivered || (!!base.undelivered && verdict === 'equivalent')
   const isOpen = !!reason || failsAlways || lacksUpdates || isSuspected(counts)
   return isOpen ? { ...judged, verdict: 'inconclusive', reason: failuresText(failures) } : judged
+}
+
+/** The timings of a run are complete before its members stop. */
+function isOnStop(failure: RunFailure | undefined): boolean {
+  return !!failure?.exits[0]?.isOnStop || failure?.shown?.[0]?.kind === 'hung-on-stop'
 }
 
 function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
@@ -110,9 +116,16 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
 }
 
 /** The clauses of the stored findings, and of missed deliveries: a candidate that missed any gets no ✓, even if the base missed as many. */
-export function caveatsOf({ flaws = [], metrics = [] }: Comparison): string[] {
+export function caveatsOf({ flaws = [], metrics = [], warnings }: Comparison): string[] {
   const { baseLevel, candidateLevel } = metrics.find((one) => one.metric === 'updates.missed') ?? {}
-  const messages = flaws.map(({ message }) => message)
+  const isRepeated = ({ code, message }: Finding): boolean =>
+    flaws.some((flaw) => kindOf(flaw.kind) === kindOf(code) || flaw.message === message)
+  const others = denying(warnings, 'compare').filter((one) => !isRepeated(one))
+  // One of each kind is enough for a headline.
+  const examples = [...Map.groupBy(others, ({ code }) => code).values()].flatMap(
+    ([first]) => first ?? [],
+  )
+  const messages = [...flaws, ...examples].map(({ message }) => message)
   if (!candidateLevel) return messages
   const [base, candidate] = [baseLevel, candidateLevel].map(formatPercent)
   return [...messages, `the candidate missed ${candidate} of deliveries, and the base ${base}`]
@@ -144,16 +157,17 @@ export function rule(comparison: Comparison, sentence = ''): ComparisonDecision 
       changes.some((one) => one.verdict === 'regression') && 'secondary-regression',
       failures && 'failed-runs',
       caveatsOf(comparison).length > 0 && 'doubtful-runs',
-      ...denyingCodes(comparison.warnings, 'compare'),
     ],
     gates: COMPARISON_GATES,
   }
   return decide(question, sentence)
 }
 
-/** A comparison of an earlier release, or of `compareSides`, lists no evidence. Its verdict is all that it has. */
-function formerEvidence({ verdict }: Comparison): Evidence[] {
-  return verdict === 'inconclusive' ? [] : [evidenceFor('a conclusive verdict', true)]
+/** A comparison of an earlier release, or of `compareSides`, lists no evidence. Its verdict and its values are all that it has. */
+function formerEvidence({ verdict, metrics = [], cost }: Comparison): Evidence[] {
+  const compared = metrics.filter(({ role, change }) => role === 'primary' && change !== null)
+  const count = compared.length + (cost?.phases.length ?? 0)
+  return verdict === 'inconclusive' ? [] : [evidenceFor('a metric that both sides have', count)]
 }
 
 /** What a comparison of runs needs: a usable run of each side, and values for the metrics that decide its verdict. */
@@ -174,6 +188,6 @@ export function evidenceOfRuns(
 /** A subject without updates has no such section to show. The cost section lists its own evidence. */
 function sectionEvidence(sections: readonly Section[]): Evidence[] {
   return sections
-    .filter(({ name, summary }) => name !== 'cost' && summary !== CANNOT_PUBLISH)
+    .filter(({ name, isInapplicable }) => name !== 'cost' && !isInapplicable)
     .map(({ name, verdict }) => evidenceFor(`the ${name} section`, verdict !== 'unmeasured'))
 }

@@ -14,6 +14,8 @@ export type SweepFacts = {
   readonly failures: readonly FailureCount[]
   /** Whether a trial failed in all its attempts, through the subject's fault or ours. */
   readonly hasLostTrial: boolean
+  /** Whether usable runs had findings that deny the ✓. */
+  readonly hasDoubtfulRuns?: boolean
   readonly hasMissedThreshold: boolean
   readonly isInterrupted: boolean
 }
@@ -36,6 +38,7 @@ export function sweepQuestion(facts: SweepFacts, lead: Question = { evidence: []
       failures.length > 0 && (hasCrash ? 'exit' : 'configuration-failed'),
       hasLostTrial && 'trial-lost',
       facts.hasMissedThreshold && 'thresholds-missed',
+      facts.hasDoubtfulRuns && 'doubtful-runs',
       ...(lead.findings ?? []),
     ],
     gates: RUN_GATES,

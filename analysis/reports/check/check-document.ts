@@ -96,6 +96,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         passed.length === 0 ? [] : [{ kind: 'facts', facts: passed }],
       ),
       warningsOf([
+        ...(check.warnings ?? []),
         ...baseWarnings(check),
         ...invalidRunWarnings(check.invalidRuns),
         ...approximatePasses(cases),
@@ -116,11 +117,14 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
   }
 }
 
-function baseWarnings({ against }: CheckResult): ReportWarning[] {
+function baseWarnings(check: CheckResult): ReportWarning[] {
+  const { against } = check
   if (against?.problem !== undefined) {
     const advice = "Every failure counts, and this commit's own deadlines and exemptions apply."
     return [{ message: `${against.name} could not be run: ${against.problem}`, advice }]
   }
+  if (against?.neverStarted !== undefined && !decisionOf(check).text.includes(against.neverStarted))
+    return [{ message: `${against.name} never started: ${against.neverStarted}`, advice: null }]
   if (!against?.hasOtherGuarantees) return []
   const message = `this commit declares other deadlines or exemptions than ${against.name}, and was judged by those of ${against.name}`
   const advice = 'If the change is intended, pass it with --not-guaranteed or the deadline flags.'

@@ -1,8 +1,12 @@
 /** What the drawn schedules have covered, and whether that is enough for a pass. */
+
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
 import type { Judgement, UnjudgedRuns } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
+import type { RunFinding } from '../../../analysis/judgement/findings/assess-run.ts'
+import { commonFindings } from '../../../analysis/judgement/findings/common-findings.ts'
+import { asSentence } from '../../../analysis/reports/document.ts'
 import type { Outcome } from './runner.ts'
 
 export type Coverage = {
@@ -14,6 +18,8 @@ export type Coverage = {
   readonly doubts: Judgement[]
   /** One for each run in which a running member was removed without a fault. */
   readonly removals: string[]
+  /** Of each finished run, the findings that deny a ✓. */
+  readonly denying: (readonly RunFinding[])[]
   readonly exercised: Record<string, number>
   readonly features: Record<string, number>
   /** How many steps had no effect, and the first of them in words. */
@@ -38,6 +44,7 @@ export function newCoverage(): Coverage {
     ended: 0,
     doubts: [],
     removals: [],
+    denying: [],
     exercised: {},
     features: {},
     skipped: { steps: 0, first: undefined },
@@ -57,6 +64,7 @@ export function cover(
   if (doubt !== undefined) coverage.doubts.push(doubt)
   else coverage[endingOf(outcome) ? 'ended' : 'judged']++
   if (removal !== undefined) coverage.removals.push(removal)
+  coverage.denying.push(outcome.denying ?? [])
   for (const name of exercised) coverage.exercised[name] = (coverage.exercised[name] ?? 0) + 1
   if (doubt?.reason === 'not-formed') return
   for (const name of Object.keys(schedule.features))
@@ -102,6 +110,8 @@ export function caveatOf(coverage: Coverage, replays: number | undefined): strin
   const { judged, ended, doubts, removals, timesMs, skipped } = coverage
   if (removals.length >= Math.min(REMOVALS_MIN, replays ?? REMOVALS_MIN))
     return `In ${plural(removals.length, 'random run')}, a running member was removed although no fault explains it: ${removals[0]}. Look for a member that freezes or keeps a wrong member list`
+  const [finding] = commonFindings(coverage.denying)
+  if (finding !== undefined) return asSentence(finding.message)
   const stalled = stalledRuns(timesMs)
   if (stalled > 0)
     return `${plural(stalled, 'random run')} still waited for a deadline when the --budget ended`

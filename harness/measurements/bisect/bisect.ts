@@ -7,13 +7,12 @@ import { randomInt } from 'node:crypto'
 import { basename, dirname, join } from 'node:path'
 import { blamedSide, failuresText } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../../analysis/judgement/failures/run-failures.ts'
-import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
+import { commonFindings } from '../../../analysis/judgement/findings/common-findings.ts'
+import { denyingIn } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { includesBacklog, type Metric } from '../../../analysis/metrics/comparison/metrics.ts'
-import { COST_UNFINISHED } from '../../../analysis/metrics/peers.ts'
-import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -158,7 +157,7 @@ async function conditionsIn(
     measured.reduce((sum, { invalidRuns }) => sum + invalidRuns[kind], 0)
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
   const blocks = measured.flatMap((one) => one.blocks)
-  const warnings = [...shortageWarnings({ blocks }), ...unfinishedWarnings(blocks, metric)]
+  const warnings = [...shortageWarnings({ blocks }), ...findingsOfRuns(blocks, metric)]
   return {
     invalidRuns,
     ...idleMark(blocks.flatMap(({ base }) => base ?? [])),
@@ -166,15 +165,11 @@ async function conditionsIn(
   }
 }
 
-function unfinishedWarnings(blocks: readonly MeasuredBlock[], metric: string): Warning[] {
+/** An unfinished cost matters only to a metric that includes the backlog. */
+function findingsOfRuns(blocks: readonly MeasuredBlock[], metric: string): Warning[] {
   const runs = Object.values(comparedRuns(blocks)).flat()
-  const flaws = runs.flatMap((record) => findingOf(record, 'cost-unfinished') ?? [])
-  return when(
-    flaws.length > 0 && includesBacklog(metric),
-    COST_UNFINISHED,
-    `${flaws.length} of ${runs.length} runs ended before gossip was at rest again, so their ${metric} is only a lower bound`,
-    'Leave out --duration, or use a longer --every, which leaves less to wait for.',
-  )
+  const findings = commonFindings(runs.map((record) => denyingIn(record, 'bisect')))
+  return findings.filter(({ code }) => code !== 'cost-unfinished' || includesBacklog(metric))
 }
 
 /** Checks the plan against the stored one, if any, then builds GOOD and sizes the runs. */

@@ -1,10 +1,7 @@
 /** The last stage of `compare --all`: the runs of `--cost`, in a subfolder of the comparison. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import {
-  type CostStage,
-  OTHER_EXECUTOR,
-} from '../../../analysis/judgement/sections/cost-section.ts'
+import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
@@ -30,8 +27,9 @@ export async function measureCostStage(
   const { signal, observer, runOptions, criteria } = request
   const folder = join(steady.folder, FOLDER)
   const stored = await storedCost(folder)
-  if (stored !== undefined && !stored.isUnfinished) return
-  const obstacle = signal.aborted ? 'the comparison was interrupted' : whyNoCost(steady, request)
+  // Another executor makes only timed runs, so such a comparison has no cost section.
+  if (request.executor !== undefined || (stored !== undefined && !stored.isUnfinished)) return
+  const obstacle = signal.aborted ? 'the comparison was interrupted' : whySkipped('cost', steady)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
   await removeLeftovers([join(folder, FAILURE_FILE)])
   observer.note('Counting what a member spends.')
@@ -63,11 +61,6 @@ export async function measureCostStage(
     const reason = signal.aborted ? 'the comparison was interrupted' : (error as UserError).message
     await writeWhole(folder, FAILURE_FILE, reason)
   }
-}
-
-function whyNoCost(steady: MeasuredBlocks, { executor }: MeasureRequest): string | undefined {
-  if (executor !== undefined) return OTHER_EXECUTOR
-  return whySkipped('cost', steady)
 }
 
 /** Undefined for a comparison of a release that had no such stage. */

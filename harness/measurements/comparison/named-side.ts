@@ -129,7 +129,13 @@ async function commitNamed(
   const commitRuns = runs.filter(
     ({ record: { commit } }) => commit?.sha === sha && commit.dirty === dirty,
   )
-  return { kind: 'revision', label: describeRevision(revision), runs: commitRuns, broken, revision }
+  return {
+    kind: 'revision',
+    label: describeRevision(revision),
+    runs: commitRuns,
+    broken: broken.filter(({ folder }) => existsSync(join(folder, RUN_FILE))),
+    revision,
+  }
 }
 
 /** Refuses two names for the same commit or runs: a report of zero differences would look like a real result. */

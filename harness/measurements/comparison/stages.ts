@@ -7,7 +7,6 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import type { CheckedMetric, StageName } from '../../../analysis/judgement/sections/checks.ts'
-import { CANNOT_PUBLISH } from '../../../analysis/judgement/sections/checks.ts'
 import {
   isOpen,
   judgeMetrics,
@@ -95,7 +94,7 @@ export function whySkipped(stage: LaterStage | 'cost', steady: MeasuredBlocks): 
   if ('path' in relatePrograms(executed?.base, executed?.candidate))
     return 'not tried, because both sides run one program'
   const bothPublish = Object.values(comparedRuns(blocks)).every(canPublish)
-  return stage === 'updates' && !bothPublish ? CANNOT_PUBLISH : undefined
+  return stage === 'updates' && !bothPublish ? 'the subject cannot publish updates' : undefined
 }
 
 /** The stored runs of every stage, or why it has none. */

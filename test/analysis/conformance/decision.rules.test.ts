@@ -26,14 +26,7 @@ for (const [name, cases, more, ...expected] of [
   ['only a known failure', [attributed('failed', 'known')], against(), 'attention', 'unproven', 0],
   ['a failure that was never compared', [PASSED, caseOf('failed')], against(), 'bad', 'failed', 99],
   ['one usable run of the base', [PASSED], against({ usableRuns: 1 }), 'good', 'passed', 0],
-  [
-    'no usable run of the base',
-    [PASSED],
-    against({ usableRuns: 0 }),
-    'attention',
-    'inconclusive',
-    1,
-  ],
+  ['no usable run of the base', [PASSED], against({ usableRuns: 0 }), 'good', 'passed', 0],
   ['only a case that never ran', [voided('interrupted')], {}, 'attention', 'inconclusive', 1],
   [
     'a usable earlier run',

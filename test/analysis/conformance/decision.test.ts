@@ -93,13 +93,40 @@ function checkWith(against, results = ['failed']) {
   return check
 }
 
-test('a base that never started fails the gate, and is named', () => {
-  const { outcome, exitCode, text } = decideCheck(
-    checkOf(['passed'], { against: { ...AGAINST, neverStarted: 'no member became ready' } }),
+test('a commit without failures needs no base, and one with lesser failures passes without a ✓', () => {
+  const logged = [{ kind: 'logged-error', signature: 'error: refused', hasStack: false }]
+  for (const lack of [
+    { neverStarted: 'no member became ready' },
+    { problem: 'no build' },
+    { usableRuns: 0 },
+  ]) {
+    const more = { against: { ...AGAINST, ...lack } }
+    const clean = checkOf(['passed'], more)
+    const checks = [
+      clean,
+      { ...clean, cases: [{ ...clean.cases[0], shown: logged }] },
+      checkOf(['passed', 'not-guaranteed'], more),
+      checkOf(['passed', 'failed'], more),
+    ]
+    assert.deepEqual(
+      checks.map(decideCheck).map(({ outcome, exitCode }) => `${outcome} ${exitCode}`),
+      ['passed 0', 'unproven 0', 'unproven 0', 'failed 99'],
+    )
+  }
+})
+
+test('a finding of its runs denies a check the ✓, and is in its headline', () => {
+  const decisionWith = (code) =>
+    decideCheck(checkOf(['passed'], { warnings: [{ code, message: 'in 1 of 1 run, odd' }] }))
+  assert.deepEqual(
+    ['unheard-of', 'busy-machine']
+      .map(decisionWith)
+      .map(({ outcome, text }) => [outcome, /odd/.test(text)]),
+    [
+      ['unproven', true],
+      ['passed', false],
+    ],
   )
-  assert.deepEqual([outcome, exitCode], ['inconclusive', 1])
-  assert.match(text, /^main never started/)
-  assert.doesNotMatch(text, /No new failure/)
 })
 
 test('only a failure that is certainly known leaves the ✓', () => {
@@ -162,7 +189,7 @@ test('a flaky failure of the random case denies the ✓ although another one is 
   assert.equal(decideCheck(check).outcome, 'unproven')
 })
 
-test('the random case needs a usable run of each side, unless time ran out over a failure', () => {
+test('the random case needs a usable run, and for a failure one of the base, unless time ran out over a failure', () => {
   const decisionWith = (judged, usable, status) => {
     const against = status && { status, signature: 'x', commit: counts(9, 9), base: counts(0, 0) }
     const check = checkWith(against, [])
@@ -181,7 +208,7 @@ test('the random case needs a usable run of each side, unless time ran out over 
       [0, 0, 'inconclusive'],
       [0, 2, 'new'],
     ].map((one) => decisionWith(...one).exitCode),
-    [0, 1, 1, 1, 1, 3, 99],
+    [0, 1, 0, 1, 1, 3, 99],
   )
   assert.match(decisionWith(25, 1).text, /25 of 30 random runs judged/)
 })
@@ -209,7 +236,7 @@ test('the headline locates and quotes the new failure, and not a worse one that 
   assert.match(text, /race: f, at f\.go:7/)
 })
 
-test('a check without a usable run of a side exits with 1, unless a case failed', () => {
+test('a check without a usable run exits with 1, unless a case failed', () => {
   const endedBy = (reason) => {
     const check = checkOf(['inconclusive'])
     const [one] = check.cases
@@ -225,6 +252,6 @@ test('a check without a usable run of a side exits with 1, unless a case failed'
   ]
   assert.deepEqual(
     checks.map((check) => decideCheck(check).exitCode),
-    [1, 1, 3, 1, 99],
+    [1, 1, 3, 0, 99],
   )
 })

@@ -113,7 +113,7 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
   for (const [stage, ...expected] of [
     [doubled, 'regression', 99, 'bad'],
     [measuredCost(), 'equivalent', 0, 'good'],
-    ['--cost needs Linux, and this is macOS', 'unmeasured', 0, 'good'],
+    ['--cost needs Linux, and this is macOS', 'unmeasured', 0, 'attention'],
     ['the comparison was interrupted', 'unmeasured', 0, 'attention'],
     [withoutValgrind, 'unmeasured', 0, 'good'],
     [

@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../../analysis/judgement/findings/invalid-runs.ts'
 import {
+  denyingIn,
   FULL_RUN_FAILURES,
   standingFindings,
   useOfRun,
@@ -126,12 +127,10 @@ test('a finding that voids the run is the last that stands', () => {
 })
 
 test('a denying finding is kept beside the values, and what is only weighed fails no run', () => {
-  const { problem, failure, denying } = useOfRun(
-    flawed('late-acks', 'false-deaths', 'many-errors'),
-    'compare',
-  )
+  const record = flawed('late-acks', 'false-deaths', 'many-errors')
+  const { problem, failure } = useOfRun(record, 'compare')
   assert.deepEqual(
-    [problem, failure, denying.map(({ code }) => code)],
+    [problem, failure, denyingIn(record, 'compare').map(({ code }) => code)],
     [undefined, undefined, ['late-acks']],
   )
 })

@@ -60,10 +60,11 @@ test('each metric has its own least margin, which --margin can raise', () => {
     'messages.bytesPerAgent': 0.1,
     'memory.perAgent': 0.25,
     'detection.all': 0.2,
+    convergence: 1,
     'updates.latency.p50': 0.2,
     'updates.cpuPerUpdate': 0.15,
   })
-  assert.deepEqual(new Set(Object.values(marginsWith(0.3))), new Set([0.3]))
+  assert.deepEqual(new Set(Object.values(marginsWith(0.3))), new Set([0.3, 1]))
 })
 
 test('the required metrics, and those of rare events and leaks, by stage', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CANNOT_PUBLISH, STAGES } from '../../../../analysis/judgement/sections/checks.ts'
+import { STAGES } from '../../../../analysis/judgement/sections/checks.ts'
 import {
   errorShareOf,
   evidenceOf,
@@ -41,7 +41,7 @@ test('a stage without runs leaves its section unmeasured, and the whole inconclu
   const { verdict, sections } = sectioned({
     steady: stageOf(),
     crash: 'interrupted',
-    updates: CANNOT_PUBLISH,
+    updates: 'the subject cannot publish updates',
   })
   const unmeasured = sections.filter((one) => one.verdict === 'unmeasured').map(({ name }) => name)
   assert.deepEqual([verdict, unmeasured], ['inconclusive', ['detection', 'updates']])

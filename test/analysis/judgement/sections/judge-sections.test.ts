@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf } from '../../../../analysis/judgement/findings/assess-sides.ts'
-import { CANNOT_PUBLISH, requiredMetrics } from '../../../../analysis/judgement/sections/checks.ts'
+import { requiredMetrics } from '../../../../analysis/judgement/sections/checks.ts'
 import { STAGE_LOOKS } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import {
   errorShareOf,
@@ -50,7 +50,10 @@ function judged(candidate: Behaviour, base: Behaviour = {}, seed = 1, noise = 0.
   const stages = {
     steady: measure('steady'),
     crash: measure('crash'),
-    updates: base.cannotPublish || candidate.cannotPublish ? CANNOT_PUBLISH : measure('updates'),
+    updates:
+      base.cannotPublish || candidate.cannotPublish
+        ? 'the subject cannot publish updates'
+        : measure('updates'),
   }
   const sectioned = withSections({ metrics: [], options: {} } as never, stages, 0.05)
   const sides = { base: { runs: stages.steady.base }, candidate: { runs: stages.steady.candidate } }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CANNOT_PUBLISH } from '../../../../analysis/judgement/sections/checks.ts'
 import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
@@ -99,7 +98,24 @@ for (const [name, changes, mark, codes] of [
     'bad',
     [1, 99, 99, 1],
   ],
-  ['the verdict of an earlier release', { evidence: undefined }, 'good', [0, 0, 0, 0]],
+  [
+    'the verdict of an earlier release',
+    { evidence: undefined, metrics: [{ role: 'primary', change: 0 }] },
+    'good',
+    [0, 0, 0, 0],
+  ],
+  [
+    'a verdict without any value',
+    {
+      evidence: undefined,
+      metrics: [
+        { role: 'primary', change: null },
+        { role: 'secondary', change: 0 },
+      ],
+    },
+    'attention',
+    [0, 0, 0, 0],
+  ],
   ['an empty list of evidence', { evidence: [] }, 'attention', [0, 0, 0, 0]],
 ]) {
   test(`a comparison with ${name} is ${mark}, with the codes ${codes}`, () => {
@@ -197,7 +213,7 @@ test('the metrics and sections that decide the verdict need values', () => {
   const sections = [
     { name: 'errors', verdict: 'unmeasured' },
     { name: 'detection', verdict: 'inconclusive' },
-    { name: 'updates', verdict: 'unmeasured', summary: CANNOT_PUBLISH },
+    { name: 'updates', verdict: 'unmeasured', isInapplicable: true },
     { name: 'cost', verdict: 'unmeasured' },
   ]
   assert.deepEqual(missingIn(1, 1, { sections }), ['the errors section'])

@@ -170,7 +170,8 @@ test('several gates give the highest of their codes', () => {
 })
 
 test('missed deliveries and regressions of other measurements deny a ✓', () => {
-  const mark = (more: object) => rule({ verdict: 'equivalent', metrics: [], ...more } as never).mark
+  const mark = (more: object) =>
+    rule({ verdict: 'equivalent', evidence: [{ isPresent: true }], ...more } as never).mark
   const missed = (candidateLevel: number) => ({
     metrics: [{ metric: 'updates.missed', baseLevel: 0.1, candidateLevel }],
   })

@@ -22,8 +22,11 @@ const AMONG_PEERS = 'probes-unanswered wrong-member-list'
 /** Only a case or a cost run can show these. */
 const OF_CALLERS = 'flood growth missed-expectation work-undone'
 const BROKEN = `${CRASHES} ${AMONG_PEERS} not-formed peers-unknown hung ${OF_CALLERS}`
-const REPORTED = 'exit-on-stop thread-crash-on-stop race violation'
+const REPORTED = 'exit-on-stop thread-crash-on-stop hung-on-stop race violation'
 const BREAKDOWNS = 'instrument-failed short-of-memory peers-behind'
+/** These have the default effect. */
+const DOUBTS =
+  'not-probing strangers members-dropped counts-do-not-balance agents-silent sends-refused malformed-datagrams host-out-of-reach part-missing'
 const BETWEEN_COMMITS = {
   void: [BREAKDOWNS],
   fail: [BROKEN, 'not-converged'],
@@ -48,32 +51,38 @@ const EXPECTED = {
       'instrument-failed short-of-cpu peers-behind not-converged misconfigured no-packets',
       'updates-missed updates-unknown updates-repeated updates-unjudged updates-unchecked backlog',
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
-      'memory-growth many-errors recovery-unseen not-probing probes-timed-out',
+      'memory-growth many-errors recovery-unseen probes-timed-out',
       'members-unreached states-unreported unreadable-events packets-unobserved',
       'false-suspicions disturbed-suspicions',
+      'network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
+      DOUBTS,
     ],
   },
   compare: {
     ...BETWEEN_COMMITS,
     weigh: ['logged-error false-deaths false-suspicions'],
     deny: [
-      'updates-unjudged updates-unchecked gossip-backlog cost-unfinished late-acks not-probing',
+      'updates-unjudged updates-unchecked gossip-backlog cost-unfinished late-acks network-behind',
+      DOUBTS,
       'members-unreached packets-unobserved rtt-unmeasured suspicions-unreported',
     ],
   },
-  bisect: { ...BETWEEN_COMMITS, weigh: ['logged-error'], deny: ['cost-unfinished'] },
+  bisect: { ...BETWEEN_COMMITS, weigh: ['logged-error'], deny: ['cost-unfinished', DOUBTS] },
   check: {
+    deny: [DOUBTS],
     void: [BREAKDOWNS, 'short-of-cpu interrupted'],
     fail: [CRASHES, AMONG_PEERS, REPORTED, OF_CALLERS],
     weigh: ['cpu-overload logged-error incomplete'],
   },
   sweep: {
+    deny: [DOUBTS],
     void: [BREAKDOWNS, 'short-of-cpu not-converged'],
     fail: [BROKEN],
     discard: ['unfinished interrupted'],
     count: [REPORTED, 'overwhelmed'],
   },
   field: {
+    deny: [DOUBTS],
     void: [BREAKDOWNS],
     fail: [BROKEN],
     discard: ['short-of-cpu not-converged unfinished interrupted'],

@@ -165,3 +165,27 @@ const SUMMARIES = /<details><summary>(.*)<\/summary>/g
 function withoutCode(markdown: string): string {
   return markdown.replace(/\\[!-/:-@[-`{-~]|(`+)(?!`).*?(?<!`)\1(?!`)|`+/g, '')
 }
+
+test('notes about the machine share one line, and only the other findings have a mark', () => {
+  const warnings = ['busy-machine', 'strangers', 'cpu-stolen'].map((code) => ({
+    code,
+    message: code,
+    advice: null,
+  }))
+  const document = {
+    command: 'run',
+    title: 'a',
+    about: [],
+    blocks: [{ kind: 'warnings', warnings }],
+  }
+  const lines = renderMarkdown(document).split('\n')
+  assert.deepEqual(
+    lines
+      .filter((line) => /busy|trangers|stolen/.test(line))
+      .map((line) => [line.includes('⚠️'), line.match(/busy|trangers|stolen/g)]),
+    [
+      [true, ['trangers']],
+      [false, ['busy', 'stolen']],
+    ],
+  )
+})

@@ -87,7 +87,7 @@ for (const [name, sides, untimed, ...expected] of [
   ],
   [
     'one program',
-    { flaws: [{ kind: 'shared-file', message: 'same', advice: null }] },
+    { findings: [{ code: 'shared-file', message: 'same', advice: null }] },
     undefined,
     'bad',
     1,

@@ -75,7 +75,7 @@ test('measured sides carry their failures, and one program on both is a flaw unl
   }
   const [commits, self] = [measured(more), measured({ ...more, candidate: revision('a') })]
   assert.deepEqual(
-    [commits.flaws?.map(({ kind }) => kind), self.flaws, commits.failures],
+    [commits.findings?.map(({ code }) => code), self.findings, commits.failures],
     [['shared-file'], [], more.failures],
   )
 })

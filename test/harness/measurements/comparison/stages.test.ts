@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CANNOT_PUBLISH } from '../../../../analysis/judgement/sections/checks.ts'
 import { countersUnderLoad } from '../../../../analysis/judgement/sections/judge-metrics.ts'
 import { earlyAckMark } from '../../../../harness/measurements/comparison/sides.ts'
 import { toExplain, whySkipped } from '../../../../harness/measurements/comparison/stages.ts'
@@ -59,7 +58,7 @@ test('only a subject that cannot publish has no updates to miss, and a broken ca
     }
     return (['crash', 'updates'] as const).map((stage) => {
       const reason = whySkipped(stage, steady as never)
-      return reason === CANNOT_PUBLISH ? 'no updates' : reason && 'skipped'
+      return reason === 'the subject cannot publish updates' ? 'no updates' : reason && 'skipped'
     })
   }
   assert.deepEqual(skipsOf(able, able, 1), [undefined, undefined])
