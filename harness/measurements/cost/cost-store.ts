@@ -136,9 +136,7 @@ export async function readCost(folder: string): Promise<CostMeasurement> {
   return (await readJson(join(folder, COST_FILE), parseCostMeasurement, 'cost measurement')).value
 }
 
-export async function recordedCostRuns(
-  resultsDir: string,
-): Promise<{
+export async function recordedCostRuns(resultsDir: string): Promise<{
   readonly runs: HistoryRun[]
   readonly attempts: Attempt[]
   readonly problems: string[]

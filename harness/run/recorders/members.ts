@@ -47,7 +47,7 @@ export function membersRecorder(run: Run): Recorder {
     },
     findings: async (record) => [
       ...measurement.counters.warnings(),
-...measurement.conduct.findings(),
+      ...measurement.conduct.findings(),
       ...stallWarnings(record, measurement),
       ...(await runWarnings(record, measurement, run.unaccounted)),
     ],
