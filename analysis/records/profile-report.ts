@@ -65,6 +65,8 @@ const view = z.object({
   threads: z.array(thread),
   /** Index in `threads` of the thread that `layers` and `functions` describe; null for all threads. */
   shown: count.nullable(),
+  /** As many equal samples as would be as precise as the busy ones in `shown`. Only for sampled time. */
+  effectiveSamples: weight.optional(),
   /** Shares of busy time per layer, without and with callees. */
   layers: z.array(z.object({ layer: z.enum(LAYER_NAMES), self: weight, total: weight })),
   /** The hottest functions, by self time. */
@@ -94,16 +96,20 @@ const view = z.object({
 })
 
 export const profileReport = z.object({
-  /** Memory is read at the end of a capture, so its frequency is once per capture. */
+  /** The rate that was asked for. Memory is read at the end of a capture, so its frequency is once per capture. */
   frequencyHz: z.number().positive(),
   /** Only for memory: the mean number of allocated bytes between two samples, or 1 if every allocation is recorded. */
   intervalBytes: z.number().positive().optional(),
-  /** The mean time that one sample stands for. Missing in older records, like the next two. */
+  /** The mean time that one busy sample stands for. Missing in older records, like the next two. */
   periodS: z.number().positive().optional(),
   /** How many members were profiled together. */
   members: count.optional(),
   /** The probe cycles of those members during the capture; null if unknown. */
   probeCycles: count.nullable().optional(),
+  /** Set if V8 was free to inline, so that a function's time may be that of a function that it calls. */
+  mayIncludeCallees: z.boolean().optional(),
+  /** Only for memory: the member's resident memory at the end. Null if it ran under Valgrind. */
+  residentBytes: weight.nullable().optional(),
   views: z.array(view),
 })
 

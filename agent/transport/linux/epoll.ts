@@ -93,10 +93,17 @@ export class Epoll {
   /** Waits, and returns the number of ready descriptors: 0 after a timeout or a signal, −1 if the call failed. */
   wait(): number {
     const { address } = this.#events
-    const ready = this.#libc.epollPwait2(this.#fd, address, EVENTS_MAX, this.#timeoutAt, 0)
-    this.wasInterrupted = ready < 0 && this.#libc.errno() === EINTR
-    if (this.wasInterrupted) return 0
-    return this.#withoutTimer(ready)
+    for (;;) {
+      const ready = this.#libc.epollPwait2(this.#fd, address, EVENTS_MAX, this.#timeoutAt, 0)
+      this.wasInterrupted = ready < 0 && this.#libc.errno() === EINTR
+      if (!this.wasInterrupted) return this.#withoutTimer(ready)
+      if (this.#timeoutAt !== NO_TIMEOUT) return 0
+      // If nothing is due, a long wait goes on. V8's profiler sends a signal for every sample, and the turns of the
+      // loop that those would cause are ten times the work of an idle agent.
+      setTimespec(this.#timeout, 0, 0)
+      const due = this.#libc.epollPwait2(this.#fd, address, EVENTS_MAX, this.#timeout.address, 0)
+      if (due !== 0) return this.#withoutTimer(Math.max(0, due))
+    }
   }
 
   /** As `wait`, but returns at once. */

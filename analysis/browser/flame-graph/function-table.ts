@@ -1,6 +1,6 @@
 /** The table of the hottest functions in the current view. A diff has static tables in the page instead. */
 import { formatCount } from '../../formatting/format.ts'
-import { summarizeProfile } from '../../metrics/profiles/hottest.ts'
+import { effectiveSamples, summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import {
   functionsOf,
@@ -24,7 +24,7 @@ export function showFunctions(): void {
   const threads = selectedThread === undefined ? view.threads : [selectedThread]
   const { functions, busy, busySamples } = summarizeProfile(view, threads)
   const isRanked = !isHandful(view, busySamples)
-  const share = (weight: number) => (isRanked ? sampledShare(weight / busy, view, busySamples) : '')
+  const share = (weight: number) => sampledShare(weight / busy, view, busySamples)
   const rows = functions
     .toSorted((a, b) =>
       isRanked ? b[sortColumn] - a[sortColumn] : a.frame.name.localeCompare(b.frame.name),
@@ -44,7 +44,8 @@ export function showFunctions(): void {
       ])
     })
   elementOf('functions', HTMLTableElement).tBodies[0]?.replaceChildren(...rows)
-  const caption = functionsOf(arrangement.threadLabel, view, busySamples)
+  const effective = effectiveSamples(view.frames, threads)
+  const caption = functionsOf(arrangement.threadLabel, view, busySamples, effective)
   elementOf('functions-of', HTMLElement).textContent = caption
 }
 

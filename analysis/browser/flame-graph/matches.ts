@@ -41,6 +41,6 @@ export function findMatches(
   const summary =
     nodes.length === 0
       ? 'nothing matches'
-      : `${share} in ${plural(functions, 'function')}, including callees`
+      : `${share && `${share} in `}${plural(functions, 'function')}${share && ', including callees'}`
   return { has, nodes, summary }
 }

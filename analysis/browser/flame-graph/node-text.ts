@@ -81,7 +81,9 @@ export function factsAt(arrangement: Arrangement, node: number): string[] {
 function weightFacts(arrangement: Arrangement, node: number): string[] {
   const { view, layout, self, samples } = arrangement
   const fact = (what: string, weight = 0) =>
-    `${what} ${amount(view, weight)}, ${shareIn(arrangement, weight / (layout.totals[0] || 1))}`
+    [`${what} ${amount(view, weight)}`, shareIn(arrangement, weight / (layout.totals[0] || 1))]
+      .filter((text) => text !== '')
+      .join(', ')
   const hasOwnCounts = !view.isDiff && view.unit !== 'samples' && view.unit !== 'goroutines'
   return [
     // An inverted box is as wide as the self time of the function in the first row, when called along this path.

@@ -2,6 +2,7 @@
  * Charges the time in runtimes, libraries and the kernel to the code that caused it. A sample counts for the innermost
  * function of interest in its stack. All lists start with the largest weight.
  */
+import { MEMBER_PROGRAM_FILE } from '../../readers/profiles/layers.ts'
 import {
   busyPart,
   type Frame,
@@ -59,7 +60,10 @@ export function chargeGossipLibrary(
     .sort((a, b) => b.weight - a.weight)[0]
 }
 
-/** In a stack without a function of interest, the outermost that is a substitute is charged. */
+/**
+ * In a stack without a function of interest, the outermost that is a substitute is charged. The work of swimbench's member
+ * program is charged to no function, not even to the library that calls it back.
+ */
 function charge(
   frames: readonly Frame[],
   threads: Threads,
@@ -67,7 +71,10 @@ function charge(
   isSubstitute: (frame: Frame) => boolean = () => false,
 ): ChargedFunction[] {
   const weights = new Map<Frame, number>()
-  const chargeable = frames.map((frame) => (isOfInterest(frame) ? frame : undefined))
+  const isOurs = ({ file }: Frame) => file === MEMBER_PROGRAM_FILE
+  const chargeable = frames.map((frame) =>
+    isOurs(frame) || isOfInterest(frame) ? frame : undefined,
+  )
   const substitutes = frames.map((frame) => (isSubstitute(frame) ? frame : undefined))
   for (const { tree } of threads) {
     const { self } = busyPart(tree, frames)
@@ -80,6 +87,7 @@ function charge(
     })
   }
   return [...weights]
+    .filter(([frame]) => !isOurs(frame))
     .map(([frame, weight]) => ({ frame, weight }))
     .sort((a, b) => b.weight - a.weight)
 }

@@ -4,7 +4,7 @@
  * change with every edit.
  */
 
-import { SYSTEM_CALL_FILE } from '../../readers/profiles/layers.ts'
+import { MEMBER_PROGRAM_FILE, SYSTEM_CALL_FILE } from '../../readers/profiles/layers.ts'
 import {
   busyPart,
   type Counted,
@@ -14,20 +14,15 @@ import {
   isSampled,
   type Profile,
   type ProfileKind,
+  squaresOf,
   totalsOf,
 } from '../../readers/profiles/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
 import { ANY_SYSTEM_CALL } from '../../readers/profiles/system-calls.ts'
 import type { Parsed } from '../../records/parse-stored.ts'
-import {
-  type Hot,
-  mainThread,
-  NOT_SAMPLED,
-  type ProfileSummary,
-  summarizeProfile,
-} from './hottest.ts'
+import { effectiveSamples, mainThread, summarizeProfile } from './hottest.ts'
 import { regroup } from './merge-profiles.ts'
-import { beyondChance, type Counts, type Exposure } from './sampling-error.ts'
+import { beyondChance, type Counts, ERROR_RATE, type Exposure } from './sampling-error.ts'
 
 export type Change = {
   readonly before: number
@@ -103,8 +98,8 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   const per: Exposure['per'] = measure === 'share' ? measure : 'second'
   const exposure = { per, before: before.exposure, after: after.exposure }
   // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
-  const judge = (counts: readonly Counts[]) =>
-    [a, b].every(isSampled) ? beyondChance(counts, exposure) : counts.map(() => undefined)
+  const judge: Judge = (counts, level) =>
+    [a, b].every(isSampled) ? beyondChance(counts, exposure, level) : counts.map(() => undefined)
   const { frames, threads } = mergeThreadTrees(before, after, judge)
   const withLine = lineRestorer([b, a])
   return {
@@ -123,12 +118,18 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   }
 }
 
-type Judge = (counts: readonly Counts[]) => (boolean | undefined)[]
+/** A diff tests self times, total times and the graph's boxes. They share one error rate. */
+const LEVELS = { self: ERROR_RATE / 2, total: ERROR_RATE / 4, boxes: ERROR_RATE / 4 } as const
+
+type Judge = (counts: readonly Counts[], level: number) => (boolean | undefined)[]
 
 type Side = {
   readonly about: DiffSide
   readonly profile: Profile
-  readonly summary: ProfileSummary
+  /** The same stacks, weighted by the squares of their samples' weights. */
+  readonly squared: Profile
+  /** The weight of one effective sample. */
+  readonly sampleWeight: number
   /** The factor that converts the profile's weights to the diff's `measure`. */
   readonly scale: number
   readonly exposure: number
@@ -165,8 +166,8 @@ function commonFiles(before: Profile, after: Profile): ReadonlyMap<string, strin
   const [inBefore, inAfter] = [before, after].map(
     ({ frames }) => new Set(frames.map(({ name }) => name)),
   )
-  const isCompiled = ({ layer }: Frame) =>
-    layer === 'own' || layer === 'library' || layer === 'stdlib'
+  const isCompiled = ({ layer, file }: Frame) =>
+    ['own', 'library', 'stdlib', 'native'].includes(layer) || file === MEMBER_PROGRAM_FILE
   const files = new Map<string, string>()
   for (const [name, pair] of pairs) {
     if (pair.length === 2 && inBefore?.has(name) && inAfter?.has(name) && pair.every(isCompiled))
@@ -187,42 +188,32 @@ function sideOf(
     line: 0,
     layer,
   })
-  const regrouped = regroup(title, kind, [original], { frame, hasTids: false })
-  const { busy, busySamples } = summarizeProfile(regrouped)
-  const isUneven = isSampled(original) && !isEvenlyWeighted(original)
-  const { profile, sampleWeight } = isUneven
-    ? withEffectiveSamples(regrouped)
-    : { profile: regrouped, sampleWeight: 1 }
-  const summary = summarizeProfile(profile)
+  const profile = regroup(title, kind, [original], { frame, hasTids: false })
+  const { busy, busySamples } = summarizeProfile(profile)
+  const sampleWeight = busy / effectiveSamples(profile.frames, profile.threads) || 1
+  const threads = profile.threads.map(({ tree, ...thread }) => ({
+    ...thread,
+    tree: { ...tree, self: squaresOf(tree) },
+  }))
   const divisor = { share: busy, second: durationS ?? 0, work: 1 }[measure]
   return {
     about: { title, durationS, unit, counts, samples: busySamples, busy },
     profile,
-    summary,
+    squared: { ...profile, threads },
+    sampleWeight,
     scale: divisor > 0 ? 1 / divisor : 0,
-    exposure: measure === 'share' ? summary.busySamples : divisor / sampleWeight,
+    exposure: divisor / sampleWeight,
   }
 }
 
-/**
- * Samples of unequal weight tell less than their number suggests. This replaces them by as many equal samples as would be
- * equally precise (Kish's effective sample size), so that the test is about the weights that the report shows.
- */
-function withEffectiveSamples(profile: Profile): { profile: Profile; sampleWeight: number } {
-  let [sum, squares] = [0, 0]
-  for (const { tree } of profile.threads) {
-    const { self, samples } = busyPart(tree, profile.frames)
-    self.forEach((weight, node) => {
-      sum += weight
-      squares += weight ** 2 / (samples[node] || 1)
-    })
-  }
-  const sampleWeight = squares / sum || 1
-  const threads = profile.threads.map(({ tree, ...thread }) => ({
-    ...thread,
-    tree: { ...tree, samples: tree.self.map((weight) => weight / sampleWeight) },
-  }))
-  return { profile: { ...profile, threads }, sampleWeight }
+/** A weight, and the sum of the squared weights of its samples. */
+type Amount = readonly [weight: number | undefined, squares: number | undefined]
+
+function countsOf(before: Side, ofBefore: Amount, after: Side, ofAfter: Amount): Counts {
+  const inSamples = ({ sampleWeight }: Side, [weight = 0, squares = 0]: Amount) =>
+    [weight / sampleWeight, squares / sampleWeight ** 2] as const
+  const [a, b] = [inSamples(before, ofBefore), inSamples(after, ofAfter)]
+  return { before: a[0], after: b[0], squares: { before: a[1], after: b[1] } }
 }
 
 /** Maps a built file of our agent to its source file, because one side may run from source and the other from a build. */
@@ -247,29 +238,31 @@ function changedFunctions(
   judge: Judge,
   withLine: (frame: Frame) => Frame,
 ): FunctionChange[] {
-  const pairs = new Map<string, { frame: Frame; before: Hot; after: Hot }>()
-  for (const { frame, ...hot } of before.summary.functions) {
-    pairs.set(keyOf(frame), { frame, before: hot, after: NOT_SAMPLED })
-  }
-  for (const { frame, ...hot } of after.summary.functions) {
-    const existing = pairs.get(keyOf(frame))
-    pairs.set(keyOf(frame), { frame, before: existing?.before ?? NOT_SAMPLED, after: hot })
-  }
-  const functionPairs = [...pairs.values()]
-  const judgeBy = (samples: 'selfSamples' | 'totalSamples') =>
+  const byKey = (profile: Profile) =>
+    new Map(summarizeProfile(profile).functions.map((hot) => [keyOf(hot.frame), hot]))
+  const [a, b] = [byKey(before.profile), byKey(after.profile)]
+  const [squaresA, squaresB] = [byKey(before.squared), byKey(after.squared)]
+  const functions = [...new Map([...a, ...b])]
+  const judgeBy = (of: 'self' | 'total') =>
     judge(
-      functionPairs.map((pair) => ({ before: pair.before[samples], after: pair.after[samples] })),
+      functions.map(([key]) =>
+        countsOf(before, [a.get(key)?.[of], squaresA.get(key)?.[of]], after, [
+          b.get(key)?.[of],
+          squaresB.get(key)?.[of],
+        ]),
+      ),
+      LEVELS[of],
     )
-  const significant = { self: judgeBy('selfSamples'), total: judgeBy('totalSamples') }
+  const significant = { self: judgeBy('self'), total: judgeBy('total') }
   const growth = ({ before, after }: Change) => Math.abs(after - before)
-  return functionPairs
-    .map((pair, index) => {
+  return functions
+    .map(([key, { frame }], index) => {
       const change = (of: 'self' | 'total'): Change => ({
-        before: pair.before[of] * before.scale,
-        after: pair.after[of] * after.scale,
+        before: (a.get(key)?.[of] ?? 0) * before.scale,
+        after: (b.get(key)?.[of] ?? 0) * after.scale,
         isBeyondChance: significant[of][index],
       })
-      return { frame: withLine(pair.frame), self: change('self'), total: change('total') }
+      return { frame: withLine(frame), self: change('self'), total: change('total') }
     })
     .sort((x, y) => growth(y.self) - growth(x.self) || growth(y.total) - growth(x.total))
 }
@@ -282,19 +275,23 @@ function mergeThreadTrees(
   const builder = new ProfileBuilder(before.profile.kind)
   const place = ({ profile, scale }: Side) => {
     const ids = profile.frames.map((frame) => builder.frame(frame))
-    return profile.threads.map(({ name, tree }) => ({
-      name,
-      nodes: builder.thread(name).place(tree, ids),
-      weights: tree.self.map((weight) => weight * scale),
-      samples: totalsOf(tree, busyPart(tree, profile.frames).samples),
-    }))
+    return profile.threads.map(({ name, tree }) => {
+      const busy = busyPart(tree, profile.frames)
+      return {
+        name,
+        nodes: builder.thread(name).place(tree, ids),
+        weights: tree.self.map((weight) => weight * scale),
+        totals: totalsOf(tree, busy.self),
+        squares: totalsOf(tree, squaresOf(busy)),
+      }
+    })
   }
   const [ofBefore, ofAfter] = [place(before), place(after)]
   const { frames, threads } = builder.build({ title: '', unit: 'samples', durationS: undefined })
   const mainThreadName = mainThread(after.profile)?.name
   const mergedThreads = threads
     .map(({ name, tree }) => {
-      const valuesByNode = (part: typeof ofBefore, values: 'weights' | 'samples') => {
+      const valuesByNode = (part: typeof ofBefore, values: 'weights' | 'totals' | 'squares') => {
         const result = tree.frames.map(() => 0)
         const sideThread = part.find((thread) => thread.name === name)
         sideThread?.nodes.forEach((node, sideNode) => {
@@ -302,11 +299,14 @@ function mergeThreadTrees(
         })
         return result
       }
-      const samplesAfter = valuesByNode(ofAfter, 'samples')
-      const counts = valuesByNode(ofBefore, 'samples').map((count, node) => ({
-        before: count,
-        after: samplesAfter[node] ?? 0,
-      }))
+      const [a, b] = [valuesByNode(ofBefore, 'totals'), valuesByNode(ofAfter, 'totals')]
+      const [squaresA, squaresB] = [
+        valuesByNode(ofBefore, 'squares'),
+        valuesByNode(ofAfter, 'squares'),
+      ]
+      const counts = a.map((weight, node) =>
+        countsOf(before, [weight, squaresA[node]], after, [b[node], squaresB[node]]),
+      )
       const weights = {
         before: valuesByNode(ofBefore, 'weights'),
         after: valuesByNode(ofAfter, 'weights'),
@@ -315,7 +315,10 @@ function mergeThreadTrees(
     })
     .sort((x, y) => Number(y.name === mainThreadName) - Number(x.name === mainThreadName))
   // The nodes of all threads are tested together, and each thread then takes its own results.
-  const significant = judge(mergedThreads.flatMap(({ counts }) => counts))
+  const significant = judge(
+    mergedThreads.flatMap(({ counts }) => counts),
+    LEVELS.boxes,
+  )
   return {
     frames,
     threads: mergedThreads.map(({ name, counts, tree }) => ({

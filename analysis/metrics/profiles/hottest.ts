@@ -9,6 +9,7 @@ import {
   type Profile,
   type ProfileThread,
   type StackTree,
+  squaresOf,
   totalsOf,
 } from '../../readers/profiles/profile.ts'
 import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
@@ -35,7 +36,7 @@ export type ProfileSummary = {
   readonly layers: readonly HotLayer[]
 }
 
-export const NOT_SAMPLED: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
+const NOT_SAMPLED: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
 
 type ThreadStacks = Pick<ProfileThread, 'tree'>
 
@@ -76,12 +77,36 @@ export function summarizeProfile(
   }
 }
 
+/**
+ * Samples of unequal weight tell less than their number suggests. This is the number of equal busy samples that would be as
+ * precise (Kish's effective sample size).
+ */
+export function effectiveSamples(
+  frames: readonly Frame[],
+  threads: readonly ThreadStacks[],
+): number {
+  const trees = threads.map(({ tree }) => busyPart(tree, frames))
+  const weight = sum(trees.map(({ self }) => sum(self)))
+  const squares = sum(trees.map((tree) => sum(squaresOf(tree))))
+  // Rounding makes it the exact count if the weights are equal.
+  return Number((weight ** 2 / squares || 0).toPrecision(9))
+}
+
 /** The name of the thread in our agents that sends and answers pings. */
 const PROTOCOL_THREAD = 'protocol'
 
-/** Whether reports start with all threads merged. Those on our agent's time start with its protocol thread instead. */
-export function showsAllThreads({ frames, threads, unit }: Profile): boolean {
-  return threads.length > 1 && (unit === 'bytes' || !frames.some(({ layer }) => isAgent(layer)))
+/**
+ * Whether reports start with all threads merged. Those on our agent's time start with its protocol thread instead, unless
+ * another thread is busier, whose hot function they would hide.
+ */
+export function showsAllThreads(profile: Profile): boolean {
+  const { frames, threads, unit } = profile
+  if (threads.length < 2) return false
+  if (unit === 'bytes' || !frames.some(({ layer }) => isAgent(layer))) return true
+  const busyOf = ({ tree }: ThreadStacks): number => sum(busyPart(tree, frames).self)
+  const main = mainThread(profile)
+  const mainBusy = main === undefined ? 0 : busyOf(main)
+  return profile.kind !== 'off-cpu' && threads.some((thread) => busyOf(thread) > mainBusy)
 }
 
 export function isAgent(layer: Layer | undefined): boolean {

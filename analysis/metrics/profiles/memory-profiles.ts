@@ -29,6 +29,36 @@ export function presentInBoth(before: Profile | undefined, after: Profile): Prof
   return combine(before, after, Math.min)
 }
 
+/** What a runtime says is in use. Up to `unsampledBytes` of that may be older than the sampler, or of a kind that it omits. */
+export type HeapTotal = { readonly bytes: number; readonly unsampledBytes: number }
+
+/** A leak that is most of the heap is then right to about a fifth. */
+const TOTAL_TOLERANCE = 0.12
+/** The sum of the weights of a profile whose sizes are withheld. */
+const PARTS = 1e6
+
+/** Whether an estimate from a sample every `intervalBytes` is close enough to the runtime's total. */
+export function agreesWithTotal(
+  estimateBytes: number,
+  total: HeapTotal,
+  intervalBytes: number,
+): boolean {
+  const samplingError = 2 * Math.sqrt(total.bytes * intervalBytes)
+  const tolerance = Math.max(TOTAL_TOLERANCE * total.bytes, samplingError)
+  const excess = estimateBytes - total.bytes
+  return excess <= tolerance && excess >= -tolerance - total.unsampledBytes
+}
+
+/** The same shares, in weights that are no sizes. */
+export function withoutSizes(profile: Profile): Profile {
+  const stacks = stacksOf(profile)
+  const whole = stacks.reduce((sum, { weight }) => sum + weight, 0)
+  return withStacks(
+    { ...profile, unit: 'unknown', counts: 'records' },
+    stacks.map((one) => ({ ...one, weight: Math.round((PARTS * one.weight) / whole), samples: 1 })),
+  )
+}
+
 function combine(
   before: Profile | undefined,
   after: Profile,

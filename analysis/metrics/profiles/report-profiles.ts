@@ -3,7 +3,7 @@
  * functions.
  */
 
-import type { Profile } from '../../readers/profiles/profile.ts'
+import { isSampled, type Profile } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import { weighActivities } from './activities.ts'
 import {
@@ -11,7 +11,13 @@ import {
   chargeGossipLibrary,
   chargeOwnFunctions,
 } from './charged-functions.ts'
-import { mainThread, type ProfileSummary, showsAllThreads, summarizeProfile } from './hottest.ts'
+import {
+  effectiveSamples,
+  mainThread,
+  type ProfileSummary,
+  showsAllThreads,
+  summarizeProfile,
+} from './hottest.ts'
 
 const FUNCTIONS_MAX = 40
 /** The tolerance for floating-point error when the same weights are summed in a different order. */
@@ -62,6 +68,7 @@ export function viewOf(profile: Profile): ProfileView {
       ...amountsOf(summary),
     })),
     shown: shown < 0 ? null : shown,
+    ...(isSampled(profile) && { effectiveSamples: effectiveSamples(profile.frames, shownThreads) }),
     ...hottest(summary),
     ...(ownFunctions.length > 0 && { ownFunctions }),
     ...(library && {

@@ -1,5 +1,6 @@
 /**
- * Classifies a frame as the program's own code, a library or the language runtime, using only its name and file.
+ * Classifies a frame as the program's own code, a library or the language runtime. The evidence is its object, its source
+ * path, or a package path that only a standard library can have. Without such evidence the origin stays unknown.
  * Readers that know more, such as the main module of a Go binary, set a frame's layer themselves.
  */
 import type { Layer } from '../../records/layer-names.ts'
@@ -13,10 +14,17 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(' '))
 
 const SYSTEM_OBJECT =
   /^\[(?:vdso|vsyscall)\]$|^(?:ld|libc|libm|libdl|librt|libpthread|libresolv|libgcc_s|libstdc\+\+|libc\+\+(?:abi)?|libj(?:vm|ava|li|image)|libnio|libnet|libzip|libextnet)[-.]|^(?:lib)?python[\d.]*(?:\.so|$)|\.cpython-/
-const SHARED_OBJECT = /\.so(?:\.\d+)*$|\.(?:node|dylib)$/
+const SHARED_OBJECT = /\.so(?:\.\d[\w.]*)?$|\.(?:node|dylib|dll)$/
+const SOURCE_FILE =
+  /[/\\]|\.(?:[chms]|cc|[ch]pp|[ch]xx|rs|go|rb|php|cs|lua|swift|zig|exs?|erl|hs|ml|jl)$/i
+const DEPENDENCY_PATH =
+  /@v\d|(?:^|\/)(?:vendor|third_party|gems|\.cargo\/(?:registry|git)|pkg\/mod)\/|^external\//
+/** The last alternative is Go's assembly, whose functions may have no package in their names. */
+const STANDARD_PATH =
+  /^\/rustc\/|^\/usr\/include\/c\+\+\/|(?:^|\/src\/)(?:runtime|internal\/bytealg|crypto|math|hash)\/(?:\w+\/)*\w+\.s$/
 /** Start-up code, and the parts of libc that profiles of statically linked programs show most. */
 const C_RUNTIME =
-  /^_|@plt$|^(?:mem(?:cpy|move|set|cmp|chr)|str(?:len|n?cmp|chr)|[mc]alloc|realloc|c?free|syscall|clone3?|start_thread|clock_gettime|p?poll|epoll_p?wait|send(?:to|msg)|recv(?:from|msg)|pthread_\w+)$/
+  /^_(?:_|start$|init$|fini$|exit$|(?:dl|IO|int|nl|itoa|Unwind|cgo|rt0)_)|@plt$|^(?:mem(?:cpy|move|set|cmp|chr)|str(?:len|n?cmp|chr)|[mc]alloc|realloc|c?free|syscall|clone3?|start_thread|clock_gettime|p?poll|epoll_p?wait|send(?:to|msg)|recv(?:from|msg)|pthread_\w+)$/
 const GO_ASSEMBLY =
   /^(?:gogo|gcWriteBarrier|gosave_\w+|callRet|(?:aeshash|cmp|memeq|count|index|indexbyte)body)$/
 const GO_STANDARD = words(
@@ -34,28 +42,44 @@ export function originOf(name: string, file: string): Origin | undefined {
   if (file === JVM_FILE || /\.(?:java|kt|scala)$/.test(file)) return javaOrigin(name)
   if (/\.py$|^<frozen /.test(file)) return pythonOrigin(file)
   if (SYSTEM_OBJECT.test(file)) return 'stdlib'
-  if (SHARED_OBJECT.test(file))
-    return namespacesOf(name)?.every(isStandardNamespace) ? 'stdlib' : 'library'
+  if (SHARED_OBJECT.test(file)) return isInStandardNamespace(name) ? 'stdlib' : 'library'
   if (/^[[(]/.test(name)) return undefined
-  if (file === '') return originOfName(name)
+  if (file === '' || SOURCE_FILE.test(file)) return originOfPath(file) ?? originOfName(name)
+  // The rest is in an executable, into which libraries may have been linked.
   const path = goPackage(name)
   if (path !== undefined) return goOrigin(path, file)
   const namespaces = namespacesOf(name)
   if (namespaces !== undefined) return namespaceOrigin(namespaces, file)
-  return C_RUNTIME.test(name) || GO_ASSEMBLY.test(name) ? 'stdlib' : 'own'
+  if (C_RUNTIME.test(name) || GO_ASSEMBLY.test(name)) return 'stdlib'
+  return /^[_{]/.test(name) ? undefined : 'own'
 }
 
-/** Without a file, as in other tools' folded stacks, only well-known names can be classified. */
+/** Undefined unless a source file's path shows that it is part of a dependency or of a standard library. */
+export function originOfPath(path: string): Origin | undefined {
+  if (STANDARD_PATH.test(path)) return 'stdlib'
+  return DEPENDENCY_PATH.test(path) ? 'library' : undefined
+}
+
+/** Without an object, as in other tools' folded stacks, only names that fit no other language can be classified. */
 function originOfName(name: string): Origin | undefined {
   const dotted = name.replaceAll('/', '.')
-  if (JAVA_STANDARD.test(dotted)) return 'stdlib'
+  if (JAVA_STANDARD.test(dotted) || isInStandardNamespace(name)) return 'stdlib'
   if (JAVA_LIBRARY.test(dotted)) return 'library'
-  if (/^(?:io|net)\.(?:[a-z]\w*\.)+[A-Z]/.test(dotted)) return undefined
-  const [first = ''] = goPackage(name)?.split('/') ?? []
-  if (first === 'main') return 'own'
-  return GO_STANDARD.has(first) || namespacesOf(name)?.every(isStandardNamespace)
-    ? 'stdlib'
-    : undefined
+  // These are Java packages and files. Likewise `time.sleep` and `os.walk` are no Go, which exports capitalized names.
+  if (
+    /^(?:io|net)\.(?:[a-z]\w*\.)+[A-Z]|\.[a-z]{1,3}(?::|$)/.test(dotted) &&
+    !/^runtime\./.test(name)
+  )
+    return undefined
+  const path = goPackage(name) ?? ''
+  if (path === 'main') return 'own'
+  const isGo = path === 'runtime' || path.includes('/') || /^\w+\.[A-Z(]/.test(name)
+  return isGo && GO_STANDARD.has(path.split('/', 1).join()) ? 'stdlib' : undefined
+}
+
+function isInStandardNamespace(name: string): boolean {
+  const namespaces = namespacesOf(name) ?? []
+  return namespaces.length > 0 && namespaces.every(isStandardNamespace)
 }
 
 /** The import path in a Go function's name: `net/http` for `net/http.(*conn).serve`. */
@@ -64,10 +88,11 @@ export function goPackage(name: string): string | undefined {
   return /^(?:(?:[\w.~%-]+\/)*[\w~%-]+(?=\.[\w(.])|(?:type|go)(?=:))/.exec(name)?.[0]
 }
 
-function goOrigin(path: string, file: string): Origin {
+/** `executable` may be empty. A package of another repository may still be the main module, as etcd's are. */
+export function goOrigin(path: string, executable: string): Origin | undefined {
   const [first = '', , repository = ''] = path.split('/')
   if (GO_STANDARD.has(first)) return 'stdlib'
-  return !first.includes('.') || isNamedAfter(file, repository) ? 'own' : 'library'
+  return !first.includes('.') || isNamedAfter(executable, repository) ? 'own' : undefined
 }
 
 /**
@@ -85,11 +110,11 @@ export function isStandardNamespace(namespace: string): boolean {
   return STANDARD_NAMESPACES.has(namespace)
 }
 
-/** Rust crates are in lower case, so any other namespace is a C++ class of the program. */
-function namespaceOrigin(namespaces: readonly string[], file: string): Origin {
+/** Rust crates are in lower case, so any other namespace is a C++ class. A crate may be the program's or a dependency. */
+function namespaceOrigin(namespaces: readonly string[], file: string): Origin | undefined {
   const nonStandard = namespaces.filter((one) => !isStandardNamespace(one))
   if (nonStandard.length === 0) return 'stdlib'
-  return nonStandard.some((one) => /[A-Z]/.test(one) || isNamedAfter(file, one)) ? 'own' : 'library'
+  return nonStandard.some((one) => /[A-Z]/.test(one) || isNamedAfter(file, one)) ? 'own' : undefined
 }
 
 /** For programs known not to be Rust, where a namespace is the program's own unless it is well known. */
@@ -104,10 +129,12 @@ export function isNamedAfter(executable: string, name: string): boolean {
   return name !== '' && padded(executable).includes(padded(name))
 }
 
-function javaOrigin(name: string): Origin {
+/** A method has no path, so only a class without a package is known to be the program's. */
+function javaOrigin(name: string): Origin | undefined {
   // Stubs such as `Interpreter` have no class.
   if (JAVA_STANDARD.test(name) || !name.includes('.')) return 'stdlib'
-  return JAVA_LIBRARY.test(name) ? 'library' : 'own'
+  if (JAVA_LIBRARY.test(name)) return 'library'
+  return /^[A-Z][\w$]*\.[^.]+$/.test(name) ? 'own' : undefined
 }
 
 function pythonOrigin(file: string): Origin | undefined {

@@ -113,7 +113,8 @@ function profileOf(
     const weight = number / divisor
     const samples = weighting.counts === 'records' ? Math.sign(weight) : weight
     if (divisor > 1) builder.problem(divisorProblem(divisor))
-    const texts = (hasThreads ? stack : stack.trim()).split(';')
+    // Some tools put a space after each semicolon.
+    const texts = hasThreads ? stack.split(';') : stack.split(';').map((one) => one.trim())
     if (!builder.admits(texts.length + 1)) break
     const isIdle = kind === 'on-cpu' && isIdleStack(texts) && !texts.includes(IDLE_FRAME.name)
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))

@@ -1,7 +1,8 @@
-/** Reads a profile in any of the JSON formats: speedscope, a DevTools trace, and V8's CPU and heap profiles. */
+/** Reads a profile in any of the JSON formats: speedscope, a DevTools trace, V8's CPU and heap profiles, and its --prof log. */
 import { parseJson } from '../logs/fields.ts'
 import { type CpuProfileOptions, cpuProfileOf, heapProfileOf } from './cpu-profile.ts'
 import { finite, numbers, record } from './json-values.ts'
+import { parseProfLog } from './prof-log.ts'
 import type { Profile } from './profile.ts'
 import { isSpeedscope, parseSpeedscope } from './speedscope-reader.ts'
 
@@ -16,6 +17,7 @@ export function parseJsonProfile(
   if (threads.length > 0) return threads
   const json = parseJson(text)
   if (json === undefined) return undefined
+  if (Array.isArray(record(json)['ticks'])) return [parseProfLog(text, options)]
   const events = record(json)['traceEvents'] ?? json
   if (Array.isArray(events)) return tracedProfiles(events.map(record), options)
   return [heapProfileOf(json, options) ?? cpuProfileOf(json, options)]

@@ -14,9 +14,10 @@ export type FrameIdentity = { readonly name: string; readonly file: string }
 export const KERNEL_FILE = '[kernel]'
 /** The same for a call that V8 sampled from outside, which includes libc's and koffi's part of it. */
 export const SYSTEM_CALL_FILE = '[system call]'
+/** The same for the code with which one of swimbench's member programs wraps a library. */
+export const MEMBER_PROGRAM_FILE = '[member program]'
 
-const SCRIPT =
-  /^(?:node|wasm|https?|evalmachine|data):|^\[eval|^(?:agent|node_modules)\/|\.[cm]?[jt]sx?$/
+const SCRIPT = /^(?:node|wasm|https?|evalmachine|data):|^\[eval|^node_modules\/|\.[cm]?[jt]sx?$/
 
 const NODE_BINARY = /^node(?:js)?$|^libnode\./
 
@@ -28,6 +29,7 @@ type LayerRow = {
 }
 
 const file = (pattern: RegExp) => (frame: FrameIdentity) => pattern.test(frame.file)
+const agent = (folders: string) => file(new RegExp(`^agent/(?:${folders})/.*\\.[cm]?[jt]s$`))
 const name = (pattern: RegExp) => (frame: FrameIdentity) => pattern.test(frame.name)
 const native = (namePattern: RegExp) => (frame: FrameIdentity) =>
   !SCRIPT.test(frame.file) && frame.file !== KERNEL_FILE && namePattern.test(frame.name)
@@ -44,29 +46,33 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     label: 'Protocol',
     light: '#ee8866',
     dark: '#cf6f50',
-    holds: file(/^agent\/protocol\//),
+    holds: agent('protocol'),
   },
-  wire: { label: 'Wire', light: '#eedd88', dark: '#c9b760', holds: file(/^agent\/wire\//) },
+  wire: { label: 'Wire', light: '#eedd88', dark: '#c9b760', holds: agent('wire') },
   transport: {
     label: 'Transport',
     light: '#77aadd',
     dark: '#5c8fc2',
-    holds: any(
-      file(/^agent\/transport\//),
-      file(/^node_modules\/(?:koffi|@koromix)\/|^koffi\.node$/),
-    ),
+    holds: any(agent('transport'), file(/^node_modules\/(?:koffi|@koromix)\/|^koffi\.node$/)),
   },
   telemetry: {
     label: 'Telemetry',
     light: '#ffaabb',
     dark: '#d17f91',
-    holds: any(file(/^agent\/telemetry\//), file(/^node_modules\/@opentelemetry\//)),
+    holds: any(
+      agent('telemetry'),
+      file(/^node_modules\/@opentelemetry\//),
+      ({ file }) => file === MEMBER_PROGRAM_FILE,
+    ),
   },
   runtime: {
     label: 'Runtime',
     light: '#44bb99',
     dark: '#379c7f',
-    holds: file(/^agent\/(?:process|runtime|bare-rtt)\/|^agent\/[^/]+$/),
+    holds: any(
+      agent('process|runtime|bare-rtt'),
+      file(/^agent\/(?:main|contract|entry)\.[cm]?[jt]s$/),
+    ),
   },
   waiting: {
     label: 'Waiting',
@@ -95,7 +101,7 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     light: '#99ddff',
     dark: '#71aecb',
     holds: any(
-      file(/^node:|^internal\//),
+      file(/^node:|^internal\/.*\.js$/),
       native(/^(?:v8impl|node_napi_env\w*)::|^napi_|^uv_/),
       (frame) => frame.file === '' && frame.name.startsWith('node::'),
       file(NODE_BINARY),

@@ -16,9 +16,9 @@ export type PerfHead = {
 const HEAD_CHARACTERS_MAX = 2048
 
 const HEAD =
-  /^(.{0,40}?) +(\d{1,10})(?:\/(-?\d{1,10}))? +(?:\[\d+\] +)?(\d{1,10}\.\d{1,9}): +(?:(\d{1,18}) +)?(?:(PERF_RECORD_\w+(?: (?:IN|OUT)\b)?)|([^\s]+):(?= |$))(.*)$/
+  /^(.{0,40}?) +(\d{1,10}|-1)(?:\/(-?\d{1,10}))? +(?:\[\d+\] +)?(\d{1,10}\.\d{1,9}): +(?:(\d{1,18}) +)?(?:(PERF_RECORD_\w+(?: (?:IN|OUT)\b)?)|([^\s]+):(?= |$))(.*)$/
 
-/** `node  4711/4712 [001] 22758.190611:    1003009 cpu-clock:ppp: `; the first number may be absent. */
+/** `node  4711/4712 [001] 22758.190611:    1003009 cpu-clock:ppp: `; the first number may be absent. An exiting thread is −1. */
 export function perfHead(line: string): PerfHead | undefined {
   const match = HEAD.exec(` ${line.trimStart().slice(0, HEAD_CHARACTERS_MAX)}`)
   if (match === null) return undefined
@@ -35,7 +35,7 @@ export function perfHead(line: string): PerfHead | undefined {
 
 /** `perf script -F` leaves out any field that it is not given. perf pads a period to ten places. */
 const PARTIAL_HEAD =
-  /^(?<comm>.{0,40}?)(?: {1,7}(?<first>\d{1,7})(?:\/(?<second>-?\d{1,10}))?(?<![ \d]{11}))?(?: +\[\d+\])?(?: +(?<time>\d{1,10}\.\d{1,9}):)?(?: +(?<period>\d{1,18}))?(?: +(?<event>[a-z][\w./,=:-]*):)?(?: +(?<detail>[0-9a-f]{4,16} .*))?$/
+  /^(?<comm>.{0,40}?)(?: {1,7}(?<first>\d{1,7}|-1)(?:\/(?<second>-?\d{1,10}))?(?<![ \d]{11}))?(?: +\[\d+\])?(?: +(?<time>\d{1,10}\.\d{1,9}):)?(?: +(?<period>\d{1,18}))?(?: +(?<event>[a-z][\w./,=:-]*):)?(?: +(?<detail>[0-9a-f]{4,16} .*))?$/
 
 /**
  * Parses a header that lacks some of the default fields. A missing time or thread is 0 or −1, and a missing event is

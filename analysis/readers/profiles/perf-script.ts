@@ -36,7 +36,13 @@ const PREEMPTED = { name: '(preempted)', file: KERNEL_FILE, line: 0 }
 type Frames = readonly PerfFrame[]
 /** `key` is equal for equal frames. */
 type Stack = { readonly frames: Frames; readonly key: string; readonly isPreempted: boolean }
-type Tally = { readonly tid: number; readonly stack: Stack; weight: number; count: number }
+type Tally = {
+  readonly tid: number
+  readonly stack: Stack
+  weight: number
+  squares: number
+  count: number
+}
 
 /** The samples of one event. Different events measure different things and are never added up. */
 type EventSamples = {
@@ -263,14 +269,14 @@ export class PerfScriptParser {
   }
 
   #add(builder: ProfileBuilder, tally: Tally, complete: (frames: Frames) => Frames): void {
-    const { tid, stack, weight, count } = tally
+    const { tid, stack, weight, squares, count } = tally
     const thread = builder.thread(this.#comms.get(tid) ?? '', tid < 0 ? undefined : tid)
     const frames = nameStack(complete(stack.frames))
     const ids = frames.map((frame) => builder.sampledFrame(frame, count))
     let node = thread.stack(isIdle(tally) ? [builder.frame(IDLE_FRAME), ...ids] : ids)
     if (stack.isPreempted) node = thread.child(node, builder.frame(PREEMPTED))
     if (node === 0) node = thread.child(0, builder.frame({ name: '[unknown]', file: '', line: 0 }))
-    thread.hit(node, weight, count)
+    thread.hit(node, weight, count, squares)
   }
 }
 
@@ -295,8 +301,9 @@ function isIdle({ tid, stack: { frames } }: Tally): boolean {
 
 function count(tallies: Map<string, Tally>, tid: number, stack: Stack, weight: number): void {
   const key = `${tid} ${stack.isPreempted} ${stack.key}`
-  const tally = tallies.get(key) ?? { tid, stack, weight: 0, count: 0 }
+  const tally = tallies.get(key) ?? { tid, stack, weight: 0, squares: 0, count: 0 }
   tally.weight += weight
+  tally.squares += weight ** 2
   tally.count += 1
   tallies.set(key, tally)
 }

@@ -3,7 +3,7 @@
  * goroutine profiles. Other sample types are refused, so that their counts are not mistaken for time.
  */
 import { Profile as PprofProfile } from 'pprof-format'
-import { goPackage, type Origin, originOf } from './code-origin.ts'
+import { goOrigin, goPackage, originOfPath } from './code-origin.ts'
 import { colonSeparated, nativeName, objectName, shortFile } from './frame-name.ts'
 import type { Profile, ProfileKind, Weighting, WeightUnit } from './profile.ts'
 import { type FrameInput, ProfileBuilder, TOO_LARGE } from './profile-builder.ts'
@@ -11,7 +11,12 @@ import { inferWeighting } from './unstated-weights.ts'
 import { IDLE } from './waiting.ts'
 
 export type ParsedPprof =
-  | { readonly ok: true; readonly profiles: readonly Profile[] }
+  /** `profiles` lacks those without samples, whose kinds are in `kinds` too. */
+  | {
+      readonly ok: true
+      readonly profiles: readonly Profile[]
+      readonly kinds: readonly ProfileKind[]
+    }
   | { readonly ok: false; readonly problem: string; readonly isOversized?: true }
 
 type Text = (index: number | bigint) => string
@@ -92,7 +97,7 @@ export function parsePprof(bytes: Uint8Array, title: string): ParsedPprof {
       problem: `measures ${types.join(', ')}, which is not time, memory or goroutines`,
     }
   const sampled = profiles.filter(({ threads }) => threads.length > 0)
-  return { ok: true, profiles: sampled }
+  return { ok: true, profiles: sampled, kinds: profiles.map(({ kind }) => kind) }
 }
 
 /**
@@ -245,9 +250,11 @@ export function namedFrame(
     const isCxx = /::.*\)(?: const)?$/s.test(name)
     return { name: isCxx ? nativeName(name) : name || UNKNOWN, file: shortFile(path), line }
   }
-  const isDependency = /@v\d|(?:^|\/)vendor\/|gocode\/|^<auto/.test(path)
-  const byName = originOf(name, executable)
-  const layer: Origin = byName === 'library' && !isDependency ? 'own' : (byName ?? 'own')
+  // Dependencies have a version in their paths, except in a GOPATH, where any package is below `src`.
+  const isInModule = !path.includes(`/src/${inPackage}/`) && !path.startsWith('<')
+  const byName = goOrigin(inPackage, executable)
+  const byPath = byName === 'stdlib' || inPackage === 'main' ? undefined : originOfPath(path)
+  const layer = byPath ?? byName ?? (isInModule ? 'own' : 'native')
   return { name, file: `${inPackage}/${objectName(path)}`, line, layer }
 }
 

@@ -3,11 +3,14 @@
  * is the format that 0x uses. It never throws, and counts the input that it could not use.
  */
 import { parseJson } from '../logs/fields.ts'
+import { ANONYMOUS, type NamedFrame } from './frame-name.ts'
+import { layerOf } from './layers.ts'
 import { nameStack } from './perf-frames.ts'
 import type { PerfFrame } from './perf-line.ts'
 import type { Profile } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
 import { locateSymbol, type SourceLocator } from './source-position.ts'
+import { systemCallFrom } from './system-calls.ts'
 import { IDLE, isWaitingIn } from './waiting.ts'
 
 export type ProfLogOptions = {
@@ -70,7 +73,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     const frames = stack
       .filter((_, at) => at % 2 === 0)
       .flatMap((entry) => (typeof entry === 'number' ? (symbols[entry] ?? []) : []))
-    const named = nameStack(frames)
+    const named = withSystemCall(nameStack(frames))
     let node = thread.stack(named.map((frame) => builder.sampledFrame(frame, 1)))
     const state = STATES.get(vm) ?? (node === 0 ? '[unknown]' : undefined)
     if (state !== undefined) {
@@ -89,6 +92,18 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     counts: 'samples',
     durationS: durationS || undefined,
   })
+}
+
+/** V8 names the C function that a tick is in, but not its object. Below the agent's transport, the caller tells. */
+function withSystemCall(stack: NamedFrame[]): NamedFrame[] {
+  const at = stack.findLastIndex(({ line }) => line > 0)
+  const [caller, leaf] = [stack[at], stack.at(-1)]
+  const isInLibc =
+    leaf !== caller && leaf !== undefined && ['native', 'stdlib'].includes(layerOf(leaf))
+  const method = caller?.name.replace(/^\w+\.(?=#)/, '').replace(ANONYMOUS, '') ?? ''
+  const call =
+    isInLibc && !isWaitingIn('wall', leaf) ? systemCallFrom(method, `/${caller?.file}`) : undefined
+  return call ? [...stack.slice(0, at + 1), { ...call, tier: undefined }] : stack
 }
 
 /** The time of the last complete tick in a raw `--prof` log, which V8 may still be writing. */

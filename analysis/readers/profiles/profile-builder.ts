@@ -3,14 +3,16 @@
  * of distinct stacks and not with the length of the capture.
  */
 import { layerOf } from './layers.ts'
-import type {
-  Frame,
-  Profile,
-  ProfileKind,
-  ProfileThread,
-  StackTree,
-  Tier,
-  Weighting,
+import {
+  type Frame,
+  isSampled,
+  type Profile,
+  type ProfileKind,
+  type ProfileThread,
+  type StackTree,
+  squaresOf,
+  type Tier,
+  type Weighting,
 } from './profile.ts'
 import { isWaitingIn } from './waiting.ts'
 
@@ -24,6 +26,7 @@ export type FrameInput = Pick<Frame, 'name' | 'file' | 'line'> & {
 
 /** Each distinct call path takes more than a kilobyte by the time it is drawn. */
 const CALL_PATHS_MAX = 1_000_000
+const ROUNDING = 1e-9
 export const TOO_LARGE = 'profiles read only in part, because their stacks are too large'
 
 export class ProfileBuilder {
@@ -95,7 +98,9 @@ export class ProfileBuilder {
       ...metadata,
       kind: this.#kind,
       frames: this.#frames,
-      threads: [...this.#threads.values()].map((thread) => thread.build()),
+      threads: [...this.#threads.values()].map((thread) =>
+        thread.build(isSampled({ ...metadata, kind: this.#kind })),
+      ),
       problems,
     }
   }
@@ -105,6 +110,7 @@ export class ThreadBuilder {
   readonly #name: string
   readonly #tid: number | undefined
   readonly #tree = { frames: [-1], parents: [-1], self: [0], samples: [0] }
+  readonly #squares = [0]
   readonly #children: Map<number, number>[] = []
   /** Shared by the threads of a profile. */
   readonly #size: { nodes: number }
@@ -129,6 +135,7 @@ export class ThreadBuilder {
       this.#tree.parents.push(parent)
       this.#tree.self.push(0)
       this.#tree.samples.push(0)
+      this.#squares.push(0)
     }
     return node
   }
@@ -138,16 +145,20 @@ export class ThreadBuilder {
     return frames.reduce((node, frame) => this.child(node, frame), 0)
   }
 
-  /** `weight` is in the profile's unit. `samples` is 1 for a record whose number of samples is unknown. */
-  hit(node: number, weight: number, samples: number): void {
+  /**
+   * `weight` is in the profile's unit. `samples` is 1 for a record whose number of samples is unknown. `squares` is
+   * needed if the samples differ in weight.
+   */
+  hit(node: number, weight: number, samples: number, squares = weight ** 2 / (samples || 1)): void {
+    this.#squares[node] = (this.#squares[node] ?? 0) + squares
     this.#tree.self[node] = (this.#tree.self[node] ?? 0) + weight
     this.#tree.samples[node] = (this.#tree.samples[node] ?? 0) + samples
   }
 
   /** Merges in another tree with its weights. Its frame n corresponds to frame `ids[n]` here. */
   add(tree: StackTree, ids: readonly number[]): void {
-    this.place(tree, ids).forEach((node, sourceNode) => {
-      this.hit(node, tree.self[sourceNode] ?? 0, tree.samples[sourceNode] ?? 0)
+    this.place(tree, ids).forEach((node, at) => {
+      this.hit(node, tree.self[at] ?? 0, tree.samples[at] ?? 0, tree.squares?.[at])
     })
   }
 
@@ -161,7 +172,12 @@ export class ThreadBuilder {
     return nodes
   }
 
-  build(): ProfileThread {
-    return { name: this.#name, tid: this.#tid, tree: this.#tree }
+  /** `isSampled`: the counts are those of a random sample, so the spread of their weights matters. */
+  build(isSampled: boolean): ProfileThread {
+    const even = squaresOf(this.#tree)
+    const isUneven =
+      isSampled && this.#squares.some((sum, node) => sum > (even[node] ?? 0) * (1 + ROUNDING))
+    const tree = isUneven ? { ...this.#tree, squares: this.#squares } : this.#tree
+    return { name: this.#name, tid: this.#tid, tree }
   }
 }

@@ -2,15 +2,17 @@
 import { linesOf } from '../../records/text-lines.ts'
 import { foldedLine } from './folded-lines.ts'
 import { isGoroutineText } from './goroutine-text.ts'
+import { isJfrText } from './jfr-text.ts'
 import { hasPerfFrame, perfHead } from './perf-line.ts'
 import { parsePerfScript, UNRECOGNIZED } from './perf-script.ts'
 
-type ProfileFormat = 'perf-data' | 'perf-script' | 'json' | 'goroutines' | 'folded'
+type ProfileFormat = 'perf-data' | 'perf-script' | 'json' | 'goroutines' | 'jfr-text' | 'folded'
 
 export function detectProfileFormat(head: string, fileName: string): ProfileFormat | undefined {
   if (head.startsWith('PERFILE2')) return 'perf-data'
   if (/^\s*(?:\[\s*)?\{\s*"/.test(head)) return 'json'
   if (isGoroutineText(head)) return 'goroutines'
+  if (isJfrText(head)) return 'jfr-text'
   const lines = linesOf(head)
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('# '))

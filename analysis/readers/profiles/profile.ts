@@ -82,6 +82,8 @@ export type StackTree = {
   readonly self: readonly number[]
   /** The number of samples or records that end exactly here; see the profile's `counts`. */
   readonly samples: readonly number[]
+  /** The sum of the squared weights of those samples. Missing if, in every node, they all weigh the same. */
+  readonly squares?: readonly number[] | undefined
 }
 
 export type ProfileProblem = { readonly what: string; readonly count: number }
@@ -96,11 +98,17 @@ export function totalsOf(tree: Pick<StackTree, 'parents'>, self: readonly number
   return totals
 }
 
+/** For each node, the sum of the squared weights of its samples, which is the variance of its weight. */
+export function squaresOf({ self, samples, squares }: StackTree): readonly number[] {
+  return squares ?? self.map((weight, node) => weight ** 2 / (samples[node] || 1))
+}
+
 /** The tree with the weights and samples of idle time set to zero. */
 export function busyPart(tree: StackTree, frames: readonly Frame[]): StackTree {
   const isWaiting = waitingNodes(tree, frames)
   const ifBusy = (value: number, node: number) => (isWaiting[node] ? 0 : value)
-  return { ...tree, self: tree.self.map(ifBusy), samples: tree.samples.map(ifBusy) }
+  const squares = tree.squares && { squares: tree.squares.map(ifBusy) }
+  return { ...tree, self: tree.self.map(ifBusy), samples: tree.samples.map(ifBusy), ...squares }
 }
 
 /** The frames of the stack that ends in `node`, innermost first. */
@@ -143,7 +151,7 @@ export function isEvenlyWeighted({ unit, counts }: Pick<ProfileView, 'unit' | 'c
 /** Returns the profile weighted by sample counts, for when the duration of some samples is unknown. */
 export function countSamples(profile: Profile): Profile {
   if (profile.unit === 'samples') return profile
-  const threads = profile.threads.map(({ tree, ...thread }) => ({
+  const threads = profile.threads.map(({ tree: { squares: _, ...tree }, ...thread }) => ({
     ...thread,
     tree: { ...tree, self: tree.samples },
   }))

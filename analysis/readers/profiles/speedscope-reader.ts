@@ -7,7 +7,14 @@ import type { Profile, ProfileKind } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
 import { type InferredWeighting, inferWeighting } from './unstated-weights.ts'
 
-const SECONDS = { nanoseconds: 1e-9, microseconds: 1e-6, milliseconds: 1e-3, seconds: 1 } as const
+const SECONDS: ReadonlyMap<string, number> = new Map([
+  ['nanoseconds', 1e-9],
+  ['microseconds', 1e-6],
+  ['milliseconds', 1e-3],
+  ['seconds', 1],
+])
+/** The format knows only `none`, but some tools write these. */
+const COUNTING_UNITS = ['none', 'samples', 'count']
 /** The name that swimbench gives to a thread's profile. */
 const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocations|goroutines)$/s
 
@@ -15,7 +22,7 @@ const index = z.number().int().nonnegative()
 const weight = z.number().nonnegative()
 const common = {
   name: z.string().catch(''),
-  unit: z.enum(['none', 'bytes', 'nanoseconds', 'microseconds', 'milliseconds', 'seconds']),
+  unit: z.string().catch('none'),
 }
 const thread = z.discriminatedUnion('type', [
   z.object({
@@ -63,7 +70,7 @@ export function parseSpeedscope(text: string, title: string): Profile[] {
     }
     const hits = hitsOf(one, child, builder).filter((hit) => hit.weight > 0)
     const { weighting, divisor } = weightingFor(one, kind, hits, own !== null)
-    const scale = one.unit === 'none' || one.unit === 'bytes' ? 1 / divisor : SECONDS[one.unit]
+    const scale = SECONDS.get(one.unit) ?? 1 / divisor
     for (const { node, weight, samples = 1 } of hits)
       tree.hit(node, weight * scale, weighting.unit === 'samples' ? weight / divisor : samples)
     return builder.build({ title, ...weighting, durationS: undefined })
@@ -78,7 +85,7 @@ function weightingFor(
   isOwn: boolean,
 ): InferredWeighting {
   const hasCounts = hits.every(({ samples }) => samples !== undefined)
-  if (unit !== 'none') {
+  if (unit === 'bytes' || SECONDS.has(unit)) {
     // A sampler such as py-spy writes one entry per sample, and they all have its period as their weight.
     const isOnePerSample =
       !isOwn &&
@@ -89,7 +96,7 @@ function weightingFor(
     return { weighting: { unit: unit === 'bytes' ? unit : 'seconds', counts }, divisor: 1 }
   }
   if (kind === 'goroutines') return { weighting: { unit: kind, counts: 'samples' }, divisor: 1 }
-  if (type === 'evented' || (isOwn && !hasCounts))
+  if (type === 'evented' || !COUNTING_UNITS.includes(unit) || (isOwn && !hasCounts))
     return { weighting: { unit: 'unknown', counts: 'records' }, divisor: 1 }
   if (!hasCounts) return inferWeighting(hits.map(({ weight }) => weight))
   const isCounted = hits.every(({ weight, samples }) => weight === samples)

@@ -18,6 +18,7 @@ export const CAPTURE_KINDS = {
   'not-steady': ofSubject('The member or its cluster was not in its usual state', undefined, {
     storedAs: ['alone', 'jit-compiling', 'peers-exited', 'target-ended', 'member-doubted', 'member-polled', 'updates-not-carried', 'fault-skipped'],
   }),
+  'sizes-withheld': ofSwimbench("A memory profile disagrees with the runtime's own total"),
   'slow-tool': ofMachine('The tool slows the process down', undefined, { storedAs: ['tracer-fallback'] }),
   'inspector-open': ofSwimbench('The inspector of a Node process is still open'),
 }

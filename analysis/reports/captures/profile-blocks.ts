@@ -2,12 +2,11 @@
 
 import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
-import type { Profile } from '../../readers/profiles/profile.ts'
+import { isSampled, type Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   asideOf,
-  asSentence,
   type Block,
   numberColumn,
   type Part,
@@ -29,20 +28,17 @@ import {
   placeOf,
   sampledAmount,
   sampledShare,
-  samplingErrorText,
   threadLabel,
   WORDS,
 } from '../flamegraph/wording.ts'
-import { headlineOf, isChance, shownSamples } from './profile-headline.ts'
+import { headlineOf, residentText, shownSamples } from './profile-headline.ts'
 import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
 const OWN_FUNCTIONS_SHORT = 5
-/** A terminal lists further functions only if they have this share of the memory. */
-const MEMORY_SHARE_MIN = 0.02
-/** A handful of samples out of this many possible ones means that the process used under 5 % of a core. */
-const IDLE_TICKS_MIN = 500
+/** A terminal lists further functions only if they have this share. */
+const SHARE_MIN = 0.02
 
 /** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */
 export function profileBlocks(
@@ -59,12 +55,12 @@ export function profileBlocks(
     return kind === 'allocations' && viewS && durationS ? (all * viewS) / durationS : 0
   }
   const problems = views.flatMap((view) => view.problems)
-  const isIdle = durationS * (sampling.frequencyHz ?? 0) >= IDLE_TICKS_MIN
   return presentOf<Block>([
-    ...views.map((view) => textOf(...headlineOf(view, isIdle))),
+    textOf(residentText({ views, ...sampling })),
+    ...views.map((view) => textOf(...headlineOf(view, sampling.mayIncludeCallees))),
     textOf(
       ...views.map((view) => summary(view, handled(view))),
-      ...samplingText(sampling),
+      samplingText(views, sampling),
       updateLoadText(updates),
     ),
     warningsOf(
@@ -76,20 +72,30 @@ export function profileBlocks(
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf(views.map((view) => viewPart(view, handled(view)))),
+      inWords: presentOf(views.map(viewPart)),
     },
+    ...views.map(breakdownPart),
   ])
 }
 
-function samplingText(sampling: Partial<ProfileReport>): string[] {
-  const { frequencyHz, intervalBytes, members, probeCycles } = sampling
-  if (intervalBytes === 1) return ['Every allocation was recorded']
-  if (intervalBytes !== undefined)
-    return [`Sizes are estimated from a sample every ${formatBytes(intervalBytes)}`]
-  if (frequencyHz === undefined || members === undefined) return []
-  const membersNote = members > 1 ? ` in ${members} members together` : ''
-  const cycles = probeCycles ? `, over ${plural(probeCycles, 'probe cycle')}` : ''
-  return [`Sampled at ${formatCount(frequencyHz)} Hz${membersNote}${cycles}`]
+/** The rate is the one that was achieved. A wall-clock sampler misses most of its turns on a busy machine. */
+function samplingText(
+  views: readonly ProfileView[],
+  { intervalBytes, members }: Partial<ProfileReport>,
+): string {
+  if (intervalBytes === 1) return 'every allocation was recorded'
+  if (intervalBytes) return `sizes are estimated from a sample every ${formatBytes(intervalBytes)}`
+  const view = views.find(isSampled)
+  if (view === undefined || members === undefined) return ''
+  const thread = view.threads[view.shown ?? -1]
+  const { samples, busy, waiting } = thread ?? view
+  const isWall = view.kind === 'wall'
+  const seconds = isWall
+    ? (view.durationS ?? 0) * (thread ? 1 : view.threads.length)
+    : busy + waiting
+  if (seconds === 0) return ''
+  const rate = `sampled at ${formatCount(Number((samples / seconds).toPrecision(3)))} Hz`
+  return `${rate}${isWall ? '' : ' of CPU time'}${members > 1 ? `, in ${members} members together` : ''}`
 }
 
 function summary(view: ProfileView, updates: number): string {
@@ -104,43 +110,49 @@ function summary(view: ProfileView, updates: number): string {
     return `${time}: ${formatBytes(view.busy)}${objects}${period}${perUpdate}`
   }
   const weight = `${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
-  if (view.kind === 'goroutines') return weight
+  if (!isTime(view.kind)) return view.unit === 'goroutines' ? weight : ''
   if (view.counts !== 'records') return `${time}: ${plural(view.samples, sample)}, ${weight}`
   const unstated = `${view.unit === 'unknown' ? 'the unit or ' : ''}the number of ${sample}s`
   return `${time}: ${weight} in ${plural(samples, 'record')}; the file does not state ${unstated}`
 }
 
-function viewPart(view: ProfileView, updates: number): Part | undefined {
-  const { kind, threads, shown: shownThreadIndex } = view
-  const thread = threads[shownThreadIndex ?? -1]
-  const isRanked =
-    !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
-  const threadsTable = threads.length > 1 ? threadTable(view) : undefined
-  if (!isRanked) return part('answer', `time-${kind}`, WORDS[kind].time, [threadsTable])
-  const precisionNote = samplingErrorText(view, shownSamples(view))
-  const isNamed = thread !== undefined && (threads.length > 1 || thread.tid !== null)
-  return part('answer', `time-${kind}`, WORDS[kind].time, [
-    threadsTable,
-    part('answer', `functions-${kind}`, isNamed ? `Thread ${threadLabel(thread)}` : 'All threads', [
-      asideOf(layersText(view)),
-      asideOf(activitiesText(view)),
-      functionTable(view, updates),
-      asideOf(precisionNote === '' ? '' : `${asSentence(precisionNote)}.`),
+function isRanked(view: ProfileView): boolean {
+  return !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
+}
+
+function viewPart(view: ProfileView): Part | undefined {
+  if (!isRanked(view)) return undefined
+  const { kind, threads, gossipLibrary } = view
+  const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
+  const title = `${WORDS[kind].time}${thread ? `, thread ${threadLabel(thread)}` : ''}`
+  const ownTitle =
+    kind === 'goroutines'
+      ? 'Innermost function outside the runtime'
+      : 'Own code, with its library and kernel calls'
+  return part('answer', `time-${kind}`, title, [
+    functionTable(view),
+    part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [
+      chargedTable('Library functions', gossipLibrary?.functions, view),
     ]),
-    part(
-      'answer',
-      `library-${kind}`,
-      `${view.gossipLibrary?.name}, with its runtime and kernel calls`,
-      [chargedTable('Library functions', view.gossipLibrary?.functions, view)],
-    ),
-    part(
-      'answer',
-      `own-${kind}`,
-      kind === 'goroutines'
-        ? 'Innermost function outside the runtime'
-        : 'Own code, with its library and kernel calls',
-      [chargedTable('Own functions', view.ownFunctions, view)],
-    ),
+    part('answer', `own-${kind}`, ownTitle, [
+      chargedTable('Own functions', view.ownFunctions, view),
+    ]),
+  ])
+}
+
+/** Not part of the summary. Layers and activities rest on rules for well-known names, which can never be complete. */
+function breakdownPart(view: ProfileView): Part | undefined {
+  const shares = (entries: readonly (readonly [label: string, share: number])[]) =>
+    asideOf(
+      entries
+        .filter(([, share]) => share > 0 && isRanked(view))
+        .map(([label, share]) => `${label} ${sampledShare(share, view, shownSamples(view))}`)
+        .join(' · '),
+    )
+  return part('detail', `breakdown-${view.kind}`, `${WORDS[view.kind].time}, broken down`, [
+    shares(view.layers.map(({ layer, self }) => [LAYERS[layer].label, self])),
+    shares((view.activities ?? []).map(({ activity, share }) => [activity, share])),
+    view.threads.length > 1 ? threadTable(view) : undefined,
   ])
 }
 
@@ -170,22 +182,14 @@ function sizeColumn<Entry>(view: ProfileView, shareOf: (entry: Entry) => number)
   return view.unit === 'bytes' ? [numberColumn('size', 0, cell)] : []
 }
 
-function functionTable(view: ProfileView, updates: number): Block {
-  const { functions, threads, shown } = view
-  const { busy } = threads[shown ?? -1] ?? view
+function functionTable(view: ProfileView): Block {
   const samples = shownSamples(view)
-  // A few samples may be long by chance, so such functions rank below those that were sampled often.
-  const sampled = functions
-    .filter(({ self }) => self > 0)
-    .sort((a, b) => Number(isChance(view, a)) - Number(isChance(view, b)))
-  const perUpdate = (entry: ProfileView['functions'][number]) =>
-    sampledAmount(view, (entry.self * busy) / updates, entry.samples)
+  const sampled = view.functions.filter(({ self }) => self > 0)
   const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
   const table = tableOfItems('Hottest functions', sampled, [
     functionColumn(sampled),
     numberColumn('self', 0, ({ self }) => sampledShare(self, view, samples)),
     ...sizeColumn(view, ({ self }: (typeof sampled)[number]) => self),
-    ...(updates > 0 ? [numberColumn('per update', 0, perUpdate)] : []),
     numberColumn('total', 2, ({ total }) => sampledShare(total, view, samples)),
     textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
     {
@@ -194,9 +198,7 @@ function functionTable(view: ProfileView, updates: number): Block {
     },
     numberColumn(`${countNoun(view)}s`, 4, (entry) => formatCount(entry.samples)),
   ])
-  const isMinor = (one: (typeof sampled)[number]): boolean =>
-    view.unit === 'bytes' ? one.self < MEMORY_SHARE_MIN : isChance(view, one)
-  const significant = sampled.findLastIndex((one) => !isMinor(one)) + 1
+  const significant = sampled.findLastIndex(({ self }) => self >= SHARE_MIN) + 1
   const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
   return { ...table, rowsShort }
 }
@@ -213,19 +215,4 @@ function chargedTable(
     ...sizeColumn(view, ({ share }: (typeof functions)[number]) => share),
   ])
   return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }
-}
-
-function activitiesText(view: ProfileView): string {
-  return (view.activities ?? [])
-    .map(({ activity, share }) => `${activity} ${sampledShare(share, view, shownSamples(view))}`)
-    .join(' · ')
-}
-
-function layersText(view: ProfileView): string {
-  return view.layers
-    .filter(({ self }) => self > 0)
-    .map(
-      ({ layer, self }) => `${LAYERS[layer].label} ${sampledShare(self, view, shownSamples(view))}`,
-    )
-    .join(' · ')
 }

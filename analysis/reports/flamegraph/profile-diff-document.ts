@@ -5,6 +5,7 @@ import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profil
 import type { ProfileKind, ProfileProblem } from '../../readers/profiles/profile.ts'
 import {
   asideOf,
+  asSentence,
   type Block,
   type Document,
   numberColumn,
@@ -24,6 +25,8 @@ import {
   certainty,
   changeText,
   countNoun,
+  isHandful,
+  isTime,
   measured,
   NAME_COLUMN,
   placeOf,
@@ -45,6 +48,10 @@ export function profileDiffDocument(
     ['after', `${after.title}: ${sideText(kind, after)}`],
     [WORDS[kind].time, measureText(diff)],
   ] as const
+  // A process that was idle on one side only still has rates to compare.
+  const hasHandful =
+    diff.measure === 'share' &&
+    [before, after].some((side) => isHandful({ kind, ...side }, side.samples))
   return {
     command: 'flamegraph diff',
     title,
@@ -58,19 +65,19 @@ export function profileDiffDocument(
         })),
       ),
       { kind: 'graph', sheets: [diffSheetOf(diff)], inWords: [] },
-      changePart('grew', 'Grew', diff),
-      changePart('shrank', 'Shrank', diff),
-      asideOf(significanceNote(diff)),
+      ...(hasHandful
+        ? [textOf('the samples are too few to compare')]
+        : [changePart('grew', diff), changePart('shrank', diff), asideOf(significanceNote(diff))]),
     ]),
   }
 }
 
-function changePart(direction: Direction, title: string, diff: ProfileDiff): Part | undefined {
+function changePart(direction: Direction, diff: ProfileDiff): Part | undefined {
   const functions = diff.functions.filter(({ self }) =>
     direction === 'grew' ? self.after > self.before : self.after < self.before,
   )
   const table = functions.length === 0 ? textOf('none') : changeTable(direction, diff, functions)
-  return part('answer', direction, title, [table])
+  return part('answer', direction, asSentence(direction), [table])
 }
 
 function changeTable(
@@ -97,7 +104,7 @@ function changeTable(
     })),
     numberColumn('total before', 4, ({ total }) => measured(diff, total.before)),
     numberColumn('after', 4, ({ total }) => measured(diff, total.after)),
-    textColumn('', 3, ({ self }) => ({ text: certainty(self), look: 'quiet' })),
+    textColumn('', 0, ({ self }) => ({ text: certainty(self), look: 'quiet' })),
   ])
   return { ...table, rowsShort: FUNCTIONS_SHORT }
 }
@@ -106,12 +113,16 @@ function changeTable(
 function sideText(kind: ProfileKind, { samples, busy, durationS, unit, counts }: DiffSide): string {
   const durationNote = durationS === undefined ? '' : ` in ${formatDuration(durationS)}`
   if (kind === 'goroutines') return amount({ unit }, busy)
-  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}, ${plural(samples, countNoun({ kind, counts }))}`
+  const count = unit === 'samples' ? '' : `, ${plural(samples, countNoun({ kind, counts }))}`
+  return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}${count}`
 }
 
-function measureText({ measure, before }: ProfileDiff): string {
-  const totalName =
-    before.unit === 'bytes' || before.unit === 'goroutines' ? `all ${before.unit}` : 'busy time'
+function measureText({ measure, kind }: ProfileDiff): string {
+  const totalName = isTime(kind)
+    ? 'busy time'
+    : kind === 'goroutines'
+      ? 'all goroutines'
+      : 'all bytes'
   if (measure === 'work') return 'in absolute amounts'
   return measure === 'share'
     ? `as a share of ${totalName}, so when one function shrinks, the shares of the others grow`
@@ -128,5 +139,5 @@ function significanceNote({ kind, functions }: ProfileDiff): string {
   }
   if (functions.some(({ self }) => self.isBeyondChance === undefined))
     return 'Significance cannot be estimated, because the number of samples behind these weights is unknown. Any change may be chance.'
-  return 'Changes are tested against sampling error (5 % level, Holm-corrected across functions). Run-to-run variation is larger, so confirm a change with several captures or swimbench compare.'
+  return 'Changes are tested against sampling error (5 % level, for all changes together). Run-to-run variation is larger, so confirm a change with several captures or swimbench compare.'
 }

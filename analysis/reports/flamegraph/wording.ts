@@ -89,9 +89,10 @@ export function isHandful(view: Counting, samples: number): boolean {
   return isSampled(view) && samples < RANKED_SAMPLES_MIN
 }
 
-/** A share of `samples`, with no more digits than they support: `54 %`, `< 1 %`, and `53.8 %` of many. */
+/** A share of `samples`, with no more digits than they support: `54 %`, `< 1 %`, `53.8 %` of many, nothing of a handful. */
 export function sampledShare(share: number, view: Counting, samples: number): string {
   if (!isSampled(view)) return formatPercent(share)
+  if (isHandful(view, samples)) return ''
   return roundedPercent(share, samples < FINE_SAMPLES ? 0 : 1)
 }
 
@@ -115,24 +116,28 @@ export function sampledAmount(
 }
 
 /**
- * Warns about the sampling error for a small number of busy samples. The error shown is the half-width of the 95 %
- * interval at a share of 50 %, where it is widest. Returns an empty string if there are enough samples, and for a
- * profile that is not a random sample of time or does not state its size.
+ * The half-width of the 95 % interval at a share of 50 %, where it is widest. `effective` is the number of equal samples
+ * that would be as precise. Empty if that is large, and for a profile that is not a random sample of known size.
  */
-export function samplingErrorText(view: Counting, samples: number): string {
-  if (!isSampled(view) || samples === 0 || samples >= ROUGH_SAMPLES) return ''
-  if (isHandful(view, samples))
-    return `only ${plural(samples, 'busy sample')}, too few to rank functions`
-  const points = Math.round(100 * 1.96 * Math.sqrt(0.25 / samples))
-  return `only ${plural(samples, 'busy sample')}: a share may be off by up to ${plural(points, 'percentage point')}`
+export function samplingErrorText(view: Counting, samples: number, effective = samples): string {
+  if (!isSampled(view) || samples === 0 || effective >= ROUGH_SAMPLES) return ''
+  const count = plural(samples, 'busy sample')
+  if (isHandful(view, samples)) return `only ${count}, too few to rank functions`
+  const points = plural(Math.round(100 * 1.96 * Math.sqrt(0.25 / effective)), 'percentage point')
+  const cause = effective < 0.9 * samples ? `${count} of unequal weight` : `only ${count}`
+  return `${cause}: a share may be off by up to ${points}`
 }
 
 /** The caption of a function table, which says what its shares are relative to. */
-export function functionsOf(thread: string, view: Counting, samples: number): string {
+export function functionsOf(
+  thread: string,
+  view: Counting,
+  samples: number,
+  effective?: number,
+): string {
   if (!isTime(view.kind)) return WORDS[view.kind].time
-  return [`${thread}, excluding idle time`, samplingErrorText(view, samples)]
-    .filter((text) => text !== '')
-    .join('; ')
+  const error = samplingErrorText(view, samples, effective)
+  return `${thread}, excluding idle time${error && `; ${error}`}`
 }
 
 export function isTime(kind: ProfileKind): boolean {

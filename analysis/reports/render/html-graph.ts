@@ -1,8 +1,8 @@
 /** A flame graph in HTML: controls, canvas, and the hottest functions. The page's script draws and updates them. */
 
-import { formatCount, formatPercent } from '../../formatting/format.ts'
+import { formatCount } from '../../formatting/format.ts'
 import { printableStrings } from '../../formatting/printable.ts'
-import { summarizeProfile } from '../../metrics/profiles/hottest.ts'
+import { effectiveSamples, summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Graph } from '../document.ts'
 import { type Html, html, scriptJson } from '../escape.ts'
@@ -13,6 +13,7 @@ import {
   countNoun,
   functionsOf,
   placeOf,
+  sampledShare,
   selfHeading,
   threadLabel,
 } from '../flamegraph/wording.ts'
@@ -59,19 +60,19 @@ type ProfileSheet = Extract<GraphSheet, { readonly isDiff: false }>
 /** The table of the hottest functions. The script sorts it, and updates it when another thread is selected. */
 function functionSection(profile: ProfileSheet): Html {
   const thread = profile.threads[profile.first]
-  const { functions, busy, busySamples } = summarizeProfile(
-    profile,
-    thread === undefined ? [] : [thread],
-  )
+  const threads = thread === undefined ? [] : [thread]
+  const { functions, busy, busySamples } = summarizeProfile(profile, threads)
+  const share = (weight: number) => sampledShare(weight / busy, profile, busySamples)
+  const effective = effectiveSamples(profile.frames, threads)
   const rows = functions.slice(0, FUNCTIONS_MAX).map(
     (entry) => html`<tr><th scope="row" class="text">${entry.frame.name}</th>
 <td class="text">${placeOf(entry.frame)}</td><td class="text">${LAYERS[entry.frame.layer].label}</td>
-<td>${formatPercent(entry.self / busy)}</td><td>${formatPercent(entry.total / busy)}</td><td>${amount(profile, entry.self)}</td><td>${formatCount(entry.selfSamples)}</td></tr>`,
+<td>${share(entry.self)}</td><td>${share(entry.total)}</td><td>${amount(profile, entry.self)}</td><td>${formatCount(entry.selfSamples)}</td></tr>`,
   )
   const sortableHeading = (by: string, label: string, order: string) =>
     html`<th scope="col" aria-sort="${order}"><button type="button" data-by="${by}">${label}</button></th>`
   return html`<section aria-labelledby="hottest"><h2 id="hottest">Hottest functions</h2>
-<p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile, busySamples)}</p>
+<p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile, busySamples, effective)}</p>
 <div class="scroll" role="region" aria-labelledby="hottest" tabindex="0"><table id="functions">
 <thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sortableHeading('self', 'self', 'descending')}${sortableHeading('total', 'total', 'none')}<th scope="col">${selfHeading(profile)}</th><th scope="col">${countNoun(profile)}s</th></tr></thead>
 <tbody>${rows}</tbody></table></div></section>`
@@ -88,7 +89,7 @@ function printableSheet(sheet: GraphSheet): unknown {
   const threads = sheet.threads.map(({ tree, name, ...thread }) => {
     const weights =
       'self' in tree
-        ? { self: rounded(tree.self) }
+        ? { self: rounded(tree.self), squares: tree.squares && rounded(tree.squares) }
         : { before: rounded(tree.before), after: rounded(tree.after) }
     return { ...thread, ...printableStrings({ name }), tree: { ...tree, ...weights } }
   })

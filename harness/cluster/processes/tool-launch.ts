@@ -1,5 +1,5 @@
 /** Changes the command of members for a tool that needs them started in a special way, such as a profiler. */
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -18,7 +18,7 @@ export type ToolLaunch = {
   readonly agentOptions?: readonly string[]
   /** The working directory of a member whose command is `node`. */
   readonly cwd?: string
-  /** Keeps V8 from inlining. perf and 0x would name the caller of an inlined function, which differs between processes. */
+  /** Keeps V8 from inlining. A profiler would name the caller of an inlined function, which differs between processes. */
   readonly withoutInlining?: boolean
   /** Added to the environment of every member. */
   readonly environment?: Readonly<Record<string, string>>
@@ -84,10 +84,17 @@ function nodeForTool(node: string): string {
   return basename(node) === 'node' ? node : process.execPath
 }
 
-/** Another Node may be older than ours, and refuses options that it does not know. */
+/** By the path of a Node executable. */
+const knowsMaglevInlining = new Map<string, boolean>()
+
+/** An older Node refuses options that it does not know. V8 has the name of each of its options in the executable. */
 function inliningOptions(node: string): string[] {
-  const path = node.includes('/') ? node : findProgram(node)
-  const isOurs = path !== undefined && existsSync(path) && realpathSync(path) === process.execPath
-  const hasMaglev = isOurs && Number.parseInt(process.versions.node, 10) >= 22
+  const found = node.includes('/') ? node : findProgram(node)
+  const path = found !== undefined && existsSync(found) ? realpathSync(found) : undefined
+  if (path !== undefined && !knowsMaglevInlining.has(path)) {
+    const isCurrent = path === process.execPath && Number.parseInt(process.versions.node, 10) >= 22
+    knowsMaglevInlining.set(path, isCurrent || readFileSync(path).includes('maglev_inlining'))
+  }
+  const hasMaglev = knowsMaglevInlining.get(path ?? '')
   return ['--no-turbo-inlining', ...(hasMaglev ? ['--no-maglev-inlining'] : [])]
 }

@@ -8,6 +8,7 @@ import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { CYCLE_SOURCE_WORDS } from '../../../analysis/records/probe-cycles.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { attachInstrument, type Watch } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
@@ -130,6 +131,7 @@ export class Capturing {
   #exits: readonly MemberExit[] = []
   #target: Target | undefined
   #hasFailedStart = false
+  #warningsBeforeStop: readonly Warning[] | undefined
 
   constructor(
     folders: RunFolders,
@@ -282,6 +284,7 @@ export class Capturing {
     // Publishing continues, because a tracer also records while it detaches.
     const updates = target.workload?.result()
     await this.#recordExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
+    if (childPid !== undefined) this.#warningsBeforeStop = target.warnings()
     // The tool detaches first, so that it does not record the member answering the request for its probe cycles.
     const { seen, window } = await withProgress('processing the capture', observer, attached.detach)
     this.window = window
@@ -308,6 +311,14 @@ export class Capturing {
       ...ofPeers,
       seen,
     }
+  }
+
+  /**
+   * The target's warnings about the capture. A tool that started the member stops it and then analyzes its data, and
+   * meanwhile the other members rightly declare it dead.
+   */
+  warningsOf(target: Target): readonly Warning[] {
+    return this.#warningsBeforeStop ?? target.warnings()
   }
 
   /** Waits for the planned duration and for the end of the scenario, so that the last fault is captured whole. */

@@ -62,7 +62,7 @@ export async function recordClinic(
       files: capture.files(),
       warnings: [
         ...(isBuiltIn(target) ? [ONE_THREAD_WARNING] : []),
-        ...target.warnings(),
+        ...capture.warningsOf(target),
         ...(target.cluster?.nodes === 1 && !target.peers ? [NO_PEERS_WARNING] : []),
       ],
       clinic: { view: tool, page, ...(conclusion && { conclusion }) },

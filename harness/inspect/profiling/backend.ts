@@ -24,8 +24,8 @@ export interface Backend extends MemberLauncher {
    * The highest sampling rate. Set if the profiler samples CPU time, where a mostly idle process needs a higher rate.
    */
   readonly frequencyHzMax?: number
-  /** For a profiler of wall-clock time: the rate for a mostly idle member that swimbench has started. */
-  readonly idleFrequencyHz?: number
+  /** Set if it interrupts waiting threads too, at a rate that can be chosen. Its cost then does not depend on the load. */
+  readonly samplesWallClock?: boolean
   /** The pids to profile together, with one list for each member. If omitted, only the target's own pid is profiled. */
   members?(target: Target): readonly (readonly number[])[]
   /** Downloads the profiler's dependencies. Throws a `UserError` if that fails. */

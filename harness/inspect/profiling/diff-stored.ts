@@ -46,7 +46,9 @@ export async function diffStored(
     // their released measures: each may be the difference over a period.
     const isMoment =
       profileBefore.kind === 'goroutines' || (profileBefore.kind === 'heap' && hasMemoryCapture)
-    const measure = isMoment ? 'work' : options.isPerSecond ? 'second' : 'share'
+    const lacksSizes = [profileBefore, profileAfter].some(({ unit }) => unit === 'unknown')
+    const ofMoment = lacksSizes ? 'share' : 'work'
+    const measure = isMoment ? ofMoment : options.isPerSecond ? 'second' : 'share'
     const pair = withMatchingThreads(profileBefore, profileAfter)
     const result = diffProfiles(...pair, { title, measure })
     return result.ok ? [result.diff] : refuse(`cannot compare the profiles: ${result.problem}`)

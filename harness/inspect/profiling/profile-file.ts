@@ -7,7 +7,9 @@ import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { mergeProfiles } from '../../../analysis/metrics/profiles/merge-profiles.ts'
 import { foldedLength, parseFoldedSides } from '../../../analysis/readers/profiles/folded.ts'
 import { parseGoroutineText } from '../../../analysis/readers/profiles/goroutine-text.ts'
+import { parseJfrText } from '../../../analysis/readers/profiles/jfr-text.ts'
 import { parseJsonProfile } from '../../../analysis/readers/profiles/json-profile.ts'
+import { otherFormatOf } from '../../../analysis/readers/profiles/other-formats.ts'
 import { isPprof, parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
 import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { TOO_LARGE } from '../../../analysis/readers/profiles/profile-builder.ts'
@@ -32,9 +34,6 @@ const SIZE_MAX = 256 * 1024 ** 2
 /** The maximum count of each character. Each one starts a value, which takes up to 100 times its size in memory. */
 const JSON_LIMITS = { '{': 4_000_000, '[': 4_000_000, ',': 30_000_000 }
 const FOLDED_LIMITS = { '\n': 8_000_000 }
-
-const PPROF_AS_TEXT =
-  /^(?:heap profile: \d|(?!goroutine )\w+ profile: total \d|--- (?:contention|mutex):)/
 
 export type ProfileFile = {
   readonly profiles: Profile[]
@@ -102,16 +101,14 @@ async function parseFile(
     const bytes = Buffer.concat([headBytes, await readUpTo(remainingChunks, PPROF_BYTES_MAX)])
     return { profiles: readPprof(title, isGzip(bytes) ? gunzipped(title, bytes) : bytes) }
   }
+  // A binary format cannot be decoded as text.
+  refuseOtherFormat(headBytes.toString('latin1', 0, 4), path)
   const head = await collectText(
     path,
     textChunks(prepend(headBytes, []), { countUnrecognized }),
     SIZE_MAX,
   )
-  if (PPROF_AS_TEXT.test(head)) {
-    throw new UserError(`${title} is the text form of a Go profile, which is not supported`, {
-      suggestion: 'Fetch it again without ?debug=1, or convert it with go tool pprof -proto.',
-    })
-  }
+  refuseOtherFormat(head, path)
   const chunks = textChunks(prepend(headBytes, remainingChunks), { countUnrecognized })
   const file = path === '-' ? undefined : statSync(path)
   const locate = sourceLocator(file?.mtimeMs)
@@ -141,11 +138,22 @@ async function parseFile(
     }
     case 'goroutines':
       return { profiles: [parseGoroutineText(await wholeText(path, chunks, FOLDED_LIMITS), title)] }
+    case 'jfr-text':
+      return { profiles: [parseJfrText(await wholeText(path, chunks, FOLDED_LIMITS), title)] }
     case 'folded':
       return foldedFile(await wholeText(path, chunks, FOLDED_LIMITS), title)
     case undefined:
       return { profiles: [] }
   }
+}
+
+function refuseOtherFormat(head: string, path: string): void {
+  const { name, converter, advice } = otherFormatOf(head) ?? {}
+  if (name === undefined) return
+  const command = converter?.replace('FILE', () => (path === '-' ? 'FILE' : shellWord(path)))
+  throw new UserError(`${inputName(path)} is ${name}, and cannot be drawn as it is`, {
+    suggestion: advice ?? `Convert it: ${command} | swimbench flamegraph -`,
+  })
 }
 
 async function wholeText(
@@ -254,13 +262,27 @@ function readPprof(title: string, bytes: Buffer): Profile[] {
   const parsed = parsePprof(bytes, title)
   if (parsed.ok && parsed.profiles.length > 0) return [...parsed.profiles]
   if (!parsed.ok && parsed.isOversized) throw tooLarge(title)
-  throw new UserError(
-    `${title} ${parsed.ok ? 'is a pprof file without samples' : parsed.problem}`,
-    {
-      suggestion:
-        "Pass a CPU, heap, goroutine, block or mutex profile. An idle Go member needs minutes for a CPU profile: curl -o cpu.pprof 'http://HOST/debug/pprof/profile?seconds=300'",
-    },
-  )
+  if (!parsed.ok) {
+    throw new UserError(`${title} ${parsed.problem}`, {
+      suggestion: 'Pass a CPU, heap, goroutine, block or mutex profile.',
+    })
+  }
+  const [name, suggestion] = EMPTY_PPROF[parsed.kinds[0] ?? 'on-cpu'] ?? ['pprof file']
+  throw new UserError(`${title} is a ${name} without samples`, { suggestion })
+}
+
+const NO_ALLOCATIONS = ['heap profile', 'Check that runtime.MemProfileRate is not 0.'] as const
+const EMPTY_PPROF: Partial<Record<Profile['kind'], readonly [name: string, advice: string]>> = {
+  'on-cpu': [
+    'CPU profile',
+    "An idle Go member needs minutes: curl -o cpu.pprof 'http://HOST/debug/pprof/profile?seconds=300'",
+  ],
+  'off-cpu': [
+    'mutex or block profile',
+    'Go records these only after runtime.SetMutexProfileFraction or runtime.SetBlockProfileRate.',
+  ],
+  heap: NO_ALLOCATIONS,
+  allocations: NO_ALLOCATIONS,
 }
 
 async function* prepend(

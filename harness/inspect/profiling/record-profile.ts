@@ -4,7 +4,7 @@ import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
 import { mergeThreadPools } from '../../../analysis/metrics/profiles/merge-profiles.ts'
 import { reportProfiles } from '../../../analysis/metrics/profiles/report-profiles.ts'
-import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
+import { hasSamples, isSampled, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { ProfileView } from '../../../analysis/records/profile-report.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -19,6 +19,7 @@ import { requireLinux } from '../../machine/platform.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
+import { speaksContract } from '../../subjects/from-adapter.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
@@ -42,6 +43,7 @@ import {
   CpuMeter,
   chooseFrequency,
   chooseNodes,
+  chooseWallFrequency,
   DEFAULT_HZ,
   type Demand,
   fewSamplesWarning,
@@ -50,7 +52,7 @@ import {
   membersThatFit,
   SAMPLES_MIN,
 } from './sampling-plan.ts'
-import { withSubjectAsOwn } from './symbols/own-code.ts'
+import { withMemberProgramApart, withSubjectAsOwn } from './symbols/own-code.ts'
 import { writeProfile } from './write-profile.ts'
 
 export type ProfileOptions = CaptureOptions &
@@ -85,8 +87,8 @@ const CPU_READING_MS = 1000
 const JOINING_MS = 1000
 /** CPU use is read at rest, and a scenario can multiply it, so the highest frequency would give too many samples. */
 const SCENARIO_HZ_MAX = 19_997
-/** Below this CPU use, the default rate gives a wall-clock profile only a few hundred busy samples. */
-const IDLE_CORES = 0.03
+/** The same for a wall-clock profile. */
+const SCENARIO_WALL_HZ_MAX = 4999
 const PEERS_LOAD_ADVICE = 'Use more --peers, or --scenario churn with a shorter --every'
 /** The number of JVMs is limited, because starting each takes about a second of CPU time. */
 const JVMS_MAX = 8
@@ -128,11 +130,11 @@ async function recordOnce(
     const { load, ...result } = await profile(capture, backend, options, observer)
     requireSamples(result.seen.profiles, result, load)
     return await storeProfiles(capture, result, (views) => {
-      const cpu = views.find(({ kind }) => kind === 'on-cpu')
-      // At a high frequency the timer can fire late, and perf then reports the longer period.
+      const view = views.find(isSampled)
+      // Profilers miss their rate: perf's timer can fire late, and V8's sampler has to wait for a CPU.
       const periodS =
-        cpu?.samples && cpu.busy
-          ? (cpu.busy + cpu.waiting) / cpu.samples
+        view?.busySamples && view.busy
+          ? view.busy / view.busySamples
           : 1 / result.sampling.frequencyHz
       return { periodS, warnings: samplingWarnings(views, result, load) }
     })
@@ -152,10 +154,14 @@ function recordMemory(
     )
   }
   return recordCapture('flamegraph', options, observer, async (capture) => {
-    const { profiler, inspected, seen, ...facts } = await profileMemory(capture, options, observer)
+    const { profiler, inspected, seen, residentBytes, ...facts } = await profileMemory(
+      capture,
+      options,
+      observer,
+    )
     const profiles = seen.profiles
       .filter((one) => hasSamples([one]))
-      .map((one) => withSubjectAsOwn(one, inspected.program?.name ?? ''))
+      .map((one) => withOwners(one, inspected))
     if (profiles.length === 0) {
       throw new UserError(`no samples: process ${inspected.pid} allocated too little memory`, {
         suggestion: 'Use a longer --duration, or add load with --updates or --peers.',
@@ -166,7 +172,12 @@ function recordMemory(
       seen: { ...seen, profiles },
       title: titleOf(inspected),
       tool: { name: profiler.name, version: profiler.version, options: ['--memory'] },
-      sampling: { frequencyHz: 1 / facts.durationS, intervalBytes: seen.intervalBytes, members: 1 },
+      sampling: {
+        frequencyHz: 1 / facts.durationS,
+        intervalBytes: seen.intervalBytes,
+        members: 1,
+        residentBytes,
+      },
     })
   })
 }
@@ -254,13 +265,13 @@ async function profile(
   const members = () => backend.members?.(target) ?? [[target.pid]]
   const startMeter = () => new CpuMeter(members().flat())
   const demandOf = ({ cores }: CpuMeter): Demand | undefined => {
-    const frequencyHzMax = target.faults?.hasScenario
-      ? backend.frequencyHzMax && Math.min(backend.frequencyHzMax, SCENARIO_HZ_MAX)
-      : backend.frequencyHzMax
+    const scenarioHzMax = backend.samplesWallClock ? SCENARIO_WALL_HZ_MAX : SCENARIO_HZ_MAX
+    const frequencyHzMax = Math.min(
+      backend.frequencyHzMax ?? Number.POSITIVE_INFINITY,
+      target.faults?.hasScenario ? scenarioHzMax : Number.POSITIVE_INFINITY,
+    )
     const durationS = options.durationMs / 1000
-    return cores === undefined || frequencyHzMax === undefined
-      ? undefined
-      : { cores, durationS, frequencyHzMax }
+    return cores === undefined ? undefined : { cores, durationS, frequencyHzMax }
   }
   const readCpu = () => capture.waitPhase('measuring CPU use', CPU_READING_MS, target)
   const choosesFrequency = options.frequencyHz === undefined && backend.frequencyHzMax !== undefined
@@ -273,13 +284,12 @@ async function profile(
   const baselineMeter = startMeter()
   const hasControl = options.hasControl && backend.attaches && !target.faults?.hasScenario
   const control = hasControl ? await capture.measureBaseline(target, CONTROL_MS_MAX) : undefined
-  const idleHz =
-    options.frequencyHz === undefined && target.isOurs ? backend.idleFrequencyHz : undefined
-  if ((choosesFrequency || idleHz !== undefined) && !hasControl) await readCpu()
-  const demand = choosesFrequency ? demandOf(baselineMeter) : undefined
-  const isIdle = (baselineMeter.cores ?? 1) < IDLE_CORES
-  const unplannedHz = isIdle && idleHz !== undefined ? idleHz : DEFAULT_HZ
-  const frequencyHz = options.frequencyHz ?? (demand ? chooseFrequency(demand) : unplannedHz)
+  const choosesWallFrequency =
+    options.frequencyHz === undefined && backend.samplesWallClock === true
+  if ((choosesFrequency || choosesWallFrequency) && !hasControl) await readCpu()
+  const demand = choosesFrequency || choosesWallFrequency ? demandOf(baselineMeter) : undefined
+  const choose = choosesWallFrequency ? chooseWallFrequency : chooseFrequency
+  const frequencyHz = options.frequencyHz ?? (demand ? choose(demand) : DEFAULT_HZ)
   const hz = backend.fixedFrequencyHz ?? frequencyHz
   let captureMeter = baselineMeter
   const attach = async () => {
@@ -289,6 +299,10 @@ async function profile(
   }
   const msMax = backend.frequencyHzMax === undefined ? 0 : (options.durationMsMax ?? 0)
   const overtime = { msMax, isEnough: () => captureMeter.hasEnough(hz) }
+  const mayIncludeCallees =
+    backend.attaches &&
+    isNode(target.pid) &&
+    !readCommandLine(target.pid).includes('--no-turbo-inlining')
   const memberCount = members().length
   const watched = await capture.watch('profiling', target, attach, control, overtime)
   const { fromNs, toNs } = capture.window
@@ -298,10 +312,8 @@ async function profile(
     ...watched,
     seen: {
       ...watched.seen,
-      profiles: watched.seen.profiles.map((one) =>
-        withSubjectAsOwn(one, target.program?.name ?? ''),
-      ),
-      warnings: [...target.warnings(), ...watched.seen.warnings],
+      profiles: watched.seen.profiles.map((one) => withOwners(one, target)),
+      warnings: [...capture.warningsOf(target), ...watched.seen.warnings],
     },
     title: titleOf(target),
     load,
@@ -310,8 +322,16 @@ async function profile(
       frequencyHz: hz,
       members: memberCount,
       probeCycles: cycles?.length || null,
+      ...(mayIncludeCallees && { mayIncludeCallees }),
     },
   }
+}
+
+function withOwners(profile: Profile, { program }: Target): Profile {
+  const owned = withSubjectAsOwn(profile, program?.name ?? '')
+  // Of the built-in subjects, the libraries run in member programs of ours.
+  const adapter = program?.isBuiltIn ? program.adapted?.adapter : undefined
+  return adapter !== undefined && speaksContract(adapter) ? withMemberProgramApart(owned) : owned
 }
 
 /** Starts more members if the current ones give too few samples. Returns whether it did. */
@@ -343,7 +363,7 @@ function samplingWarnings(
   { outcome, durationS, target }: Pick<CaptureRecord, 'outcome' | 'durationS' | 'target'>,
   load: string,
 ): Warning[] {
-  const view = views.find(({ kind }) => kind === 'on-cpu' || kind === 'wall')
+  const view = views.find(isSampled)
   if (view === undefined) return []
   const samples = shownSamples(view)
   const isTooFew = isHandful(view, samples)

@@ -26,6 +26,7 @@ const HIGH_HZ = 19_997
 /** A last resort, because the interrupts then take a noticeable part of the time. */
 const HIGHEST_HZ = 49_999
 const FREQUENCIES_HZ = [DEFAULT_HZ, 1999, 4999, 9973, HIGH_HZ]
+const WALL_SAMPLES_MAX = 500_000
 const DURATION_S_MAX = 600
 /** The fraction of free memory that added members may use. */
 const MEMORY_SHARE = 0.25
@@ -44,6 +45,17 @@ export function chooseFrequency({ cores, durationS, frequencyHzMax }: Demand): n
     frequencyHzMax,
     sufficientHz ?? (samplesAt(HIGH_HZ) < 2 * SAMPLES_MIN ? HIGHEST_HZ : HIGH_HZ),
   )
+}
+
+/**
+ * For a profiler of wall-clock time, whose every sample costs the process CPU time, busy or not. So it aims only at the
+ * minimum, and limits the samples of a thread, which the process keeps in its memory.
+ */
+export function chooseWallFrequency({ cores, durationS, frequencyHzMax }: Demand): number {
+  const rates = [...FREQUENCIES_HZ, HIGHEST_HZ].filter(
+    (hz) => hz <= frequencyHzMax && hz * durationS <= WALL_SAMPLES_MAX,
+  )
+  return rates.find((hz) => hz * cores * durationS >= SAMPLES_MIN) ?? rates.at(-1) ?? DEFAULT_HZ
 }
 
 /** How many members it takes to reach the planned samples without the highest frequency. */

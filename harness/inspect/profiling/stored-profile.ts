@@ -5,6 +5,7 @@
 import type { Stats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { withoutSizes } from '../../../analysis/metrics/profiles/memory-profiles.ts'
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -52,11 +53,16 @@ async function readCapture(
   const traces = (await statOf(siblingTraces))?.isDirectory() ? siblingTraces : join(tracesDir, id)
   const { periodS, members, views, intervalBytes } = record.profile
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
-  const profiles = views.map(async ({ kind, durationS }) => {
+  const profiles = views.map(async ({ kind, unit, durationS }) => {
     const text = await textOf(join(traces, foldedName(kind)))
     const counts = kind === 'wall' || kind === 'on-cpu' ? 'samples' : FOLDED_UNITS[kind]
     const options = { title: id, kind, counts, frequencyHz, hasThreads: true } as const
-    return { ...parseFolded(text, options), durationS: durationS ?? undefined }
+    const parsed = parseFolded(text, options)
+    // The sizes of memory are withheld if they were wrong.
+    return {
+      ...(unit === 'unknown' && counts === 'bytes' ? withoutSizes(parsed) : parsed),
+      durationS: durationS ?? undefined,
+    }
   })
   return {
     name: id,

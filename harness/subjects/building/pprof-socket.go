@@ -43,7 +43,13 @@ func serveProfiles(listener net.Listener) {
 		request.ReadMIMEHeader()
 		var target string
 		fmt.Sscanf(line, "GET %s", &target)
-		if profile := pprof.Lookup(path.Base(strings.TrimSuffix(target, "?gc=1"))); profile != nil {
+		if strings.HasSuffix(target, "?gc=1&debug=1") {
+			// Of the text form, swimbench reads only the total.
+			runtime.GC()
+			var stats runtime.MemStats
+			runtime.ReadMemStats(&stats)
+			fmt.Fprintf(connection, "HTTP/1.0 200 OK\r\n\r\n# HeapAlloc = %d\n", stats.HeapAlloc)
+		} else if profile := pprof.Lookup(path.Base(strings.TrimSuffix(target, "?gc=1"))); profile != nil {
 			if strings.HasSuffix(target, "?gc=1") {
 				runtime.GC()
 			}

@@ -7,7 +7,7 @@ import { maskCommand } from '../../machine/credentials.ts'
 import { messageOf, systemCode } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Adapter, Poll, Prepared, PrepareRequest } from '../adapter.ts'
-import { callback, fields, oneOf, problemWith, protocol } from './validate-adapter.ts'
+import { callback, fields, gossipPort, oneOf, problemWith, protocol } from './validate-adapter.ts'
 
 export type Limits = { readonly callMs: number; readonly prepareMs: number }
 
@@ -59,6 +59,7 @@ const RESULTS = {
       error: PPROF_EXPECTED,
     },
   ),
+  ports: gossipPort,
   configure: protocol,
   decoder: z.object({ datagram: callback }),
   predictDetection: fields({ minMs: duration, maxMs: duration }).refine(

@@ -23,10 +23,13 @@ export const inspector: Backend = {
   name: 'inspector',
   attaches: true,
   supportsOffCpu: false,
-  // Every sample wakes the thread, so higher rates would change what a member does.
-  idleFrequencyHz: 4999,
-  // Port 0 picks a free port, because the default port may be taken by another agent or program.
-  launch: () => ({ nodeOptions: ['--inspect-port=0'] }),
+  samplesWallClock: true,
+  launch: (_, program) => ({
+    // Port 0 picks a free port, because the default port may be taken by another agent or program. The built-in agent
+    // must keep its compiled code when sampling starts, so it must have none that `#startSampling` would have to discard.
+    nodeOptions: ['--inspect-port=0', ...(program?.isOurs === false ? [] : ['--no-use-osr'])],
+    withoutInlining: true,
+  }),
   requireAttachable: requireNode,
 
   async availability(machine) {
@@ -144,7 +147,7 @@ class InspectorWatch implements Watch<Profiled> {
  */
 export function evenlyWeighted(profile: Profile): Profile {
   const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0)
-  const threads = profile.threads.map(({ tree, ...thread }) => {
+  const threads = profile.threads.map(({ tree: { squares: _, ...tree }, ...thread }) => {
     const interval = sum(tree.self) / (sum(tree.samples) || 1)
     return { ...thread, tree: { ...tree, self: tree.samples.map((count) => count * interval) } }
   })

@@ -10,7 +10,7 @@ import { requireAvailable } from '../../../machine/tools/tool.ts'
 import { asyncProfiler, sendCommand } from '../jvm/async-profiler.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
 import { libraryPath, VERSION } from '../jvm/download.ts'
-import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+import { type MemoryProfiler, type Reading, watchReadings } from './memory-profiler.ts'
 
 const INTERVAL_BYTES = 32 * 1024
 /**
@@ -18,6 +18,8 @@ const INTERVAL_BYTES = 32 * 1024
  * generation is limited to a quarter of that in samples, and live objects may take most of the rest.
  */
 const SAMPLES = { young: 256, liveMax: 700, liveWanted: 400 } as const
+/** The objects that a JVM makes before it starts an agent. */
+const START_UP_BYTES = 1024 ** 2
 
 const TOO_MANY: Warning = {
   code: 'samples-lost',
@@ -38,7 +40,8 @@ export async function jvmProfiler(
 
 function samplingEvery(intervalBytes: number, scratch: string): MemoryProfiler {
   const options = [
-    `-XX:MaxNewSize=${SAMPLES.young * intervalBytes}`,
+    // G1 ignores -XX:MaxNewSize unless it is on the command line.
+    `-Xmn${SAMPLES.young * intervalBytes}`,
     `"-agentpath:${libraryPath()}=start,alloc=${intervalBytes},live,quiet,loglevel=error"`,
   ]
   return {
@@ -58,13 +61,10 @@ function samplingEvery(intervalBytes: number, scratch: string): MemoryProfiler {
   }
 }
 
-type Reading = { intervalBytes: number; scratch: string; isLast: boolean }
+type Request = { intervalBytes: number; scratch: string; isLast: boolean }
 
 /** While the profiler runs, it reports allocations. Once stopped, it reports the sampled objects that are left. */
-async function readJvm(
-  pid: number,
-  { intervalBytes, scratch, isLast }: Reading,
-): Promise<MemoryProfiled> {
+async function readJvm(pid: number, { intervalBytes, scratch, isLast }: Request): Promise<Reading> {
   const dump = async (action: 'dump' | 'stop', counter: 'total' | 'samples'): Promise<string> => {
     const path = join(scratch, 'stacks.txt')
     await sendCommand(pid, `${action},collapsed,${counter},ann,dot,file=${path}`)
@@ -72,18 +72,29 @@ async function readJvm(
     return await readText(path)
   }
   const allocations = parseJvmAllocations({ bytes: await dump('dump', 'total') })
-  const reading = { profiles: [allocations], raw: [], warnings: [], intervalBytes }
+  const reading = {
+    profiles: [allocations],
+    raw: [],
+    warnings: [],
+    intervalBytes,
+    atMs: performance.now(),
+  }
   if (!isLast) return reading
-  // The histogram collects all garbage first, and ends with the bytes that remain.
-  const histogram = await askJvm(pid, 'inspectheap', ['-live'])
-  const bytes = await dump('stop', 'total')
+  // Garbage counts as in use until it is collected, so the profiler must stop right after a collection. The JVM takes
+  // queued commands in order and without a gap. The histogram ends with the bytes that are reachable.
+  const [, bytes, histogram] = await Promise.all([
+    askJvm(pid, 'jcmd', ['GC.run']),
+    dump('stop', 'total'),
+    askJvm(pid, 'inspectheap', ['-live']),
+  ])
   const samples = await dump('dump', 'samples')
   const heap = parseJvmAllocations({ bytes, live: { samples, intervalBytes } })
   const profiles = [heap, allocations]
   const followed = samples.match(/\d+$/gm)?.reduce((sum, count) => sum + Number(count), 0) ?? 0
-  if (followed <= SAMPLES.liveMax) return { ...reading, profiles }
   const heapBytes = Number(/^Total\s+\d+\s+(\d+)/m.exec(histogram)?.[1] ?? 0)
+  const heapTotal = heapBytes ? { bytes: heapBytes, unsampledBytes: START_UP_BYTES } : undefined
+  if (followed <= SAMPLES.liveMax) return { ...reading, profiles, heapTotal }
   const coarserBytes = Math.max(2 * intervalBytes, Math.ceil(heapBytes / SAMPLES.liveWanted))
   const coarser = samplingEvery(coarserBytes, scratch)
-  return { ...reading, profiles, warnings: [TOO_MANY], coarser }
+  return { ...reading, profiles, heapTotal, warnings: [TOO_MANY], coarser }
 }

@@ -1,5 +1,8 @@
 /** The interface of a runtime's memory profiler. `profile-memory.ts` chooses one. */
-import { growthBetween } from '../../../../analysis/metrics/profiles/memory-profiles.ts'
+import {
+  growthBetween,
+  type HeapTotal,
+} from '../../../../analysis/metrics/profiles/memory-profiles.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Watch } from '../../../cluster/attach-instrument.ts'
 import type { ToolLaunch } from '../../../cluster/processes/tool-launch.ts'
@@ -18,6 +21,8 @@ export interface MemoryProfiler {
     target: Target,
     options: Pick<CaptureOptions, 'durationMs' | 'signal'>,
   ): Promise<Watch<MemoryProfiled>>
+  /** Set if the profiler's own memory is a large part of the process's. */
+  readonly inflatesResident?: boolean
   /** A clause to add to the error if the capture fails, because the profiler may be the cause. */
   failureAdvice?(): string
 }
@@ -27,7 +32,12 @@ export type MemoryProfiled = Profiled & {
   readonly intervalBytes: number
   /** Set if the samples were too many to keep: a profiler that takes fewer, with which to repeat the capture. */
   readonly coarser?: MemoryProfiler
+  /** The runtime's own figure for the memory in use, against which the samples are checked. */
+  readonly heapTotal?: HeapTotal | undefined
 }
+
+/** `atMs` is when the allocations were read, by `performance.now`. The rest of a reading can take seconds. */
+export type Reading = MemoryProfiled & { readonly atMs: number }
 
 /**
  * The watch of a profiler that keeps totals since the member's start. It takes the first reading now. `read` is told
@@ -35,16 +45,15 @@ export type MemoryProfiled = Profiled & {
  */
 export async function watchReadings(
   target: Target,
-  read: (isLast: boolean) => Promise<MemoryProfiled>,
+  read: (isLast: boolean) => Promise<Reading>,
 ): Promise<Watch<MemoryProfiled>> {
   const first = await read(false)
-  const startedMs = performance.now()
   const isAllocations = ({ kind }: Profile): boolean => kind === 'allocations'
   return {
     async stop() {
-      const durationS = (performance.now() - startedMs) / 1000
       if (!target.isAlive()) return { ...first, profiles: [], raw: [] }
       const last = await read(true)
+      const durationS = (last.atMs - first.atMs) / 1000
       const profiles = last.profiles.map((one) =>
         isAllocations(one)
           ? { ...growthBetween(first.profiles.find(isAllocations), one), durationS }

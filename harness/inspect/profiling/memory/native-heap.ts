@@ -21,7 +21,7 @@ import { requireAvailable } from '../../../machine/tools/tool.ts'
 import { demangled, inlinedFunctions } from '../symbols/binutils.ts'
 import { ElfFile } from '../symbols/elf-file.ts'
 import { type OriginRule, originRule } from '../symbols/own-code.ts'
-import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+import { type MemoryProfiler, type Reading, watchReadings } from './memory-profiler.ts'
 
 type Mapping = {
   readonly start: number
@@ -55,19 +55,17 @@ export async function valgrindProfiler(scratch: string): Promise<MemoryProfiler>
     name: 'valgrind',
     version,
     launch: { prefix },
+    inflatesResident: true,
     watch: (target) => watchReadings(target, (isLast) => readValgrind(target.pid, scratch, isLast)),
     failureAdvice: () => failureAdvice(scratch),
   }
 }
 
-async function readValgrind(
-  pid: number,
-  scratch: string,
-  isLast: boolean,
-): Promise<MemoryProfiled> {
+async function readValgrind(pid: number, scratch: string, isLast: boolean): Promise<Reading> {
   // The extension selects Massif's format, which has whole stacks.
   const path = join(scratch, 'memory.ms')
   await sendToValgrind(scratch, pid, ['xtmemory', path], { timeoutMs: COMMAND_MS_MAX, bound: true })
+  const atMs = performance.now()
   // Valgrind reports no error if it could write only a part of the file.
   await refuseFullDisk(path)
   const mappings = codeMappings(pid)
@@ -78,7 +76,7 @@ async function readValgrind(
   const parsed = memoryTreeProfiles(stacks, await callSites([...addresses], mappings))
   const { rules, warnings } = examineExecutables(mappings)
   const profiles = (await Promise.all(parsed.map(demangled))).map((one) => withOrigins(one, rules))
-  return { profiles, raw: [], warnings, intervalBytes: 1 }
+  return { profiles, raw: [], warnings, intervalBytes: 1, atMs }
 }
 
 /** Inlined functions are looked up as for perf. Valgrind cannot name those of a program with link-time optimization. */

@@ -1,6 +1,7 @@
 /** Reads V8's sampling heap profiler in every thread of a Node.js process. */
 
 import { formatDurationShort } from '../../../../analysis/formatting/format.ts'
+import type { HeapTotal } from '../../../../analysis/metrics/profiles/memory-profiles.ts'
 import { mergeProfiles } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { heapProfileOf } from '../../../../analysis/readers/profiles/cpu-profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
@@ -26,12 +27,21 @@ const BUFFERS = '(Buffers and ArrayBuffers, outside the heap)'
 
 const INTERVAL_BYTES = 4096
 const ALLOCATIONS_MS_MAX = 3000
+/** For each thread: Node's start-up, which precedes the sampler, and compiled code, which it omits. */
+const UNSAMPLED_BYTES = 6 * 1024 ** 2
 
 const STARTED_LATE: Warning = {
   code: 'sampled-late',
   message: 'the memory in use includes only objects that were allocated during the capture',
   advice:
     'To see all of it, let swimbench start the program, with a command that keeps NODE_OPTIONS.',
+}
+
+const NO_ALLOCATIONS: Warning = {
+  code: 'partly-observed',
+  message:
+    'allocations are not shown, because Node.js before version 20 forgets the samples of collected objects',
+  advice: null,
 }
 
 export function nodeProfiler(): MemoryProfiler {
@@ -66,7 +76,13 @@ export function nodeProfiler(): MemoryProfiler {
         async stop() {
           const { warnings, ...views } = await readBothViews(session, target, options)
           const late = isSampling ? [] : [STARTED_LATE]
-          return { ...views, warnings: [...late, ...warnings, ...(await session.release())] }
+          // A sampler that started late may have missed any part of the heap.
+          const heapTotal = isSampling ? views.heapTotal : undefined
+          return {
+            ...views,
+            heapTotal,
+            warnings: [...late, ...warnings, ...(await session.release())],
+          }
         },
         [Symbol.asyncDispose]: () => owned.disposeAsync(),
       }
@@ -90,8 +106,9 @@ async function readBothViews(
 ): Promise<MemoryProfiled> {
   const nothing = { profiles: [], raw: [], warnings: [], intervalBytes: INTERVAL_BYTES }
   if (!target.isAlive()) return nothing
-  const heap = await readNodeSamples(session, 'heap')
+  const heap = { ...(await readNodeSamples(session, 'heap')), heapTotal: await totalOf(session) }
   if (signal.aborted || session.hasEnded) return { ...nothing, ...heap }
+  if (!(await keepsCollected(session))) return { ...nothing, ...heap, warnings: [NO_ALLOCATIONS] }
   const restart = async (thread: InspectedThread): Promise<void> => {
     await thread.call('HeapProfiler.stopSampling')
     await startSampler(thread, 'allocations')
@@ -108,6 +125,7 @@ async function readBothViews(
   }
   return {
     ...nothing,
+    heapTotal: heap.heapTotal,
     profiles: [...heap.profiles, ...allocations.profiles.map((one) => ({ ...one, durationS }))],
     raw: [...heap.raw, ...allocations.raw],
     warnings: target.faults?.hasScenario ? [afterScenario] : [],
@@ -116,9 +134,10 @@ async function readBothViews(
 
 /** `kind` says how the sampler was started. V8 collects garbage before it answers. */
 export async function readNodeSamples(
-  { threads }: InspectorSession,
+  session: InspectorSession,
   kind: MemorySampling['nodeView'],
 ): Promise<Pick<Profiled, 'profiles' | 'raw'>> {
+  if (kind === 'allocations' && !(await keepsCollected(session))) return { profiles: [], raw: [] }
   const locate = sourceLocator()
   const read = async (thread: InspectedThread) => {
     const { profile } = (await thread.call('HeapProfiler.getSamplingProfile')) as {
@@ -133,7 +152,7 @@ export async function readNodeSamples(
     const name = `${threadFileName(thread)}-${kind}.heapprofile`
     return { parsed, raw: { name, content: JSON.stringify(profile) } }
   }
-  const results = await Promise.all([...threads].map(read))
+  const results = await Promise.all([...session.threads].map(read))
   const profiles = results.flatMap(({ parsed }) => (parsed ? [{ ...parsed, kind }] : []))
   return { profiles: mergeProfiles('', profiles), raw: results.map(({ raw }) => raw) }
 }
@@ -154,10 +173,30 @@ export function withBuiltInsCharged(node: HeapNode): HeapNode {
 
 /** The sampler sees only the small objects that refer to this memory, so it gets a node of its own. */
 async function buffersOf(thread: InspectedThread): Promise<HeapNode> {
-  const expression = 'process.memoryUsage().arrayBuffers'
+  const selfSize = await numberOf(thread, 'process.memoryUsage().arrayBuffers')
+  return { id: -1, callFrame: { functionName: BUFFERS }, selfSize, children: [] }
+}
+
+/** An older V8 ignores the options that make its sampler keep the objects that were collected. */
+async function keepsCollected({ main }: InspectorSession): Promise<boolean> {
+  return main !== undefined && (await numberOf(main, 'parseInt(process.versions.node)')) >= 20
+}
+
+/** V8's own count of the heaps and buffers of all threads. Reading the samples has just collected the garbage. */
+async function totalOf({ threads }: InspectorSession): Promise<HeapTotal> {
+  const total = { bytes: 0, unsampledBytes: UNSAMPLED_BYTES * threads.size }
+  for (const thread of threads) {
+    total.bytes += await numberOf(
+      thread,
+      '((use) => use.heapUsed + use.arrayBuffers)(process.memoryUsage())',
+    )
+  }
+  return total
+}
+
+async function numberOf(thread: InspectedThread, expression: string): Promise<number> {
   const { result } = (await thread.call('Runtime.evaluate', { expression })) as {
     result: { value?: number }
   }
-  const selfSize = result.value ?? 0
-  return { id: -1, callFrame: { functionName: BUFFERS }, selfSize, children: [] }
+  return result.value ?? 0
 }

@@ -2,6 +2,7 @@
 import { gunzipSync } from 'node:zlib'
 import { Profile as PprofProfile } from 'pprof-format'
 import {
+  type HeapTotal,
   presentInBoth,
   withoutStacks,
 } from '../../../../analysis/metrics/profiles/memory-profiles.ts'
@@ -16,7 +17,7 @@ import { NEVER, waitFor } from '../../../machine/wait.ts'
 import { isGzip } from '../../../records/syscalls/capture-bytes.ts'
 import type { Adapter } from '../../../subjects/adapter.ts'
 import { GO_PROFILES } from '../../../subjects/memberlist/go-member.ts'
-import { type MemoryProfiled, type MemoryProfiler, watchReadings } from './memory-profiler.ts'
+import { type MemoryProfiler, type Reading, watchReadings } from './memory-profiler.ts'
 import { pprofRequest } from './pprof-request.ts'
 import { samplingEnvironment } from './sampling-environment.ts'
 
@@ -25,6 +26,8 @@ import { samplingEnvironment } from './sampling-environment.ts'
  * applies any other rate only after the first megabytes: Consul 1.7.3 showed a seventh of its heap.
  */
 const INTERVAL_BYTES = { ours: 4096, others: 1 } as const
+/** The runtime's start-up, and the profiler's buffers, whose stacks are left out. */
+const UNSAMPLED_BYTES = 2 * 1024 ** 2
 const ANSWER_MS_MAX = 30_000
 const RETRY_MS = 250
 const ATTEMPTS_MAX = 12
@@ -43,7 +46,7 @@ export function goProfiler({ pprof }: Adapter): MemoryProfiler {
     // After Ctrl-C, the last profiles are still fetched.
     watch: (target, { signal }) =>
       watchReadings(target, (isLast) =>
-        readPprofEndpoint(target.agent?.process, isLast ? NEVER : signal),
+        readPprofEndpoint(target.agent?.process, isLast ? NEVER : signal, isLast),
       ),
   }
 }
@@ -51,7 +54,8 @@ export function goProfiler({ pprof }: Adapter): MemoryProfiler {
 export async function readPprofEndpoint(
   member: LaunchedProcess | undefined,
   signal: AbortSignal,
-): Promise<MemoryProfiled> {
+  wantsTotal = false,
+): Promise<Reading> {
   const pprof = member?.program.adapted?.adapter.pprof
   if (member?.access === undefined || pprof === undefined) throw new Error('no pprof endpoint')
   const { access, program } = member
@@ -67,7 +71,9 @@ export async function readPprofEndpoint(
     }
     const firstHeap = await whenListening(() => fetch('heap?gc=1'), deadline)
     const heap = await fetch('heap?gc=1')
+    const atMs = performance.now()
     const goroutines = await fetch('goroutine')
+    const heapTotal = wantsTotal ? await readHeapTotal(fetch) : undefined
     // One collection spares the contents of a sync.Pool, and whatever is allocated while it runs.
     const earlier = profilesIn(firstHeap, program.name).find(({ kind }) => kind === 'heap')
     const profiles = [heap, goroutines]
@@ -79,7 +85,7 @@ export async function readPprofEndpoint(
     ]
     // A program may set its own rate, and Go 1.17 to 1.19 ignore ours.
     const intervalBytes = Math.max(1, Number(PprofProfile.decode(unzipped(heap)).period))
-    return { profiles, raw, warnings: [], intervalBytes }
+    return { profiles, raw, warnings: [], intervalBytes, atMs, heapTotal }
   } catch (error) {
     signal.throwIfAborted()
     const reason = deadline.aborted ? `no answer in ${ANSWER_MS_MAX / 1000} s` : messageOf(error)
@@ -89,6 +95,19 @@ export async function readPprofEndpoint(
       cause: error,
     })
   }
+}
+
+/** Undefined if the endpoint does not serve the text form of the profile, which ends with the runtime's statistics. */
+async function readHeapTotal(
+  fetch: (profile: string) => Promise<Buffer>,
+): Promise<HeapTotal | undefined> {
+  const read = async (): Promise<number> => {
+    const text = await fetch('heap?gc=1&debug=1').then(String, () => '')
+    return Number(/^# HeapAlloc = (\d+)$/m.exec(text)?.[1])
+  }
+  // The first collection spares what the earlier requests have left in a sync.Pool.
+  const bytes = Math.min(await read(), await read())
+  return bytes > 0 ? { bytes, unsampledBytes: UNSAMPLED_BYTES } : undefined
 }
 
 /** A server may open its endpoint some time after it has joined. */

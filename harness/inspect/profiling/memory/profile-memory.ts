@@ -1,13 +1,20 @@
 /** `flamegraph --memory`: chooses the profiler of a member's runtime, starts the members for it, and lets it watch one. */
 import { basename, join } from 'node:path'
 import { formatBytes } from '../../../../analysis/formatting/format.ts'
+import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
+import {
+  agreesWithTotal,
+  withoutSizes,
+} from '../../../../analysis/metrics/profiles/memory-profiles.ts'
 import { hasSamples } from '../../../../analysis/readers/profiles/profile.ts'
 import { EXIT_CODES } from '../../../../analysis/records/exit-codes.ts'
+import type { Watch } from '../../../cluster/attach-instrument.ts'
 import { nodeIndex } from '../../../cluster/processes/tool-launch.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { refuse } from '../../../machine/option.ts'
+import { readTreeUsage } from '../../../machine/process-sampler.ts'
 import { sampleCommand } from '../../../subjects/sample-command.ts'
 import { library as serfLibrary } from '../../../subjects/serf/library.ts'
 import type { Subject } from '../../../subjects/subject.ts'
@@ -32,6 +39,7 @@ export type MemoryCapture = Watched<MemoryProfiled> & {
   readonly profiler: MemoryProfiler
   /** It has stopped, unless it was running before. */
   readonly inspected: Target
+  readonly residentBytes: number | null
 }
 
 export async function profileMemory(
@@ -67,15 +75,30 @@ async function watchWith(
     await using target = await capture.open(options, launcher)
     if (!target.isOurs) requireAttachable(target.pid)
     await capture.warmUp(target)
-    const attach = () => profiler.watch(target, options)
+    let residentBytes: number | null = null
+    const attach = async (): Promise<Watch<MemoryProfiled>> => {
+      const watch = await profiler.watch(target, options)
+      return {
+        get ended() {
+          return watch.ended
+        },
+        stop() {
+          // Reading a profile takes memory too, so this comes first.
+          if (!profiler.inflatesResident) residentBytes = readTreeUsage([target.pid]).rssBytes
+          return watch.stop()
+        },
+        [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
+      }
+    }
     const watched = await capture.watch('profiling memory', target, attach, undefined)
     if (watched.outcome === 'target-ended' && !hasSamples(watched.seen.profiles)) {
       throw new UserError(`process ${target.pid} exited before its memory could be read`, {
         suggestion: 'Use a shorter --duration.',
       })
     }
-    const warnings = [...target.warnings(), ...watched.seen.warnings]
-    return { ...watched, seen: { ...watched.seen, warnings }, profiler, inspected: target }
+    const seen = checkedAgainstTotal(watched.seen)
+    const warnings = [...target.warnings(), ...seen.warnings]
+    return { ...watched, seen: { ...seen, warnings }, profiler, inspected: target, residentBytes }
   } catch (error) {
     // The profilers fail in many ways if they cannot write their files, and none of them names the cause.
     await refuseFullDisk(join(scratch, 'profile'))
@@ -86,6 +109,21 @@ async function watchWith(
       suggestion: error.suggestion,
       cause: error,
     })
+  }
+}
+
+/** Withholds the sizes of the memory in use if their sum is not the runtime's own total. */
+export function checkedAgainstTotal(seen: MemoryProfiled): MemoryProfiled {
+  const { profiles, heapTotal, intervalBytes } = seen
+  const heap = profiles.find(({ kind }) => kind === 'heap')
+  if (heap === undefined || heapTotal === undefined) return seen
+  const { busy } = summarizeProfile(heap)
+  if (agreesWithTotal(busy, heapTotal, intervalBytes)) return seen
+  const message = `the runtime has ${formatBytes(heapTotal.bytes)} in use, but the samples stand for ${formatBytes(busy)}, so their sizes are withheld and their shares may be wrong`
+  return {
+    ...seen,
+    profiles: profiles.map((one) => (one === heap ? withoutSizes(one) : one)),
+    warnings: [...seen.warnings, { code: 'sizes-withheld', message, advice: null }],
   }
 }
 

@@ -56,6 +56,7 @@ export const perf: Backend = {
     environment: { ...jvmEnvironment(), PYTHONPERFSUPPORT: '1' },
     // Without the last two options, V8 writes a log for every thread into the current folder.
     nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
+    withoutInlining: true,
     leftovers: (pid) => [perfMapPath(pid), v8LogPath(folder), attachSocket(pid)],
   }),
   availability: perfAvailability,

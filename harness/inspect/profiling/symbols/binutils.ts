@@ -1,6 +1,6 @@
 /** Looks up inlined functions and mangled names with binutils, in batches. Both are optional. */
 import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
-import { nativeName } from '../../../../analysis/readers/profiles/frame-name.ts'
+import { nativeName, objectName } from '../../../../analysis/readers/profiles/frame-name.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import { findProgram, runCommand } from '../../../machine/command.ts'
 
@@ -27,18 +27,28 @@ export async function inlinedFunctions(
   for (const block of output.split(/^0x(?=[0-9a-f]+$)/m).slice(1)) {
     const [address = '', ...lines] = block.trimEnd().split('\n')
     // Pairs of a name and a position. The last pair is the function that perf has named.
-    const names = lines
-      .slice(0, -2)
-      .filter(
-        (name, at) =>
-          at % 2 === 0 &&
-          name !== '??' &&
-          name !== lines.at(-2) &&
-          !SYSTEM_SOURCE.test(lines[at + 1] ?? ''),
-      )
+    const outer = lines.at(-2) ?? ''
+    const names = lines.slice(0, -2).flatMap((name, at) => {
+      const position = lines[at + 1] ?? ''
+      if (at % 2 === 1 || name === '??' || name === outer || SYSTEM_SOURCE.test(position)) return []
+      return [distinctClosure(name, position, outer)]
+    })
     namesByAddress.set(Number.parseInt(address, 16), names)
   }
   return namesByAddress
+}
+
+/**
+ * With limited debug information, an inlined Rust closure is only `{closure#1}`, like many others. Its file, and the
+ * function into which it was inlined, tell them apart.
+ */
+export function distinctClosure(name: string, position: string, outer: string): string {
+  const closure = /^\{\w+#\d+\}/.exec(name)?.[0]
+  if (closure === undefined) return name
+  const file = objectName(position.replace(/:[\d?].*$/, ''))
+  // Without its path, because the closure may be of another crate than the function.
+  const host = /[\w{}#]+$/.exec(nativeName(outer).replace(/(?:::)?<[^:]*>$|(?:::\{[^:]*\})+$/g, ''))
+  return `${closure} of ${file}${host ? ` in ${host[0]}` : ''}`
 }
 
 /** Demangles the C++ and Rust names that the profiler left as they were. */

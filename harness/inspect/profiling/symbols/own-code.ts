@@ -6,9 +6,11 @@ import {
   goPackage,
   isNamedAfter,
   isStandardNamespace,
+  JVM_FILE,
   namespacesOf,
   type Origin,
 } from '../../../../analysis/readers/profiles/code-origin.ts'
+import { MEMBER_PROGRAM_FILE } from '../../../../analysis/readers/profiles/layers.ts'
 import type { Frame, Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { ElfFile } from './elf-file.ts'
 import { isGoBinary } from './go-table.ts'
@@ -26,15 +28,37 @@ export function originRule(elf: ElfFile): OriginRule {
   }
 }
 
-/** Marks crates and npm packages named after the subject as its own code, even in a shared object such as a Python extension. */
+/**
+ * Marks crates, npm packages and Java packages that are named after the subject as its own code, even in a shared object
+ * such as a Python extension. So is the Java package of a `main` method, up to its second part.
+ */
 export function withSubjectAsOwn(profile: Profile, subject: string): Profile {
-  const isOwn = ({ name, file, layer }: Frame) =>
-    layer === 'script'
-      ? file.startsWith(`node_modules/${subject}/`)
-      : layer === 'library' && namespacesOf(name)?.some((crate) => isNamedAfter(crate, subject))
+  const roots = profile.frames.flatMap(({ name, file }) =>
+    file === JVM_FILE && name.endsWith('.main') ? (/^(?:[a-z]\w*\.){1,2}/.exec(name) ?? []) : [],
+  )
+  const isOwn = ({ name, file, layer }: Frame) => {
+    if (layer === 'script') return file.startsWith(`node_modules/${subject}/`)
+    if (file === JVM_FILE && layer === 'native')
+      return name.split('.').includes(subject) || roots.some((root) => name.startsWith(root))
+    const isOpen = layer === 'library' || layer === 'native'
+    return isOpen && namespacesOf(name)?.some((crate) => isNamedAfter(crate, subject))
+  }
   if (!profile.frames.some(isOwn)) return profile
   return regroup(profile.title, profile.kind, [profile], {
     frame: (frame) => (isOwn(frame) ? { ...frame, layer: 'own' } : frame),
+  })
+}
+
+/** The functions of the member programs that swimbench builds around libraries, in Go, Rust and Java. */
+const MEMBER_PROGRAM = /^main\.|^<?(?:foca|chitchat)_member::|^ScalecubeMember[.$]/
+
+/** For a built-in library's member: sets apart our own code, which reads commands and prints events. */
+export function withMemberProgramApart(profile: Profile): Profile {
+  return regroup(profile.title, profile.kind, [profile], {
+    frame: (frame) =>
+      MEMBER_PROGRAM.test(frame.name)
+        ? { name: frame.name, file: MEMBER_PROGRAM_FILE, line: 0 }
+        : frame,
   })
 }
 
@@ -45,7 +69,9 @@ export function goRule(buildInfo: string): OriginRule {
   return ({ name, layer }) => {
     const path = goPackage(name)
     if (path === undefined) return layer === 'own' ? 'stdlib' : undefined
-    return module !== undefined && `${path}/`.startsWith(`${module}/`) ? 'own' : undefined
+    if (module === undefined) return undefined
+    if (`${path}/`.startsWith(`${module}/`)) return 'own'
+    return layer === 'native' ? 'library' : undefined
   }
 }
 

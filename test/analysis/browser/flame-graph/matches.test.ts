@@ -7,9 +7,9 @@ import { graphView } from '../../../support/graph-view.ts'
 
 describe('a search', () => {
   const view = graphView({
-    'main;run;send@agent/transport/linux/send-batch.ts': 3,
-    'main;run;handle@agent/protocol/swim.ts;send@agent/transport/linux/send-batch.ts': 5,
-    'main;run;handle@agent/protocol/swim.ts': 2,
+    'main;run;send@agent/transport/linux/send-batch.ts': 30,
+    'main;run;handle@agent/protocol/swim.ts;send@agent/transport/linux/send-batch.ts': 50,
+    'main;run;handle@agent/protocol/swim.ts': 20,
   })
   const arrangement = arrange(view, { thread: 0, showsWaiting: false, widths: 'after' })
   const found = (search: Partial<Search>) => {

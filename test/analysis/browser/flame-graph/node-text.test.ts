@@ -15,15 +15,19 @@ const textsOf = (view: GraphSheet, thread = 0) => {
 describe('a node is described', () => {
   test('with its source location, layer and time', () => {
     const view = graphView({
-      'main;(anonymous)@agent/protocol/swim.ts': 1,
-      'main;(anonymous)@agent/protocol/swim.ts;(idle)': 3,
+      'main;(anonymous)@agent/protocol/swim.ts': 10,
+      'main;(anonymous)@agent/protocol/swim.ts;(idle)': 30,
     })
     assert.deepEqual(textsOf(view), [
-      'main | total 4 samples, 100 % | self 0 samples, 0 %',
-      '(anonymous) swim.ts | agent/protocol/swim.ts | Protocol | total 4 samples, 100 % | self 1 sample, 25 %',
-      '(idle) | Waiting | total 3 samples, 75 % | self 3 samples, 75 %',
+      'main | total 40 samples, 100 % | self 0 samples, 0 %',
+      '(anonymous) swim.ts | agent/protocol/swim.ts | Protocol | total 40 samples, 100 % | self 10 samples, 25 %',
+      '(idle) | Waiting | total 30 samples, 75 % | self 30 samples, 75 %',
     ])
-    assert.equal(textsOf(view, 1)[1], 'main | total 4 samples, 100 % | self 0 samples, 0 %')
+    assert.equal(textsOf(view, 1)[1], 'main | total 40 samples, 100 % | self 0 samples, 0 %')
+  })
+
+  test('without shares if the samples are too few', () => {
+    assert.doesNotMatch(textsOf(graphView({ 'main;f': 4, 'main;g': 1 })).join(), /%/)
   })
 
   test('with its JIT tier, if known', () => {

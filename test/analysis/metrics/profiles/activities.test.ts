@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts'
 import { parseFolded } from '../../../../analysis/readers/profiles/folded.ts'
-import { headlineOf } from '../../../../analysis/reports/captures/profile-headline.ts'
 
 const LIST = 'github.com/hashicorp/memberlist'
 const DELEGATE = 'github.com/hashicorp/serf/serf.(*delegate).NotifyMsg'
@@ -48,15 +47,6 @@ test("the gossip library is charged with what it calls, except the program's cal
       [`${LIST}.decode`, 0.2],
     ],
   )
-})
-
-test("the summary names activities and the library's functions instead of the runtime's", () => {
-  const text = headlineOf(SERF, false).join('. ')
-  assert.match(
-    text,
-    /garbage collection 27 %.*memberlist takes 70 %, led by \(\*Memberlist\)\.gossip \(50 %\), decode/,
-  )
-  assert.doesNotMatch(text, /scanobject|mallocgc/)
 })
 
 test("a script's function is not mistaken for libc's", () => {

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
+import { diffProfiles } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
 import {
   beyondChance,
   chanceOf,
   ERROR_RATE,
   type Exposure,
 } from '../../../../analysis/metrics/profiles/sampling-error.ts'
+import { ProfileBuilder } from '../../../../analysis/readers/profiles/profile-builder.ts'
 
 const SHARE: Exposure = { per: 'share', before: 1000, after: 2000 }
 
@@ -66,4 +68,28 @@ describe('a difference between counts of samples', () => {
     // At most 10 of 200 are expected. More than 20 would occur by chance once in a thousand.
     assert.ok(alarms <= 2 * ERROR_RATE * rounds, `${alarms} of ${rounds}`)
   })
+})
+
+test('random halves of samples with unequal periods differ in at most 5 % of 200 tries', () => {
+  const random = seededRandom(2, 0)
+  // As with perf's adaptive period: each stack has many light samples and a few heavy ones.
+  const samples = Array.from({ length: 600 }, () => ({
+    name: `f${Math.floor(random() * 6)}`,
+    period: random() < 0.1 ? 1e6 * (1 + 9 * random()) : 1e3,
+  }))
+  const profileOf = (part: typeof samples) => {
+    const builder = new ProfileBuilder('on-cpu')
+    const thread = builder.thread('')
+    for (const { name, period } of part)
+      thread.hit(thread.stack([builder.frame({ name, file: '', line: 0 })]), period, 1)
+    return builder.build({ title: '', unit: 'cycles', counts: 'samples', durationS: 1 })
+  }
+  let alarms = 0
+  for (let round = 0; round < 200; round += 1) {
+    const { a = [], b = [] } = Object.groupBy(samples, () => (random() < 0.5 ? 'a' : 'b'))
+    const result = diffProfiles(profileOf(a), profileOf(b), { title: '' })
+    assert.ok(result.ok)
+    if (result.diff.functions.some(({ self }) => self.isBeyondChance)) alarms += 1
+  }
+  assert.ok(alarms <= 10, `${alarms} of 200`)
 })

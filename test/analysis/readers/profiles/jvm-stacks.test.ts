@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts'
 import { parseJvmStacks } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
 import { parsePerfScript } from '../../../../analysis/readers/profiles/perf-script.ts'
+import { withSubjectAsOwn } from '../../../../harness/inspect/profiling/symbols/own-code.ts'
 
 const STACKS = `[main tid=7];app.Member.main_[0];app.Member.hash_[i] 5
 [io 1 tid=8];java.lang.Thread.run_[0];app.Member$$Lambda$3.0x00007f01.run_[j];libc.so.6\`sendto;do_syscall_64_[k];udp_sendmsg_[k] 3
@@ -10,7 +11,7 @@ const STACKS = `[main tid=7];app.Member.main_[0];app.Member.hash_[i] 5
 `
 
 test('threads are merged, and library and kernel time is charged to the own caller', () => {
-  const profile = parseJvmStacks(STACKS, 1, 20)
+  const profile = withSubjectAsOwn(parseJvmStacks(STACKS, 1, 20), '')
   const { shown, layers, ownFunctions, problems } = viewOf(profile)
   assert.deepEqual([shown, problems], [null, []])
   assert.deepEqual(
@@ -50,7 +51,7 @@ test("perf's frames from a JVM, Python, vmlinux and a kernel module get their la
     profile?.frames.map(({ name, layer }) => `${name} ${layer}`),
     [
       'Interpreter stdlib',
-      'app.Member.hash own',
+      'app.Member.hash native',
       'Member.probe own',
       'udp_sendmsg kernel',
       'nft_do_chain kernel',

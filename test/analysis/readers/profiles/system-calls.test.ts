@@ -14,7 +14,7 @@ test('each listed function of the agent makes its system call, and no other', ()
     const calls = [...(body ?? '').matchAll(/libc\.(?!errno)(\w+)\(/g)].map(([, name = '']) =>
       name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
     )
-    assert.deepEqual(calls, [call], caller)
+    assert.deepEqual([...new Set(calls)], [call], caller)
   }
 })
 

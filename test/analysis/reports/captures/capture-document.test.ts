@@ -30,7 +30,14 @@ describe('the document of a capture', () => {
 
   test('has the results first, then the overhead, and warnings last', () => {
     const document = captureDocument(sampleProfile())
-    assert.deepEqual(outlineOf(document), ['text', 'text', 'graph', 'cost', 'warnings'])
+    assert.deepEqual(outlineOf(document), [
+      'text',
+      'text',
+      'graph',
+      'breakdown-wall',
+      'cost',
+      'warnings',
+    ])
     assert.deepEqual(rowsIn(document, 'Measurement overhead'), [
       ['CPU', '8.00 %', '17.0 %'],
       ['RTT p50', '50.0 µs', '51.0 µs'],

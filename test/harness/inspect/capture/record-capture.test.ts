@@ -6,6 +6,7 @@ import os from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import type { CaptureRecord } from '../../../../analysis/index.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { CaptureObserver } from '../../../../harness/inspect/capture/capture-progress.ts'
 import {
   type CaptureOptions,
@@ -17,6 +18,7 @@ import { recordProfile } from '../../../../harness/inspect/profiling/record-prof
 import { openTarget } from '../../../../harness/inspect/target/target.ts'
 import { recordTrace } from '../../../../harness/inspect/tracing/record-trace.ts'
 import { INTERRUPTED_EXIT_CODE, UserError } from '../../../../harness/machine/errors.ts'
+import { sampleProfile } from '../../../support/sample-profile.ts'
 import { holdSocket } from '../../../support/socket-holder.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -153,4 +155,40 @@ test('after a failure, the raw data of a tool that attached is kept, and pages w
   assert.deepEqual(await readdir(wanted.resultsDir), [])
   const [id = ''] = await readdir(wanted.tracesDir)
   assert.deepEqual(await readdir(join(wanted.tracesDir, id)), ['strace.txt'])
+})
+
+test('a full disk does not cost the record, which is returned with the failure', async (t) => {
+  const full = new UserError('the disk is full')
+  const { record, writeFailure } = await recordCapture(
+    'flamegraph',
+    await wantedIn(t),
+    silent,
+    async (capture) => {
+      await capture.save(() => Promise.reject(full))
+      return sampleProfile()
+    },
+  )
+  assert.deepEqual([record.profile, writeFailure], [sampleProfile().profile, full])
+})
+
+test('a death that a tool causes by stopping its member is no warning about the capture', async (t) => {
+  const wanted = { ...(await wantedIn(t)), durationMs: 0 }
+  for (const [childPid, expected] of [
+    [process.pid, 0],
+    [undefined, 1],
+  ] as const) {
+    await recordCapture('flamegraph', wanted, silent, async (capture) => {
+      await using opened = await openTarget(wanted.request, { join: [], signal: wanted.signal })
+      const warnings: Warning[] = []
+      const target = { ...opened, warnings: () => [...warnings] }
+      const attach = async () => ({
+        childPid,
+        stop: async () => warnings.push({ code: 'members-dropped', message: '', advice: null }),
+        async [Symbol.asyncDispose]() {},
+      })
+      await capture.watch('watching', target, attach, undefined)
+      assert.equal(capture.warningsOf(target).length, expected)
+      return sampleProfile()
+    })
+  }
 })

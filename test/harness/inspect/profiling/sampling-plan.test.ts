@@ -4,6 +4,7 @@ import {
   CpuMeter,
   chooseFrequency,
   chooseNodes,
+  chooseWallFrequency,
   fewSamplesWarning,
   jitWarning,
   loadAdvice,
@@ -21,6 +22,15 @@ test('the frequency rises as CPU use falls, up to the limit of the profiler', ()
     [997, 4999, 19_997, 19_997, 49_999, 49_999],
   )
   assert.equal(chooseFrequency(demand(0, 9973)), 9973)
+})
+
+test('a wall-clock profile gets the lowest frequency that is enough, and a long one a limited number of samples', () => {
+  assert.deepEqual(
+    [1, 0.12, 0.03, 0.002].map((cores) => chooseWallFrequency(demand(cores))),
+    [997, 997, 4999, 49_999],
+  )
+  assert.equal(chooseWallFrequency({ ...demand(0), durationS: 100 }), 4999)
+  assert.equal(chooseWallFrequency({ ...demand(0), durationS: 600 }), 997)
 })
 
 test('members are added only when the frequency is not enough', () => {

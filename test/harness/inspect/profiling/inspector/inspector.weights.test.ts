@@ -2,9 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { viewOf } from '../../../../../analysis/metrics/profiles/report-profiles.ts'
 import { parseCpuProfile } from '../../../../../analysis/readers/profiles/cpu-profile.ts'
-import { profileBlocks } from '../../../../../analysis/reports/captures/profile-blocks.ts'
 import { evenlyWeighted } from '../../../../../harness/inspect/profiling/inspector/inspector.ts'
-import { rowsIn } from '../../../../support/in-document.ts'
 
 /** `rare` has one sample, after which the sampler stalls for 50 ms. */
 function stalledProfile() {
@@ -32,10 +30,12 @@ test('a sample before a stall weighs as much as any other, and the total time st
   assert.equal(busy.toFixed(3), '0.150')
 })
 
-test("with a file's own weights, the table still ranks one sample below eleven", () => {
-  const blocks = profileBlocks({ views: [viewOf(stalledProfile())] })
+test("with a file's own weights, one long sample counts in full, and widens the margin", () => {
+  const { functions, effectiveSamples } = viewOf(stalledProfile())
   assert.deepEqual(
-    rowsIn({ blocks }, 'Hottest functions').map(([name]) => name),
-    ['most', 'often', 'rare'],
+    functions.map(({ name }) => name),
+    ['most', 'rare', 'often'],
   )
+  // 150 ms in all, and squares of 99 × 1 ms and 51 ms.
+  assert.equal(effectiveSamples?.toFixed(2), (150 ** 2 / (99 + 51 ** 2)).toFixed(2))
 })

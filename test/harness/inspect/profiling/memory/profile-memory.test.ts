@@ -22,12 +22,14 @@ function readings(isAlive: boolean) {
     raw: [],
     warnings: [],
     intervalBytes: 1,
+    atMs: isLast ? 3500 : 1000,
   }))
 }
 
 test('live memory is that at the end, and allocations are those during the capture', async () => {
   const { profiles } = await (await readings(true)).stop()
   assert.deepEqual(profiles.map(foldedStacks), [';f 700\n', ';f 400\n'])
+  assert.equal(profiles[1]?.durationS, 2.5)
 })
 
 test('the first reading does not stand in for a member that has exited', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseFolded } from '../../../../../analysis/index.ts'
+import { distinctClosure } from '../../../../../harness/inspect/profiling/symbols/binutils.ts'
 import {
   goRule,
   rustRule,
@@ -44,5 +45,16 @@ test("in a shared object, only the subject's crates are own code", () => {
   assert.deepEqual(
     withSubjectAsOwn(profile, 'kinship').frames.map(({ layer }) => layer),
     ['stdlib', 'library', 'own'],
+  )
+})
+
+test('inlined closures without a path are told apart by their file and their host', () => {
+  assert.deepEqual(
+    [
+      distinctClosure('{closure#1}<u8>', '/src/probe.rs:7:2', 'member::Prober::tick'),
+      distinctClosure('{closure#1}', '/src/wire.rs:9', 'std::rt::run::<u8>'),
+      distinctClosure('member::encode', '/src/wire.rs:9', 'member::main'),
+    ],
+    ['{closure#1} of probe.rs in tick', '{closure#1} of wire.rs in run', 'member::encode'],
   )
 })
