@@ -205,7 +205,12 @@ export const syscallReport = z.object({
   /** Covers the threads that receive datagrams. */
   wakeUpsPerDatagram: z.number().nullable(),
   /** Receiving calls on sockets, and those that found nothing to receive. */
-  receives: z.object({ calls: count, nothing: count }),
+  receives: z.object({
+    calls: count,
+    nothing: count,
+    /** Reads that found nothing on descriptors of unknown kind, which may be sockets too. */
+    nothingOfUnknown: count.optional(),
+  }),
   sent: traffic,
   received: traffic,
   descriptors: z.array(descriptor),

@@ -31,6 +31,7 @@ export class DataCalls {
   readonly #sent = noTraffic()
   readonly #received = noTraffic()
   readonly #receives = { calls: 0, nothing: 0 }
+  #emptyOfUnknown = 0
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
   readonly #kinds = new DescriptorKinds()
@@ -70,7 +71,10 @@ export class DataCalls {
     const { inferred, probeCycles } =
       decoded === undefined ? this.#inference.report() : { inferred: null, probeCycles: decoded }
     return {
-      receives: { ...this.#receives },
+      receives: {
+        ...this.#receives,
+        ...(this.#emptyOfUnknown > 0 && { nothingOfUnknown: this.#emptyOfUnknown }),
+      },
       sent: { ...this.#sent },
       received: { ...this.#received },
       descriptors: descriptors.rows,
@@ -104,10 +108,10 @@ export class DataCalls {
     const kind = this.#kinds.kindOf(fd, described, nature.isOfSockets, messages)
     const isSocket = kind !== 'file' && kind !== 'unknown'
     const direction = nature.kind === 'send' ? 'sent' : 'received'
-    if (isSocket && direction === 'received') {
-      this.#receives.calls += 1
-      if (errno === 'EAGAIN' || errno === 'EWOULDBLOCK') this.#receives.nothing += 1
-    }
+    const isEmpty = direction === 'received' && (errno === 'EAGAIN' || errno === 'EWOULDBLOCK')
+    if (isSocket && direction === 'received') this.#receives.calls += 1
+    if (isEmpty && isSocket) this.#receives.nothing += 1
+    if (isEmpty && kind === 'unknown') this.#emptyOfUnknown += 1
     if (!hasData) return undefined
     const bytes = nature.isBatch
       ? messages.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)

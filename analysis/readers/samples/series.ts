@@ -50,7 +50,7 @@ export function unreadable(problem: string): ParsedSamples {
 }
 
 /** The position of the one name that `wanted` equals, or else that has it as a word. */
-export function indexNamed(names: readonly string[], wanted = ''): number | undefined {
+function indexNamed(names: readonly string[], wanted = ''): number | undefined {
   const tests = [
     (name: string) => name === wanted,
     (name: string) => wordsOf(name) === wordsOf(wanted),

@@ -2,7 +2,6 @@
 import { isCounter, type Row, rowsOf } from './rows.ts'
 import {
   chosenIndex,
-  indexNamed,
   type ParsedSamples,
   Problems,
   quoted,
@@ -80,7 +79,7 @@ function rowsOfOneKind(
     if (!OUTCOME.test(name) && (!isWords || IDENTIFIER.test(name))) continue
     const kinds = [...new Set(kept.flatMap((row) => row.cells[index] ?? []))]
     if (kinds.length === 1 || (kinds.length === kept.length && !OUTCOME.test(name))) continue
-    const kind = kinds[indexNamed(kinds, label) ?? -1]
+    const kind = kinds.find((one) => one === label)
     if (kind !== undefined) kept = kept.filter((row) => row.cells[index] === kind)
     else
       problems.add(

@@ -14,6 +14,9 @@ import type { CallTiming } from '../../records/syscall-report.ts'
 import { type HeadlineNumber, numberOf, presentOf } from '../document.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
+/** More empty reads on descriptors that may be sockets leave the share of empty receives unknown. */
+const UNKNOWN_SHARE_MAX = 0.05
+
 export function syscallNumbers({ report, updates }: SyscallFindings): HeadlineNumber[] {
   const { protocol, inferred, receives, callsPerSecond, calls } = report
   const { count, source } = cyclesOf(report)
@@ -36,7 +39,7 @@ export function syscallNumbers({ report, updates }: SyscallFindings): HeadlineNu
       : undefined,
     medianNumber('RTT p50 from system calls', protocol?.cycles.rtt),
     medianNumber('RTT p50, inferred', inferred?.rtt),
-    receives.calls === 0
+    receives.calls === 0 || (receives.nothingOfUnknown ?? 0) > UNKNOWN_SHARE_MAX * receives.calls
       ? undefined
       : numberOf(
           'Empty receives',

@@ -17,7 +17,8 @@ const anyCall = fc.record({
   atUs: fc.integer({ min: 0, max: 1e6 }),
   tookUs: fc.integer({ min: 0, max: 2e5 }),
   errno: fc.constantFrom('', '', '', 'EAGAIN', 'EINTR'),
-  fd: fc.integer({ min: -1, max: 9 }),
+  // Every call returns 0. What descriptor 0 is would therefore depend on the order of `openat` and its use.
+  fd: fc.constantFrom(-1, 1, 2, 3, 4, 5, 6, 7, 8, 9),
 })
 
 describe('a summary of system calls', () => {

@@ -107,6 +107,15 @@ test('a trace without times or sockets has only its count, and three pings have 
   assert.ok(!stated(decoded(probing(3))).includes('RTT p50 from system calls'))
 })
 
+test('empty receives are not stated if reads that found nothing may have been on sockets', () => {
+  const calls = [
+    'recvfrom(3, "x", 9, 0, NULL, NULL) = 1',
+    'read(4, 0x7f, 9) = -1 EAGAIN (Try again)',
+  ]
+  assert.ok(!stated(reportOf(...calls)).includes('Empty receives'))
+  assert.ok(stated(reportOf('eventfd2(0, 0) = 4', ...calls)).includes('Empty receives'))
+})
+
 test('a table of counts states failures and time only if it has them', () => {
   assert.equal(numberIn(documentOf(counted(2, 1)), 'Failed'), '2 (25.0 %)')
   assert.equal(numberIn(documentOf(counted(2, 1)), 'Time in calls'), '1.00 s ()')
