@@ -15,9 +15,8 @@ const DIFFERENCES_NAMED = 4
 /** The report's title: `rtt.p50 and rtt.p99 over 24 commits, 71 runs`. */
 export function titleOf({ order, points, series }: History): string {
   const runs = points.reduce((sum, point) => sum + point.runs.length, 0)
-  const commits = new Set(points.map(({ sha, label }) => sha ?? label)).size
-  const extent =
-    order === 'given' ? plural(runs, 'run') : `${plural(commits, 'commit')}, ${plural(runs, 'run')}`
+  const commits = new Set(points.flatMap(({ sha }) => sha ?? [])).size
+  const extent = `${order === 'given' || commits === 0 ? '' : `${plural(commits, 'commit')}, `}${plural(runs, 'run')}`
   const ids = series.map(({ id }) => id)
   const last = ids.pop() ?? ''
   return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${extent}`
@@ -49,14 +48,15 @@ export function departureText(
   return `${id} is ${value} at ${points.at(-1)?.label}, against ${level} before; further runs will show whether that lasts.`
 }
 
-/** The first and the last value of a series. Undefined if it has none. */
+/** The first and the last value of a series. They are named as medians, because `compare` shows means. Undefined if it has none. */
 export function endsText(
   { points }: History,
   { id, unit, spreads }: HistorySeries,
 ): string | undefined {
-  const values = spreads.flatMap(({ median }, index) =>
-    median === null ? [] : `${metricText(unit, median)} at ${points[index]?.label}`,
-  )
+  const values = spreads.flatMap(({ median, runs }, index) => {
+    const basis = runs > 1 ? ` (the median of ${runs} runs)` : ''
+    return median === null ? [] : `${metricText(unit, median)} at ${points[index]?.label}${basis}`
+  })
   if (values.length === 0) return undefined
   return `${id} was ${values[0]}${values.length > 1 ? ` and ${values.at(-1)}` : ''}.`
 }
@@ -98,8 +98,13 @@ export function differenceText({ differences }: OtherGroup): string {
   const texts = differences.map(({ key, here, there }) => {
     const name = circumstanceName(key)
     if (there === null) return `${name} unknown`
-    const text = `${name} ${circumstanceText(key, there)}`
-    return here === null ? text : `${text} instead of ${circumstanceText(key, here)}`
+    if (here === null) return `${name} ${circumstanceText(key, there)}`
+    const texts = [there, here].map((value) => circumstanceText(key, value))
+    // A backend's text ends with what else ran, in brackets. That may be the only difference.
+    const parts = texts.map((text) => text.split(/ \(|\)/))
+    if (key === 'world' && parts[0]?.[0] === parts[1]?.[0])
+      return `measured ${parts.map(([, company = 'alone']) => company).join(' instead of ')}`
+    return `${name} ${texts.join(' instead of ')}`
   })
   return firstFew(texts, DIFFERENCES_NAMED)
 }

@@ -6,7 +6,6 @@ import {
   lostS,
   outstandingMember,
 } from '../../metrics/latency/causes/delaying-members.ts'
-import { STALL_NS_MIN } from '../../metrics/latency/causes/observations.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
 import type { CauseKind, SlowCause } from '../../records/slow-cause.ts'
 
@@ -32,17 +31,15 @@ export function causePhrase({ kind, member }: SlowCause, prober: string): string
 
 /**
  * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: the commonest cause, then the one that lost the most time if
- * that is another, then a member that stands out. Undefined for a record without causes.
+ * that is another, then a member that stands out. Undefined if no probe was delayed.
  */
 export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): string | undefined {
-  if (slowest.every(({ cause }) => cause === undefined)) return undefined
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
   const byTime = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]
     .map(([kind, cycles]) => ({ count: cycles.length, kind, lostS: lostS(cycles) }))
     .sort((one, other) => other.lostS - one.lostS)
   const [[costliest], [commonest]] = [byTime, byTime.toSorted((a, b) => b.count - a.count)]
-  if (costliest === undefined || commonest === undefined)
-    return `no probe was delayed by ${formatDuration(STALL_NS_MIN / 1e9)} or more`
+  if (costliest === undefined || commonest === undefined) return undefined
   const clauses = [...new Set([commonest, costliest])].map(({ count, kind, lostS }, index) => {
     const ofAll =
       slowest.length === 1

@@ -112,11 +112,11 @@ test("the network's delays count for no member", () => {
   )
 })
 
-test('it says so when no cause is known or no probe was delayed, and nothing for an older record', () => {
+test('it says so when no cause is known, and nothing without a delay or for an older record', () => {
   assert.equal(
     causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
     '2 of the 3 slowest probes had no known cause (20.0 ms in all)',
   )
-  assert.equal(causeSummary(cycles(3, null)), 'no probe was delayed by 500 µs or more')
+  assert.equal(causeSummary(cycles(3, null)), undefined)
   assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])
 })
