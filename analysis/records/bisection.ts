@@ -74,6 +74,11 @@ const bisection = z.object({
   commits: z.array(bisectionCommit),
   /** Their parents among GOOD's ancestors, where branches began. These may be measured, but are never suspects. */
   bases: z.array(bisectionCommit).optional(),
+  /**
+   * For each commit that has been a suspect: the later ones that take back most lines of its change. Absent before 0.9.0,
+   * which looked at later commits only for a crash without a stack.
+   */
+  reverts: z.record(z.string(), z.array(z.string())).optional(),
   metric: z.string().transform(currentName),
   /** Set if the metric is normally zero. Changes are then differences in this unit, and the metric's own margin applies. */
   unit: z.enum(['seconds', 'bytes', 'share', 'count', 'per-second', 'number']).optional(),

@@ -15,6 +15,7 @@ import { describeRelation, relatePrograms } from '../metrics/program-relation.ts
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import type { Decision } from '../records/decision.ts'
 import { denying } from '../records/findings/finding.ts'
+import { commitsAfter, undoneCommits } from '../searches/bisection/confirm.ts'
 import { soughtFailure, startsFailing } from '../searches/bisection/failure-search.ts'
 import { CommitGraph, GOOD } from '../searches/bisection/graph.ts'
 import type { Proportion } from '../statistics/fisher.ts'
@@ -78,7 +79,10 @@ export function decideBisection(bisection: Bisection): Decision {
   const sentences = isOver
     ? [
         ...resultText(bisection, soughtIn(bisection)),
-        confidence === null ? undefined : `Confidence ${confidenceText(confidence)}.`,
+        undoneText(bisection),
+        confidence === null
+          ? undefined
+          : `Confidence ${confidenceText(confidence)}${assumptionText(bisection)}.`,
       ]
     : [
         reason && `The search stopped at ${reason}.`,
@@ -96,6 +100,27 @@ export function decideBisection(bisection: Bisection): Decision {
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))
+}
+
+function undoneText(bisection: Bisection): string | undefined {
+  const undone = undoneCommits(bisection)
+  const first = bisection.commits.find(({ sha }) => undone.includes(sha))
+  if (first === undefined || bisection.suspects.length === 0) return undefined
+  return `${first.sha.slice(0, 8)} behaved like ${shortName(bisection.bad)} too, but a commit after it did not.`
+}
+
+/** The confidence is that of the measured commits. Any other could have undone the change, before a later one repeated it. */
+function assumptionText(bisection: Bisection): string {
+  const later = commitsAfter(
+    bisection.suspects.map(({ sha }) => sha),
+    bisection,
+  )
+  const unknown = later.filter(
+    (sha) => !bisection.steps.some((step) => step.sha === sha && step.verdict === 'bad'),
+  ).length
+  return unknown === 0
+    ? ''
+    : `, unless the change was undone in ${unknown === 1 ? 'the one later commit that was' : `one of the ${unknown} later commits that were`} not judged`
 }
 
 function otherFailureText({ sha, otherFailure }: BisectionStep): string {

@@ -71,7 +71,7 @@ export async function bisectCase(
   request: CaseBisectRequest,
 ): Promise<{ readonly result: Bisection; readonly folder: string }> {
   const { name, runs, resumed } = request
-  const { good, range, trees } = await openRange(request.repositoryFolder, request)
+  const { good, range, contents } = await openRange(request.repositoryFolder, request)
   const goodPlan = await request.planFor(good)
   const { run, limits, simulation, build } = goodPlan
   const search = { name, isSimulated: simulation !== undefined }
@@ -146,7 +146,7 @@ export async function bisectCase(
   }
   const judge = {
     good: build,
-    trees,
+    ...contents,
     build: async (revision: Revision) => (await planFor(revision, schedule)).build,
     measure: ({ revision: { checkout: sha, subject } }: Build) =>
       judgeCommit({ sha, subject }, bisection, repeat, request.signal, schedule?.signature),

@@ -1,6 +1,7 @@
 /** Derives the outcome of a bisection from its steps: one culprit, a range of suspects, or no result. */
+import { isAmbiguous } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionCommit } from '../../records/bisection.ts'
-import { nextToConfirm, stepsAboutBad } from './confirm.ts'
+import { nextToConfirm } from './confirm.ts'
 import { BISECTION_ALPHA } from './decide.ts'
 import { CommitGraph, GOOD } from './graph.ts'
 import { type Location, locate } from './locate.ts'
@@ -10,15 +11,22 @@ import type { Standing } from './search.ts'
 /** The model does not justify more. */
 const CONFIDENCE_MAX = 0.999
 
-type Search = Pick<Bisection, 'commits' | 'steps' | 'bases' | 'case' | 'sought'>
+type Search = Pick<Bisection, 'commits' | 'steps' | 'bases' | 'case' | 'sought' | 'reverts'>
 type Conclusion = Pick<Bisection, 'outcome' | 'culprit' | 'suspects' | 'confidence' | 'oldBase'>
 
 /** The search state, including the next commit to measure. Requires that GOOD and BAD were found to differ. */
 export function locationOf(search: Search): Location {
-  const steps = stepsAboutBad(search)
-  const location = locate(new CommitGraph(search), search.commits.at(-1)?.sha ?? GOOD, steps)
-  const next = location.next ?? nextToConfirm({ ...search, steps })
-  return next === location.next ? location : { ...location, ...(next && { next, stepsLeft: 1 }) }
+  const location = halve(search)
+  if (location.next !== undefined || location.badBase !== undefined) return location
+  const next = nextToConfirm(location.suspects, search)
+  return next === undefined ? location : { ...location, next, stepsLeft: 1 }
+}
+
+/** The state of the halving alone, without the commits that confirm its result. */
+export function halve(search: Search): Location {
+  const { commits, steps, reverts, sought } = search
+  const followsLastChange = reverts !== undefined || sought?.some(isAmbiguous) === true
+  return locate(new CommitGraph(search), commits.at(-1)?.sha ?? GOOD, steps, followsLastChange)
 }
 
 /** `locationOf` as positions in `commits`, which count from 1. It cannot name one of `bases` as the next commit. */
@@ -32,13 +40,12 @@ export function standingOf(search: Pick<Bisection, 'commits' | 'steps'>): Standi
 }
 
 /** The outcome of a bisection; `interrupted` if its steps are incomplete. */
-export function conclude(measured: Search): Conclusion {
-  const search = { ...measured, steps: stepsAboutBad(measured) }
+export function conclude(search: Search): Conclusion {
   const [endpointStep] = search.steps
   if (endpointStep === undefined) return withoutCulprit('interrupted')
   if (endpointStep.verdict === 'good') return withoutCulprit('no-difference')
   if (endpointStep.verdict !== 'bad') return withoutCulprit('undecided')
-  const location = locationOf(measured)
+  const location = locationOf(search)
   if (location.next !== undefined) return withoutCulprit('interrupted')
   const graph = new CommitGraph(search)
   const { base, shas: line } = graph.lineTo(endpointStep.sha, GOOD)

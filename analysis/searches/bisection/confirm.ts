@@ -1,49 +1,69 @@
 /**
- * Guards a search for a crash without a stack. Different bugs then look alike, so the first commit that crashes may have
- * a bug that was fixed later, and not BAD's. Some commits after it are therefore tested too. If one of them is good,
- * the crashes before it were another bug's, and the search goes on after it.
+ * Halving finds a commit at which good turns to bad, but that change may have been undone, and BAD may have it from a later
+ * commit. Some commits after the suspects are therefore measured too. If one of them is good, the search goes on after it.
  */
 import { isAmbiguous } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import { samplesOf, startsFailing } from './failure-search.ts'
 import { CommitGraph, GOOD } from './graph.ts'
 
-type Search = Pick<Bisection, 'commits' | 'steps' | 'bases' | 'case' | 'sought'>
+type Search = Pick<Bisection, 'commits' | 'steps' | 'bases' | 'case' | 'sought' | 'reverts'>
 
-/** Of the commits between the culprit and BAD, no stretch of this share is left untested. */
-const UNTESTED_SHARE = 0.25
+/**
+ * Of the commits between the suspects and BAD, no stretch of this share is left unmeasured. Crashes without a stack get
+ * the finer one, because different bugs then look alike.
+ */
+const UNMEASURED_SHARE = { usual: 1 / 3, withoutStack: 1 / 4 }
 
-/** The steps without those that have shown an earlier bug. */
-export function stepsAboutBad(search: Search): BisectionStep[] {
-  const line = lineToConfirm(search)
-  const lastGood = line.findLastIndex((sha) => verdictAt(sha, search) === 'good')
-  const earlier = line.slice(0, Math.max(0, lastGood))
-  return search.steps.filter(({ sha, verdict }) => verdict !== 'bad' || !earlier.includes(sha))
+/** The commits on the way from the newest of the suspects to BAD, without these two, oldest first. */
+export function commitsAfter(suspects: readonly string[], search: Search): readonly string[] {
+  const newest = search.commits.findLast(({ sha }) => suspects.includes(sha))
+  if (newest === undefined) return []
+  const bad = search.commits.at(-1)?.sha ?? GOOD
+  return new CommitGraph(search).lineTo(bad, newest.sha).shas.slice(0, -1)
 }
 
-/** The middle of the longest untested stretch after the first bad commit. `search` has only the steps about BAD. */
-export function nextToConfirm(search: Search): string | undefined {
-  const line = lineToConfirm(search)
-  const later = line.slice(line.findIndex((sha) => verdictAt(sha, search) === 'bad') + 1, -1)
+/** A commit that reverts lines of a suspect; else BAD's parent; else the middle of the longest unmeasured stretch. */
+export function nextToConfirm(suspects: readonly string[], search: Search): string | undefined {
+  const { reverts } = search
+  const lacksStack = startsCrashingWithoutStack(search)
+  if (reverts === undefined && !lacksStack) return undefined
+  const later = commitsAfter(suspects, search)
+  const isUnmeasured = (sha: string): boolean => stepAt(sha, search) === undefined
+  const likely = reverts && [...suspects.flatMap((sha) => reverts[sha] ?? []), ...later.slice(-1)]
+  const first = likely?.find((sha) => later.includes(sha) && isUnmeasured(sha))
+  if (first !== undefined) return first
+
   const stretches: string[][] = [[]]
   for (const sha of later) {
-    if (verdictAt(sha, search) === undefined) stretches.at(-1)?.push(sha)
+    if (isUnmeasured(sha)) stretches.at(-1)?.push(sha)
     else stretches.push([])
   }
   const [longest = []] = stretches.toSorted((a, b) => b.length - a.length)
-  const isShort = longest.length < Math.floor(UNTESTED_SHARE * later.length)
-  return isShort ? undefined : longest[longest.length >> 1]
+  const lengthMin = lacksStack
+    ? Math.floor(UNMEASURED_SHARE.withoutStack * later.length)
+    : Math.max(2, Math.ceil(UNMEASURED_SHARE.usual * later.length))
+  return longest.length < lengthMin ? undefined : longest[longest.length >> 1]
 }
 
-/** The commits from GOOD to BAD. Empty unless BAD has a crash without a stack. */
-function lineToConfirm(search: Search): readonly string[] {
-  if (!search.sought?.some(isAmbiguous)) return []
+/** The bad commits from which a good one descends. They show an earlier change, which was undone. */
+export function undoneCommits(search: Pick<Search, 'commits' | 'steps' | 'bases'>): string[] {
+  const graph = new CommitGraph(search)
+  const ancestries = search.steps.flatMap(({ sha, verdict }) =>
+    verdict === 'good' ? [graph.ancestorsOf(sha)] : [],
+  )
+  return search.steps
+    .filter(({ sha, verdict }) => verdict === 'bad' && ancestries.some((all) => all.has(sha)))
+    .map(({ sha }) => sha)
+}
+
+function startsCrashingWithoutStack(search: Search): boolean {
+  if (!search.sought?.some(isAmbiguous)) return false
   const samples = samplesOf(search)
   const [good, bad] = ['good', 'bad'].map((end) => samples.find(({ verdict }) => verdict === end))
-  if (!good || !bad || !startsFailing({ good, bad })) return []
-  return new CommitGraph(search).lineTo(search.commits.at(-1)?.sha ?? GOOD, GOOD).shas
+  return good !== undefined && bad !== undefined && startsFailing({ good, bad })
 }
 
-function verdictAt(sha: string, { steps }: Search): BisectionStep['verdict'] | undefined {
-  return steps.find((step) => step.sha === sha)?.verdict
+function stepAt(sha: string, { steps }: Search): BisectionStep | undefined {
+  return steps.find((step) => step.sha === sha)
 }

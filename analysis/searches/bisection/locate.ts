@@ -21,11 +21,17 @@ export type Location = {
 
 type Positions = ReadonlyMap<string, Position>
 
-export function locate(graph: CommitGraph, bad: string, steps: readonly BisectionStep[]): Location {
+/** If good turns to bad more than once on a line, it follows the first of these changes unless `followsLastChange`. */
+export function locate(
+  graph: CommitGraph,
+  bad: string,
+  steps: readonly BisectionStep[],
+  followsLastChange = false,
+): Location {
   const positions = new Map<string, Position>([[GOOD, 'good']])
   for (const { sha, verdict } of steps)
     positions.set(sha, verdict === 'good' || verdict === 'bad' ? verdict : 'unknown')
-  return locateOnBranch(graph, positions.set(bad, 'bad'), bad, GOOD)
+  return locateOnBranch(graph, positions.set(bad, 'bad'), bad, GOOD, followsLastChange)
 }
 
 /** Searches the commits that `tip` has and `other` lacks. */
@@ -34,6 +40,7 @@ function locateOnBranch(
   positions: Positions,
   tip: string,
   other: string,
+  followsLastChange: boolean,
 ): Location {
   const { base, shas } = graph.lineTo(tip, other)
   const measure = (next: string): Location => ({
@@ -44,9 +51,10 @@ function locateOnBranch(
   })
   if (!positions.has(tip)) return measure(tip)
   if (positions.get(tip) === 'good') return { stepsLeft: 0, suspects: [], isEnclosed: false }
+  const from = followsLastChange ? shas.findLastIndex((sha) => positions.get(sha) === 'good') : 0
   const known = shas.flatMap((sha, index) => {
     const position = positions.get(sha)
-    return position ? [[index + 1, position] as const] : []
+    return position && index >= from ? [[index + 1, position] as const] : []
   })
   // The line ends in the merge that follows it, in case the tip cannot be judged.
   const { good, bad, next, stepsLeft } = standing(
@@ -71,7 +79,7 @@ function locateOnBranch(
   for (const [index, sha] of window.entries()) {
     const previous = window[index - 1] ?? before ?? GOOD
     for (const parent of graph.parentsOf(sha).filter((one) => one !== previous)) {
-      const merged = locateOnBranch(graph, positions, parent, previous)
+      const merged = locateOnBranch(graph, positions, parent, previous, followsLastChange)
       if (merged.next !== undefined || merged.isEnclosed) return merged
       suspects.push(...merged.suspects)
       badBase ??= merged.badBase

@@ -2,7 +2,8 @@
  * The probability that each commit is the culprit, given all steps. Beforehand, all commits are equally likely, and
  * together as likely as no change at all. A commit is affected if it descends from the culprit.
  */
-import type { Bisection } from '../../records/bisection.ts'
+import type { Bisection, BisectionStep } from '../../records/bisection.ts'
+import { undoneCommits } from './confirm.ts'
 import { logEvidence, samplesOf } from './failure-search.ts'
 import type { CommitGraph } from './graph.ts'
 
@@ -22,11 +23,7 @@ export function culpritProbabilities(
   const ancestors = new Map(search.steps.map(({ sha }) => [sha, graph.ancestorsOf(sha)]))
   const contains = (sha: string | undefined, culprit: string): boolean =>
     ancestors.get(sha ?? '')?.has(culprit) === true
-  // A bad commit that GOOD or another good commit descends from shows an earlier change, which was undone.
-  const isUndone = (sha: string): boolean =>
-    search.bases?.some((base) => base.sha === sha) ||
-    search.steps.some((step) => step.verdict === 'good' && contains(step.sha, sha))
-  const steps = search.steps.filter(({ sha, verdict }) => verdict !== 'bad' || !isUndone(sha))
+  const steps = stepsAboutBad(search)
   const samples = samplesOf({ ...search, steps })
 
   const logLikelihood = (culprit: string): number => {
@@ -57,4 +54,17 @@ export function culpritProbabilities(
   return new Map(
     commits.map(({ sha }, index) => [sha, Math.exp((logs[index] as number) - largest) / total]),
   )
+}
+
+/** Without the bad commits that GOOD or another good commit descends from: their change was undone. */
+function stepsAboutBad(search: Pick<Bisection, 'commits' | 'steps' | 'bases'>): BisectionStep[] {
+  const undone = [...undoneCommits(search), ...(search.bases ?? []).map(({ sha }) => sha)]
+  const kept = search.steps.filter(({ sha, verdict }) => verdict !== 'bad' || !undone.includes(sha))
+  // A commit that adds the change again may have the same files as an undone one. The first such commit inherits its runs.
+  return kept.map((step) => {
+    const { sameAs, ...measured } = step
+    if (sameAs === undefined || step.verdict !== 'bad' || !undone.includes(sameAs)) return step
+    const heir = kept.find((other) => other.sameAs === sameAs) ?? step
+    return heir === step ? measured : { ...step, sameAs: heir.sha }
+  })
 }

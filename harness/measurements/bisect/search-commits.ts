@@ -12,7 +12,7 @@ import { parseBisection } from '../../../analysis/records/bisection.ts'
 import { stepTextIn } from '../../../analysis/reports/bisection-document.ts'
 import { decideBisection } from '../../../analysis/reports/bisection-verdict.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
-import { conclude, locationOf } from '../../../analysis/searches/bisection/conclude.ts'
+import { conclude, halve, locationOf } from '../../../analysis/searches/bisection/conclude.ts'
 import { type Look, planLooks } from '../../../analysis/searches/bisection/decide.ts'
 import { soughtFailure } from '../../../analysis/searches/bisection/failure-search.ts'
 import type { Context } from '../../experiment/engine.ts'
@@ -26,12 +26,18 @@ import { UnmeasurableError } from '../building/build-checkout.ts'
 import { type CommitRange, commitsBetween } from '../building/commits.ts'
 import { type Revision, resolveRevision } from '../building/revision.ts'
 import { type Build, refuseOverwritten } from '../building/side.ts'
+import { findReverts } from './find-reverts.ts'
 
 /** A verdict, the reason to stop the search, or undefined if it was interrupted. */
 export type StepResult = BisectionStep | Pick<Bisection, 'outcome' | 'reason'> | undefined
 
+/** What git knows about the commits' files, without any build. */
+type CommitContents = Pick<CommitRange, 'trees'> & {
+  revertsOf(sha: string): Promise<string[]>
+}
+
 /** Its methods throw `UnmeasurableError` to skip a commit. The first commit is BAD, which cannot be skipped. */
-type Judge = Pick<CommitRange, 'trees'> & {
+type Judge = CommitContents & {
   readonly good: Build
   build(revision: Revision): Promise<Build>
   measure(build: Build): Promise<StepResult>
@@ -39,10 +45,12 @@ type Judge = Pick<CommitRange, 'trees'> & {
   conditions?(folder: string): Promise<Partial<Bisection>>
 }
 
+/** A longer range of suspects is no result that a revert could make wrong by much. */
+const SUSPECTS_READ_MAX = 4
 const UNMEASURED = { blocks: 0, change: null, interval: null, confidence: null, reason: null }
 
 /** How one kind of bisection measures a commit against GOOD. */
-export type Measurer = Omit<Judge, 'trees' | 'measure'> & {
+export type Measurer = Omit<Judge, keyof CommitContents | 'measure'> & {
   readonly bisection: Bisection
   /** What a resumed bisection must share with its start. */
   readonly pinned: Conditions
@@ -87,7 +95,7 @@ export async function driveBisection<M extends Measurer>(
     }
     return undefined
   }
-  await searchCommits(bisection, folder, { ...measurer, trees: opened.trees, measure }, request)
+  await searchCommits(bisection, folder, { ...measurer, ...opened.contents, measure }, request)
   return { ...measurer, folder }
 }
 
@@ -110,7 +118,11 @@ export async function openRange(
   const repository = await repositoryAt(folder)
   const good = await resolveRevision(repository, ends.good)
   const bad = await resolveRevision(repository, ends.bad)
-  const { trees, ...graph } = await commitsBetween(repository, good, bad)
+  const { trees, repository: objects, ...graph } = await commitsBetween(repository, good, bad)
+  const contents: CommitContents = {
+    trees,
+    revertsOf: (sha) => findReverts(objects, sha, bad.checkout),
+  }
   const range = {
     schemaVersion: 1 as const,
     id: newId('bisect'),
@@ -118,10 +130,11 @@ export async function openRange(
     good: { name: good.name, sha: good.checkout, subject: good.subject },
     bad: { name: bad.name, sha: bad.checkout, subject: bad.subject },
     ...graph,
+    reverts: {},
     steps: [],
     ...conclude({ ...graph, steps: [] }),
   }
-  return { good, range, trees }
+  return { good, range, contents }
 }
 
 /** Prepares a stored bisection for more steps. Earlier releases stored only first parents, so the graph is replaced. */
@@ -134,6 +147,8 @@ export function reopened(
   // They also counted failures of every kind together. Such steps are judged again, from their stored runs.
   const lacksSignatures = (search.case || soughtFailure(search.steps)) && !search.signatures
   if (lacksSignatures && conclude(search).outcome === 'interrupted') search.steps = []
+  // A search that an earlier release left unfinished is confirmed as a new one is.
+  if (conclude(search).outcome === 'interrupted') search.reverts ??= {}
   return { ...search, ...conclude(search) }
 }
 
@@ -162,6 +177,7 @@ export async function searchCommits(
     )
     if (step === undefined) break
     if ('verdict' in step) steps.push(step)
+    await addReverts(bisection, judge)
     Object.assign(
       bisection,
       'verdict' in step ? conclude(bisection) : step,
@@ -174,6 +190,15 @@ export async function searchCommits(
   if (bisection.outcome === 'interrupted') {
     observer.note(`Interrupted. To continue, run swimbench bisect --resume ${id}`)
   }
+}
+
+/** Once the halving has ended, looks for commits that may have undone the change of its suspects. */
+async function addReverts(bisection: Bisection, { revertsOf }: Judge): Promise<void> {
+  const { reverts, steps } = bisection
+  if (reverts === undefined || steps[0]?.verdict !== 'bad') return
+  const { next, suspects } = halve(bisection)
+  if (next !== undefined) return
+  for (const sha of suspects.slice(-SUSPECTS_READ_MAX)) reverts[sha] ??= await revertsOf(sha)
 }
 
 async function stepAt(

@@ -38,6 +38,8 @@ export async function commitOnLine(line: CommitLine, ref: string): Promise<strin
 export type CommitRange = Pick<Bisection, 'commits' | 'bases'> & {
   /** The hash of each commit's files, also for `good` and the bases. */
   readonly trees: ReadonlyMap<string, string>
+  /** Where git finds all of them, also a snapshot of the working tree. */
+  readonly repository: GitLocation
 }
 
 /** Returns the commits that `bad` has and `good` lacks. There is at least one, and `bad` is the last. */
@@ -74,7 +76,7 @@ export async function commitsBetween(
       `Name the older commit first: swimbench bisect ${bad.name} ${good.name}`,
     )
   }
-  return { commits, ...(bases.length > 0 && { bases }), trees }
+  return { commits, ...(bases.length > 0 && { bases }), trees, repository }
 }
 
 /** The fields of each commit, oldest first. */

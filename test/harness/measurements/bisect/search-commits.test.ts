@@ -22,9 +22,9 @@ const executed = (code, origin) => ({
  * The letters are GOOD and its four successors: `g` is good, `b` is bad, `x` does not build, and `p` runs GOOD's prebuilt
  * program. Commits with the same letter in `trees` have the same files.
  */
-async function searched(letters, trees = '01234') {
+async function searched(letters, trees = '01234', reverts = undefined) {
   await using folder = await temporaryFolder()
-  const bisection = sampleBisection({ steps: [], outcome: 'interrupted', suspects: [] })
+  const bisection = sampleBisection({ steps: [], outcome: 'interrupted', suspects: [], reverts })
   const letterOf = (sha) => letters[Number(sha[0])]
   const buildOf = (sha) => ({
     sha,
@@ -33,6 +33,7 @@ async function searched(letters, trees = '01234') {
   const measured = []
   const judge = {
     trees: new Map([...trees].map((tree, at) => [String(at).repeat(40), tree])),
+    revertsOf: async () => [],
     good: buildOf(bisection.good.sha),
     async build({ checkout }) {
       if (letterOf(checkout) === 'x') throw new UnmeasurableError('does not build')
@@ -77,4 +78,10 @@ for (const [letters, trees, ...expected] of [
 
 test('BAD cannot be skipped', async () => {
   await assert.rejects(searched('gggbx'), /does not build/)
+})
+
+test('a change that is added again is the culprit, also with the same files as the first time', async () => {
+  assert.deepEqual(await searched('gbbgb', '01234', {}), ['found', '4', '4213'])
+  assert.deepEqual(await searched('gbgbb', '01214', {}), ['found', '3', '423'])
+  assert.deepEqual(await searched('gbbgb', '01101', {}), ['found', '4', '4'])
 })
