@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -65,6 +66,24 @@ var features map[string]interface{}
 // What `exercise` chooses from. A member sets it before writeEvents.
 var calls []call
 
+// swimbench asks for RTTs where it cannot capture packets. A member that can report them sets `reportsAcks`.
+var wantsRtt, reportsAcks = os.Getenv("SWIMBENCH_REPORT_RTT") != "", false
+
+// Not zero once the member has begun to shut its library down.
+var shuttingDown int32
+
+func isShuttingDown() bool { return atomic.LoadInt32(&shuttingDown) != 0 }
+
+// The library's log. Work that is under way during a shutdown fails on the closed sockets, which is no fault.
+type libraryLog struct{}
+
+func (libraryLog) Write(line []byte) (int, error) {
+	if isShuttingDown() {
+		return len(line), nil
+	}
+	return os.Stderr.Write(line)
+}
+
 func init() {
 	if text := os.Getenv("SWIMBENCH_FEATURES"); text != "" {
 		check(json.Unmarshal([]byte(text), &features))
@@ -112,7 +131,7 @@ func configFromFlags() *memberlist.Config {
 	// An older library may lack a setting.
 	decoder.DisallowUnknownFields()
 	check(decoder.Decode(config))
-	config.Name = *name
+	config.Name, config.LogOutput = *name, libraryLog{}
 	config.BindAddr, config.BindPort = splitAddress(*bind)
 	config.AdvertiseAddr, config.AdvertisePort = splitAddress(*advertise)
 	secret, err := base64.StdEncoding.DecodeString(*key)
@@ -172,6 +191,9 @@ func startExercise(calls []call) func(seed uint32) {
 		go func() {
 			for seed := range waiting {
 				inFlight <- true
+				if isShuttingDown() {
+					return
+				}
 				go func(seed uint32) {
 					calls[int(seed%256)%len(calls)](rand.New(rand.NewSource(int64(seed))))
 					<-inFlight
@@ -187,9 +209,29 @@ func startExercise(calls []call) func(seed uint32) {
 	}
 }
 
-// Reports that the library broke its documented contract. Only numbers and addresses may vary in a message.
+// Reports that the library broke its documented contract, which ends with a shutdown. Only numbers and addresses may vary
+// in a message.
 func violation(format string, values ...interface{}) {
-	events <- event{"event": "violation", "message": fmt.Sprintf(format, values...)}
+	if !isShuttingDown() {
+		events <- event{"event": "violation", "message": fmt.Sprintf(format, values...)}
+	}
+}
+
+// Reports each direct ack with the RTT that memberlist has measured. `inner` is the application's own delegate, or nil.
+type ackReporter struct{ inner memberlist.PingDelegate }
+
+func (r *ackReporter) AckPayload() []byte {
+	if r == nil || r.inner == nil {
+		return nil
+	}
+	return r.inner.AckPayload()
+}
+
+func (r *ackReporter) NotifyPingComplete(peer *memberlist.Node, rtt time.Duration, payload []byte) {
+	events <- event{"event": "ack", "peer": peer.Address(), "rttNs": rtt.Nanoseconds()}
+	if r != nil && r.inner != nil {
+		r.inner.NotifyPingComplete(peer, rtt, payload)
+	}
 }
 
 func splitAddress(address string) (string, int) {
@@ -262,6 +304,9 @@ func writeEvents(implementation, delivery string, config *memberlist.Config) {
 	if len(calls) > 0 {
 		ready["exercise"] = true
 	}
+	if reportsAcks {
+		ready["acks"] = true
+	}
 	check(out.Encode(ready))
 	for next := range events {
 		check(out.Encode(next))
@@ -283,6 +328,15 @@ func joinOnce(join func(seeds []string) (int, error)) {
 type commandLine struct {
 	Command, Payload string
 	Seed             uint32
+}
+
+// Obeys commands, and then shuts the library down as an application would. If that hangs, so does the member.
+func serve(leave, shutDown func() error, updates publisher) {
+	readCommands(leave, updates)
+	atomic.StoreInt32(&shuttingDown, 1)
+	if err := shutDown(); err != nil {
+		log.Print("cannot shut down: ", err)
+	}
 }
 
 // Returns after a leave or shutdown command, or at the end of stdin.

@@ -97,7 +97,7 @@ const SHARED_SOURCES = [
 export const focaCrate = crateLibrary({
   ...CRATE,
   binary: 'foca-member',
-  sources: ['main.rs', 'runtime.rs', ...SHARED_SOURCES],
+  sources: ['main.rs', 'runtime.rs', 'acks.rs', ...SHARED_SOURCES],
 })
 
 const DISAGREEMENTS: readonly Disagreement[] = [

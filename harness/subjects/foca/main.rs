@@ -1,5 +1,6 @@
 //! A foca cluster member that follows swimbench's contract.
 
+mod acks;
 mod broadcasts;
 mod contract;
 mod exercise;
@@ -47,7 +48,13 @@ fn main() -> Result<()> {
     loop {
         let outcome = match next_input(&mut runtime, &inputs) {
             Input::Due(task) => member.run(task, &mut runtime),
-            Input::Datagram(data) => member.receive(&data?, &mut runtime),
+            Input::Datagram(data) => {
+                let data = data?;
+                if let Some(acks) = &mut runtime.acks {
+                    acks.received(&data);
+                }
+                member.receive(&data, &mut runtime)
+            }
             Input::Command(Command::Publish { payload }) => {
                 member.run(Task::Publish(payload), &mut runtime)
             }

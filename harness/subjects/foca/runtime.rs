@@ -1,5 +1,6 @@
 //! foca does no I/O of its own. This gives it a socket and timers.
 
+use crate::acks::{self, AckTimer};
 use crate::contract::{self, COUNTS_ALLOCATIONS};
 use crate::member::{Host, Task};
 use crate::{identity::Id, view};
@@ -28,6 +29,8 @@ pub struct Runtime {
     stopped_at: Option<Instant>,
     /// That clock moves on until this many more probes have begun.
     probes_due: u32,
+    /// None unless swimbench has asked for RTTs.
+    pub acks: Option<AckTimer>,
 }
 
 impl Runtime {
@@ -38,6 +41,7 @@ impl Runtime {
             held: None,
             stopped_at: contract::is_lock_step().then(Instant::now),
             probes_due: 0,
+            acks: acks::are_wanted().then(AckTimer::default),
         }
     }
 
@@ -115,6 +119,9 @@ impl Runtime {
 
 impl Host for Runtime {
     fn send(&mut self, to: SocketAddr, data: &[u8]) {
+        if let Some(acks) = &mut self.acks {
+            acks.sending(to, data);
+        }
         // foca has no way to learn of a failed send, so it counts as a lost packet.
         match self.socket.send_to(data, to) {
             // In the random case, damaged packets name addresses of every kind.
@@ -132,7 +139,10 @@ impl Host for Runtime {
         self.tasks.insert(index, (deadline, task));
     }
 
-    fn emit(&mut self, event: Value) {
+    fn emit(&mut self, mut event: Value) {
+        if self.acks.is_some() && event["event"] == "ready" {
+            event["acks"] = true.into();
+        }
         contract::emit(event);
     }
 

@@ -50,6 +50,9 @@ func create(config *memberlist.Config, updates *broadcaster, violation func(stri
 			config.Keyring = newKeyring(config.SecretKey)
 		}
 	}
+	if reportsAcks {
+		config.Ping = &ackReporter{config.Ping}
+	}
 	var err error
 	a.list, err = memberlist.Create(config)
 	return a, err

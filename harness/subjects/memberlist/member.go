@@ -23,6 +23,7 @@ func main() {
 	config := configFromFlags()
 	updates := newBroadcaster(config, reportUpdate)
 	config.Events = delegate{updates}
+	reportsAcks = wantsRtt
 	app, err := create(config, updates, violation)
 	check(err)
 	stopTimers(app.list)
@@ -30,5 +31,6 @@ func main() {
 
 	go writeEvents("memberlist", "each", config)
 	go joinOnce(app.list.Join)
-	readCommands(func() error { return app.leave(*leaveTimeout) }, publisher{updates.publish, updates.NumQueued})
+	leave := func() error { return app.leave(*leaveTimeout) }
+	serve(leave, app.list.Shutdown, publisher{updates.publish, updates.NumQueued})
 }

@@ -4,35 +4,100 @@ import io.scalecube.cluster.ClusterImpl;
 import io.scalecube.cluster.ClusterMessageHandler;
 import io.scalecube.cluster.Member;
 import io.scalecube.cluster.membership.MembershipEvent;
+import io.scalecube.cluster.transport.api.Message;
+import io.scalecube.cluster.transport.api.Transport;
+import io.scalecube.cluster.transport.api.TransportConfig;
 import io.scalecube.transport.netty.tcp.TcpTransportFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import reactor.core.publisher.Mono;
 
 /**
  * A scalecube-cluster member for swimbench. It reports membership events as agent contract lines.
  * Options are the system properties {@code member.*}, and the arguments are the seeds.
  */
 public final class ScalecubeMember implements ClusterMessageHandler {
+  /** swimbench asks for RTTs where it cannot capture packets. */
+  private static final boolean REPORTS_ACKS = System.getenv("SWIMBENCH_REPORT_RTT") != null;
+
+  private static volatile Transport transport;
+
   private final Set<String> leaving = new HashSet<>();
   private boolean hasJoined;
 
-  public static void main(String[] seeds) throws IOException {
+  public static void main(String[] seeds) throws IOException, ReflectiveOperationException {
     ClusterConfig config = configure(seeds);
     Cluster cluster =
         new ClusterImpl(config)
-            .transportFactory(TcpTransportFactory::new)
+            .transportFactory(() -> ScalecubeMember::createTransport)
             .handler(bound -> new ScalecubeMember(bound.member(), config))
             .startAwait();
     if (awaitLeaveCommand()) {
       cluster.shutdown();
       cluster.onShutdown().block();
+    } else {
+      stopWithoutLeaving(cluster);
     }
     // Skips shutdown hooks, so that only the leave command announces a departure.
     Runtime.getRuntime().halt(0);
+  }
+
+  /** {@code shutdown()} first gossips a leave for some seconds. These are its other two steps. */
+  private static void stopWithoutLeaving(Cluster cluster) throws ReflectiveOperationException {
+    Method dispose;
+    try {
+      dispose = ClusterImpl.class.getDeclaredMethod("dispose");
+    } catch (NoSuchMethodException inAnotherVersion) {
+      cluster.shutdown();
+      cluster.onShutdown().block();
+      return;
+    }
+    dispose.setAccessible(true);
+    if (dispose.invoke(cluster) instanceof Mono<?> step) {
+      step.block();
+    }
+    transport.stop().block();
+  }
+
+  private static Transport createTransport(TransportConfig config) {
+    transport = new TcpTransportFactory().createTransport(config);
+    return REPORTS_ACKS ? timingPings(transport) : transport;
+  }
+
+  /** The failure detector sends each direct ping as a request, and scalecube does not time it. */
+  private static Transport timingPings(Transport inner) {
+    return (Transport)
+        Proxy.newProxyInstance(
+            Transport.class.getClassLoader(),
+            new Class<?>[] {Transport.class},
+            (proxy, method, args) -> {
+              Object result = method.invoke(inner, args);
+              if (method.getName().equals("start")) {
+                return ((Mono<?>) result).thenReturn(proxy);
+              }
+              boolean isPing =
+                  method.getName().equals("requestResponse")
+                      && "sc/fdetector/ping".equals(((Message) args[1]).qualifier());
+              return isPing ? timed((Mono<?>) result, args[0].toString()) : result;
+            });
+  }
+
+  private static Mono<?> timed(Mono<?> request, String peer) {
+    return Mono.defer(
+        () -> {
+          long sentNs = System.nanoTime();
+          return request.doOnNext(
+              ack -> {
+                long rttNs = System.nanoTime() - sentNs;
+                emit("{\"event\":\"ack\",\"peer\":%s,\"rttNs\":%d}", quote(peer), rttNs);
+              });
+        });
   }
 
   /** scalecube creates its handler after it has bound its port and before it contacts the seeds. */
@@ -40,9 +105,10 @@ public final class ScalecubeMember implements ClusterMessageHandler {
     var detector = config.failureDetectorConfig();
     emit(
         """
-        {"event":"ready","id":%s,"implementation":{"name":"scalecube","version":%s},"settings":{\
+        {"event":"ready",%s"id":%s,"implementation":{"name":"scalecube","version":%s},"settings":{\
         "probeIntervalMs":%d,"probeTimeoutMs":%d,"relayCount":%d,"suspicionMs":%d,\
         "antiEntropyMs":%d,"gossipIntervalMs":%d,"gossipFanout":%d}}""",
+        REPORTS_ACKS ? "\"acks\":true," : "",
         quote(self.id()),
         quote(option("version")),
         detector.pingInterval(),

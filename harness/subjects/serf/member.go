@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/serf/serf"
 )
 
@@ -92,11 +93,34 @@ func queuedIn(cluster *serf.Serf, queues []string) (total int) {
 	return total
 }
 
+// Serf replaces memberlist's PingDelegate with its own just before it creates the member. memberlist then asks its
+// transport for the address before it starts any goroutine, which is the last moment to wrap that delegate without a race.
+type wrappingTransport struct {
+	*memberlist.NetTransport
+	config *memberlist.Config
+	once   sync.Once
+}
+
+func (t *wrappingTransport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
+	t.once.Do(func() { t.config.Ping = &ackReporter{t.config.Ping} })
+	return t.NetTransport.FinalAdvertiseAddr(ip, port)
+}
+
+func reportAcks(config *memberlist.Config) {
+	transport, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
+		BindAddrs: []string{config.BindAddr},
+		BindPort:  config.BindPort,
+		Logger:    log.New(libraryLog{}, "", log.LstdFlags),
+	})
+	check(err)
+	config.Transport, reportsAcks = &wrappingTransport{NetTransport: transport, config: config}, true
+}
+
 func main() {
 	changes := make(chan serf.Event, 1024)
 	config := serf.DefaultConfig()
 	config.MemberlistConfig = configFromFlags()
-	config.NodeName = *name
+	config.NodeName, config.LogOutput = *name, libraryLog{}
 	config.EventCh = changes
 	if features != nil {
 		applyFeatures(config)
@@ -104,6 +128,9 @@ func main() {
 	if isLockStep {
 		// These would fall into a different phase in each run.
 		setFields(config, event{"ReapInterval": 3600000.0, "ReconnectInterval": 3600000.0, "QueueCheckInterval": 3600000.0})
+	}
+	if wantsRtt {
+		reportAcks(config.MemberlistConfig)
 	}
 	api := &user{config: *config, packetBytesMax: broadcastBytesMax(config.MemberlistConfig)}
 	cluster, err := serf.Create(config)
@@ -124,9 +151,11 @@ func main() {
 	go func() {
 		// Serf stops itself when it loses the vote on a name conflict. Its own agent then exits too.
 		<-cluster.ShutdownCh()
-		log.Fatal("Serf shut itself down")
+		if !isShuttingDown() {
+			log.Fatal("Serf shut itself down")
+		}
 	}()
-	readCommands(leave, publisher{
+	serve(leave, cluster.Shutdown, publisher{
 		publish: func(payload []byte) error { return cluster.UserEvent("update", payload, false) },
 		queued:  func() int { return queuedIn(cluster, queues) },
 	})
