@@ -25,7 +25,7 @@ import { roughly, type StepView } from '../experiment/progress.ts'
 import { pinConditions, readAttempt } from '../experiment/storage.ts'
 import type { Attempt, TrialResult } from '../experiment/trial.ts'
 import { removeFolder } from '../machine/files/write.ts'
-import { requireLinux } from '../machine/platform.ts'
+import { refuseOnWindows } from '../machine/platform.ts'
 import { readJson, writeStored } from '../records/store/json-files.ts'
 import { CHECK_FILE } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
@@ -59,7 +59,7 @@ export async function performCheck(
   openRandom?: () => Promise<RandomPlan>,
 ): Promise<WrittenCheck> {
   const { cases, limits, notGuaranteed, attempts, simulation, resumed, against } = plan
-  if (simulation === undefined) requireLinux('check without --simulate')
+  if (simulation === undefined) refuseOnWindows('check without --simulate')
   const { program, simulator: _, ...settings } = plan.run
   const { observer } = context
   const resumedCheck =

@@ -47,6 +47,8 @@ export type Exit = {
   readonly atNs: number
   /** Set if it was killed for lack of memory. */
   readonly memory?: MemoryStop
+  /** Set if it exited with code 0 while processes that it had started were still running, as a daemon does. */
+  readonly hasForked?: true
 }
 
 export type CommandResult = {
@@ -175,6 +177,7 @@ export class RunningCommand implements AsyncDisposable {
     this.exited = new Promise((resolve) => {
       child.once('exit', async (code, signal) => {
         const atNs = Number(process.hrtime.bigint())
+        const hasForked = code === 0 && tree?.hasOutlivedRoot() === true
         if (tree !== undefined) await tree.close()
         const wasKilled = signal === 'SIGKILL' || code === CHILD_KILLED_EXIT_CODE
         const memory = endGuarding?.(wasKilled && !this.#hasSentKill)
@@ -183,6 +186,7 @@ export class RunningCommand implements AsyncDisposable {
           signal: signal ?? undefined,
           atNs,
           ...(memory && { memory }),
+          ...(hasForked && { hasForked }),
         }
         resolve(this.exit)
       })
@@ -339,13 +343,13 @@ function announceToGuard(message: GuardMessage): void {
 }
 
 /**
- * The environment variable that marks a child to be killed with this process. The first call starts the guard. Only
- * Linux lets the guard read other processes' environments; elsewhere, agents still exit when their stdin closes.
+ * The environment variable that marks a child to be killed with this process. The first call starts the guard. Without
+ * /proc it cannot read environments, and kills only the members that were announced to it. Windows has not even `ps`.
  */
 function guardEnvironment(): Readonly<Record<string, string>> {
   if (guardId === undefined) {
     guardId = randomUUID()
-    if (process.platform === 'linux') startGuard(`${GUARD_VARIABLE}=${guardId}`)
+    if (process.platform !== 'win32') startGuard(`${GUARD_VARIABLE}=${guardId}`)
   }
   return { [GUARD_VARIABLE]: guardId }
 }

@@ -1,11 +1,13 @@
 /**
- * Finds the process that holds a port, in /proc. Only root sees the processes of other users there, so a
+ * Finds the process that holds a port, in /proc or else with `lsof`. Only root sees the processes of other users, so a
  * port without an owner may still be taken.
  */
 
 import { readdir, readFile, readlink } from 'node:fs/promises'
+import { findProgram } from './command.ts'
 import { maskCommand, rememberSecrets } from './credentials.ts'
-import { listPids } from './process-info.ts'
+import { listSockets } from './lsof.ts'
+import { hasProc, listPids, readCommandLine } from './process-info.ts'
 import { type BoundSocket, socketsIn } from './socket-table.ts'
 
 export type PortOwner = {
@@ -32,8 +34,13 @@ export async function portOwner(port: number): Promise<PortOwner | undefined> {
   return { ...first, protocol: first.sockets[0]?.protocol ?? 'udp' }
 }
 
+export function canSeeSockets(): boolean {
+  return hasProc() || findProgram('lsof') !== undefined
+}
+
 /** Every socket that is bound to a port in a process's network namespace, by default this process's. */
 export async function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
+  if (!hasProc()) return listSockets()
   const read = async (table: string) => {
     const text = await readFile(`/proc/${pid}/net/${table}`, 'utf8').catch(() => '')
     return socketsIn(text, table.startsWith('udp') ? 'udp' : 'tcp')
@@ -78,6 +85,10 @@ export async function hasAddress(pid: number | 'self', host: string): Promise<bo
 /** The processes that hold any of `sockets`, as far as this user may see them. */
 export async function holdersOf(sockets: readonly BoundSocket[]): Promise<Holder[]> {
   if (sockets.length === 0) return []
+  if (!hasProc()) {
+    const byPid = Map.groupBy(await listSockets(), ({ pid }) => pid)
+    return holdersBy(async (pid) => new Set(byPid.get(pid)?.map(({ inode }) => inode)), sockets)
+  }
   const holders = await holdersBy((pid) => socketInodesIn(`/proc/${pid}/fd`), sockets)
   // Threads usually share their descriptors, but not after the main thread has exited or a thread has unshared them.
   return holders.length > 0 ? holders : holdersBy(threadSocketInodes, sockets)
@@ -94,8 +105,7 @@ export async function heldBy(
 
 /** The command line of a process, on one line, shortened and without credentials. A process can write anything there. */
 export async function commandOf(pid: number): Promise<string> {
-  const text = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
-  const unmasked = text.replace(/[\0\s]+/g, ' ').trim()
+  const unmasked = readCommandLine(pid).join(' ').replace(/\s+/g, ' ').trim()
   // A traced process may print its own arguments.
   rememberSecrets(unmasked)
   const command = maskCommand(unmasked)
@@ -119,6 +129,7 @@ async function holdersBy(
 }
 
 async function threadSocketInodes(pid: number): Promise<ReadonlySet<string>> {
+  if (!hasProc()) return new Set((await listSockets(pid)).map(({ inode }) => inode))
   const tids = await readdir(`/proc/${pid}/task`).catch(() => [])
   const sets = await Promise.all(tids.map((tid) => socketInodesIn(`/proc/${pid}/task/${tid}/fd`)))
   return new Set(sets.flatMap((inodes) => [...inodes]))

@@ -1,20 +1,31 @@
-/** Reads process details from /proc. A process may exit at any moment, in which case the result is empty. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+/**
+ * Reads process details from /proc, and the basic ones from `ps` where there is no /proc. A process may exit at any
+ * moment, in which case the result is empty.
+ */
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
+import { findProcess, listProcesses, type PsRow } from './ps.ts'
 
 export type ProcessInfo = {
   /** The process id, even if the lookup was by the id of one of its threads. */
   readonly pid: number
   readonly parentPid: number
+  /** Without /proc it is the process group, which has the same id unless a shell has changed it. */
   readonly sessionId: number
   readonly uid: number
   /** It has exited, but its parent has not yet collected its exit code. */
   readonly isZombie: boolean
-  /** When it started, in clock ticks since boot. This distinguishes it from a later process with the same pid. */
+  /** When it started: in clock ticks since boot, or without /proc in seconds. This distinguishes it from a later process with the same pid. */
   readonly startTicks: number
 }
 
+/** Whether processes and their sockets can be read from /proc, as on Linux. */
+export function hasProc(): boolean {
+  return existsSync('/proc/self/status')
+}
+
 export function readProcess(pid: number): ProcessInfo | undefined {
+  if (!hasProc()) return infoOf(findProcess(pid))
   const status = readText(`/proc/${pid}/status`)
   const processId = Number(/^Tgid:\s+(\d+)$/m.exec(status)?.[1])
   const uid = Number(/^Uid:\s+(\d+)/m.exec(status)?.[1])
@@ -27,7 +38,14 @@ export function readProcess(pid: number): ProcessInfo | undefined {
   return { pid: processId, parentPid, sessionId, uid, isZombie, startTicks }
 }
 
+function infoOf(row: PsRow | undefined): ProcessInfo | undefined {
+  if (row === undefined) return undefined
+  const { pid, parentPid, groupId, uid, state, startS } = row
+  return { pid, parentPid, sessionId: groupId, uid, isZombie: state === 'Z', startTicks: startS }
+}
+
 export function listPids(): number[] {
+  if (!hasProc()) return listProcesses().map(({ pid }) => pid)
   return namesIn('/proc').map(Number).filter(Number.isInteger)
 }
 
@@ -52,6 +70,7 @@ export function isRunning({ pid, startTicks }: Pick<ProcessInfo, 'pid' | 'startT
 
 /** The arguments that the process started with, or the title with which it has overwritten them. */
 export function readCommandLine(pid: number): readonly string[] {
+  if (!hasProc()) return findProcess(pid)?.words ?? ['']
   return readText(`/proc/${pid}/cmdline`).replace(/\0+$/, '').split('\0')
 }
 
@@ -82,6 +101,7 @@ export function isRunnable(pid: number): boolean {
 
 /** The current descendants of a process. */
 export function descendantsOf(pid: number): ProcessInfo[] {
+  if (!hasProc()) return descendantsIn(listProcesses(), pid)
   return readThreads(pid).flatMap(({ tid }) => {
     const children = readText(`/proc/${pid}/task/${tid}/children`).trim().split(' ')
     return children.flatMap((child) => {
@@ -91,6 +111,11 @@ export function descendantsOf(pid: number): ProcessInfo[] {
   })
 }
 
+function descendantsIn(rows: readonly PsRow[], pid: number): ProcessInfo[] {
+  const children = rows.filter((row) => row.parentPid === pid && row.pid !== pid)
+  return children.flatMap((child) => [infoOf(child) ?? [], descendantsIn(rows, child.pid)].flat())
+}
+
 /** Signals this process, and never another that has since reused its pid. */
 export function killProcess(target: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'): void {
   if (isRunning(target)) unlessGone(false, () => process.kill(target.pid, signal))
@@ -98,6 +123,7 @@ export function killProcess(target: ProcessInfo, signal: NodeJS.Signals = 'SIGKI
 
 /** Whether this user may inspect the process, which any tool needs in order to attach to it. */
 export function canInspectProcess(pid: number): boolean {
+  if (!hasProc()) return unlessGone(false, () => process.kill(pid, 0))
   return unlessGone(undefined, () => readdirSync(`/proc/${pid}/fd`)) !== undefined
 }
 
@@ -117,6 +143,7 @@ export function readText(path: string): string {
 
 /** Undefined when the process is gone or belongs to another user. */
 export function executableOf(pid: number): string | undefined {
+  if (!hasProc()) return basename(readCommandLine(pid)[0] ?? '') || undefined
   return unlessGone(undefined, () => basename(readlinkSync(`/proc/${pid}/exe`)))
 }
 

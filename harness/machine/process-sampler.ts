@@ -1,6 +1,7 @@
 /**
  * Samples the CPU time, memory, descriptors and threads of process trees from /proc: at the start, at the end, and once a second in between.
  * A sample takes tens of microseconds per process. At the start and the end it also reads the machine's CPU time.
+ * Without /proc, only CPU time and memory are known, and a sample is asynchronous.
  */
 
 import { readdirSync, readFileSync } from 'node:fs'
@@ -10,7 +11,8 @@ import { runCommand } from './command.ts'
 import { readCpuClockS } from './cpu-clock.ts'
 import { type CpuTime, cpuTimeBetween, readCpuTime } from './cpu-time.ts'
 import { systemCode } from './errors.ts'
-import { statFields } from './process-info.ts'
+import { readPortableUsage } from './portable-usage.ts'
+import { hasProc, statFields } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'
 import { readThreadTimes } from './thread-times.ts'
 
@@ -70,6 +72,8 @@ export class ProcessSampler implements CostSampler {
   readonly #intervalMs: number
   #samples = new Map<number, Samples>()
   #timer: NodeJS.Timeout | undefined
+  /** Asynchronous samples are taken one after the other. */
+  #pending: Promise<void> = Promise.resolve()
   #machineAtStart: CpuTime | undefined
   machine: CpuTime | undefined
 
@@ -80,20 +84,23 @@ export class ProcessSampler implements CostSampler {
     this.#ticksPerSecond = ticksPerSecond
   }
 
-  start(): void {
+  /** With /proc, the first sample has been taken when it returns, and so has the last when `stop` does. */
+  start(): Promise<void> {
     this.#machineAtStart = readCpuTime(this.#ticksPerSecond)
     this.#sample(true)
     this.#timer = setInterval(() => this.#sample(false), this.#intervalMs)
+    return this.#pending
   }
 
-  stop(): void {
-    if (this.#timer === undefined) return
+  stop(): Promise<void> {
+    if (this.#timer === undefined) return this.#pending
     clearInterval(this.#timer)
     this.#timer = undefined
     this.#sample(true)
     const machineAtEnd = readCpuTime(this.#ticksPerSecond)
-    if (this.#machineAtStart === undefined || machineAtEnd === undefined) return
-    this.machine = cpuTimeBetween(this.#machineAtStart, machineAtEnd)
+    if (this.#machineAtStart !== undefined && machineAtEnd !== undefined)
+      this.machine = cpuTimeBetween(this.#machineAtStart, machineAtEnd)
+    return this.#pending
   }
 
   usageOf({ pid }: { readonly pid: number }): ProcessUsage | undefined {
@@ -118,10 +125,25 @@ export class ProcessSampler implements CostSampler {
    * precise.
    */
   #sample(isFirstOrLast: boolean): void {
-    for (const pid of this.#pids()) {
+    if (hasProc()) {
+      this.#add(this.#pids(), (pid) => readProcess(pid, this.#ticksPerSecond, isFirstOrLast))
+      return
+    }
+    const roots = this.#pids()
+    this.#pending = this.#pending.then(async () => {
+      const usages = await readPortableUsage(roots.flatMap(pidsOfTree))
+      this.#add(roots, (pid) => {
+        const usage = usages.get(pid)
+        return usage && { ...usage, descriptors: Number.NaN, threads: Number.NaN }
+      })
+    })
+  }
+
+  #add(roots: readonly number[], read: (pid: number) => Reading | undefined): void {
+    for (const pid of roots) {
       const readings = new Map<number, Reading>()
       for (const treePid of pidsOfTree(pid)) {
-        const reading = readProcess(treePid, this.#ticksPerSecond, isFirstOrLast)
+        const reading = read(treePid)
         if (reading !== undefined) readings.set(treePid, reading)
       }
       if (readings.has(pid)) this.#samples.set(pid, addSample(this.#samples.get(pid), readings))

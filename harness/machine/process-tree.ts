@@ -1,12 +1,13 @@
 /**
  * A process and everything it starts. A process belongs to a tree if its parent does, if it is in the root's
  * session, or if it inherited the tree's marker variable. Together these cover wrapper scripts, `setsid`, double
- * forks and `env -i` without privileges. Without /proc, a tree is the root's process group, and on Windows
- * only the root.
+ * forks and `env -i` without privileges. Without /proc, the marker cannot be read, and the root's process group
+ * stands for its session. On Windows, a tree is only the root.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { refuseOnWindows } from './platform.ts'
 import {
+  hasProc,
   isRunning,
   killProcess,
   listPids,
@@ -21,6 +22,8 @@ export const TREE_MARKER = 'SWIMBENCH_PROCESS_TREE'
 
 /** How long a scan of /proc is reused, so that sampling many trees in a row needs only one scan. */
 const SCAN_VALID_MS = 100
+/** Without /proc, a scan starts `ps` and blocks this process. So it is rare, once the trees have had time to start. */
+const [PS_VALID_MS, TREE_START_MS] = [5000, 3000]
 const POLL_MS = 10
 /** These limits bound the work spent on processes that cannot be signalled, such as those of another user. */
 const STOP_ROUNDS_MAX = 20
@@ -32,6 +35,7 @@ const trees = new Map<number, ProcessTree>()
 let examinedPids: ReadonlySet<number> = new Set()
 let scannedVersion: string | undefined
 let scannedAtMs = Number.NEGATIVE_INFINITY
+let lastStartedAtMs = 0
 
 /** The pids in the tree whose root is `pid`, root first. Just `pid` if it is not the root of a tree. */
 export function pidsOfTree(pid: number): readonly number[] {
@@ -54,19 +58,25 @@ export class ProcessTree {
     this.#marker = marker
     this.#onFound = onFound
     trees.set(rootPid, this)
+    lastStartedAtMs = performance.now()
     const root = readProcess(rootPid)
     if (root !== undefined) this.#add(root)
   }
 
   get pids(): readonly number[] {
-    if (performance.now() - scannedAtMs > SCAN_VALID_MS) ProcessTree.#scan()
-    return [...this.#processes.keys()]
+    const ageMs = performance.now() - scannedAtMs
+    const mayReuse = ageMs < PS_VALID_MS && scannedAtMs > lastStartedAtMs + TREE_START_MS
+    if (ageMs > SCAN_VALID_MS && (!mayReuse || hasProc())) ProcessTree.#scan()
+    // Without `ps` either, as on Windows, not even the root is found.
+    return this.#processes.size === 0 && !this.#hasRootExited
+      ? [this.#rootPid]
+      : [...this.#processes.keys()]
   }
 
   signal(signal: NodeJS.Signals): void {
     if (signal === 'SIGKILL') this.#killedAtMs = Math.min(this.#killedAtMs, performance.now())
     else if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') this.#isTerminating = true
-    if (process.platform !== 'linux') {
+    if (!hasProc()) {
       this.#signalGroup(signal)
       return
     }
@@ -77,6 +87,11 @@ export class ProcessTree {
     if (signal === 'SIGSTOP') return
     // Children first: a wrapper with job control must not wake up to find its child stopped.
     for (const info of [...this.#processes.values()].reverse()) killProcess(info, signal)
+  }
+
+  /** Call when the root has exited. Whether it has left processes running, although nobody told it to end. */
+  hasOutlivedRoot(): boolean {
+    return !this.#isTerminating && this.#isAlive()
   }
 
   /**
@@ -116,6 +131,8 @@ export class ProcessTree {
     // Windows reuses the pid of an exited process quickly.
     if (isWindows && this.#hasRootExited) return
     unlessGone(false, () => process.kill(isWindows ? this.#rootPid : -this.#rootPid, signal))
+    for (const info of this.#processes.values())
+      if (info.sessionId !== this.#rootPid && !isWindows) killProcess(info, signal)
   }
 
   #add(info: ProcessInfo): void {

@@ -365,11 +365,12 @@ export const RULES: readonly Rule[] = [
     says: ['analysis/a.ts: new Date()', 'analysis/b.ts: process.stdout'],
   },
   {
-    sentence: 'only harness/machine/command.ts spawns processes',
+    sentence:
+      'only harness/machine/command.ts spawns processes, and ps.ts below it its one program',
     offenders: (tree) =>
       importing(tree, SOURCE_FOLDERS, /^(?:node:)?child_process$/)
         .map(([path]) => path)
-        .filter((path) => path !== 'harness/machine/command.ts'),
+        .filter((path) => !/^harness\/machine\/(?:command|ps)\.ts$/.test(path)),
     broken: {
       'harness/machine/command.ts': "import { spawn } from 'node:child_process'",
       'harness/machine/a.ts': "import { execSync } from 'node:child_process'",

@@ -1,5 +1,5 @@
 /**
- * Measures a process over a time window: its CPU time from /proc and, if swimbench started it, its RTTs. One window
+ * Measures a process over a time window: its CPU time and, if swimbench started it, its RTTs. One window
  * without a tool and one with it give the tool's overhead.
  */
 
@@ -27,19 +27,21 @@ export class UsageWindow implements Disposable {
   #endedNs: number | undefined
 
   static async begin(target: MeasuredProcess): Promise<UsageWindow> {
-    return new UsageWindow(target, await readTicksPerSecond())
+    const usageWindow = new UsageWindow(target, await readTicksPerSecond())
+    await usageWindow.#sampler.start()
+    return usageWindow
   }
 
   private constructor(target: MeasuredProcess, ticksPerSecond: number) {
     this.#target = target
     this.#sampler = new ProcessSampler(() => [target.pid], ticksPerSecond)
-    this.#sampler.start()
   }
 
   /** Closes the window, unless that was done before, and collects the probe cycles that are still unreported. */
   async end(): Promise<WindowUsage> {
     const endedNs = this.close()
     const { pid, address, probes, peers } = this.#target
+    await this.#sampler.stop()
     const usage = this.#sampler.usageOf({ pid })
     await probes?.flush()
     const cycles = probes?.between(this.#startedNs, endedNs, address) ?? []
@@ -55,7 +57,7 @@ export class UsageWindow implements Disposable {
 
   /** Returns when the window ended. */
   close(): number {
-    this.#sampler.stop()
+    void this.#sampler.stop()
     this.#endedNs ??= nowNs()
     return this.#endedNs
   }

@@ -35,8 +35,8 @@ function notLinux({ platform }: Machine): DoctorFinding {
   return finding(
     'platform',
     'warn',
-    `${platform}: explain, report, simulate and a plain run of the built-in agent are available`,
-    `Other implementations, network faults, CPU and memory figures, tracing and profiling need Linux. ${linuxAdvice(platform)}`,
+    `${platform}: members share this machine's loopback, and only Node.js members can be profiled`,
+    `Network faults, RTTs from packets, tracing, perf and --cost need Linux. ${linuxAdvice(platform)}`,
   )
 }
 

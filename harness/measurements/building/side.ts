@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
-import { refuseOnWindows, requireLinux } from '../../machine/platform.ts'
+import { refuseOnWindows } from '../../machine/platform.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
@@ -151,7 +151,6 @@ export async function buildSide(
     const current = findImplementation(start)
     // Refuses unsupported settings before anything is built.
     chooseSettings(current, settings)
-    if (building.open === undefined) requireLinux(`running ${current.name}`)
     const subfolder = await placeInTree(home ?? folder)
     const build = project?.build ?? current.buildCommand
     const checked = settings.checked === true && asksForChecks(build)
@@ -191,7 +190,6 @@ export async function buildSide(
     return { revision, program, fingerprint: {}, executed }
   }
   chooseSettings(library, settings)
-  if (building.open === undefined) requireLinux(`running ${library.name}`)
   await using scratch = await temporaryFolder()
   const tree = join(scratch.path, 'tree')
   for (const part of await checkOut(repository, revision.checkout, tree))

@@ -17,7 +17,7 @@ import { stderrSummary } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
 import { findPackage } from '../../../machine/npm-package.ts'
-import { namesIn, readText } from '../../../machine/process-info.ts'
+import { descendantsOf, namesIn, readText } from '../../../machine/process-info.ts'
 import { unavailable } from '../../../machine/tools/tool.ts'
 import { onlyOnce } from '../../../machine/wait.ts'
 import type { StartedMember } from '../../target/started-member.ts'
@@ -134,8 +134,8 @@ async function finish(
 
 /** The agent, which is the first process that 0x starts. */
 function childOf(pid: number): number {
-  const [child] = readText(`/proc/${pid}/task/${pid}/children`).trim().split(' ')
-  if (child) return Number(child)
+  const [child] = descendantsOf(pid)
+  if (child) return child.pid
   throw new UserError('0x did not start the agent: it has no child process')
 }
 
