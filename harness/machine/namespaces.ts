@@ -2,7 +2,7 @@
  * Command lines for network namespaces, in which a program has its own interfaces, addresses and ports. Root can create
  * them. So can other users, if the system allows them a user namespace, in which they have root's capabilities.
  */
-import { isConfined, PRIVILEGED_ADVICE } from './doctor/container.ts'
+import { isConfined, lacksNetAdmin, NAMESPACE_CAPABILITIES_ADVICE } from './doctor/container.ts'
 
 export type CommandLine = { readonly file: string; readonly args: readonly string[] }
 
@@ -52,7 +52,7 @@ export function namespaceAdvice(
   read: (path: string) => string | undefined,
   isRoot: boolean = process.geteuid?.() === 0,
 ): string {
-  if (isConfined(read)) return PRIVILEGED_ADVICE
+  if (isConfined(read) || (isRoot && lacksNetAdmin(read))) return NAMESPACE_CAPABILITIES_ADVICE
   // Root needs no user namespace, so the limits on those do not apply.
   const blockingSetting = [NETWORKS_SETTING, ...(isRoot ? [] : SETTINGS)].find(
     ({ name, forbids }) => read(`/proc/sys/${name.replaceAll('.', '/')}`)?.trim() === forbids,
@@ -60,6 +60,6 @@ export function namespaceAdvice(
   if (blockingSetting !== undefined)
     return `sudo sysctl ${blockingSetting.name}=${blockingSetting.allows}`
   return isRoot
-    ? 'Lift the sandbox that forbids network namespaces. A container must be started with --privileged.'
-    : 'Run as root to create network namespaces. A container must be started with --privileged.'
+    ? 'Lift the sandbox that forbids network namespaces. A container needs the capabilities SYS_ADMIN and NET_ADMIN, or --privileged.'
+    : 'Run as root to create network namespaces. A container needs the capabilities SYS_ADMIN and NET_ADMIN, or --privileged.'
 }

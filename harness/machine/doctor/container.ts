@@ -1,10 +1,14 @@
 /** Whether swimbench runs in a container, where root has fewer privileges and the kernel belongs to the host. */
 import type { Machine } from './finding.ts'
 
+const CAP_NET_ADMIN = 12n
 const CAP_SYS_ADMIN = 21n
 
 export const PRIVILEGED_ADVICE =
   'Start the container with --privileged (in Kubernetes, securityContext.privileged), and run swimbench in it as root.'
+
+export const NAMESPACE_CAPABILITIES_ADVICE =
+  'Start the container with --cap-add SYS_ADMIN --cap-add NET_ADMIN, or with --privileged, and run swimbench in it as root.'
 
 /** Docker and Podman leave a file. Other runtimes are recognized by their layered root file system. */
 export function isInContainer(read: Machine['read']): boolean {
@@ -19,7 +23,16 @@ export function isInContainer(read: Machine['read']): boolean {
  * `CapBnd`, whether even root would lack it there.
  */
 export function isConfined(read: Machine['read'], set: 'CapEff' | 'CapBnd' = 'CapEff'): boolean {
+  return isInContainer(read) && hasCapability(read, set, CAP_SYS_ADMIN) !== true
+}
+
+export function lacksNetAdmin(read: Machine['read']): boolean {
+  return hasCapability(read, 'CapEff', CAP_NET_ADMIN) === false
+}
+
+/** Undefined if the kernel does not say. */
+function hasCapability(read: Machine['read'], set: string, bit: bigint): boolean | undefined {
   const pattern = new RegExp(String.raw`^${set}:\s*([\da-f]+)$`, 'm')
-  const capabilities = pattern.exec(read('/proc/self/status') ?? '')?.[1] ?? '0'
-  return isInContainer(read) && ((BigInt(`0x${capabilities}`) >> CAP_SYS_ADMIN) & 1n) === 0n
+  const capabilities = pattern.exec(read('/proc/self/status') ?? '')?.[1]
+  return capabilities === undefined ? undefined : ((BigInt(`0x${capabilities}`) >> bit) & 1n) === 1n
 }

@@ -51,3 +51,15 @@ export function warnUnless(
 ): DoctorFinding {
   return isGood ? finding(name, 'ok', detail) : finding(name, 'warn', detail, advice)
 }
+
+/** A check without which no run is possible. */
+export function requiredCheck(
+  name: string,
+  hasPassed: boolean,
+  detail: string,
+  advice: string,
+): DoctorFinding {
+  return hasPassed
+    ? { ...finding(name, 'ok', detail), required: true }
+    : { ...finding(name, 'missing', `check failed: ${detail}`, advice), required: true }
+}

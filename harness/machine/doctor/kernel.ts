@@ -1,7 +1,8 @@
 /** Checks of what the kernel permits: tracing processes, opening many files, and creating network namespaces. */
 
 import { namespaceAdvice, withOwnNetworks } from '../namespaces.ts'
-import { isConfined, PRIVILEGED_ADVICE } from './container.ts'
+import { linuxAdvice } from '../platform.ts'
+import { isConfined, lacksNetAdmin, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
 import { isPerfRefused } from './perf-access.ts'
 import { installCommand, perfPermissionAdvice } from './tools.ts'
@@ -90,6 +91,13 @@ function openFiles(machine: Machine) {
 /** Creates two nested namespaces, because some systems allow the outer namespace but grant no privileges in it. */
 export async function virtualNetwork(machine: Machine): Promise<DoctorFinding> {
   const name = 'virtual network'
+  if (machine.platform !== 'linux')
+    return finding(
+      name,
+      'missing',
+      'this kernel has no network namespaces',
+      linuxAdvice(machine.platform),
+    )
   const inNewNamespace = ['unshare', '--net', '--']
   const { file, args } = withOwnNetworks(machine.isRoot, [
     ...inNewNamespace,
@@ -100,7 +108,8 @@ export async function virtualNetwork(machine: Machine): Promise<DoctorFinding> {
   if (output === undefined) {
     return finding(name, 'missing', `no ${file}`, installCommand(machine, 'util-linux'))
   }
-  return output.code === 0
+  // Creating a namespace takes CAP_SYS_ADMIN, and giving it interfaces CAP_NET_ADMIN. Other users get both in theirs.
+  return output.code === 0 && !(machine.isRoot && lacksNetAdmin(machine.read))
     ? finding(name, 'ok', machine.isRoot ? 'allowed' : 'allowed without root')
     : finding(
         name,

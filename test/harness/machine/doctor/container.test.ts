@@ -32,8 +32,9 @@ test('root in an unprivileged container is told to restart it, and never to chan
   }
   for (const files of [DOCKER, POD]) {
     const found = await findings({ isRoot: true, files, programs })
-    for (const name of ['virtual network', 'perf', 'perf_event_paranoid'])
+    for (const name of ['perf', 'perf_event_paranoid'])
       assert.equal(found.get(name)?.advice, PRIVILEGED_ADVICE, name)
+    assert.match(found.get('virtual network')?.advice ?? '', /SYS_ADMIN --cap-add NET_ADMIN/)
     assert.match(found.get('ptrace_scope')?.advice ?? '', /^On the container's host: /)
     assert.equal(found.get('strace')?.advice, 'apt-get update && apt-get install strace')
   }
@@ -58,4 +59,13 @@ test("Ubuntu's perf script without a build for the kernel counts as missing", as
   const wsl = { ...UBUNTU, '/proc/sys/kernel/osrelease': '5.15.167.4-microsoft-standard-WSL2' }
   for (const files of [DOCKER, wsl])
     assert.match((await perfOn(files))?.advice ?? '', /install linux-tools-generic && sudo ln -sf /)
+})
+
+test('root without CAP_NET_ADMIN can create a namespace, but no virtual network', async () => {
+  const programs = { 'unshare -- unshare --net -- unshare --net -- true': {} }
+  const statusWith = async (capabilities) => {
+    const files = { ...DOCKER, '/proc/self/status': `CapEff:\t${capabilities}` }
+    return (await findings({ isRoot: true, files, programs })).get('virtual network')?.status
+  }
+  assert.deepEqual([await statusWith('a82425fb'), await statusWith('a82435fb')], ['missing', 'ok'])
 })
