@@ -5,11 +5,20 @@ import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
-import type { VirtualNetwork } from '../network/virtual-network.ts'
+import type { ObservedNetwork } from '../network/observed-network.ts'
+import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
+import { readMemberSockets } from './members/member-sockets.ts'
+import {
+  diagnoseNetwork,
+  localhostBinding,
+  type NetworkEvidence,
+} from './members/network-diagnosis.ts'
 import { trafficAdvice } from './members/traffic-advice.ts'
 import type { ClusterOptions } from './processes/cluster-options.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
+import { isRunning } from './processes/slot.ts'
+import { FORKED_ADVICE } from './processes/startup-advice.ts'
 
 /**
  * `partial`: the members are running but have not converged, or the wait was interrupted. The problem describes their
@@ -23,7 +32,8 @@ export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & 
   readonly deadlineMs: number
   /** The CPU use of the members since they became ready. */
   readonly cpu: CpuDemand
-  readonly network: VirtualNetwork | undefined
+  readonly network: ObservedNetwork | undefined
+  readonly hosts?: Hosts | undefined
   /** Aborted with the error if the network between the members fails. */
   readonly networkLost: AbortSignal
 }
@@ -60,18 +70,47 @@ export async function awaitFormation(
     // A member that reported a fatal error is about to exit. Stopping it now would hide its exit code.
     const hasEnded = (): boolean => cluster.failure?.process.condition !== 'running'
     await cluster.until(hasEnded, EXIT_MS_MAX, signal)
-    return explainFailure(cluster, forming)
+    return await explainFailure(cluster, forming)
   }
   if (atNs !== undefined) return { kind: 'converged', atNs }
   const { views, running } = cluster
   const { description, advice: viewsAdvice = null } = describeViews(views, running)
-  // An interrupt may already have ended the network.
-  const contacts = await forming.network?.contacts().catch(() => undefined)
-  const advice = (contacts && trafficAdvice(contacts, views, running)) ?? viewsAdvice
+  const advice = (await diagnoseCluster(cluster, forming)) ?? viewsAdvice
   const message = `after ${formatNumber(deadlineMs / 1000)} s, ${description}`
   return {
     kind: 'partial',
     problem: { code: 'partial-views', message, advice: program.isOurs ? null : advice },
+  }
+}
+
+type Observable = Pick<Forming, 'program' | 'network' | 'hosts'>
+
+/** What the members' sockets and packets say about a cluster that has not converged. Undefined if they say nothing. */
+export async function diagnoseCluster(
+  cluster: ProcessCluster,
+  forming: Observable,
+): Promise<string | undefined> {
+  const evidence = await readNetworkEvidence(cluster, forming)
+  const problem = diagnoseNetwork(evidence)
+  if (problem !== undefined) return `${problem.cause}. ${problem.remedy}`
+  // Only a virtual network shows who sent each packet.
+  if (forming.network?.forwarding === undefined) return undefined
+  return trafficAdvice(evidence.contacts, cluster.views, cluster.running)
+}
+
+export async function readNetworkEvidence(
+  cluster: ProcessCluster,
+  { program, network, hosts }: Observable,
+): Promise<NetworkEvidence> {
+  const { poll, join } = program.adapted?.adapter ?? {}
+  const isReadable = !program.isOurs && hosts === undefined
+  return {
+    sockets: isReadable
+      ? (cluster.socketsAtStartError ?? (await readMemberSockets(cluster.slots.filter(isRunning))))
+      : [],
+    // An interrupt may already have ended the network.
+    contacts: (await network?.contacts().catch(() => undefined)) ?? [],
+    isCalledLocally: poll !== undefined || join !== undefined,
   }
 }
 
@@ -93,11 +132,12 @@ export function formationError(
   return new UserError(message, { suggestion: parts.trim() })
 }
 
-function explainFailure(cluster: ProcessCluster, { program, protocol, cpu }: Forming): Formation {
-  const { failure, brokenBy = '', startError } = cluster
-  if (failure?.code !== 'join-failed' || !program.isOurs) {
-    return brokenFormation(brokenBy, startError?.suggestion)
-  }
+async function explainFailure(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
+  const { program, protocol, cpu } = forming
+  const { failure, brokenBy = '' } = cluster
+  if (!program.isOurs) return brokenFormation(brokenBy, await exitAdvice(cluster, forming))
+  if (failure?.code !== 'join-failed')
+    return brokenFormation(brokenBy, cluster.startError?.suggestion)
   // The agent's own message suggests a wrong name or key, but all agents of a cluster get the same ones.
   const timeout = `agent ${failure.agent} could not join within ${protocol.joinTimeoutMs / 1000} s`
   if (cpu.saturation === undefined) {
@@ -106,6 +146,17 @@ function explainFailure(cluster: ProcessCluster, { program, protocol, cpu }: For
   }
   const load = describeLoad(cpu.saturation)
   return brokenFormation(`${timeout}, probably because of CPU saturation (${load})`, REDUCE_LOAD)
+}
+
+/** A member may exit, or be stopped because it reports no peer, only because it cannot reach its seed. */
+async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<string | undefined> {
+  if (cluster.processes.some(({ condition, exit }) => condition === 'died' && exit?.hasForked))
+    return FORKED_ADVICE
+  if (cluster.failure?.code === 'adapter') return diagnoseCluster(cluster, forming)
+  // After an early exit, the members had too little time for their silence to mean anything.
+  const binding = localhostBinding((await readNetworkEvidence(cluster, forming)).sockets)
+  const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
+  return advice.filter(Boolean).join(' ') || undefined
 }
 
 export function brokenFormation(reason: string, advice: string | null = null): Formation {

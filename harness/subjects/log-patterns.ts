@@ -55,7 +55,7 @@ function peerOf({
   name,
   id,
 }: Record<string, string | undefined>): Omit<Peer, 'state'> {
-  return { name, id, address: address ?? (host && port ? `${host}:${port}` : host) }
+  return { name, id, address: address ?? (port ? `${host ?? ''}:${port}` : host) }
 }
 
 export function groupNames({ source, flags }: RegExp): string[] {

@@ -27,7 +27,7 @@ describe('doctor --save', { concurrency: true, skip }, () => {
     await using project = await adaptedProject()
     project.write('Makefile', `help:\n\t@echo make member\nmember:\n\tcp '${MEMBER}' member\n`)
     const { statuses, adapter } = await saved(project, './member RUST_LOG=info {address} {seeds}')
-    assert.deepEqual(statuses, ['log level ok', 'peers ok', 'RTT ok', 'adapter ok'])
+    assert.deepEqual(statuses, ['log level ok', 'peers ok', 'RTT ok', 'dead ok', 'adapter ok'])
     assert.match(adapter, /build: 'make member'/)
     const run = ['run', '--duration', '3s', '--no-bare-rtt', '--json']
     const { stdout, stderr } = await cli(run, { cwd: project.path, environment: NO_LEVEL })

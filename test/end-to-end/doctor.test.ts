@@ -31,8 +31,7 @@ describe('doctor, for a program that logs a banner and is slow to start', {
   test('drafts patterns from its plain logs, without waiting for an event', async () => {
     const { ready, notes } = await examine(`${PLAIN} {address} {peers}`)
     assert.equal(ready?.status, 'missing')
-    assert.match(ready?.advice ?? '', /alive: .*\n.*dead: /)
-    assert.doesNotMatch(ready?.advice ?? '', /edit to match/)
+    assert.match(ready?.advice ?? '', /^ +alive: .*\n +dead: /m)
     assert.equal(notes.length, 1)
   })
 })

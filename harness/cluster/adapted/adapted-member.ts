@@ -24,6 +24,7 @@ export interface AdaptedListener {
 }
 
 const JOIN_RETRY_MS = 500
+const LISTEN_POLL_MS = 50
 const WAITING_PUBLICATIONS_MAX = 1000
 
 export class AdaptedMember implements AsyncDisposable {
@@ -59,6 +60,13 @@ export class AdaptedMember implements AsyncDisposable {
     this.#reports = new PeerReports(directory)
     this.watchdog = new Watchdog(adapter.timeoutMs, listener.failure)
     if (adapter.poll !== undefined && adapter.ready === undefined) void this.#poll(adapter.poll)
+  }
+
+  /** For an adapter with patterns but no `ready`: the member is ready when it listens on its port. */
+  async becomeReadyWhen(isListening: () => Promise<boolean>): Promise<void> {
+    const { signal } = this.#ended
+    while (!signal.aborted && !(await isListening())) await waitFor(LISTEN_POLL_MS, signal)
+    if (!signal.aborted) this.#becomeReady(nowNs())
   }
 
   read(line: string, timeNs: number): void {

@@ -8,15 +8,17 @@ import { isLiving } from '../members/peer-lives.ts'
 
 export type Report = Pick<MemberLine, 'peer' | 'state' | 'id'>
 
+type Directory = Pick<MemberDirectory, 'memberAt' | 'addressOf'>
+
 export class PeerReports {
-  readonly #directory: MemberDirectory
+  readonly #directory: Directory
   /** By a peer's id or name: the address at which this member last saw the peer. */
   readonly #addresses = new Map<string, string>()
   /** By address: the latest report of a live peer under each of its names. */
   readonly #aliveReports = new Map<string, readonly Peer[]>()
   #lastList = new Map<string, Report>()
 
-  constructor(directory: MemberDirectory) {
+  constructor(directory: Directory) {
     this.#directory = directory
   }
 

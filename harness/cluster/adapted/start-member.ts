@@ -1,7 +1,9 @@
 /** Starts a member as its adapter describes: data folder, files, environment and command. */
 
+import { setTimeout as sleep } from 'node:timers/promises'
 import { rememberEnvironment, rememberSettings } from '../../machine/credentials.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { boundSockets, canSeeSockets } from '../../machine/port-owner.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import type { MemberDirectory } from '../members/member-directory.ts'
@@ -11,6 +13,8 @@ import { MemberAccess } from './member-access.ts'
 
 /** In the environment of members whose memory will be profiled. */
 export const PROFILED_VARIABLE = 'SWIMBENCH_MEMORY_PROFILE'
+
+const UNOBSERVED_START_MS = 1000
 
 export type Launch = MemberOptions & {
   readonly program: MemberProgram
@@ -50,11 +54,20 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   const access = new MemberAccess(member, ([file = '', ...args]) =>
     start({ ...command, file, args }),
   )
-  return {
-    command: await start(speaksContract(adapter) ? command : withStderr(command)),
-    access,
-    drive: (listener) => new AdaptedMember(adapter, access, directory, listener),
+  const started = await start(speaksContract(adapter) ? command : withStderr(command))
+  const drive = (listener: AdaptedListener): AdaptedMember => {
+    const adapted = new AdaptedMember(adapter, access, directory, listener)
+    if (!speaksContract(adapter) && adapter.ready === undefined && adapter.poll === undefined)
+      void adapted.becomeReadyWhen(() => isListening(started.pid, member.port))
+    return adapted
   }
+  return { command: started, access, drive }
+}
+
+/** Where sockets cannot be seen, a member is given a fixed time. */
+async function isListening(pid: number, port: number): Promise<boolean> {
+  if (!canSeeSockets()) return sleep(UNOBSERVED_START_MS, true)
+  return (await boundSockets(pid)).some((socket) => socket.isListening && socket.port === port)
 }
 
 /** Joins stderr to stdout, on any host. The shell replaces itself and does not interpret the arguments. */

@@ -3,10 +3,8 @@
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import type { Contacts } from '../../network/messages.ts'
 import { formatMembers } from './describe-views.ts'
+import { NO_GATEWAY } from './network-diagnosis.ts'
 import type { MemberViews } from './views.ts'
-
-const NO_GATEWAY =
-  'The virtual network has no DNS and no gateway, so host names and outside addresses fail at once.'
 
 /** Undefined if the packets show no more than the views do. */
 export function trafficAdvice(

@@ -1,22 +1,17 @@
 /** Shows or saves the adapter that `doctor` drafts, and says what is left to edit. */
 import { existsSync, lstatSync } from 'node:fs'
 import { relative } from 'node:path'
-import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { commandWords } from '../../machine/command-words.ts'
 import { isMasked } from '../../machine/credentials.ts'
 import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
 import { isRegular, magicOf } from '../../machine/files/read.ts'
 import { writeNew } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
+import type { Examples } from '../../subjects/draft-patterns.ts'
 import { programName } from '../../subjects/program-name.ts'
 import { isUnbuilt, projectBuild, withoutCargoRun } from '../../subjects/project-build.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
-import {
-  BUILD_TOOL,
-  type Environment,
-  type Examples,
-  startingAdapter,
-} from '../../subjects/starting-adapter.ts'
+import { BUILD_TOOL, type Setup, startingAdapter } from '../../subjects/starting-adapter.ts'
 import { runBuild } from '../../subjects/user/find-adapter.ts'
 
 export const SAVE_EXAMPLE =
@@ -30,21 +25,26 @@ export function refuseExistingAdapter(): void {
   )
 }
 
-/** `examples` is undefined for a program that prints events. */
+/** `examples` is undefined for a program that prints events. A draft that lacks a required pattern is not saved. */
 export async function draftFinding(
   command: string,
   examples: Examples | undefined,
   saves: boolean,
-  environment: Environment = {},
+  setup: Setup = {},
 ): Promise<DoctorFinding> {
-  const draft = startingAdapter(command, examples, environment)
-  const guesses = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
+  const draft = startingAdapter(command, examples, setup)
+  const unknown = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
   const edits = await buildAdvice(commandWords(command), /^ {2}build:/m.test(draft))
   if (isMasked(draft))
     edits.push('A secret in the command was left out: replace *** before you use it.')
-  if (guesses.length > 0) {
-    const unseen = guesses.join(' or ')
-    edits.push(`No log line showed a peer as ${unseen}, so edit the pattern. ${QUIET_ADVICE}`)
+  if (unknown.length > 0) {
+    const missing = unknown.map((name) => `patterns.${name}`).join(' and ')
+    const next = `Complete this draft, and save it as ${ADAPTER_FILE}. Then check it with: swimbench doctor .`
+    const advice = `${[...edits, next].join(' ')}\n\n${draft}`
+    return {
+      ...finding('adapter', 'missing', `not saved, because it lacks ${missing}`, advice),
+      required: true,
+    }
   }
   if (saves) await writeNew(ADAPTER_FILE, `${draft}\n`)
   const next = saves

@@ -13,17 +13,23 @@ import {
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { describeViews } from '../../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
-import { type DoctorFinding, finding, warnUnless } from '../../machine/doctor/finding.ts'
+import {
+  type DoctorFinding,
+  finding,
+  requiredCheck,
+  warnUnless,
+} from '../../machine/doctor/finding.ts'
 import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { defaultProtocol, leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { environmentLines, patternLines } from '../../subjects/starting-adapter.ts'
+import { type Setup, setupOf } from '../../subjects/starting-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
 import {
   buildForTrial,
@@ -31,8 +37,16 @@ import {
   refuseExistingAdapter,
   SAVE_EXAMPLE,
 } from './draft-adapter.ts'
-import { assignments, learnPatterns } from './learn-patterns.ts'
-import { FIX_EXIT, type PlainLog } from './log-trial.ts'
+import { learnPatterns } from './learn-patterns.ts'
+import {
+  ALL_PEERS,
+  loopbackFinding,
+  plainLogFindings,
+  SHOWN_CHARS_MAX,
+  withAllPeers,
+} from './log-findings.ts'
+import { FIX_EXIT } from './log-trial.ts'
+import { observeMembers } from './observe-members.ts'
 
 /** Two members will leave or be killed. The other two then show whether they keep listing each other. */
 const MEMBERS = 4
@@ -41,7 +55,6 @@ const SERVERS = 5
 /** The time that memberlist's slowest preset needs to detect a crash in a cluster this small. */
 const DETECTION_TIMEOUT_MS = 30_000
 
-const SHOWN_CHARS_MAX = 200
 const LINK_LOCAL = /\bfe80:[\da-f]*:/i
 
 const NO_LEAVE = finding(
@@ -49,18 +62,6 @@ const NO_LEAVE = finding(
   'warn',
   'the adapter has no graceful leave, so check does not require one',
   "If the program leaves on a signal, name it, as in leave: 'SIGINT', and report the peer's state as left.",
-)
-
-const ALL_PEERS = finding(
-  'peers',
-  'ok',
-  'members learn only the peers that they are given or that contact them, so the adapter gives each member all others ({peers} instead of {seeds})',
-)
-const STAR = finding(
-  'peers',
-  'warn',
-  'members that join through the same seed do not log each other, so a cluster would form a star',
-  'If the program gossips its member list, make it log the peers that it learns that way. Otherwise give each member all others, in the form that the program accepts: member.peers in the adapter.',
 )
 
 /** Even a slow machine reads a line within this time, so a timestamp that differs by more is from another clock. */
@@ -116,32 +117,50 @@ async function examineProgram(
     eventTexts.push(JSON.stringify(event))
     isOtherClock ||= Math.abs(event.timeNs - nowNs()) > READ_DELAY_NS_MAX
   }
-  const spec = { program, protocol, nodes, seed: 1, isVirtual: true, signal }
+  const asGiven = { program, protocol, nodes, seed: 1, signal }
+  const observer = { note, line: onLine }
+  const ofNetwork: DoctorFinding[] = []
+  let setup: Setup
   let started: StartedCluster
   try {
-    const mayPrintLogs = !serverAdapter && !program.isOurs && !program.isBuiltIn
-    const log = mayPrintLogs && (await learnPatterns(spec, { note, line: onLine }))
+    const fallback = fallbackNote(await chooseNetwork(asGiven))
+    if (fallback !== undefined) note(fallback)
+    const isUsers = !program.isOurs && !program.isBuiltIn
+    const facts = isUsers ? await observeMembers(asGiven, observer) : undefined
+    const spec = { ...asGiven, ...facts?.trial }
+    setup = setupOf(spec.program)
+    if (facts?.loopbackCause !== undefined) {
+      setup = { ...setup, network: 'loopback' }
+      ofNetwork.push(networkFinding(facts.loopbackCause, typedCommand !== undefined, saves))
+    }
+    const log = isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts))
     signal.throwIfAborted()
     if (log)
       return [
-        ...(await plainLogFindings(log, typedCommand, saves)),
-        ...linkLocalFindings(linkLocalLine),
+        ...ofNetwork,
+        ...(await plainLogFindings(log, typedCommand, saves, setup)),
+        ...(log.unseen.length > 0 ? linkLocalFindings(linkLocalLine) : []),
       ]
     started = await startCluster(spec, { note, event, line: (_, text) => onLine(text) })
   } catch (error) {
     if (signal.aborted) throw interrupted('interrupted before the members were ready')
-    return [notReady(error, serverAdapter)]
+    return [...ofNetwork, notReady(error, serverAdapter), ...linkLocalFindings(linkLocalLine)]
   }
   await using _ = started
   const { cluster, formation, warnings } = started
   if (cluster.startError !== undefined) {
     const hasExited = cluster.processes.some(({ condition }) => condition === 'died')
-    return [notReady(cluster.startError, serverAdapter, hasExited)]
+    return [...ofNetwork, notReady(cluster.startError, serverAdapter, hasExited)]
   }
   const { problem } = formation
   const isStar =
     formation.kind === 'partial' && describeViews(cluster.views, cluster.running).isStar
-  if (isStar && saves && typedCommand?.includes('{seeds}')) {
+  if (
+    isStar &&
+    saves &&
+    typedCommand !== undefined &&
+    withAllPeers(typedCommand) !== typedCommand
+  ) {
     note('The members form a star around their seed. Trying {peers} instead of {seeds}.')
     await cluster.stop()
     const retry = await openSubject(withAllPeers(typedCommand))
@@ -153,6 +172,7 @@ async function examineProgram(
       : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]
   await cluster.stop()
   return [
+    ...ofNetwork,
     requiredCheck('ready', true, 'members report that they are listening', ''),
     ...ofMembership,
     ...(problem === undefined ? conductFindings(started.conduct()) : []),
@@ -162,8 +182,16 @@ async function examineProgram(
     ...(serverAdapter === undefined
       ? examineOutput(cluster, eventTexts.join('\n'), isOtherClock)
       : []),
-    ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true)] : []),
+    ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true, setup)] : []),
   ]
+}
+
+function networkFinding(cause: string, isTyped: boolean, saves: boolean): DoctorFinding {
+  if (saves) return loopbackFinding(cause)
+  const detail = `${cause.replace(/^The /, '')}, so they need one loopback`
+  return isTyped
+    ? finding('network', 'warn', detail, 'Pass --network loopback to each command, or add --save.')
+    : requiredCheck('network', false, detail, "Add network: 'loopback' to the adapter.")
 }
 
 /** Any failure here would fail every later run too. */
@@ -180,54 +208,6 @@ function conductFindings(conduct: Conduct): DoctorFinding[] {
   if (breakdown === undefined) return findings
   const remedy = 'The other findings may be wrong. Run doctor again.'
   return [...findings, requiredCheck('cluster', false, breakdown, remedy)]
-}
-
-async function plainLogFindings(
-  log: PlainLog,
-  typedCommand: string | undefined,
-  saves: boolean,
-): Promise<DoctorFinding[]> {
-  const { address, lines, examples, environment, starRemedy } = log
-  const command =
-    typedCommand && starRemedy === 'all-peers' ? withAllPeers(typedCommand) : typedCommand
-  const draft =
-    command === undefined ? undefined : await draftFinding(command, examples, saves, environment)
-  const remedies = remedyFindings(log, draft !== undefined)
-  if (draft !== undefined && saves) return [...remedies, draft]
-  const shown = lines.map((line) => line.slice(0, SHOWN_CHARS_MAX))
-  const detail = [`${address} prints plain logs, and no ready event:`, ...shown].join('\n')
-  const fields = [...environmentLines(environment), ...patternLines(examples)]
-  const advice =
-    draft?.advice ?? ['Add ready and patterns to the adapter:', '', ...fields].join('\n')
-  return [...remedies, { ...requiredCheck('ready', false, '', advice), detail }]
-}
-
-/** What the trials found out about the program, and what the adapter does about it. */
-function remedyFindings(
-  { environment, starRemedy, examples }: PlainLog,
-  isDrafted: boolean,
-): DoctorFinding[] {
-  const findings: DoctorFinding[] = []
-  const level = assignments(environment)
-  if (level !== '' && examples.alive !== undefined)
-    findings.push(
-      finding('log level', 'ok', `members log their peers with ${level}, so the adapter sets it`),
-    )
-  if (starRemedy !== undefined)
-    findings.push(starRemedy === 'all-peers' && isDrafted ? ALL_PEERS : STAR)
-  if (examples.rtt !== undefined)
-    findings.push(
-      finding(
-        'RTT',
-        'ok',
-        'members log their RTT, so a run shows it beside the RTT of their packets',
-      ),
-    )
-  return findings
-}
-
-function withAllPeers(command: string): string {
-  return command.replaceAll('{seeds}', '{peers}')
 }
 
 function linkLocalFindings(line: string | undefined): DoctorFinding[] {
@@ -330,15 +310,4 @@ function howToReport(state: string, serverAdapter: Adapter | undefined): string 
   return serverAdapter.poll
     ? `If the program lists such peers, return them from poll.members with state '${state}'.`
     : `If the program logs this, make patterns.${state} match the line. swimbench run saves the output in events.jsonl.`
-}
-
-function requiredCheck(
-  name: string,
-  hasPassed: boolean,
-  detail: string,
-  line: string,
-): DoctorFinding {
-  return hasPassed
-    ? { ...finding(name, 'ok', detail), required: true }
-    : { ...finding(name, 'missing', `check failed: ${detail}`, line), required: true }
 }

@@ -1,20 +1,24 @@
-/** Finds the log level at which a program reports its peers, and the lines in which it does, by trying it in a cluster. */
+/** Finds out how to start a program so that it logs its peers, and the lines in which it does, by trying it in a cluster. */
 
-import type { ClusterOptions } from '../../cluster/processes/cluster-options.ts'
-import { startCluster } from '../../cluster/start-cluster.ts'
+import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { findProgram } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
-import { plainLine } from '../../subjects/log-patterns.ts'
 import type { Environment } from '../../subjects/starting-adapter.ts'
-import { LogTrial, MATCHES_NOTHING, type PlainLog, QUIET, type TrialObserver } from './log-trial.ts'
+import { type LearntLog, runLogTrial } from './log-trial.ts'
+import type { MemberFacts } from './observe-members.ts'
+import {
+  isContractEvent,
+  type Launch,
+  type Trial,
+  TrialCluster,
+  type TrialObserver,
+} from './trial-cluster.ts'
 
-type Trial = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'>
+/** What was learnt, and how the members were started for it. */
+export type PlainLog = LearntLog & Launch & { readonly network?: 'loopback' }
 
-/** One start of a small cluster. */
-type Attempt = {
-  readonly environment: Environment
-  /** Ends as soon as the log says too little, instead of waiting for all timeouts. */
-  readonly givesUp: boolean
-}
+type Attempt = Launch & { readonly network?: 'loopback'; readonly joinMs?: number }
 
 /** The usual ways to make a program log more, least verbose first. Logging costs time, so only one is set. */
 const LOG_LEVELS: readonly Environment[] = [
@@ -24,14 +28,13 @@ const LOG_LEVELS: readonly Environment[] = [
   { LOG_LEVEL: 'debug' },
   { DEBUG: '*' },
 ]
-/** Prints an empty line first, so that a silent program counts as ready too. */
-const ANNOUNCE = ['/bin/sh', '-c', 'echo; exec "$@"', 'sh']
-
-const CONTRACT_EVENT = /"event"\s*:\s*"(?:ready|members?|probes)"/
-const START_MS = 30_000
-/** Longer than any trial, so that no member is stopped because the patterns match nothing. */
-const ADAPTER_TIMEOUT_MS = 600_000
-const LINES_MAX = 10_000
+/** Python and the C library hold back what a program prints to a pipe, until there are several kilobytes of it. */
+const UNBUFFERED_PYTHON: Attempt = { environment: { PYTHONUNBUFFERED: '1' } }
+const UNBUFFERED_C: Attempt = { environment: {}, prefix: ['stdbuf', '-oL'] }
+const OWN_RUNTIME = /^(?:python|node|java|deno|bun|beam)/
+/** How long members may take to log a peer, if their packets could not be seen. */
+const UNOBSERVED_JOIN_MS = 5000
+const SLOW_JOIN_MS = 20_000
 
 /**
  * Reads everything that the members print. Returns undefined as soon as one prints an event, however long it has logged
@@ -40,31 +43,51 @@ const LINES_MAX = 10_000
 export async function learnPatterns(
   trial: Trial,
   observer: TrialObserver,
+  { contactMs = UNOBSERVED_JOIN_MS, executables = [] }: Partial<MemberFacts> = {},
 ): Promise<PlainLog | undefined> {
   const environment = inheritedLogLevel()
-  const asTyped = await attempt(trial, { environment, givesUp: true }, observer)
-  if (asTyped !== QUIET) return asTyped
-  for (const level of LOG_LEVELS) {
-    observer.note(`The members log nothing about their peers. Trying ${assignments(level)}.`)
+  const asTyped = await attempt(trial, { environment, joinMs: contactMs }, observer)
+  if (asTyped === undefined || asTyped.examples.alive) return asTyped
+  for (const guess of guessesFor(trial, asTyped, executables)) {
+    observer.note(`The members log nothing about their peers. Trying ${describeAttempt(guess)}.`)
     // A program may refuse a value that was only guessed.
-    const log = await attempt(trial, { environment: level, givesUp: true }, observer).catch(
+    const log = await attempt(trial, { ...guess, joinMs: contactMs }, observer).catch(
       (error: unknown) => {
         if (!(error instanceof UserError)) throw error
       },
     )
     trial.signal.throwIfAborted()
-    if (typeof log === 'object') return log
+    if (log?.examples.alive) return log
   }
-  observer.note('No log level helped. Trying the command as it is, with more time.')
-  const log = await attempt(trial, { environment, givesUp: false }, observer)
-  return log === QUIET ? undefined : log
+  observer.note('Nothing helped. Trying the command as it is, with more time.')
+  return attempt(trial, { environment, joinMs: SLOW_JOIN_MS }, observer)
 }
 
 /** As in `RUST_LOG=info`. */
-export function assignments(environment: Environment): string {
-  return Object.entries(environment)
-    .map((pair) => pair.join('='))
-    .join(' ')
+export function describeAttempt({ environment, prefix = [], network }: Attempt): string {
+  const assignments = Object.entries(environment).map((pair) => pair.join('='))
+  return [...assignments, ...prefix].join(' ') || (network ? 'one loopback, with a port each' : '')
+}
+
+/** Leaves out what cannot help this program. */
+function guessesFor(
+  { program }: Trial,
+  { address, lines }: LearntLog,
+  executables: readonly string[],
+): Attempt[] {
+  const mayBePython = executables.length === 0 || executables.some((one) => /^python/.test(one))
+  const mayBeC = lines.length === 0 && !executables.some((one) => OWN_RUNTIME.test(one))
+  // In a virtual network all members have the same port, so a log that names only ports cannot tell them apart.
+  const mayNamePorts =
+    !isLoopback(hostOf(address)) &&
+    !/\{(?:address|host|advertise)\}/.test(program.typedCommand ?? '{address}')
+  return [
+    ...(mayNamePorts ? [{ environment: inheritedLogLevel(), network: 'loopback' } as const] : []),
+    ...(mayBePython ? [UNBUFFERED_PYTHON] : []),
+    ...LOG_LEVELS.slice(0, 1).map((environment) => ({ environment })),
+    ...(mayBeC && findProgram('stdbuf') !== undefined ? [UNBUFFERED_C] : []),
+    ...LOG_LEVELS.slice(1).map((environment) => ({ environment })),
+  ]
 }
 
 /** A level that is set in the user's shell belongs in the adapter, because later commands may run without it. */
@@ -79,36 +102,21 @@ function inheritedLogLevel(): Environment {
 
 async function attempt(
   trial: Trial,
-  { environment, givesUp }: Attempt,
+  { joinMs = 0, ...setup }: Attempt,
   observer: TrialObserver,
-): Promise<PlainLog | typeof QUIET | undefined> {
-  const { adapted } = trial.program
-  if (adapted === undefined) return undefined
-  const startMs = adapted.adapter.timeoutMs ?? START_MS
-  const patterns = { alive: MATCHES_NOTHING, dead: MATCHES_NOTHING }
-  const adapter = { ...adapted.adapter, ready: /^/, patterns, timeoutMs: ADAPTER_TIMEOUT_MS }
-  const program = { ...trial.program, adapted: { ...adapted, adapter } }
+): Promise<PlainLog | undefined> {
   const sawEvent = new AbortController()
   const signal = AbortSignal.any([trial.signal, sawEvent.signal])
-  const lines = new Map<string, string[]>()
-  const line = ({ name }: { name: string }, text: string, isEvent: boolean): void => {
-    if (isEvent || text.trim() === '') return
+  const line = (text: string): void => {
     observer.line(text)
-    if (CONTRACT_EVENT.test(text)) sawEvent.abort()
-    const memberLines = lines.get(name) ?? []
-    if (memberLines.length < LINES_MAX) memberLines.push(plainLine(text))
-    lines.set(name, memberLines)
+    if (isContractEvent(text)) sawEvent.abort()
   }
   try {
-    const launch = { prefix: ANNOUNCE, environment }
-    await using started = await startCluster(
-      { ...trial, program, nodes: 1, seed: 1, signal, launch },
-      { line },
-    )
-    const logs = new LogTrial(started.cluster, lines, startMs, signal)
-    const learnt = await logs.learn(givesUp, program.takesPeers === true, observer)
-    if (signal.aborted || learnt === undefined) return undefined
-    return learnt === QUIET ? QUIET : { ...learnt, environment }
+    const isVirtual = setup.network === 'loopback' ? false : trial.isVirtual
+    await using members = await TrialCluster.start({ ...trial, signal, isVirtual }, setup, { line })
+    const takesPeers = trial.program.takesPeers === true
+    const learnt = await runLogTrial(members, { joinMs, takesPeers, observer })
+    return signal.aborted || learnt === undefined ? undefined : { ...learnt, ...setup }
   } catch (error) {
     if (sawEvent.signal.aborted) return undefined
     throw error

@@ -3,31 +3,22 @@
  * or dead, and a round trip. It also shows whether members learn of each other by gossip.
  */
 
-import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
-import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
-import type { Slot } from '../../cluster/processes/slot.ts'
-import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { UserError } from '../../machine/errors.ts'
-import { boundSockets } from '../../machine/port-owner.ts'
-import { waitFor } from '../../machine/wait.ts'
-import {
-  type Environment,
-  type Example,
-  type Examples,
-  exampleIn,
-  mentions,
-  rttExampleIn,
-  WORDS,
-} from '../../subjects/starting-adapter.ts'
+import { mentions } from '../../subjects/draft-patterns.ts'
+import { type Choice, chooseExamples, linesAfterCrash, type TrialLog } from './choose-examples.ts'
+import type { TrialCluster, TrialObserver } from './trial-cluster.ts'
 
-export type PlainLog = {
+export type LearntLog = Choice & {
   /** The first member's address, and its first lines. */
   readonly address: string
   readonly lines: readonly string[]
-  /** Has no example for an event that no log line mentions. */
-  readonly examples: Examples
-  /** The variables that set the log level in the trial. */
-  readonly environment: Environment
+  /** Undefined if no member was crashed, because none reported a peer. */
+  readonly crash?: {
+    readonly survivors: number
+    readonly waitedMs: number
+    /** What the survivors logged about the victim. */
+    readonly lines: readonly string[]
+  }
   /**
    * Set if members that joined through one seed did not learn of each other. `all-peers`: a member that was given all
    * others as its seeds did. `none`: that did not help either.
@@ -35,174 +26,104 @@ export type PlainLog = {
   readonly starRemedy?: 'all-peers' | 'none'
 }
 
-export type TrialObserver = { note(text: string): void; line(text: string): void }
+export type LogTrialOptions = {
+  /** How long the members may take to log a peer, once all of them listen. */
+  readonly joinMs: number
+  readonly takesPeers: boolean
+  readonly observer: TrialObserver
+}
 
-/** The outcome of a trial that gave up, because the log says too little. */
-export const QUIET = 'quiet'
 export const FIX_EXIT = 'Fix the cause of the exit.'
 
-/** Lines about a single probe or packet, which say nothing about the peer's state. */
-const PROBE_FAILURE = /\b(?:ping|probe|ack|send|sending|connect|dial)/i
-const LISTENING = /listen|bound|ready|serving|accepting/i
-export const MATCHES_NOTHING = /(?<address>(?!))/
-/** How long after it has begun to listen a member may print its first line. */
-const FIRST_LINE_MS = 2000
+/** With three survivors, one usually learns of the crash by gossip, which a program may word differently. */
+const JOINERS = 3
 const STEADY_MS = 3000
-/** Gossip reaches three members within a few protocol periods. */
+/** Gossip reaches four members within a few protocol periods. */
 const GOSSIP_MS = 8000
 /** The time that memberlist needs to declare a member dead when few others confirm the suspicion. */
 const DETECTION_MS = 30_000
-const POLL_MS = 100
+/** For a program that has logged a suspicion by then, and so has a slower failure detector. */
+const SUSPICION_MS = 60_000
+/** Choosing examples replays the whole log. */
+const POLL_MS = 500
 const LINES_SHOWN = 5
 
-/** Grows a cluster from one member, crashes one, and reads the examples from what they log meanwhile. */
-export class LogTrial {
-  readonly #cluster: ProcessCluster
-  /** By member. The lists grow during the trial. */
-  readonly #lines: ReadonlyMap<string, readonly string[]>
-  readonly #startMs: number
-  readonly #signal: AbortSignal
-  readonly #seed: string
-
-  constructor(
-    cluster: ProcessCluster,
-    lines: ReadonlyMap<string, readonly string[]>,
-    startMs: number,
-    signal: AbortSignal,
-  ) {
-    this.#cluster = cluster
-    this.#lines = lines
-    this.#startMs = startMs
-    this.#signal = signal
-    this.#seed = cluster.addresses[0] ?? ''
+/** Grows the cluster, crashes a member, and reads the examples from what is logged. Undefined if the first member exits. */
+export async function runLogTrial(
+  members: TrialCluster,
+  { joinMs, takesPeers, observer }: LogTrialOptions,
+): Promise<LearntLog | undefined> {
+  const { cluster, seed } = members
+  const hasListened = await members.untilListening(seed)
+  if (members.isOver) return undefined
+  if (!hasListened) {
+    throw new UserError(`${seed} listens on no port after ${members.startMs / 1000} s`, {
+      suggestion: [
+        'Run the command by hand to see what it waits for.',
+        ...firstLines(members),
+      ].join('\n'),
+    })
   }
+  // A program that is slow to start, such as a JVM, is also slow to join.
+  const patienceMs = joinMs + (2 * (cluster.nowNs() - cluster.startedAtNs)) / 1e6
+  for (let count = 0; count < JOINERS && !members.isOver; count++) await members.join()
+  const addresses = cluster.addresses
+  let log: TrialLog = { members: addresses, lines: members.lines, crashedAtMs: Infinity }
+  const until = (condition: (choice: Choice) => unknown, timeoutMs: number): Promise<boolean> =>
+    members.until(() => condition(chooseExamples(log)), timeoutMs, POLL_MS)
 
-  /** Undefined if the first member exits, or the trial is aborted. */
-  async learn(
-    givesUp: boolean,
-    takesPeers: boolean,
-    observer: TrialObserver,
-  ): Promise<Omit<PlainLog, 'environment'> | typeof QUIET | undefined> {
-    const [cluster, seed] = [this.#cluster, this.#seed]
-    const hasListened = await this.#until(() => this.#allListen(), this.#startMs)
-    const startUpMs = Math.round((cluster.nowNs() - cluster.startedAtNs) / 1e6)
-    const firstLineMs = givesUp ? FIRST_LINE_MS : this.#startMs
-    if (hasListened) await this.#until(() => this.#linesOf(seed).length > 0, firstLineMs)
-    if (cluster.brokenBy !== undefined || this.#signal.aborted) return undefined
-    if (this.#linesOf(seed).length === 0) {
-      if (givesUp && hasListened) return QUIET
-      throw new UserError(`the member printed nothing within ${this.#startMs / 1000} s`, {
-        suggestion: `${QUIET_ADVICE} Also check that it flushes after each line.`,
-      })
-    }
-    if (!hasListened) return { ...this.#firstLines(), examples: {} }
+  await members.until(() => false, STEADY_MS)
+  const reportsPeers = await until(({ examples }) => examples.alive, patienceMs)
+  if (reportsPeers) await until(({ unseen }) => unseen.length === 0, GOSSIP_MS + 2 * patienceMs)
+  if (cluster.brokenBy !== undefined)
+    throw new UserError(cluster.brokenBy, { suggestion: FIX_EXIT })
+  const start = { address: seed, lines: firstLines(members) }
+  const beforeCrash = chooseExamples(log)
+  if (!reportsPeers || members.isOver) return { ...start, ...beforeCrash }
 
-    // As in a run, members join through the first one.
-    const bystander = await this.#join([seed])
-    const victim = await this.#join([seed])
-    await this.#until(() => false, STEADY_MS)
-    const alive = (): Example | undefined => exampleIn(this.#linesOf(seed), victim, WORDS.alive)
-    // A program that is slow to start, such as a JVM, is also slow to join.
-    const reportsPeers = await this.#until(alive, 2 * startUpMs)
-    const gossipMs = GOSSIP_MS + 2 * startUpMs
-    const isStar =
-      reportsPeers &&
-      !takesPeers &&
-      !(await this.#until(() => this.#knowEachOther(bystander, victim), gossipMs))
-    if (cluster.brokenBy !== undefined)
-      throw new UserError(cluster.brokenBy, { suggestion: FIX_EXIT })
-    if (this.#signal.aborted) return undefined
-    if (givesUp && !reportsPeers) return QUIET
-
-    observer.note(
-      `No member has printed an event. Crashing one of three, and waiting up to ${DETECTION_MS / 1000} s for a log line about it.`,
-    )
-    const beforeCrash = { ready: this.#readyExample(), alive: alive() }
-    const afterCrash = await this.#crash(victim)
-    const rtt = rttExampleIn([...this.#lines.values()].flat(), cluster.addresses)
-    return {
-      ...this.#firstLines(),
-      examples: { ...beforeCrash, ...afterCrash, rtt },
-      ...(isStar && { starRemedy: await this.#tryAllPeers([seed, bystander], gossipMs) }),
-    }
+  observer.note(
+    `Crashing one of ${addresses.length} members, and waiting up to ${DETECTION_MS / 1000} s for a log line about it.`,
+  )
+  const [victim = '', ...survivors] = addresses.toReversed()
+  log = { ...log, crashedAtMs: performance.now() }
+  await cluster.kill(victim)
+  const isDetected = ({ examples }: Choice) => examples.dead
+  if (!(await until(isDetected, DETECTION_MS)) && chooseExamples(log).examples.suspect) {
+    observer.note(`It is suspected. Waiting up to ${SUSPICION_MS / 1000} s more.`)
+    await until(isDetected, SUSPICION_MS)
   }
+  const witnesses = survivors.filter(
+    (one) => !beforeCrash.unseen.some(([member, peer]) => member === one && peer === victim),
+  )
+  const isKnown = ({ detectedBy }: Choice) =>
+    detectedBy.length === 0 || detectedBy.length >= witnesses.length
+  await until(isKnown, GOSSIP_MS + patienceMs)
+  // A line that seems to report a live peer must not go on after its death.
+  if (chooseExamples(log).examples.dead) await members.until(() => false, STEADY_MS)
+  const waitedMs = performance.now() - log.crashedAtMs
+  const crash = { survivors: witnesses.length, waitedMs, lines: linesAfterCrash(log) }
+  const learnt = { ...start, ...chooseExamples(log), crash }
 
-  #readyExample(): Example | undefined {
-    const lines = this.#linesOf(this.#seed)
-    const listening = lines.find((line) => LISTENING.test(line))
-    return (
-      exampleIn(lines, this.#seed, WORDS.ready) ??
-      (listening === undefined ? undefined : { line: listening, address: this.#seed })
-    )
-  }
-
-  async #crash(victim: string): Promise<Examples> {
-    const linesBefore = this.#linesOf(this.#seed).length
-    await this.#cluster.kill(victim)
-    const example = (words: RegExp, excluded: RegExp): Example | undefined => {
-      const lines = this.#linesOf(this.#seed).slice(linesBefore)
-      return exampleIn(
-        lines.filter((line) => !excluded.test(line)),
-        victim,
-        words,
-      )
-    }
-    const dead = (): Example | undefined =>
-      example(WORDS.dead, new RegExp(`${WORDS.suspect.source}|${PROBE_FAILURE.source}`, 'i'))
-    await this.#until(dead, DETECTION_MS)
-    return {
-      suspect: example(WORDS.suspect, MATCHES_NOTHING),
-      dead: dead() ?? example(WORDS.dead, WORDS.suspect),
-    }
-  }
-
-  /** This comes last, because a program that takes only one seed may exit. */
-  async #tryAllPeers(peers: readonly string[], timeoutMs: number): Promise<'all-peers' | 'none'> {
-    const newcomer = await this.#join(peers)
-    const knowsAll = (): boolean => peers.every((peer) => this.#knowEachOther(newcomer, peer))
-    return (await this.#until(knowsAll, timeoutMs)) ? 'all-peers' : 'none'
-  }
-
-  async #join(seeds: readonly string[]): Promise<string> {
-    this.#signal.throwIfAborted()
-    const address = await this.#cluster.join({ seeds })
-    await this.#until(() => this.#allListen(), this.#startMs)
-    return address
-  }
-
-  #knowEachOther(one: string, other: string): boolean {
-    const knows = (member: string, peer: string): boolean =>
-      this.#linesOf(member).some((line) => mentions(line, hostOf(peer)))
-    return knows(one, other) && knows(other, one)
-  }
-
-  async #allListen(): Promise<boolean> {
-    const running = this.#cluster.slots.filter(({ process }) => process.isRunning)
-    return running.length > 0 && (await Promise.all(running.map(isListening))).every(Boolean)
-  }
-
-  #firstLines(): Pick<PlainLog, 'address' | 'lines'> {
-    return { address: this.#seed, lines: this.#linesOf(this.#seed).slice(0, LINES_SHOWN) }
-  }
-
-  #linesOf(member: string): readonly string[] {
-    return this.#lines.get(member) ?? []
-  }
-
-  /** False if the time is up, a member has exited, or the trial is aborted. */
-  async #until(condition: () => unknown, timeoutMs: number): Promise<boolean> {
-    // Polls are counted instead of time, so that a stall of the machine is not taken for a member's silence.
-    let leftMs = timeoutMs
-    while (!this.#signal.aborted && this.#cluster.brokenBy === undefined) {
-      if (await condition()) return true
-      if (leftMs <= 0) break
-      leftMs -= POLL_MS
-      await waitFor(POLL_MS, this.#signal)
-    }
-    return false
-  }
+  const pairsOfJoiners = JOINERS * (JOINERS - 1)
+  const isStar = learnt.unseen.filter((pair) => !pair.includes(seed)).length === pairsOfJoiners
+  if (!isStar || takesPeers || members.isOver) return learnt
+  return { ...learnt, starRemedy: await tryAllPeers(members, survivors, GOSSIP_MS + patienceMs) }
 }
 
-async function isListening({ address, process }: Slot): Promise<boolean> {
-  return (await boundSockets(process.pid)).some(({ port }) => port === portOf(address))
+/** This comes last, because a program that takes only one seed may exit. */
+async function tryAllPeers(
+  members: TrialCluster,
+  peers: readonly string[],
+  timeoutMs: number,
+): Promise<'all-peers' | 'none'> {
+  const newcomer = await members.join(peers)
+  const knows = (member: string, peer: string): boolean =>
+    members.linesOf(member).some((line) => mentions(line, peer))
+  const knowsAll = (): boolean =>
+    peers.every((peer) => knows(newcomer, peer) && knows(peer, newcomer))
+  return (await members.until(knowsAll, timeoutMs)) ? 'all-peers' : 'none'
+}
+
+function firstLines(members: TrialCluster): string[] {
+  return members.linesOf(members.seed).slice(0, LINES_SHOWN)
 }

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { maskLog, rememberEnvironment } from '../../../harness/machine/credentials.ts'
+import { rttExampleIn } from '../../../harness/subjects/draft-patterns.ts'
 import { rttIn } from '../../../harness/subjects/log-patterns.ts'
-import { rttExampleIn, startingAdapter } from '../../../harness/subjects/starting-adapter.ts'
+import { startingAdapter } from '../../../harness/subjects/starting-adapter.ts'
 import { openSubject } from '../../../harness/subjects/subject.ts'
 
 const load = async (text) =>
@@ -18,6 +19,7 @@ const COMMANDS = {
   "sh -c 'exec ./mine $A {address} --join {peers}'":
     '-c exec ./mine $A 10.0.0.3:9 --join 10.0.0.1:9 --join 10.0.0.2:9',
   './mine "a\nb" {address} {seeds}': 'a\nb 10.0.0.3:9 10.0.0.1:9',
+  './mine {port} {index} -p {peerPorts} {seedPorts}': '9 0 -p 9 -p 9 9',
   './mine {address} {seeds}': '10.0.0.3:9 10.0.0.1:9',
   './mine --bind={host}:{port} --join {peers} -i {probeIntervalMs}ms':
     '--bind=10.0.0.3:9 --join 10.0.0.1:9 --join 10.0.0.2:9 -i 250ms',
@@ -27,18 +29,18 @@ const COMMANDS = {
 
 for (const [command, args] of Object.entries(COMMANDS)) {
   test(`the draft starts a member as the command does: ${command}`, async () => {
-    const draft = await load(startingAdapter(command, {}))
+    const draft = await load(startingAdapter(command, undefined))
     for (const spec of [command, draft]) {
       const { program } = await openSubject(spec)
       assert.equal(program.start(MEMBER).args.join(' '), args)
-      assert.equal(program.takesPeers, command.includes('{peers}'))
+      assert.equal(program.takesPeers, command.includes('{peer'))
     }
   })
 }
 
 test("the first member runs a shell's script without the option for seeds", async () => {
   const command = "sh -c 'exec ./mine {address} --join {seeds}'"
-  for (const spec of [command, await load(startingAdapter(command, {}))]) {
+  for (const spec of [command, await load(startingAdapter(command, undefined))]) {
     const { program } = await openSubject(spec)
     assert.deepEqual(program.start({ ...MEMBER, join: [] }).args, ['-c', 'exec ./mine 10.0.0.3:9'])
   }
@@ -53,7 +55,7 @@ test('a line without the address of its member can still mean ready', async () =
 })
 
 test('the draft keeps a secret flag, but not its value', async () => {
-  const draft = startingAdapter('./mine --token hunter22 {address} {seeds}', {})
+  const draft = startingAdapter('./mine --token hunter22 {address} {seeds}', undefined)
   assert.ok(!draft.includes('hunter22'))
   const { program } = await openSubject(await load(draft))
   assert.deepEqual(program.start(MEMBER).args, ['--token', '***', '10.0.0.3:9', '10.0.0.1:9'])

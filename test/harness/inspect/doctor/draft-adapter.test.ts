@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readFileSync, symlinkSync } from 'node:fs'
+import { existsSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { draftFinding } from '../../../../harness/inspect/doctor/draft-adapter.ts'
@@ -30,8 +30,19 @@ test('a draft says what is left to edit', async () => {
   const secret = await draftFinding('./mine --key hunter22 {address} {seeds}', examples, false)
   assert.deepEqual([secret.status, secret.advice?.includes('hunter22')], ['warn', false])
   assert.match(secret.advice ?? '', /^A secret .* replace \*\*\*/)
-  const quiet = await draftFinding('./mine {address} {seeds}', {}, false)
-  assert.match(quiet.advice ?? '', /alive or dead.*log level.*poll/)
+})
+
+test('a draft without a pattern for deaths is not saved, and has no invented one', async () => {
+  await using project = await adaptedProject()
+  const start = process.cwd()
+  process.chdir(project.base)
+  using _ = { [Symbol.dispose]: () => process.chdir(start) }
+  const alive = { line: '10.0.0.1:9 joined', address: '10.0.0.1:9' }
+  const { status, advice } = await draftFinding('./mine {address} {seeds}', { alive }, true)
+  assert.deepEqual([status, existsSync(ADAPTER)], ['missing', false])
+  const source = advice.slice(advice.indexOf('export default'))
+  const draft = await import(`data:text/javascript,${encodeURIComponent(source)}`)
+  assert.deepEqual(Object.keys(draft.default.patterns), ['alive'])
 })
 
 test('a draft asks for a build command where the program is compiled', async () => {

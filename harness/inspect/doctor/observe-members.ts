@@ -1,0 +1,116 @@
+/**
+ * Finds the network in which a program's members reach each other, from their sockets and packets. It comes before any
+ * attempt to understand their output, because members that never meet have nothing to log.
+ */
+import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { diagnoseCluster, readNetworkEvidence } from '../../cluster/formation.ts'
+import {
+  diagnoseNetwork,
+  doAllSend,
+  type NetworkProblem,
+} from '../../cluster/members/network-diagnosis.ts'
+import { FORKED_ADVICE } from '../../cluster/processes/startup-advice.ts'
+import { UserError } from '../../machine/errors.ts'
+import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
+import { executableOf } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
+import { type Trial, TrialCluster, type TrialObserver } from './trial-cluster.ts'
+
+export type MemberFacts = {
+  /** The trial in which the members reached each other, or in which that could not be seen. */
+  readonly trial: Trial
+  /** Why the members need a loopback, as a sentence without its full stop. Undefined if they run where they were tried. */
+  readonly loopbackCause?: string | undefined
+  /** How long the members took to send their first packets. Undefined if that could not be seen. */
+  readonly contactMs?: number | undefined
+  /** The names of a member's executables. Empty if they could not be seen. */
+  readonly executables: readonly string[]
+}
+
+type Observation = Omit<MemberFacts, 'loopbackCause'> & {
+  /** Set if the members did not reach each other. */
+  readonly failure?: { readonly advice: string; readonly problem: NetworkProblem | undefined }
+  readonly hasOwnHosts: boolean
+}
+
+/** The first is for the usual probe intervals, and leaves time to start the members within ten seconds. */
+const PATIENCES_MS = [6500, 20_000]
+/** Members get less time on the loopback, so that a program that is merely slow never seems to need one. */
+const LOOPBACK_PATIENCE_SHARE = 0.9
+const JOINERS = 2
+const POLL_MS = 250
+
+/** Throws if the members fork into the background, or reach each other in no network. */
+export async function observeMembers(trial: Trial, observer: TrialObserver): Promise<MemberFacts> {
+  let advice = ''
+  for (const patienceMs of PATIENCES_MS) {
+    const { failure, hasOwnHosts, ...asGiven } = await observe(trial, patienceMs, observer)
+    if (failure === undefined) return asGiven
+    const { problem } = failure
+    advice = failure.advice
+    if (problem?.kind === 'other-port') {
+      const { program } = trial
+      const { port = 0 } = problem
+      // Only a quoted command with {index} leaves the first port to a guess.
+      if (program.typedCommand === undefined || program.ports?.(0) !== DEFAULT_BASE_PORT) break
+      observer.note(`${problem.cause}. Trying ports from ${port} on.`)
+      const ports = (index: number): number => port + index
+      return observeMembers({ ...trial, program: { ...program, ports } }, observer)
+    }
+    const isLast = patienceMs === PATIENCES_MS.at(-1)
+    if (problem === undefined || !hasOwnHosts) {
+      if (!isLast) observer.note(`${advice} Waiting longer, in case they are slow.`)
+      continue
+    }
+    const onLoopback = { ...trial, isVirtual: false }
+    if (problem.kind === 'binds-localhost') {
+      observer.note(`${problem.cause}, so they will share a loopback, with a port each.`)
+      return { ...(await observeMembers(onLoopback, observer)), loopbackCause: problem.cause }
+    }
+    observer.note(`${problem.cause}. Trying them on one loopback, with a port each.`)
+    const shared = await observe(onLoopback, LOOPBACK_PATIENCE_SHARE * patienceMs, observer)
+    if (shared.contactMs !== undefined) {
+      const byPort = 'The members send only if their ports differ'
+      return { ...shared, loopbackCause: problem.kind === 'silent' ? byPort : problem.cause }
+    }
+    if (problem.kind === 'silent') advice = shared.failure?.advice ?? advice
+    if (!isLast) observer.note('That did not help. Waiting longer, in case they are slow.')
+  }
+  throw new UserError('the members do not reach each other', { suggestion: advice })
+}
+
+/** Has no failure if a member exits: the trials that follow explain an exit better. */
+async function observe(
+  trial: Trial,
+  patienceMs: number,
+  observer: TrialObserver,
+): Promise<Observation> {
+  await using members = await TrialCluster.start(trial, { environment: {} }, observer)
+  const { cluster, network } = members.started
+  const forming = { program: trial.program, network }
+  const evidence = () => readNetworkEvidence(cluster, forming)
+  const isListening = await members.untilListening(members.seed)
+  const executables = cluster.pids.flatMap(pidsOfTree).flatMap((pid) => executableOf(pid) ?? [])
+  const { sockets, contacts } = await evidence()
+  const seen = { trial, executables, hasOwnHosts: !isLoopback(hostOf(members.seed)) }
+  const isUnreachable =
+    seen.hasOwnHosts &&
+    sockets.every(({ listening }) => listening.every(({ host }) => isLoopback(host)))
+  const canSeePackets =
+    isListening && doAllSend({ sockets, contacts, isCalledLocally: false }) !== undefined
+  if (canSeePackets && !isUnreachable) {
+    const startedAtMs = performance.now()
+    for (let count = 0; count < JOINERS; count++) await cluster.join({ seeds: [members.seed] })
+    await members.untilListening(cluster.addresses.at(-1) ?? '')
+    if (await members.until(async () => doAllSend(await evidence()), patienceMs, POLL_MS))
+      return { ...seen, contactMs: performance.now() - startedAtMs }
+  }
+  trial.signal.throwIfAborted()
+  if (cluster.processes.some(({ exit }) => exit?.hasForked))
+    throw new UserError(cluster.brokenBy ?? 'the command exited', { suggestion: FORKED_ADVICE })
+  if (!canSeePackets || members.isOver) return seen
+  const problem = diagnoseNetwork(await evidence())
+  const advice = await diagnoseCluster(cluster, forming)
+  return advice === undefined ? seen : { ...seen, failure: { advice, problem } }
+}

@@ -1,0 +1,176 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { chooseExamples } from '../../../../harness/inspect/doctor/choose-examples.ts'
+import { patternsOf } from '../../../../harness/subjects/draft-patterns.ts'
+import { peerIn } from '../../../../harness/subjects/log-patterns.ts'
+
+const NAMES = ['ash', 'birch', 'cedar', 'dogwood', 'elm']
+const IDS = ['7f3a9c', 'b02e11', '4d4d07', 'abcdef', 'e5e5a0']
+const CRASHED_AT_MS = 10_000
+
+function member(index, isLoopback) {
+  const [host, port] = isLoopback ? ['127.0.0.1', 9000 + index] : [`10.77.0.${index + 1}`, 9000]
+  return { index, host, port, address: `${host}:${port}`, id: IDS[index], name: NAMES[index] }
+}
+
+/**
+ * The log of four members, of which the last is killed. `start(self)`, `join(peer, self)` and `crash(victim, self)`
+ * return a member's lines, and `steady(peer, self)` those that it repeats for each peer, also after the crash.
+ */
+function trial({ start, join, crash, steady }, isLoopback = false) {
+  const members = [0, 1, 2, 3].map((index) => member(index, isLoopback))
+  const [victim, survivors] = [members[3], members.slice(0, 3)]
+  const lines = []
+  const log = (self, atMs, texts = []) =>
+    lines.push(...[texts].flat().map((text) => ({ member: self.address, text, atMs })))
+  const eachPair = (observers, action) => {
+    for (const self of observers) for (const peer of members) if (peer !== self) action(peer, self)
+  }
+  for (const self of members) log(self, 0, start?.(self))
+  eachPair(members, (peer, self) => log(self, 1000, join?.(peer, self)))
+  eachPair(members, (peer, self) => log(self, 2000, steady?.(peer, self)))
+  for (const self of survivors) log(self, CRASHED_AT_MS + 5000, crash?.(victim, self))
+  eachPair(survivors, (peer, self) => log(self, CRASHED_AT_MS + 6000, steady?.(peer, self)))
+  const addresses = members.map(({ address }) => address)
+  return chooseExamples({ members: addresses, lines, crashedAtMs: CRASHED_AT_MS })
+}
+
+/** Each program's `crash` ends with the line that declares the death. `peer` is what the patterns must capture. */
+const PROGRAMS = {
+  'deaths by id': {
+    join: ({ id, address }) => `12:00:01 member ${id} (${address}) joined`,
+    crash: ({ id, address }) => [
+      `12:00:14 failed to ping ${address}`,
+      `12:00:15 member ${id} is dead`,
+    ],
+    peer: ({ id }) => ({ id }),
+  },
+  'ids alone, which members announce': {
+    start: ({ id }) => `node ${id} started`,
+    join: ({ id }) => `peer ${id} is up`,
+    crash: ({ id }) => `peer ${id} is down`,
+    peer: ({ id }) => ({ id }),
+  },
+  'names without digits': {
+    join: ({ name, address }) => `joined: ${name} at ${address}`,
+    crash: ({ name, address }) => `removed: ${name} at ${address}`,
+    peer: ({ address }) => ({ address }),
+  },
+  'counters beside each change': {
+    join: ({ address }) => `Adding host: ${address} (total=4 live=4 dead=0)`,
+    crash: ({ address }) => [
+      `Updating host: ${address} to SUSPECTED (total=4 live=4 dead=0)`,
+      `Updating host: ${address} to DEAD (total=4 live=3 dead=1)`,
+    ],
+    peer: ({ address }) => ({ address }),
+  },
+  'a death that mentions the suspicion': {
+    join: ({ host }) => `new member ${host}`,
+    crash: ({ host }) => [
+      `Suspect ${host} has failed, no acks received`,
+      `${host} will be declared dead in 5s`,
+      `Marking ${host} as failed, suspect timeout reached`,
+    ],
+    peer: ({ host }) => ({ address: host }),
+  },
+  'other words for gossip than for a probe': {
+    join: ({ address, index }) =>
+      index === 0 ? `Joined through ${address}` : `${address} has joined`,
+    crash: ({ address }, { index }) =>
+      index === 0 ? `declaring ${address} dead` : `gossip says that ${address} has died`,
+    peer: ({ address }) => ({ address }),
+  },
+  'its own address in every line': {
+    join: ({ address }, self) => `msg="someone joined" me=${self.address} sender=${address}`,
+    crash: ({ address }, self) => `msg="someone left" me=${self.address} sender=${address}`,
+    peer: ({ address }) => ({ address }),
+  },
+  'ports, and messages instead of joins': {
+    isLoopback: true,
+    join: ({ port, index }) => `Received ${index % 2 ? 'ping' : 'ack'}_message from ${port}`,
+    crash: ({ port }) => [`Marking node ${port} as SUSPECT`, `Marking node ${port} as FAILED`],
+    peer: ({ port }) => ({ address: `:${port}` }),
+  },
+  'probes instead of joins': {
+    join: ({ address }) => `sending ping to ${address}`,
+    crash: ({ address }) => [`ping to ${address} timed out`, `${address} is dead`],
+    peer: ({ address }) => ({ address }),
+  },
+  "Python's tuples": {
+    isLoopback: true,
+    join: ({ host, port }) => `discovered ('${host}', ${port})`,
+    crash: ({ host, port }) => `('${host}', ${port}) is dead`,
+    peer: ({ address }) => ({ address }),
+  },
+  localhost: {
+    isLoopback: true,
+    join: ({ port }) => `localhost:${port} is alive`,
+    crash: ({ port }) => `localhost:${port} is faulty`,
+    peer: ({ port }) => ({ address: `:${port}` }),
+  },
+}
+
+for (const [name, program] of Object.entries(PROGRAMS)) {
+  test(`patterns fit a member that was not in the trial, in a log with ${name}`, () => {
+    const { examples, unseen, detectedBy } = trial(program, program.isLoopback)
+    assert.deepEqual([unseen, detectedBy.length], [[], 3])
+    const { alive, dead } = patternsOf(examples)
+    const read = (line) => peerIn(line, { alive, dead })
+    const newcomer = member(4, program.isLoopback)
+    for (const self of [0, 1].map((index) => member(index, program.isLoopback))) {
+      const afterCrash = [program.crash(newcomer, self)].flat().map(read)
+      const [joined, died] = [read(program.join(newcomer, self)), afterCrash.pop()]
+      assert.partialDeepStrictEqual(joined, { state: 'alive', ...program.peer(newcomer) })
+      assert.partialDeepStrictEqual(died, { state: 'dead', ...program.peer(newcomer) })
+      assert.deepEqual(afterCrash.filter(Boolean), [])
+    }
+  })
+}
+
+const join = ({ address }) => `${address} joined`
+const NO_DEATHS = {
+  'a failed probe': { join, crash: ({ address }) => `failed to send ping to ${address}` },
+  'a suspicion': { join, crash: ({ address }) => `suspect ${address}: may be dead` },
+  'an id that no line links to a member': { join, crash: ({ id }) => `member ${id} is dead` },
+  'a line about every peer': { join, steady: ({ address }) => `${address} dead: false` },
+  nothing: { join },
+}
+
+for (const [name, program] of Object.entries(NO_DEATHS)) {
+  test(`no pattern for a death is made from ${name}`, () => {
+    const { examples, detectedBy } = trial(program)
+    assert.deepEqual(
+      [examples.alive !== undefined, examples.dead, detectedBy],
+      [true, undefined, []],
+    )
+  })
+}
+
+test('no pattern for a live peer is made from attempts, or from lines that go on after its death', () => {
+  const crash = ({ address }) => `${address} is dead`
+  for (const steady of [
+    ({ address }) => `sending join request to ${address}`,
+    ({ address }) => `checking that ${address} is alive`,
+    ({ address }) => `pinging ${address}`,
+    ({ address }) => `receive queue of ${address} is empty`,
+  ])
+    assert.equal(trial({ steady, crash }).examples.alive, undefined, steady(member(0)))
+})
+
+test('a ready pattern has to match every member', () => {
+  const start = ({ index, address }) => [
+    ...(index === 0 ? [`starting a new cluster at ${address}`] : []),
+    `running on ${address}`,
+  ]
+  const { ready } = patternsOf(trial({ start, join }).examples)
+  assert.deepEqual(
+    start(member(0)).map((line) => ready.test(line)),
+    [false, true],
+  )
+  assert.equal(trial({ join }).examples.ready, undefined)
+})
+
+test('the pairs of a star are missed', () => {
+  const star = { join: (peer, self) => (peer.index * self.index === 0 ? join(peer) : []) }
+  assert.equal(trial(star).unseen.length, 6)
+})
