@@ -23,6 +23,8 @@ const PROBE_TIMEOUT_S = 0.5
 /** Fewer unsent broadcasts are merely waiting for the next rounds of gossip. */
 const BACKLOG_MIN = 100
 const QUEUE_WARNINGS_MAX = 3
+/** One stall can cover a few pings, which may be most of a short run's. */
+const DISCARDED_ACKS_MIN = 5
 
 /** Removes the timings that would measure the script instead of the member. */
 export function withoutScriptedTimings(record: RunRecord): RunRecord {
@@ -50,7 +52,12 @@ type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> &
 
 export function peerWarnings(record: AmongPeers): Warning[] {
   if (!record.peers?.script) return []
-  return [...backlogWarnings(record.peers), ...queueWarnings(record), ...limitWarnings(record)]
+  return [
+    ...backlogWarnings(record.peers),
+    ...queueWarnings(record),
+    ...limitWarnings(record),
+    ...ackWarnings(record.peers),
+  ]
 }
 
 const CAUSES: Readonly<Record<NonNullable<SlowAck['cause']>, string>> = {
@@ -73,6 +80,22 @@ export function lateAcksText({ peers }: Pick<RunRecord, 'peers'>): string | unde
   const example =
     first && `; the slowest took ${formatDuration(first.durationS)} ${ackCauseText(first)}`
   return `${plural(late, 'ping')} had no ack within the probe timeout of ${formatDurationShort(timeoutS)}${example?.trimEnd() ?? ''}`
+}
+
+/** A stall now and then leaves the figures as they are. */
+export function areAcksDiscarded(acks: PeersRecord['acks'] | undefined): boolean {
+  const { count = 0, discarded = 0 } = acks ?? {}
+  return discarded > count && discarded >= DISCARDED_ACKS_MIN
+}
+
+function ackWarnings({ acks }: PeersRecord): Warning[] {
+  const { count = 0, discarded = 0 } = acks ?? {}
+  return when(
+    areAcksDiscarded(acks),
+    'acks-discarded',
+    `${formatCount(discarded)} of ${plural(count + discarded, 'ack')} could not be timed, because the scripted peers or the machine stalled`,
+    'Stop other work on this machine, or use fewer --peers or a lower load.',
+  )
 }
 
 /** Two significant digits, because the pace is an estimate. */

@@ -16,6 +16,7 @@ import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
+import { implausibleRtt } from './latency/claimed-rtt.ts'
 import { processOf } from './process-of.ts'
 import { updateWarnings } from './updates.ts'
 
@@ -62,6 +63,7 @@ const RULES: readonly Rule[] = [
   missedCrashes,
   updateWarnings,
   timedOut,
+  wrongRtt,
   unbalanced,
   skippedCycles,
   longGarbageCollection,
@@ -195,6 +197,16 @@ function timedOut({ probes, faults, peers }: RecordWithoutWarnings): Warning[] {
     'probes-timed-out',
     `${plural(lost, 'probe')} of running members timed out (${formatPercent(lost / sent)})`,
     'They have no RTT, so the percentiles cover answered probes only.',
+  )
+}
+
+function wrongRtt(record: RecordWithoutWarnings): Warning[] {
+  const reason = implausibleRtt(record)
+  return when(
+    reason !== undefined,
+    'rtt-implausible',
+    reason ?? '',
+    'Check the clock and the unit with which the members time their probes. It must resolve microseconds.',
   )
 }
 

@@ -15,6 +15,8 @@ import {
   type MeasuredFigures,
 } from './comparison/metrics.ts'
 import { mayHideSuspicions } from './detection/reported-states.ts'
+import { implausibleRtt } from './latency/claimed-rtt.ts'
+import { areAcksDiscarded } from './peers.ts'
 import { hasCuts, prefixText, whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>
@@ -127,6 +129,10 @@ function obstacleTo({ metric, operator, limit }: Threshold, record: Checked): st
   const estimateS = metric === 'peers.backlog' ? record.peers?.joinersBacklogS : undefined
   if (typeof estimateS === 'number' && !OPERATORS[operator](estimateS, limit))
     return "the backlog is only a lower bound, and its estimate with the joiners' gossip misses the limit"
+  const implausible = isFrom(metric, 'rtt') && 'world' in record && implausibleRtt(record)
+  if (implausible) return implausible
+  if (metric.startsWith('peers.acks.') && areAcksDiscarded(record.peers?.acks))
+    return 'most acks were not timed'
   if (isAmongUnanswered(metric, record))
     return 'some pings were never answered, so the latency is unknown'
   return record.updates && updateObstacle(record.updates, metric, record)

@@ -72,6 +72,8 @@ const acks = z.object({
   late: count,
   /** Those of them that never had one, and so are in no percentile. */
   unanswered: count.exactOptional(),
+  /** The pings that were not timed, because the peers or the whole machine stalled for most of their wait. */
+  discarded: count.exactOptional(),
   timeoutS: seconds,
   slowest: z.array(slowAck),
   /** Every ack, or in a long run the slowest of each stretch of time. */

@@ -79,7 +79,7 @@ export const rtt = distribution.extend({
   rough: z.partialRecord(distribution.shape.intervals.keyof(), seconds).exactOptional(),
 })
 
-/** The RTT of the packets, from ping to ack, in a run whose `rtt` comes from the members' logs. */
+/** The RTT of the packets, from ping to ack, in a run whose `rtt` comes from the members' events or logs. */
 export const packetRtt = distribution.extend({ source: z.enum(['decoder', 'inferred']) })
 
 /**

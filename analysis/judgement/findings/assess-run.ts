@@ -13,6 +13,7 @@ import {
 } from '../../metrics/detection/healthy-members.ts'
 import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
 import { mayHideSuspicions, reportedStates } from '../../metrics/detection/reported-states.ts'
+import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
 import { lateAcksText } from '../../metrics/peers.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
@@ -201,6 +202,7 @@ const RUN_RULES: Rules<RunRecord> = {
     (skipped ?? 0) <= (sent ?? 0) &&
     (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
     `${skipped} of ${intended} probe cycles were skipped`,
+  'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
     rtt === null &&
     rttWithheld !== undefined && {

@@ -124,13 +124,15 @@ function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
   return numberOf('Backlog', backlogText(peers, '≥'), note)
 }
 
-function ackNumber({ count, p50, p99, max, late, unanswered, slowest }: Acks): HeadlineNumber {
+function ackNumber(acks: Acks): HeadlineNumber {
+  const { count, p50, p99, max, late, unanswered, discarded, slowest } = acks
   if (count + late === 0) return numberOf('Ack latency', ABSENT, 'no ping was timed')
   const notes = [
     ...(p99 === null ? [] : [`p99 ${formatDuration(p99)}`]),
     ...(max === null ? [] : [`max ${formatDuration(max)} ${ackCauseText(slowest[0])}`.trimEnd()]),
     late === 0 ? `none of ${formatCount(count)} was late` : `${formatCount(late)} late`,
     ...(unanswered ? [`${formatCount(unanswered)} never answered`] : []),
+    ...(discarded ? [`${formatCount(discarded)} not timed`] : []),
   ]
   const value = p50 === null ? ABSENT : `p50 ${formatDuration(p50)}`
   return { label: 'Ack latency', value, note: notes.join('; '), alarming: late > 0 }

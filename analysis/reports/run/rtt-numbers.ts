@@ -61,8 +61,8 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
 }
 
 /** Our own measurement, beside the RTT that the members log. */
-function packetRttNumbers({ rtt, packetRtt }: RunRecord): HeadlineNumber[] {
-  if (rtt === null || packetRtt === undefined) return []
+function packetRttNumbers({ rtt, packetRtt, measuredUnder }: RunRecord): HeadlineNumber[] {
+  if (rtt === null || packetRtt === undefined || measuredUnder.rttSource !== 'log') return []
   const statistic = rtt.p50 !== null && packetRtt.p50 !== null ? 'p50' : 'mean'
   const note = `from ping to ack in ${plural(packetRtt.count, 'probe')}; the members log ${formatDuration(rtt[statistic])}`
   return [numberOf(`Packet RTT ${statistic}`, formatDuration(packetRtt[statistic]), note)]

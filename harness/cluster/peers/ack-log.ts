@@ -42,6 +42,7 @@ export class AckLog {
   #count = 0
   #lateAcks = 0
   #givenUp = 0
+  #discarded = 0
   #kept: Timed[] = []
   #stride = 1
   #slowest: (Ping & Timed)[] = []
@@ -72,6 +73,7 @@ export class AckLog {
       const isLate = this.#isLate(ping, wait.toMs)
       if (endMs === undefined) {
         if (isLate) this.#givenUp++
+        else this.#discarded++
         continue
       }
       if (isLate) this.#lateAcks++
@@ -97,6 +99,7 @@ export class AckLog {
       max: slowest[0]?.durationS ?? null,
       late: this.#lateAcks + unanswered,
       unanswered,
+      discarded: this.#discarded,
       timeoutS: this.#timeoutMs / 1000,
       slowest,
       overTime: this.#overTime(),
@@ -109,7 +112,10 @@ export class AckLog {
 
   #keep(ack: Ping & Timed): void {
     // If the whole machine stood still for most of the wait, that time is not the member's.
-    if (ack.stalledMs > ack.waitMs / 2) return
+    if (ack.stalledMs > ack.waitMs / 2) {
+      this.#discarded++
+      return
+    }
     this.#slowest = [...this.#slowest, ack].sort(bySlowness).slice(0, SLOWEST_MAX)
     if (this.#count++ % this.#stride === 0) this.#kept.push({ atMs: ack.atMs, waitMs: ack.waitMs })
     if (this.#kept.length < KEPT_MAX) return

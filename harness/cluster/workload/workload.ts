@@ -71,6 +71,10 @@ export class Workload implements Disposable {
     return this.#running?.tracker.published ?? 0
   }
 
+  get membersWithOtherClock(): readonly string[] {
+    return [...this.#membersWithOtherClock]
+  }
+
   take(event: ReceivedEvent): void {
     if (event.event === 'update') this.#takeUpdate(event)
     else if (event.event === 'member') {

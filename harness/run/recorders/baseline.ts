@@ -45,7 +45,10 @@ export function baselineRecorder(run: Run): Recorder {
       return summarizeLatency([(await (await start()).measure()).rttS])
     } catch (error) {
       if (!(error instanceof UserError)) throw error
-      if (!signal.aborted) run.note(`Continuing without a baseline RTT: ${error.message}`)
+      if (signal.aborted) return null
+      run.note(`Continuing without a baseline RTT: ${error.message}`)
+      const message = `the baseline RTT could not be measured: ${error.message}`
+      run.warnings.push({ code: 'bare-rtt-missing', message, advice: null })
       return null
     }
   }

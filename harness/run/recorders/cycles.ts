@@ -1,6 +1,6 @@
 /** Records the probe cycles: their round trips, and the slowest of them with their causes and spans. */
 import { withSpans } from '../recording/cycle-spans.ts'
-import { leftOut } from '../recording/run-warnings.ts'
+import { leftOut, notProbed } from '../recording/run-warnings.ts'
 import { withCauses } from '../recording/slow-causes.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -35,6 +35,9 @@ export function cyclesRecorder(run: Run): Recorder {
       }
       return { ...record, slowest }
     },
-    findings: () => leftOut(measurement, run.captures?.budget.leftOutShare ?? 0),
+    findings: (record) => [
+      ...notProbed(record, measurement, run.addresses),
+      ...leftOut(measurement, run.captures?.budget.leftOutShare ?? 0),
+    ],
   }
 }

@@ -1,4 +1,6 @@
 /** Publishes application updates from the warm-up on, and records their delivery. */
+import { plural } from '../../../analysis/formatting/format.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { hasCuts, withCosts } from '../../../analysis/metrics/updates.ts'
 import { repairTimeS, type UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { updateTracer } from '../../cluster/workload/update-spans.ts'
@@ -32,5 +34,12 @@ export function updatesRecorder(run: Run, load: UpdateLoad): Recorder {
         ...(record.updates && { updates: withCosts(record.updates, record, cpuS) }),
       }
     },
+    findings: () =>
+      when(
+        workload.membersWithOtherClock.length > 0,
+        'updates-retimed',
+        `the timestamps of ${plural(workload.membersWithOtherClock.length, 'member')} were not from the monotonic clock, so their deliveries were timed when swimbench read them`,
+        'Take timeNs from CLOCK_MONOTONIC, or leave it out.',
+      ),
   }
 }

@@ -16,7 +16,7 @@ export function viewsRecorder(run: Run): Recorder {
       if (suspectReports === undefined) return record
       return { ...record, implementation: { ...record.implementation, suspectReports } }
     },
-    findings: () => unknownMemberWarnings(run.measurement.views.unknownMembers),
+    findings: (record) => unknownMemberWarnings(run.measurement.views.unknownMembers, record),
   }
 }
 

@@ -3,6 +3,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { type RunRecord, SCHEMA_VERSION } from '../../../analysis/records/run-record.ts'
 import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import type { Setting } from '../../subjects/implementation.ts'
@@ -17,6 +18,11 @@ export async function buildRecord(run: Run): Promise<RunRecord> {
   let record: RunRecord = Object.assign(headOf(run), ...parts)
   for (const recorder of run.recorders) record = (await recorder.revise?.(record)) ?? record
   return record
+}
+
+export async function findingsOfRecorders(run: Run, record: RunRecord): Promise<Finding[]> {
+  const found = await Promise.all(run.recorders.map((one) => one.findings?.(record) ?? []))
+  return [...run.warnings, ...found.flat(), ...run.parts.missing]
 }
 
 function headOf(run: Run): Partial<RunRecord> {

@@ -33,6 +33,9 @@ const COUNTER_BY_OUTCOME = {
   'timed-out': 'timedOut',
 } as const
 
+/** Bounds memory if members make targets up. */
+const TARGETS_MAX = 200_000
+
 export class CycleLog {
   figures = new CycleFigures()
   /** Round trips in nanoseconds. */
@@ -44,6 +47,8 @@ export class CycleLog {
     this.figures.takeSplit(cycle, agent, durationsS),
   )
   readonly #outcomes = new Map<string, Outcomes>()
+  /** The number of cycles by target. */
+  readonly targets = new Map<string, number>()
   /** Undefined until there is a cycle. */
   source: RttSource | undefined
   /** The source does not show probes that got no answer. */
@@ -55,6 +60,7 @@ export class CycleLog {
     this.rtts = histogramOf([])
     this.#sample = new ProbeSample()
     this.#outcomes.clear()
+    this.targets.clear()
     this.source = undefined
     this.isAnsweredOnly = false
   }
@@ -107,6 +113,7 @@ export class CycleLog {
         answerS: ackNs === null ? Number.NaN : (ackNs - sentNs) / 1e9,
         outcome,
       }
+      this.#countTarget(cycle)
       const number = this.figures.take(cycle)
       this.#sample.append(cycle)
       this.watcher?.(cycle)
@@ -125,6 +132,11 @@ export class CycleLog {
         arrival,
       })
     }
+  }
+
+  #countTarget({ target }: ProbeCycle): void {
+    const count = this.targets.get(target) ?? 0
+    if (count > 0 || this.targets.size < TARGETS_MAX) this.targets.set(target, count + 1)
   }
 
   /** The sampled cycles. Read it only after the last cycle has been added. */

@@ -18,7 +18,7 @@ import { JOURNAL_FILE } from '../../records/store/recorded-folders.ts'
 import type { RunFolders } from '../../records/store/store.ts'
 import { type RunTables, writeRecord, writeRun } from '../../records/write-run.ts'
 import type { Run } from '../run-state.ts'
-import { buildRecord } from './build-record.ts'
+import { buildRecord, findingsOfRecorders } from './build-record.ts'
 
 /** The harness collects its garbage before it measures. A shorter run leaves too little to be worth another collection. */
 const GARBAGE_S_MIN = 60
@@ -69,10 +69,7 @@ async function completeRecord(run: Run): Promise<RunRecord> {
   const record = await buildRecord(run)
   // For a cluster that never formed, warnings about its metrics would only hide the cause.
   const warnings = run.measurement.beganAtNs === undefined ? [] : recordWarnings(record)
-  warnings.push(...run.warnings)
-  for (const recorder of run.recorders)
-    warnings.push(...((await recorder.findings?.(record)) ?? []))
-  record.warnings.push(...warnings, ...run.parts.missing)
+  record.warnings.push(...warnings, ...(await findingsOfRecorders(run, record)))
   record.thresholds = checkThresholds(record, run.plan.options.thresholds ?? [])
   record.decision = decideRun(record)
   return record

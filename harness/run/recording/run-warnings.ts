@@ -6,6 +6,7 @@ import {
   MEMBERS_NOT_PROBING,
   passiveMembers,
 } from '../../../analysis/metrics/detection/passive-members.ts'
+import { unprobedMembers } from '../../../analysis/metrics/detection/unprobed-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import {
   FORWARDING_CHANGED,
@@ -40,6 +41,12 @@ export async function runWarnings(
       'cycles-unaccounted',
       `${unaccounted} probe cycles have no reported outcome`,
       'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
+    ),
+    ...when(
+      record.errorsCut !== undefined,
+      'log-cut',
+      `swimbench left out ${plural(record.errorsCut ?? 0, 'log line')}, so errors may be missing`,
+      "Lower the members' log level, or fix what they keep logging.",
     ),
     ...slowTransport(measurement),
     ...refusedSends(measurement),
@@ -85,6 +92,35 @@ function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
       message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, 'probe')} each`,
       advice:
         'A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. Some libraries do not start probing in a member that has no seed.',
+    },
+  ]
+}
+
+/** Without a probe timer, inferred requests need not be probes, and may well avoid a member such as a leader. */
+export function notProbed(
+  record: RunRecord,
+  { cycles }: Measurement,
+  members: readonly string[],
+): Warning[] {
+  if (record.rtt === null || (cycles.source === 'inferred' && cycles.isAnsweredOnly)) return []
+  const [first, ...others] = unprobedMembers(record, {
+    members,
+    total: cycles.figures.count,
+    sentBy(member) {
+      const { acked, ackedIndirect, timedOut } = cycles.outcomesOf(member)
+      return acked + ackedIndirect + timedOut
+    },
+    receivedBy: (member) => cycles.targets.get(member) ?? 0,
+  })
+  if (first === undefined) return []
+  const { member, received, ofOthers } = first
+  const alike = others.length > 0 ? `, and ${namesOf(others.map((one) => one.member))} as few` : ''
+  return [
+    {
+      code: 'not-probed',
+      message: `${member} received ${received === 0 ? 'none' : formatCount(received)} of the other members' ${plural(ofOthers, 'probe')}${alike}`,
+      advice:
+        'The crash of a member that nobody probes goes unnoticed. Check how members choose their targets.',
     },
   ]
 }
@@ -138,13 +174,20 @@ export function silentAgents(agents: readonly string[], edge: 'began' | 'ended')
   )
 }
 
-export function unknownMemberWarnings(addresses: readonly string[]): Warning[] {
-  return when(
-    addresses.length > 0,
-    'strangers',
-    `agents listed ${plural(addresses.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(addresses)}`,
-    'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
-  )
+export function unknownMemberWarnings(
+  addresses: readonly string[],
+  { world, faults, measuredUnder }: Pick<RunRecord, 'world' | 'faults' | 'measuredUnder'>,
+): Warning[] {
+  if (addresses.length === 0) return []
+  const message = `members listed ${plural(addresses.length, 'peer')} that this run did not start: ${namesOf(addresses)}`
+  if (faults.some(({ kind }) => kind === 'wrong-address' || kind === 'damage'))
+    return [{ code: 'strangers-injected', message, advice: null }]
+  const isShared = world === 'hosts' || (world === 'local' && measuredUnder.loopback !== 'private')
+  const check = 'how members decode, store and advertise addresses.'
+  const advice = isShared
+    ? `If another cluster uses the same ports, choose others with --base-port. Otherwise check ${check}`
+    : `No other process can reach this network. Check ${check}`
+  return [{ code: 'strangers', message, advice }]
 }
 
 /** Refused telemetry does not affect the metrics, but its sender can reach this machine. */
@@ -256,13 +299,15 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
  * Warns if a long run's tables and captures are sampled. Its metrics still cover the whole run. `capturesShare` is the
  * share of the raw captures that was dropped.
  */
-export function leftOut({ cycles, views, agents }: Measurement, capturesShare: number): Warning[] {
+export function leftOut(measurement: Measurement, capturesShare: number): Warning[] {
+  const { cycles, views, agents, timeline } = measurement
   const { all, sampled, isCutOff } = views.table.agents
   const rows = cycles.table.length
   const omissions = [
     rows === cycles.figures.count
       ? []
       : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, including each of the slowest`,
+    timeline.isTruncated ? 'the timeline ends before the run did' : [],
     isCutOff ? 'views.csv ends before the run did' : [],
     sampled === all ? [] : `views.csv covers ${formatCount(sampled)} of ${formatCount(all)} agents`,
     agents <= AGENTS_MAX

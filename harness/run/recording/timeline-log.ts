@@ -130,6 +130,10 @@ export class TimelineLog {
     }
   }
 
+  get isTruncated(): boolean {
+    return this.#isTruncated || this.#trafficLog?.isTruncated === true
+  }
+
   /** The timeline so far. */
   snapshot(): Timeline {
     const { lives = [], traffic } = this.#cluster ?? {}
@@ -138,7 +142,7 @@ export class TimelineLog {
       reports: this.#reports.map((line) => this.#report(line)).sort((a, b) => a.atS - b.atS),
       traffic: traffic === undefined ? null : [...(this.#trafficLog?.samples ?? [])],
       ...(this.#levels.length > 0 && { levels: [...this.#levels] }),
-      isTruncated: this.#isTruncated || this.#trafficLog?.isTruncated === true,
+      isTruncated: this.isTruncated,
     }
   }
 

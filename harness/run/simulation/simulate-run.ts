@@ -2,13 +2,15 @@
 
 import { join } from 'node:path'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
+import { DETAILS_ONLY } from '../../../analysis/records/findings/declaration.ts'
+import { declarationOf } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { decideRun } from '../../../analysis/reports/run/run-verdict.ts'
 import { startSimulation } from '../../cluster/simulation/start-simulation.ts'
 import { writeRecord } from '../../records/write-run.ts'
 import { type MembersObserver, measure } from '../measured-run.ts'
 import type { Members } from '../recorders/recorder.ts'
-import { buildRecord } from '../recording/build-record.ts'
+import { buildRecord, findingsOfRecorders } from '../recording/build-record.ts'
 import { keepRun } from '../recording/keep-run.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { RunPhases } from '../run-phases.ts'
@@ -47,7 +49,11 @@ export async function simulateRun(
 ): Promise<RunRecord> {
   const run = await performSimulated(options, environment, observer)
   if (options.report !== false) return keepRun(run)
-  const record: RunRecord = { ...(await buildRecord(run)), warnings: run.warnings }
+  const record = await buildRecord(run)
+  // This run has no tables or pages for the other findings to be about.
+  record.warnings = (await findingsOfRecorders(run, record)).filter(
+    ({ code }) => declarationOf(code).policy !== DETAILS_ONLY,
+  )
   record.thresholds = checkThresholds(record, options.thresholds ?? [])
   record.decision = decideRun(record)
   await writeRecord(run.plan.folders.results, record)

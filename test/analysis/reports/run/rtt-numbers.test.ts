@@ -32,7 +32,8 @@ describe('the RTT summary', () => {
   test('has the RTT of the packets beside a logged one', () => {
     const rtt = { ...shownRun().rtt, p50: 200e-6 }
     const packetRtt = { ...rtt, p50: 80e-6, count: 40, source: 'inferred' }
-    const { label, value, note } = rttNumbers(shownRun({ rtt, packetRtt }))[8]
+    const measuredUnder = { ...shownRun().measuredUnder, rttSource: 'log' }
+    const { label, value, note } = rttNumbers(shownRun({ rtt, packetRtt, measuredUnder }))[8]
     assert.deepEqual([label, value], ['Packet RTT p50', '80.0 µs'])
     assert.match(note, /40 probes.* 200 µs/)
   })

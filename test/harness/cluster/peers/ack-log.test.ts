@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
+import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { AckLog } from '../../../../harness/cluster/peers/ack-log.ts'
 
 /** A ping each second for 20 s, in steps of a second. `waitOf` gives the time until its ack, in milliseconds. */
@@ -49,4 +51,24 @@ test('the slowest ack gets a cause only if no other is left', () => {
     { usedMs: 290, syncs: [{ fromMs: 4990, toMs: 5200 }] },
   ]
   assert.deepEqual(steps.map(causeOf), ['blocked', 'busy', 'cpu-wait', null, 'state-sync'])
+})
+
+test('acks that a stall leaves untimed are counted, and deny the tick if they are most', () => {
+  const stalledUntil = (endS) =>
+    timed(
+      () => 100,
+      (second) =>
+        second < endS ? { stalls: [{ fromMs: 1000 * second, toMs: 1000 * second + 90 }] } : {},
+    )
+  const judged = (acks) => {
+    const peers = { acks, script: {}, samples: [], changes: {} }
+    const codes = peerWarnings({ peers, faults: [], implementation: { settings: {} } }).map(
+      ({ code }) => code,
+    )
+    const { threshold } = parseThreshold('peers.acks.late<1')
+    return [acks.count, acks.discarded, codes, checkThresholds({ peers }, [threshold])[0].isMet]
+  }
+  assert.deepEqual(judged(stalledUntil(17)), [3, 17, ['acks-discarded'], false])
+  assert.deepEqual(judged(stalledUntil(10)), [10, 10, [], true])
+  assert.deepEqual(judged(stalledUntil(0)), [20, 0, [], true])
 })

@@ -21,6 +21,7 @@ function baselineOf(some: Partial<RunOptions>) {
     recorder,
     phases,
     notes,
+    warnings: run.warnings,
     async start() {
       await recorder.open()
       recorder.warmUp()
@@ -79,6 +80,10 @@ describe('the baseline RTT of a run', () => {
     await onOtherPlatform(() => run.start().then(run.finish))
     assert.equal(run.record(), null)
     assert.equal(run.notes.length, 1)
+    assert.deepEqual(
+      run.warnings.map(({ code }) => code),
+      ['bare-rtt-missing'],
+    )
     assert.match(run.notes[0] ?? '', /baseline RTT: .* sunos is not Linux$/)
   })
 

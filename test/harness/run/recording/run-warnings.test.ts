@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { effectOf } from '../../../../analysis/records/findings/finding.ts'
 import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
 import {
   leftOut,
+  notProbed,
   refusedTelemetryWarnings,
   runWarnings,
   unknownMemberWarnings,
@@ -70,15 +72,43 @@ describe('a run gets', () => {
     )
   })
 
-  test('a warning that names the first addresses which it did not start', () => {
-    assert.deepEqual(unknownMemberWarnings([]), [])
-    const [few] = unknownMemberWarnings(['x:1'])
-    assert.match(few?.message ?? '', /^agents listed 1 address as .*: x:1$/)
+  test('no tick for peers that it did not start, unless a fault explains them', () => {
+    const found = (some, addresses = ['x:1']) =>
+      unknownMemberWarnings(addresses, { ...whole, ...some })
+    assert.deepEqual(found({}, []), [])
+    assert.equal(runVerdict(whole).tone, 'good')
+    assert.equal(runVerdict({ ...whole, warnings: found({}) }).tone, 'attention')
     const many = Array.from({ length: 5900 }, (_, index) => `x:${index}`)
-    assert.match(
-      unknownMemberWarnings(many)[0]?.message ?? '',
-      /5,900 addresses .*: x:0, x:1, x:2 and 5,897 more$/,
-    )
+    assert.match(found({}, many)[0].message, /5,900 peers .*: x:0, x:1, x:2 and 5,897 more$/)
+    const effectUnder = (kind) => effectOf(found({ faults: [{ kind }] })[0].code, 'check')
+    assert.deepEqual(['wrong-address', 'damage', 'crash'].map(effectUnder), [
+      'none',
+      'none',
+      'deny',
+    ])
+  })
+
+  test('advice about ports only in a network that others can reach', () => {
+    const advisesPorts = ([world, loopback]) =>
+      unknownMemberWarnings(['x:1'], {
+        faults: [],
+        world,
+        measuredUnder: { loopback },
+      })[0].advice.includes('--base-port')
+    const shared = [['local'], ['local', 'captured'], ['hosts']]
+    const closed = [['local', 'private'], ['virtual-network'], ['simulated']]
+    assert.deepEqual([...shared, ...closed].map(advisesPorts), [
+      true,
+      true,
+      true,
+      false,
+      false,
+      false,
+    ])
+  })
+
+  test('a warning if log lines were cut', async () => {
+    assert.deepEqual(await codes({}, 0, { ...whole, errorsCut: 9 }), ['log-cut'])
   })
 
   test('a warning for telemetry from other processes', () => {
@@ -134,6 +164,26 @@ describe('a member that does not probe', () => {
   test('is not named if it has not reported since the start', async () => {
     assert.ok(!(await verdict(0)).text.includes(first.agent))
   })
+})
+
+test('a member that nobody probes is named, unless the requests may not be probes', () => {
+  const C = '127.0.0.1:9002'
+  const found = (targetOfA, more = {}) => {
+    const measurement = newMeasurement()
+    measurement.begin(0)
+    const rows = Array.from({ length: 40 }, (_, cycle) => row(cycle, 1, 0.1))
+    for (const [agent, target] of [
+      [A, targetOfA],
+      [B, A],
+      [C, B],
+    ])
+      measurement.take(measuredProcess(), { ...probes(agent, 2, target, ...rows), ...more })
+    return notProbed(whole, measurement, [A, B, C])
+  }
+  assert.match(found(B)[0].message, /^127.0.0.1:9002 received none of .* 80 probes$/)
+  assert.equal(runVerdict({ ...whole, warnings: found(B) }).tone, 'attention')
+  assert.deepEqual(found(C), [])
+  assert.deepEqual(found(B, { source: 'inferred', isAnsweredOnly: true }), [])
 })
 
 test('a run warns about sampled details only if there are any', () => {
