@@ -50,7 +50,7 @@ export class MemberDirectory implements AsyncDisposable {
     getOrInsert(this.#addressesByHost, host, () => new Set()).add(advertise)
     const owner = hasDuplicateName ? `${name} at ${address}` : name
     const index = getOrInsert(this.#folderIndexes, owner, () => this.#folderIndexes.size)
-    this.#root ??= temporaryFolder()
+    this.#root ??= temporaryFolder({ holdsSockets: true })
     const dataDir = join((await this.#root).path, String(index))
     await makeFolder(dataDir)
     return { index: this.#indexOf?.(address) ?? index, dataDir }

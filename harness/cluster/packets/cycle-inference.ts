@@ -1,14 +1,13 @@
 /** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
 import {
   type InferredCycle,
-  inferCycles,
   TOO_FEW_MESSAGES,
   type Transfer,
 } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
-import { betweenMembers } from './unknown-senders.ts'
+import { betweenMembers, inferBetweenMembers } from './unknown-senders.ts'
 
 /** Undefined for a host without a member. */
 export type MemberAt = (host: string) => string | undefined
@@ -65,13 +64,13 @@ export class CycleInference {
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     const between = betweenMembers(this.#log.transfers, memberAt)
     let { transfers } = between
-    let inference = inferCycles(transfers)
+    let inference = inferBetweenMembers(transfers)
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const newerHalf = transfers.slice(transfers.length >> 1)
       const afterWarmUp = newerHalf.filter(({ sentNs }) => sentNs >= this.#firstNs)
       transfers = afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
-      inference = inferCycles(transfers)
+      inference = inferBetweenMembers(transfers)
     }
     if ('withheld' in inference) {
       this.withheld = inference.withheld
@@ -105,7 +104,7 @@ export class CycleInference {
   #inferWithTimerAfterWarmUp(transfers: readonly Transfer[]) {
     const afterWarmUp = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
     if (afterWarmUp.length === transfers.length) return undefined
-    const inference = inferCycles(afterWarmUp)
+    const inference = inferBetweenMembers(afterWarmUp)
     return 'cycles' in inference && inference.periodNs !== null ? inference : undefined
   }
 }

@@ -6,7 +6,12 @@
  * - The reply is sent to the prober's own port. The request must then name that port, so the first member that a message
  *   names is taken for its sender. A wrong guess leaves a request without its reply, so only answered requests count.
  */
-import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import {
+  type Inference,
+  type InferredCycle,
+  inferCycles,
+  type Transfer,
+} from '../../../analysis/metrics/latency/infer-cycles.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
@@ -15,6 +20,7 @@ export type LoggedTransfer = Transfer & { readonly numbers?: readonly string[] }
 
 /** Below this share, such messages are joins and state syncs beside the probes, and are left out. */
 const UNKNOWN_SHARE_MIN = 0.2
+const PAIRS_MIN = 8
 const SEARCHED_BYTES = 1024
 const PORT = /(?<!\d)\d{4,5}(?!\d)/g
 
@@ -41,4 +47,23 @@ export function betweenMembers(
   })
   const transfers = [...known, ...resolved].sort((a, b) => a.sentNs - b.sentNs)
   return { transfers, hasUnknownSenders: true }
+}
+
+/** If most messages are requests and replies on sockets of their own, they need no pairing by time and size. */
+export function inferBetweenMembers(transfers: readonly Transfer[]): Inference {
+  const requests = new Map<string | undefined, Transfer>()
+  const cycles: InferredCycle[] = []
+  for (const transfer of transfers) {
+    const { from, to, connection } = transfer
+    const request = requests.get(connection)
+    if (from === UNKNOWN_MEMBER) requests.set(connection, transfer)
+    if (to !== UNKNOWN_MEMBER || request === undefined) continue
+    requests.delete(connection)
+    cycles.push({ prober: UNKNOWN_MEMBER, target: from, request, reply: transfer, relays: [] })
+  }
+  if (cycles.length >= Math.max(PAIRS_MIN, transfers.length / 4))
+    return { cycles: cycles.sort((a, b) => a.request.sentNs - b.request.sentNs), periodNs: null }
+  return inferCycles(
+    transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER),
+  )
 }

@@ -53,7 +53,8 @@ function updateFilter(): void {
 function observe(): number {
   const nowMs = clock.nowMs()
   let count = 0
-  while (count < FRAMES && ring.hasNext) {
+  // A batch may read the socket tables, during which more packets arrive. Only a full batch is followed by another.
+  while (count < FRAMES && count % BATCH_PACKETS === 0 && ring.hasNext) {
     const frames: Frame[] = []
     while (frames.length < BATCH_PACKETS && ring.hasNext) {
       ring.take()

@@ -39,6 +39,29 @@ describe('a command that starts members', () => {
     ])
   })
 
+  test('runs on loopback if it is told no host, and has fixed ports if it is told no port', async () => {
+    const words = await started('./mine {port} -j {seedPorts}', [
+      '127.0.0.1:7001',
+      '127.0.0.1:7002',
+    ])
+    assert.deepEqual(words, ['./mine', '9000', '-j', '7001', '-j', '7002'])
+    const placements = ['{port} {seeds}', '{port} {peerPorts}', '{port}', '{index}'].map(
+      async (text) => {
+        const { network, ports, takesPeers } = await commandLine(`./mine ${text}`).open(
+          'lan',
+          () => {},
+        )
+        return [network, ports?.(2), takesPeers]
+      },
+    )
+    assert.deepEqual(await Promise.all(placements), [
+      [undefined, undefined, false],
+      ['loopback', undefined, true],
+      ['loopback', undefined, false],
+      ['loopback', 9002, false],
+    ])
+  })
+
   test('repeats an option for each seed, and omits it for the first member', async () => {
     const text = './mine --bind {address} --join {seeds}'
     const bound = ['./mine', '--bind', '10.77.0.3:9000']
