@@ -403,6 +403,8 @@ export async function writeSurvey(
   const hasResult = failing.some((one) => !neverStarts(one))
   if (points.every(({ records }) => records.length === 0) && !hasResult) {
     if (problems.length > 0) throw new UserError(`no run completed: ${problems[0]}`)
+    if (plannedRuns(plan) === 0)
+      throw new UserError(`nothing can be measured: ${plan.points[0]?.unavailable}`)
     if (invalidRunWarnings(invalidRuns).length === 0)
       throw interrupted('interrupted before a run was finished')
   }
