@@ -67,6 +67,8 @@ const costRun = readonlyObject({
   valgrindSaid: z.string().optional(),
   /** Why the run has no values, if that does not count against the subject. */
   spoiledBy: z.string().optional(),
+  /** Its findings that deny a ✓ without being failures. Absent if there were none. */
+  warnings: z.array(finding).readonly().optional(),
 })
 
 /** One measure of one phase. Levels are per unit of work: geometric means over runs, and for waiting and leaks the least. */

@@ -46,6 +46,7 @@ import { makeKeyFile } from './processes/key-file.ts'
 import type { ProcessObserver } from './processes/launched-process.ts'
 import { outputObserver } from './processes/member-output.ts'
 import { unreachedMembers } from './processes/member-pid.ts'
+import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
 
@@ -160,11 +161,13 @@ export async function startCluster(
   let isForming = true
   const conductLog = new ConductLog()
   const dropped = new DroppedMembers(spec.protocol.probeIntervalMs)
+  const phantoms = new PhantomMembers()
   const ownObserver: ProcessObserver = {
     ended: (process) => void conductLog.takeEnd(process),
     event({ pid }, event) {
       if (event.event === 'error') conductLog.takeError(event)
       if (event.event === 'member' && !isForming) dropped.take(event, cluster)
+      if (event.event === 'member' && (isForming || !cluster.isDisturbed)) phantoms.take(event)
       if (spec.keepsCycles) probes.take(event)
       if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)
     },
@@ -237,6 +240,7 @@ export async function startCluster(
         ...adapterFailures(cluster.processes),
         ...conductLog.findings(),
         ...dropped.warnings(),
+        ...phantoms.findings(cluster.addresses),
         ...(scriptedPeers?.misconduct() ?? []),
       ],
     }),

@@ -8,7 +8,7 @@ import {
   invalidRunWarnings,
   isFailedRun,
 } from '../../analysis/judgement/findings/invalid-runs.ts'
-import { countedFailures } from '../../analysis/judgement/findings/use-of-run.ts'
+import { countedFailures, denyingIn } from '../../analysis/judgement/findings/use-of-run.ts'
 import { type ArmRun, armCosts } from '../../analysis/metrics/overhead/arms.ts'
 import { overheadWarnings } from '../../analysis/metrics/overhead/overhead-warnings.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
@@ -157,7 +157,7 @@ function incidentWarnings({ trial, record, problem, rejected }: TrialResult): Wa
   ]
   return [
     ...failed.map((message): Warning => ({ code: 'run-failed', message, advice: null })),
-    ...record.warnings.filter(({ code }) => code === 'capture-incomplete'),
+    ...denyingIn(record, 'sweep').map(({ code, message, advice }) => ({ code, message, advice })),
   ].map((warning) => ({ ...warning, message: `${trial.label}: ${warning.message}` }))
 }
 

@@ -16,6 +16,8 @@ import { runFailureOf, whyVoid } from '../failures/conduct.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { Failure } from '../failures/failure.ts'
 import { countFailures, describeFailure } from '../failures/run-failures.ts'
+import { commonFindings } from '../findings/common-findings.ts'
+import { denyingIn } from '../findings/use-of-run.ts'
 
 type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns'>
 
@@ -58,6 +60,23 @@ export function judgeEnding(
     exits.some((exit) => reportOf(exit)?.isFatal) ||
     exits[0]?.members.includes(measured) === false
   return isCounted && !isCertain ? { undecided: failure } : { failure }
+}
+
+/** The findings of a cost run that deny a ✓ without being failures, in their stored form. */
+export function warningsOfRun({ conduct }: Ending): Pick<CostRun, 'warnings'> {
+  const warnings = denyingIn(conduct, 'compare').map(({ code, message, advice }) => ({
+    code,
+    message,
+    advice,
+  }))
+  return warnings.length === 0 ? {} : { warnings }
+}
+
+export function findingsOfRuns(runs: readonly CostRun[]): SideFinding[] {
+  return (['base', 'candidate'] as const).flatMap((side) => {
+    const ofSide = runs.filter((run) => run.side === side).map(({ warnings = [] }) => warnings)
+    return commonFindings(ofSide, `the ${side}'s`)
+  })
 }
 
 /** Whether the member only left work undone. It has then neither exited nor reported a fault of its own. */

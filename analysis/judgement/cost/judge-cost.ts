@@ -24,6 +24,7 @@ import { type CostCriteria, type JudgedCell, judgeCell, RUNS_MIN, valuesOf } fro
 import {
   describeUndecided,
   failureCountsOf,
+  findingsOfRuns,
   onlyUnderValgrind,
   undecidedRuns,
 } from './cost-failures.ts'
@@ -124,6 +125,7 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
       required: [...values, ...runEvidence(stored, second)],
       failures: failureCountsOfBoth(stored, second),
       findings: [
+        ...findingsOfRuns([...stored.runs, ...(second?.runs ?? [])]),
         ...lessWork,
         ...opposite,
         ...unachievedFindings(stored),

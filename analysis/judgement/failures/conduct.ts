@@ -1,10 +1,10 @@
 /** Judges a cluster that leaves no run record, such as a cost run or an untimed trial, by the rules of a comparison's runs. */
 
-import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
 import type { Conduct } from '../../records/conduct.ts'
 import type { RunFailure } from '../../records/failures.ts'
 import { effectOf } from '../../records/findings/finding.ts'
 import type { Warning } from '../../records/run-record.ts'
+import { storedFinding } from '../findings/assess-run.ts'
 import { countedFailures, standingFindings, storedFailure } from '../findings/use-of-run.ts'
 import { type Failure, severityOf } from './failure.ts'
 
@@ -32,7 +32,10 @@ export function whyVoid(conduct: Conduct): string | undefined {
   )?.message
 }
 
-/** A running member that its peers gave up on. Our own tool may be the cause, so it denies a clean result and blames nobody. */
-export function droppedIn({ warnings }: Pick<Conduct, 'warnings'>): Warning | undefined {
-  return warnings.find(({ code }) => code === MEMBERS_DROPPED)
+/**
+ * A running member that its peers gave up on, or a listed one that does not exist. Our own tool may be the cause, so it
+ * denies a clean result and blames nobody.
+ */
+export function wrongViewIn(conduct: Pick<Conduct, 'warnings'>): Warning | undefined {
+  return storedFinding(conduct, 'members-dropped', 'strangers')
 }

@@ -326,7 +326,7 @@ function excessP(one: Runs, other: Runs, isPaired: boolean): number {
 export function findingsOfTrials(trials: readonly UntimedTrial[] = []): SideFinding[] {
   const affected = trials.filter(({ dropped }) => dropped !== undefined)
   if (affected.length < 2 || affected.some(({ side }) => side === 'base')) return []
-  const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected`
+  const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected, or an unknown one was listed`
   const advice = `Look for a member that freezes or keeps a wrong member list: ${affected[0]?.dropped}.`
   return [{ code: MEMBERS_DROPPED, message, advice }]
 }

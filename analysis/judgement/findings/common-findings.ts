@@ -3,16 +3,18 @@ import { plural } from '../../formatting/format.ts'
 import { declarationOf, type Finding } from '../../records/findings/finding.ts'
 import type { RunFinding } from './assess-run.ts'
 
+type Summarized = Finding & Partial<Pick<RunFinding, 'summary'>>
+
 /**
  * One finding for each kind. A finding against the subject stands if any run has it. Any other stands only if most runs
  * have it, because an occasional fault of the machine only adds noise. `owner` is a possessive, such as `the base's`.
  */
 export function commonFindings(
-  runs: readonly (readonly RunFinding[])[],
+  runs: readonly (readonly Summarized[])[],
   owner?: string,
 ): Finding[] {
   return [...Map.groupBy(runs.flat(), ({ code }) => code).values()].flatMap((alike) => {
-    const { code, summary, advice } = alike[0] as RunFinding
+    const { code, message, summary = message, advice } = alike[0] as Summarized
     // Even one lower bound among the costs can hide a regression.
     const isDecisive = declarationOf(code).fault === 'subject' || code === 'cost-unfinished'
     if (!isDecisive && 2 * alike.length <= runs.length) return []

@@ -14,6 +14,8 @@ export type Attempt = Pick<HistoryRun, 'id' | 'commit'> & {
   readonly startedAt: string
   readonly subject: string
   readonly failure: RunFailure | undefined
+  /** Why it has no values. */
+  readonly whyUnusable?: string | undefined
   /** What else makes its values doubtful. */
   readonly findings: readonly RunFinding[]
 }
@@ -25,8 +27,8 @@ export function attemptOf(record: RunRecord): Attempt {
       declarationOf(code).fault === 'subject' &&
       (effectOf(code) === 'fail' || effectOf(code, 'compare') === 'deny'),
   )
-  const { failure } = useOfRun(record, 'compare')
-  return { id, commit, startedAt, subject: implementation.name, failure, findings }
+  const { failure, problem } = useOfRun(record, 'compare')
+  return { id, commit, startedAt, subject: implementation.name, failure, whyUnusable: problem?.summary, findings }
 }
 
 /** The candidate's come last. A failure that only Valgrind has shown counts too, because it left the run without values. */
@@ -75,11 +77,8 @@ function troubleOf(newest: Attempt, attempts: readonly Attempt[]): string | unde
   const runs = attempts.filter(isOfSameCode)
   const owner = commit === null ? newest.id : commit.sha.slice(0, 8)
   const failures = describeFailures(countFailures(runs.map(({ failure }) => failure)), owner)
-  return (
-    failures ||
-    commonFindings(
-      runs.map(({ findings }) => findings),
-      `${owner}'s`,
-    )[0]?.message
-  )
+  if (failures !== '') return failures
+  if (runs.every(({ whyUnusable }) => whyUnusable)) return `${owner} has no usable run: ${newest.whyUnusable}`
+  const findings = runs.map((run) => run.findings)
+  return commonFindings(findings, `${owner}'s`)[0]?.message
 }

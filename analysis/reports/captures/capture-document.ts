@@ -1,7 +1,7 @@
 /** The report of a capture: a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
 
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
-import { droppedIn, failuresOfConduct } from '../../judgement/failures/conduct.ts'
+import { failuresOfConduct, wrongViewIn } from '../../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../judgement/failures/member-exits.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -94,7 +94,7 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
     const summary = findingOf(conduct, failure.kind)?.summary
     return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
   }
-  const dropped = droppedIn(record)
+  const dropped = wrongViewIn(record)
   if (dropped !== undefined && outcome === 'complete') {
     const text = `The capture is not of a steady cluster: ${dropped.message}.`
     return { verdict: { tone: 'attention', text } }

@@ -112,9 +112,12 @@ export function subjectOf(record: RunRecord): string {
       : `${plural(config.nodes, `${simulated}member`)} of ${name}${version === null ? '' : ` ${version}`}`
   const preset = config.preset === null ? '' : `, preset ${config.preset}`
   const among = peers === undefined ? '' : ` among ${plural(peers.count, 'scripted peer')}`
+  const { loopback } = record.measuredUnder
+  const whose = loopback === 'private' ? 'a private' : "this machine's"
+  const place = loopback === undefined || name === 'swimbench' ? '' : `, on ${whose} loopback`
   const rate = (updates ?? peers?.load)?.rate
   const load = rate === undefined ? '' : `${rateText(rate)}, `
-  return `${agents}${among}, ${config.scenario}, ${load}${formatDurationShort(durationS)}${preset}`
+  return `${agents}${among}, ${config.scenario}, ${load}${formatDurationShort(durationS)}${preset}${place}`
 }
 
 function allCrashesText(crashes: number): string {

@@ -6,9 +6,9 @@
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import {
-  droppedIn,
   failuresOfConduct,
   whyVoid,
+  wrongViewIn,
 } from '../../../analysis/judgement/failures/conduct.ts'
 import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
@@ -200,7 +200,7 @@ function conductFindings(conduct: Conduct): DoctorFinding[] {
   const findings = failuresOfConduct(conduct).map(({ signature, evidence }) =>
     requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
   )
-  const dropped = droppedIn(conduct)
+  const dropped = wrongViewIn(conduct)
   if (dropped !== undefined)
     findings.push(finding('conduct', 'warn', dropped.message, dropped.advice ?? undefined))
   // Without a network, for example, a killed member is declared dead like all the others.

@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
-import { droppedIn } from '../../../analysis/judgement/failures/conduct.ts'
+import { wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
 import { PEERS_UNKNOWN, PEERS_UNSETTLED } from '../../../analysis/metrics/peers.ts'
 import { FORWARDING_REFUSED, when } from '../../../analysis/metrics/record-warnings.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
@@ -134,7 +134,7 @@ export async function startSubjectCluster(
       ...(peers?.warnings ?? []),
       ...(cluster.peers?.misconduct() ?? []),
       ...(faults?.warnings() ?? []),
-      ...[droppedIn(conduct()) ?? []].flat(),
+      ...[wrongViewIn(conduct()) ?? []].flat(),
       ...exitedPeerWarnings(conduct().exits ?? [], address),
       ...pollingWarnings(program),
       ...updateWarnings(workload?.result()),

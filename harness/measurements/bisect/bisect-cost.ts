@@ -185,7 +185,7 @@ async function followMetric(
   if (ofGood !== undefined) return stoppedAt(sha, ofGood)
   if (ofCommit !== undefined) throw new UnmeasurableError(ofCommit)
   const step = judgeCostStep(runs, metric, look, bisection)
-  const [failure] = runs.flatMap((run) => failureTextOf(run) ?? [])
+  const [failure] = runs.flatMap((run) => failureTextOf(run) ?? run.warnings?.[0]?.message ?? [])
   // If BAD is like GOOD the search ends here, and must not clear a commit whose members failed.
   const isCleared = step.verdict === 'good' && bisection.steps.length === 0
   if (failure === undefined) return { sha, ...step }

@@ -6,6 +6,7 @@ import {
   hasOnlyLeftWork,
   judgeEnding,
   keepsValues,
+  warningsOfRun,
 } from '../../../analysis/judgement/cost/cost-failures.ts'
 import { achievedPhases, lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
 import type { SideSource } from '../../../analysis/metrics/cost/changed-code.ts'
@@ -209,6 +210,7 @@ async function performAttempt(
     const notes = {
       ...(offers.length > 0 && { hasStoppedTimers }),
       ...(undoneIn && { undoneIn }),
+      ...warningsOfRun(attempt),
       ...(valgrindSaid && !keepsValues(ending) && { valgrindSaid }),
     }
     return { run: { ...identity, offers, ...valuesOf(phases), ...ending, ...notes }, phases }

@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { droppedIn, runFailureOf, whyVoid } from '../../../analysis/judgement/failures/conduct.ts'
+import { runFailureOf, whyVoid, wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
@@ -317,7 +317,7 @@ async function finishCluster(
   const conduct = await cluster.finish()
   const failure = runFailureOf(name, conduct)
   const { exits = [] } = failure ?? {}
-  const dropped = droppedIn(conduct)?.message
+  const dropped = wrongViewIn(conduct)?.message
   trials.push({
     side,
     name,

@@ -1,7 +1,11 @@
 /** The values from one attempt at a field run, and whether the run should be repeated. */
 
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
-import { countedFailures, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import {
+  countedFailures,
+  denyingIn,
+  useOfRun,
+} from '../../../analysis/judgement/findings/use-of-run.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { firstRemoval } from '../../../analysis/metrics/detection/member-lists.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
@@ -41,7 +45,8 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   if (exit !== undefined) return { values, problem: EXITED }
   if (outcome === 'complete') {
     const survived = countedFailures(record, 'field').find((one) => SURVIVED.includes(one.kind))
-    const problem = survived ? publishable(survived.signature) : earlyRemovalOf(record, timeline)
+    const noticed = survived?.signature ?? denyingIn(record, 'field')[0]?.summary
+    const problem = noticed === undefined ? earlyRemovalOf(record, timeline) : publishable(noticed)
     return {
       values: kind === 'cost' ? costValues(record) : values,
       ...(problem && { problem }),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
-  droppedIn,
   failuresOfConduct,
   runFailureOf,
   whyVoid,
+  wrongViewIn,
 } from '../../../../analysis/judgement/failures/conduct.ts'
 import { failureOf } from '../../../../analysis/judgement/failures/failure.ts'
 import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
@@ -80,8 +80,8 @@ test('a dropped member is found among the warnings, and is neither a failure nor
   const warnings = ['other', MEMBERS_DROPPED].map((code) => ({ code, message: code }))
   const conduct = { ...conductOf(), warnings }
   assert.deepEqual(
-    [droppedIn(conduct), kindsOf(conduct), whyVoid(conduct)],
+    [wrongViewIn(conduct), kindsOf(conduct), whyVoid(conduct)],
     [warnings[1], [], undefined],
   )
-  assert.equal(droppedIn({ warnings: warnings.slice(0, 1) }), undefined)
+  assert.equal(wrongViewIn({ warnings: warnings.slice(0, 1) }), undefined)
 })

@@ -21,7 +21,11 @@ test('only the failures of the commit that was measured last count', () => {
   assert.equal(hasFailure(at(2, 'b', flawed('exit')), at(1, 'a')), true)
   assert.equal(hasFailure(at(1, 'b', flawed('violation')), at(2, 'b')), true)
   assert.equal(hasFailure(at(1, 'a', flawed('exit')), at(2, 'b')), false)
-  assert.equal(hasFailure(at(1, 'a'), at(2, 'b', flawed('short-of-cpu'))), false)
+})
+
+test('a run that says nothing about the subject counts only if its commit has no other', () => {
+  const invalid = at(2, 'b', flawed('short-of-cpu'))
+  assert.deepEqual([hasFailure(at(1, 'a'), invalid), hasFailure(at(1, 'b'), invalid)], [true, false])
 })
 
 test('a history without a change gets no ✓ if its newest runs failed or have no value', () => {
@@ -63,7 +67,7 @@ test('the newest commit counts even if an older one was measured after it', () =
 test('a run of the newest commit that got ✗ or would deny a comparison its ✓ counts, and an ordinary ! does not', () => {
   assert.deepEqual(
     ['false-deaths', 'not-probing', 'false-suspicions', 'interrupted'].map((kind) =>
-      hasFailure(at(1, 'a', flawed(kind))),
+      hasFailure(at(1, 'a'), at(2, 'a', flawed(kind))),
     ),
     [true, true, false, false],
   )

@@ -26,7 +26,7 @@ const REPORTED = 'exit-on-stop thread-crash-on-stop hung-on-stop race violation'
 const BREAKDOWNS = 'instrument-failed short-of-memory peers-behind'
 /** These have the default effect. */
 const DOUBTS =
-  'not-probing not-probed strangers members-dropped counts-do-not-balance agents-silent sends-refused malformed-datagrams host-out-of-reach part-missing'
+  'not-probing not-probed rtt-implausible strangers counts-do-not-balance agents-silent sends-refused malformed-datagrams host-out-of-reach part-missing'
 const BETWEEN_COMMITS = {
   void: [BREAKDOWNS],
   fail: [BROKEN, 'not-converged'],
@@ -53,8 +53,8 @@ const EXPECTED = {
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
       'memory-growth many-errors recovery-unseen probes-timed-out',
       'members-unreached states-unreported unreadable-events packets-unobserved',
-      'false-suspicions disturbed-suspicions rtt-implausible acks-discarded log-cut',
-      'network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
+      'false-suspicions disturbed-suspicions acks-discarded log-cut',
+      'members-dropped network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
       DOUBTS,
     ],
   },
@@ -65,7 +65,7 @@ const EXPECTED = {
       'updates-unjudged updates-unchecked gossip-backlog cost-unfinished late-acks network-behind',
       DOUBTS,
       'members-unreached packets-unobserved rtt-unmeasured suspicions-unreported',
-      'rtt-implausible acks-discarded',
+      'acks-discarded',
     ],
   },
   bisect: { ...BETWEEN_COMMITS, weigh: ['logged-error'], deny: ['cost-unfinished', DOUBTS] },
