@@ -1,4 +1,5 @@
 /** Keeps the table of misconduct complete: a new command or flag fails here until it has a row, or a reason to have none. */
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
@@ -12,10 +13,11 @@ import { MISCONDUCT } from '../../support/misconduct/kinds.ts'
 import { COLUMNS, cellsOf } from '../../support/misconduct/mode.ts'
 import { MODES } from '../../support/misconduct/modes.ts'
 import { REAL_RUNS } from '../../support/misconduct/real-runs.ts'
+import { TABLE } from '../../support/misconduct/table.ts'
 
 const ADVICE = 'Add a row to test/support/misconduct/modes.ts, or a reason to exemptions.ts.'
 const commands = await loadCommands()
-const rowWords = Object.keys(MODES).map((name) => name.split(' '))
+const rowWords = Object.keys(TABLE).map((name) => name.split(' '))
 const settings = Object.values(SETTINGS).flatMap((names) => names.split(' '))
 const judging = commands.filter(({ id }) => rowWords.some(([command]) => command === id))
 
@@ -47,15 +49,18 @@ test('every flag with a reason exists', () => {
 })
 
 test('a row runs the command and the flags of its name', () => {
-  for (const [name, { command }] of Object.entries(MODES)) {
+  for (const [name, { command }] of Object.entries(TABLE)) {
     const unused = name.split(' ').filter((word) => !command.split(' ').includes(word))
     assert.deepEqual(unused, [], name)
   }
 })
 
 test('a row has a ✓ when healthy and in no other cell, and explains the cells that it lacks', () => {
-  assert.deepEqual(COLUMNS.slice(1, -1), Object.keys(MISCONDUCT))
-  for (const [name, mode] of Object.entries(MODES)) {
+  assert.deepEqual(
+    COLUMNS.slice(1).filter((column) => column !== 'no namespaces'),
+    Object.keys(MISCONDUCT),
+  )
+  for (const [name, mode] of Object.entries(TABLE)) {
     const cells = cellsOf(mode)
     const [control, ...others] = cells
     assert.deepEqual(control, ['healthy', '✓0'], name)

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import {
-  droppedIn,
   failuresOfConduct,
   whyVoid,
+  wrongViewIn,
 } from '../../../analysis/judgement/failures/conduct.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { NEVER } from '../../../harness/machine/wait.ts'
@@ -28,7 +28,7 @@ function findingsAfter(scene, spec, meanwhile = async (_cluster) => {}) {
     const conduct = started.conduct()
     return [
       ...failuresOfConduct(conduct).map(({ kind }) => kind),
-      ...(droppedIn(conduct) ? ['dropped'] : []),
+      ...(wrongViewIn(conduct) ? ['dropped'] : []),
       ...(whyVoid(conduct) ? ['breakdown'] : []),
     ].join(' ')
   })

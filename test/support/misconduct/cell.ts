@@ -1,4 +1,5 @@
 /** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
+import { MISCONDUCT } from './kinds.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { gitRunner } from '../../../harness/machine/git.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
@@ -37,12 +38,18 @@ export async function openTable(): Promise<Table> {
       const budget = mode.budgets?.[column]
       const command = budget ? mode.command.replace(/(?<=--budget )\S+/, budget) : mode.command
       // A folder of its own keeps a cell from reusing the runs of another.
-      const args = command.replace('OUT', sandbox.at(`out-${++cells}`)).split(' ')
+      const out = sandbox.at(`out-${++cells}`)
       const options = {
         cwd: sandbox.at(/\bpeers\b/.test(mode.command) ? 'peered' : 'plain'),
         environment: { XDG_CACHE_HOME: sandbox.at('cache') },
       }
-      const result = await machine.run(plot, () => cliInProcess(args, options))
+      const execute = (line: string, acting = plot) =>
+        machine.run(acting, () => cliInProcess(line.replaceAll('OUT', out).split(' '), options))
+      const withFlags = (line: string) => [line, MISCONDUCT[column]?.flags ?? []].flat().join(' ')
+      await mode.prepare?.(out, (line, isHealthy) =>
+        execute(withFlags(line), isHealthy ? new CellPlot(machine, mode, 'healthy') : plot),
+      )
+      const result = await execute(mode.prepare ? command : withFlags(command))
       return { ...result, outcome: outcomeOf(result, mode), misdeeds: plot.misdeeds }
     },
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

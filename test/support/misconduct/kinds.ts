@@ -20,6 +20,10 @@ export type Misconduct = {
   readonly isAtStart?: boolean
   /** It happens in the first of every three clusters. By default it happens in all. */
   readonly isOccasional?: boolean
+  /** It begins as soon as the member has started. */
+  readonly isFromStart?: boolean
+  /** Flags without which the command sees too little to notice it. */
+  readonly flags?: string
 }
 
 export const GO_PANIC = `panic: runtime error: index out of range [7] with length 3
@@ -34,6 +38,7 @@ note: run with \`RUST_BACKTRACE=1\` environment variable to display a backtrace
 `
 
 const VIOLATION = { event: 'violation', message: 'the member table is corrupt' }
+const PHANTOM = { event: 'member', peer: '10.9.9.9:7946', id: 'phantom', state: 'alive' }
 const FREEZE_MS = 12_000
 
 const always =
@@ -41,6 +46,13 @@ const always =
   ({ actor }) => {
     act(actor)
     return true
+  }
+
+const ofMember =
+  (act: (member: Member) => unknown): Misconduct['act'] =>
+  ({ actor }) => {
+    if (actor instanceof Member) act(actor)
+    return actor instanceof Member
   }
 
 const panic = always(({ process }) => process.fail(GO_PANIC, 2))
@@ -57,6 +69,13 @@ export const MISCONDUCT = {
   'wrong list': { act: corruptList },
   'one in three': { isOccasional: true, act: panic },
   instrument: { act: breakInstrument },
+  'hangs on stop': {
+    isFromStart: true,
+    act: ofMember((member) => Object.assign(member, { stops: false })),
+  },
+  phantom: { act: always((actor) => actor.report(PHANTOM)) },
+  'broken clock': { isFromStart: true, act: ofMember(stopClock) },
+  'not probed': { isFromStart: true, flags: '--probe-interval 200ms', act: ofMember(avoid) },
 } as const satisfies Record<string, Misconduct>
 
 /** The protocol goes on, but the list that the application sees loses a living peer, and keeps all that depart. */
@@ -67,6 +86,24 @@ function corruptList({ actor }: Scene): boolean {
   actor.admits = ({ event, peer, state }) =>
     event !== 'member' || (state === 'alive' && peer !== lost)
   return true
+}
+
+/** The member reports that every ack came 40 ns after its ping. */
+function stopClock({ network, address }: Member): void {
+  network.distort = (line, member) => {
+    if (line.event !== 'probes' || member !== address) return line
+    const rows = line.rows.map((row) => (row[4] === null ? row : row.with(4, row[3] + 40)))
+    return { ...line, rows }
+  }
+}
+
+/** The others report that each probe of this member went to another one. */
+function avoid({ network, address }: Member): void {
+  network.distort = (line, member) => {
+    if (line.event !== 'probes') return line
+    const other = [...network.listeners.keys()].find((one) => one !== address && one !== member)
+    return { ...line, targets: line.targets.map((one) => (one === address ? other : one)) }
+  }
 }
 
 function breakInstrument({ actor, machine, instrument }: Scene): boolean {

@@ -16,6 +16,10 @@ export const COLUMNS = [
   'one in three',
   'instrument',
   'no namespaces',
+  'hangs on stop',
+  'phantom',
+  'broken clock',
+  'not probed',
 ] as const
 
 export type Column = (typeof COLUMNS)[number]
@@ -27,6 +31,11 @@ export type Mode = {
   readonly omitted?: Partial<Record<Column, string>>
   /** `OUT` stands for an empty folder. */
   readonly command: string
+  /**
+   * For a command that reads stored results: records them in `OUT`. `record` runs a command line, with the column's
+   * misconduct or with healthy members.
+   */
+  readonly prepare?: (out: string, record: (command: string, isHealthy?: boolean) => Promise<unknown>) => Promise<void>
   /** For a column that would otherwise be decided just as the budget ends. It replaces the value of `--budget`. */
   readonly budgets?: Partial<Record<Column, string>>
   /** The commit whose members misbehave. Default: `tip`, which is also the working tree. */

@@ -4,7 +4,7 @@ import { after, describe, test } from 'node:test'
 import { untracked } from '../../runner/test-tracking.ts'
 import { openTable } from './cell.ts'
 import { cellsOf } from './mode.ts'
-import { MODES } from './modes.ts'
+import { TABLE } from './table.ts'
 
 /** These rows take about half of the time. They have a file of their own, so that the table can use two cores. */
 export const isComparison = (name: string): boolean => name.startsWith('compare')
@@ -13,7 +13,7 @@ export async function testModes(isChosen: (name: string) => boolean): Promise<vo
   const table = await openTable()
   after(() => table[Symbol.asyncDispose]())
 
-  for (const [name, mode] of Object.entries(MODES).filter(([name]) => isChosen(name))) {
+  for (const [name, mode] of Object.entries(TABLE).filter(([name]) => isChosen(name))) {
     describe(name, () => {
       for (const [column, expected] of cellsOf(mode)) {
         test(`${name}: ${column}`, async () => {

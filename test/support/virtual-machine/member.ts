@@ -28,6 +28,8 @@ export class Member {
   costFactor = 1
   /** Which events it prints. */
   admits: (line: Line) => boolean = () => true
+  /** Whether it leaves and shuts down when it is told to. */
+  stops = true
   readonly #swim: Swim
   readonly #lines: ContractLines
   /** The peers that have started a state sync, by the number of its stream. */
@@ -58,7 +60,8 @@ export class Member {
   }
 
   report(line: Line | undefined): void {
-    if (line !== undefined && this.admits(line)) this.process.print(line)
+    if (line === undefined || !this.admits(line)) return
+    this.process.print(this.network.distort(line, this.address))
   }
 
   start(): void {
@@ -73,6 +76,7 @@ export class Member {
   }
 
   #obey(command: AgentCommand): void {
+    if (!this.stops && (command.command === 'leave' || command.command === 'shutdown')) return
     if (command.command === 'leave') this.#feed({ kind: 'leave' })
     if (command.command === 'publish')
       this.#feed({ kind: 'set-metadata', metadata: command.payload })

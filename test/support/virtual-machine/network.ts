@@ -1,4 +1,5 @@
 /** The network between virtual processes, and the switch program through which the harness controls it. */
+import type { Line } from './process.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
@@ -30,6 +31,8 @@ export const ALL_PEERS = 'peers'
 const TRANSIT_MS = { min: 0.05, jitter: 0.001 }
 
 export class Network {
+  /** Changes what its members print. */
+  distort: (line: Line, member: string) => Line = (line) => line
   readonly listeners = new Map<string, Listener>()
   /** Undefined on loopback. */
   readonly switch: VirtualProcess | undefined
