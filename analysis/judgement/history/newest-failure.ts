@@ -28,7 +28,15 @@ export function attemptOf(record: RunRecord): Attempt {
       (effectOf(code) === 'fail' || effectOf(code, 'compare') === 'deny'),
   )
   const { failure, problem } = useOfRun(record, 'compare')
-  return { id, commit, startedAt, subject: implementation.name, failure, whyUnusable: problem?.summary, findings }
+  return {
+    id,
+    commit,
+    startedAt,
+    subject: implementation.name,
+    failure,
+    whyUnusable: problem?.summary,
+    findings,
+  }
 }
 
 /** The candidate's come last. A failure that only Valgrind has shown counts too, because it left the run without values. */
@@ -78,7 +86,8 @@ function troubleOf(newest: Attempt, attempts: readonly Attempt[]): string | unde
   const owner = commit === null ? newest.id : commit.sha.slice(0, 8)
   const failures = describeFailures(countFailures(runs.map(({ failure }) => failure)), owner)
   if (failures !== '') return failures
-  if (runs.every(({ whyUnusable }) => whyUnusable)) return `${owner} has no usable run: ${newest.whyUnusable}`
+  if (runs.every(({ whyUnusable }) => whyUnusable))
+    return `${owner} has no usable run: ${newest.whyUnusable}`
   const findings = runs.map((run) => run.findings)
   return commonFindings(findings, `${owner}'s`)[0]?.message
 }

@@ -1,5 +1,5 @@
 /** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
-import { MISCONDUCT } from './kinds.ts'
+
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { gitRunner } from '../../../harness/machine/git.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
@@ -9,6 +9,7 @@ import type { CliResult } from '../cli.ts'
 import { cliInProcess } from '../cli-in-process.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualMachine } from '../virtual-machine/machine.ts'
+import { MISCONDUCT } from './kinds.ts'
 import { type Column, type Mode, outcomeOf } from './mode.ts'
 import { CellPlot } from './plot.ts'
 import { projects } from './project.ts'

@@ -35,7 +35,10 @@ export type Mode = {
    * For a command that reads stored results: records them in `OUT`. `record` runs a command line, with the column's
    * misconduct or with healthy members.
    */
-  readonly prepare?: (out: string, record: (command: string, isHealthy?: boolean) => Promise<unknown>) => Promise<void>
+  readonly prepare?: (
+    out: string,
+    record: (command: string, isHealthy?: boolean) => Promise<unknown>,
+  ) => Promise<void>
   /** For a column that would otherwise be decided just as the budget ends. It replaces the value of `--budget`. */
   readonly budgets?: Partial<Record<Column, string>>
   /** The commit whose members misbehave. Default: `tip`, which is also the working tree. */

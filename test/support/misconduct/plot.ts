@@ -44,7 +44,8 @@ export class CellPlot implements Plot {
       if (!this.#mode.awaitsTracer || process.tracerPid > 0) this.#act(one, member)
       else process.after(TRACER_POLL_MS, () => actWhenDue(one))
     }
-    if (misconduct) process.after(misconduct.isFromStart ? 0 : onsetMs, () => actWhenDue(misconduct))
+    if (misconduct)
+      process.after(misconduct.isFromStart ? 0 : onsetMs, () => actWhenDue(misconduct))
   }
 
   simulate(simulator: Simulator): void {

@@ -4,7 +4,10 @@ import { join } from 'node:path'
 import type { Mode } from './mode.ts'
 
 const RUN = 'run --nodes 3 --duration 10s --warmup 1s --seed 1 --out OUT'
-const OMITTED = { 'no namespaces': 'It starts no cluster.', 'one in three': 'It reads one such run.' }
+const OMITTED = {
+  'no namespaces': 'It starts no cluster.',
+  'one in three': 'It reads one such run.',
+}
 
 /** Replaces the only run in `out` by `count` copies in `to`. They have no commit, so each is a point of a history. */
 function multiply(out: string, count: number, to: string, firstHour: number): void {
@@ -12,7 +15,12 @@ function multiply(out: string, count: number, to: string, firstHour: number): vo
   const [id] = readdirSync(results).filter((name) => /^\d{8}-/.test(name))
   const record = JSON.parse(readFileSync(join(results, id, 'record.json'), 'utf8'))
   for (let hour = firstHour; hour < firstHour + count; hour++) {
-    const copy = { ...record, id: `run-${hour}`, commit: null, startedAt: new Date(hour * 3_600_000).toISOString() }
+    const copy = {
+      ...record,
+      id: `run-${hour}`,
+      commit: null,
+      startedAt: new Date(hour * 3_600_000).toISOString(),
+    }
     cpSync(join(results, id), join(out, to, copy.id), { recursive: true })
     writeFileSync(join(out, to, copy.id, 'record.json'), JSON.stringify(copy))
   }

@@ -1,5 +1,5 @@
 /** The network between virtual processes, and the switch program through which the harness controls it. */
-import type { Line } from './process.ts'
+
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
@@ -13,7 +13,7 @@ import type {
   SwitchProcessOptions,
 } from '../../../harness/network/messages.ts'
 import type { VirtualClock } from './clock.ts'
-import type { VirtualProcess } from './process.ts'
+import type { Line, VirtualProcess } from './process.ts'
 
 export type Packet = {
   readonly from: string

@@ -25,7 +25,10 @@ test('only the failures of the commit that was measured last count', () => {
 
 test('a run that says nothing about the subject counts only if its commit has no other', () => {
   const invalid = at(2, 'b', flawed('short-of-cpu'))
-  assert.deepEqual([hasFailure(at(1, 'a'), invalid), hasFailure(at(1, 'b'), invalid)], [true, false])
+  assert.deepEqual(
+    [hasFailure(at(1, 'a'), invalid), hasFailure(at(1, 'b'), invalid)],
+    [true, false],
+  )
 })
 
 test('a history without a change gets no ✓ if its newest runs failed or have no value', () => {
