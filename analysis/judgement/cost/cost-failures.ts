@@ -9,12 +9,13 @@ import {
   type CostPhaseName,
   type CostRun,
 } from '../../records/cost.ts'
-import type { FailureKind, RunFailure } from '../../records/failures.ts'
+import type { RunFailure } from '../../records/failures.ts'
 import { effectOf } from '../../records/findings/finding.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 import { runFailureOf, whyVoid } from '../failures/conduct.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { Failure } from '../failures/failure.ts'
+import { isReported } from '../failures/failure.ts'
 import { countFailures, describeFailure } from '../failures/run-failures.ts'
 import { commonFindings } from '../findings/common-findings.ts'
 import { denyingIn } from '../findings/use-of-run.ts'
@@ -32,13 +33,6 @@ export type Ending = {
   readonly measured?: string | undefined
 }
 
-/** The member says these itself, so Valgrind is no excuse for them. */
-const SELF_REPORTED: readonly FailureKind[] = [
-  'thread-crash',
-  'thread-crash-on-stop',
-  'race',
-  'violation',
-]
 /**
  * Valgrind is the cause if failures are this unlikely to fall on the counted runs alone by chance. Six clean runs without
  * it excuse a failure in every counted run, and never a failure in one of three.
@@ -56,7 +50,7 @@ export function judgeEnding(
   if (failure === undefined) return spoiledBy === undefined ? {} : { spoiledBy }
   const { exits, shown = [] } = failure
   const isCertain =
-    shown.some(({ kind }) => SELF_REPORTED.includes(kind)) ||
+    shown.some(isReported) ||
     exits.some((exit) => reportOf(exit)?.isFatal) ||
     exits[0]?.members.includes(measured) === false
   return isCounted && !isCertain ? { undecided: failure } : { failure }
@@ -82,7 +76,7 @@ export function findingsOfRuns(runs: readonly CostRun[]): SideFinding[] {
 /** Whether the member only left work undone. It has then neither exited nor reported a fault of its own. */
 export function hasOnlyLeftWork({ failure, undecided }: ReturnType<typeof judgeEnding>): boolean {
   const { exits, shown = [] } = failure ?? undecided ?? {}
-  return exits?.length === 0 && !shown.some(({ kind }) => SELF_REPORTED.includes(kind))
+  return exits?.length === 0 && !shown.some(isReported)
 }
 
 /** As in any comparison, a member that froze, lost a thread or kept a wrong list has not done the work that its values claim. */

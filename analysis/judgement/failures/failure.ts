@@ -1,11 +1,12 @@
 /** One failure of the subject in one run, and how two failures relate. `failures-of.ts` lists those of a record. */
+
 import {
   FAILURE_KINDS,
   type FailureIdentity,
   type FailureKind,
   type ShownFailure,
 } from '../../records/failures.ts'
-import { effectOf } from '../../records/findings/finding.ts'
+import { declarationOf, effectOf } from '../../records/findings/finding.ts'
 import { mayBeRenamed } from '../signatures/signature.ts'
 import { isSameLogMessage } from '../signatures/varying-names.ts'
 
@@ -23,37 +24,6 @@ export type Failure = FailureIdentity & {
   }
 }
 
-/** Stored schedules and checks contain these, so they never change. */
-const LABELS: Partial<Record<FailureKind, string>> = {
-  exit: 'exited',
-  'exit-on-stop': 'exited',
-  'thread-crash': 'exited',
-  'thread-crash-on-stop': 'exited',
-  race: 'race',
-  violation: 'violation',
-  'logged-error': 'error',
-  incomplete: 'error',
-}
-
-const CRASH_KINDS: readonly FailureKind[] = [
-  'exit',
-  'thread-crash',
-  'exit-on-stop',
-  'thread-crash-on-stop',
-]
-
-const ENDING_KINDS: readonly FailureKind[] = [
-  'exit',
-  'thread-crash',
-  'exit-on-stop',
-  'flood',
-  'growth',
-  'not-formed',
-  'not-converged',
-  'peers-unknown',
-  'hung',
-]
-
 export function failureOf(
   kind: FailureKind,
   cause: string,
@@ -61,7 +31,7 @@ export function failureOf(
   more: Partial<Pick<Failure, 'member' | 'hasStack' | 'formerSignatures'>> = {},
 ): Failure {
   const { member = null, hasStack = false } = more
-  const label = LABELS[kind]
+  const { label } = declarationOf(kind)
   const signature = label === undefined ? cause : `${label}: ${cause}`
   const formerSignatures = (more.formerSignatures ?? []).filter((former) => former !== signature)
   return {
@@ -91,18 +61,20 @@ export function shownOf(failure: Failure): ShownFailure {
 
 /** The signature without its label, as comparisons and their bisections store it. */
 export function causeOf({ kind, signature }: Pick<FailureIdentity, 'kind' | 'signature'>): string {
-  const label = LABELS[kind]
+  const { label } = declarationOf(kind)
   return label === undefined ? signature : signature.slice(`${label}: `.length)
 }
 
-/** Whether it ends a run or takes a member out of it, so that other failures cannot appear. */
 export function hidesOthers(kind: FailureKind): boolean {
-  return ENDING_KINDS.includes(kind)
+  return declarationOf(kind).hidesOthers === true
 }
 
-/** Whether a process or one of its threads ended. */
 export function isCrashKind(kind: FailureKind): boolean {
-  return CRASH_KINDS.includes(kind)
+  return declarationOf(kind).isCrash === true
+}
+
+export function isReported({ kind }: Pick<FailureIdentity, 'kind'>): boolean {
+  return declarationOf(kind).isReported === true
 }
 
 /** Whether it is ordinary under faults, so that it means something only if the base lacks it. */

@@ -2,13 +2,19 @@
  * Lists the failures of a run, or of any other cluster. Every command takes them from here, and the declarations say which kinds it
  * has a use for. One failure never hides another: each signature is listed once, the worst first.
  */
+
 import { isCrash } from '../../readers/crash-report.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'
 import { FAILURE_KINDS, type FailureKind } from '../../records/failures.ts'
 import type { Command } from '../../records/findings/declaration.ts'
-import { effectOf, FINDING_KINDS, type FindingKind } from '../../records/findings/finding.ts'
+import {
+  effectOf,
+  FINDING_KINDS,
+  type FindingKind,
+  kindsWith,
+} from '../../records/findings/finding.ts'
 import { assessRun } from '../findings/assess-run.ts'
-import { type Failure, failureOf, severityOf } from './failure.ts'
+import { type Failure, failureOf, isCrashKind, isReported, severityOf } from './failure.ts'
 import { exitsOf } from './member-exits.ts'
 import {
   errorFailure,
@@ -28,25 +34,14 @@ export type RunContext = {
   readonly accepted?: readonly FindingKind[] | undefined
 }
 
-/** These are listed one by one. A run has at most one failure of each other kind, which its finding describes. */
-const ITEMIZED: readonly FindingKind[] = [
-  'exit',
-  'exit-on-stop',
-  'thread-crash',
-  'thread-crash-on-stop',
-  'race',
-  'violation',
-]
-const CLUSTER_KINDS = FAILURE_KINDS.filter((kind) => !ITEMIZED.includes(kind))
+/** Crashes and reports are listed one by one. A run has at most one failure of each other kind, which its finding describes. */
+const CLUSTER_KINDS = FAILURE_KINDS.filter((kind) => !isCrashKind(kind) && !isReported({ kind }))
 
 export function failuresOf(record: Conduct, command: Command, context: RunContext = {}): Failure[] {
   const { ofCase = [], stopsItself, accepted = [] } = context
   const isUsed = (kind: FindingKind): boolean =>
     !['none', 'deny'].includes(effectOf(kind, command)) && !accepted.includes(kind)
-  const [voiding] = assessRun(
-    record,
-    FINDING_KINDS.filter((kind) => isUsed(kind) && effectOf(kind, command) === 'void'),
-  )
+  const [voiding] = assessRun(record, kindsWith(command, 'void').filter(isUsed))
   const isExplained = ({ kind }: Failure): boolean =>
     voiding !== undefined && FINDING_KINDS.indexOf(voiding.code) < FINDING_KINDS.indexOf(kind)
   // The member itself reports a crash, a race or a violation, so no other finding of the run excuses one.

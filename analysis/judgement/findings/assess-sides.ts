@@ -16,9 +16,9 @@ import type { Command } from '../../records/findings/declaration.ts'
 import {
   declarationOf,
   effectOf,
-  FINDING_KINDS,
   type Finding,
   type FindingKind,
+  kindsWith,
 } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
@@ -130,11 +130,8 @@ function missedCrashes(candidate: Runs, primary: readonly string[]): SideFinding
  * than chance explains. Whatever else is compared, such a commit is not as good as its base.
  */
 function newFindings({ base, candidate }: Sides<Runs>, command: Command): Finding[] {
-  const kinds = FINDING_KINDS.filter(
-    (kind) =>
-      declarationOf(kind).fault === 'subject' &&
-      effectOf(kind) !== 'none' &&
-      ['none', 'weigh'].includes(effectOf(kind, command)),
+  const kinds = kindsWith(command, 'none', 'weigh').filter(
+    (kind) => declarationOf(kind).fault === 'subject' && effectOf(kind) !== 'none',
   )
   const [before, after] = [base, candidate].map((runs) =>
     runs.map((record) => assessRun(record, kinds)),

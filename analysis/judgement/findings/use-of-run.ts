@@ -1,4 +1,5 @@
 /** Applies the effects of a run's findings in a command: may its values be used, and did the subject fail? */
+
 import type { Conduct } from '../../records/conduct.ts'
 import type { RunFailure, ShownFailure } from '../../records/failures.ts'
 import type { Command, TrialEffect } from '../../records/findings/declaration.ts'
@@ -7,6 +8,7 @@ import {
   effectOf,
   FINDING_KINDS,
   type FindingKind,
+  kindsWith,
 } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { causeOf, type Failure, shownOf } from '../failures/failure.ts'
@@ -22,6 +24,7 @@ export type RunUse = {
 }
 
 const UNUSABLE: readonly TrialEffect[] = ['fail', 'discard', 'void']
+const EFFECTIVE: readonly TrialEffect[] = [...UNUSABLE, 'count', 'weigh', 'deny']
 
 /** Failures that only a run of full length can show, and only if its conditions were valid. */
 export const FULL_RUN_FAILURES = FINDING_KINDS.filter(
@@ -50,9 +53,7 @@ export function standingFindings(
   command: Command,
   accepted: readonly FindingKind[] = [],
 ): RunFinding[] {
-  const kinds = FINDING_KINDS.filter(
-    (kind) => effectOf(kind, command) !== 'none' && !accepted.includes(kind),
-  )
+  const kinds = kindsWith(command, ...EFFECTIVE).filter((kind) => !accepted.includes(kind))
   return upToVoiding(assessRun(record, kinds), command)
 }
 
@@ -63,7 +64,7 @@ function upToVoiding(findings: RunFinding[], command: Command): RunFinding[] {
 
 /** The findings that deny the command's result a ✓, and nothing else. */
 export function denyingIn(record: Conduct, command: Command): RunFinding[] {
-  const kinds = FINDING_KINDS.filter((kind) => ['deny', 'void'].includes(effectOf(kind, command)))
+  const kinds = kindsWith(command, 'deny', 'void')
   return upToVoiding(assessRun(record, kinds), command).filter(
     ({ code }) => effectOf(code, command) === 'deny',
   )

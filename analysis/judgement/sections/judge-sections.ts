@@ -23,7 +23,6 @@ import {
   type Section,
   type SectionName,
 } from '../../records/comparison.ts'
-import type { FailureKind } from '../../records/failures.ts'
 import {
   blamedSide,
   type FailureCounts,
@@ -31,7 +30,7 @@ import {
   isSuspected,
   ownFailureOf,
 } from '../failures/failed-runs.ts'
-import { causeOf } from '../failures/failure.ts'
+import { causeOf, isReported } from '../failures/failure.ts'
 import { failureName } from '../failures/run-failures.ts'
 import { findingsOfSides } from '../findings/assess-sides.ts'
 import { type ComparisonEvidence, settle } from '../verdicts/comparison.ts'
@@ -239,14 +238,6 @@ function missingFindings(stages: Stages, checked: readonly CheckedMetric[]): Sec
 }
 
 const FAILURE_SECTIONS = { exit: 'errors', convergence: 'detection', updates: 'updates' } as const
-/** Stored failures call these `convergence`, for want of another name. */
-const REPORTED_KINDS: readonly FailureKind[] = [
-  'thread-crash',
-  'thread-crash-on-stop',
-  'hung-on-stop',
-  'race',
-  'violation',
-]
 
 function failureFindings(
   stage: StageName,
@@ -261,12 +252,13 @@ function failureFindings(
   if (judged === undefined || verdict === 'equivalent') return lostUpdates
   const failed = failures.candidate.failed > 0 ? failures.candidate : failures.base
   const { kind } = ownFailureOf(failures)?.of ?? failed.example?.shown?.[0] ?? {}
-  const isReported = kind !== undefined && REPORTED_KINDS.includes(kind)
+  // Stored failures call these `convergence`, for want of another name.
+  const isError = kind !== undefined && (isReported({ kind }) || kind === 'hung-on-stop')
   const summary = failuresText(judged)
   return [
     ...lostUpdates,
     {
-      section: isReported ? 'errors' : FAILURE_SECTIONS[failureName(failed)],
+      section: isError ? 'errors' : FAILURE_SECTIONS[failureName(failed)],
       verdict,
       summary,
       headline: summary.split('. ')[0] ?? summary,

@@ -2,7 +2,9 @@
  * A finding is anything that swimbench noticed: about a run, a comparison, a file, a build or a history. Its kind is
  * declared in one of three lists, and a code without a declaration does not compile.
  */
+
 import { z } from 'zod'
+import { getOrInsert } from '../get-or-insert.ts'
 import { CAPTURE_KINDS } from './capture-kinds.ts'
 import {
   type Command,
@@ -73,6 +75,14 @@ export function declarationOf(code: FindingCode): Declaration {
 export function effectOf(code: FindingCode, command: Command = 'run'): TrialEffect {
   const { effect, inTrials } = declarationOf(code).policy
   return command === 'run' ? effect : (inTrials?.[command] ?? inTrials?.others ?? 'none')
+}
+
+const selections = new Map<string, readonly FindingKind[]>()
+
+/** The kinds that have one of these effects in a command. Every run is judged several times, so each list is made once. */
+export function kindsWith(command: Command, ...effects: TrialEffect[]): readonly FindingKind[] {
+  const select = () => FINDING_KINDS.filter((kind) => effects.includes(effectOf(kind, command)))
+  return getOrInsert(selections, `${command} ${effects}`, select)
 }
 
 /** Of the findings that a command of many runs has stored, those that deny its ✓. */

@@ -55,7 +55,12 @@ const DENIES_RUN = isMeasured('deny')
 const DENIES_COMPARISON = isMeasured('deny', { compare: 'deny' })
 
 /** `--fail-on exit` tells a crash from a run that failed for another reason. */
-const CRASH = { exitCodes: { exit: failed }, excusedBy: ['instrument-failed'] } as const
+const CRASH = {
+  label: 'exited',
+  isCrash: true,
+  exitCodes: { exit: failed },
+  excusedBy: ['instrument-failed'],
+} as const
 
 // biome-ignore format: one kind per line
 export const RUN_KINDS = {
@@ -63,26 +68,28 @@ export const RUN_KINDS = {
     storedAs: ['network-lost', 'captures-cut-off', 'adapter-failed', 'simulator-failed', 'peers-failed'],
   }),
   'short-of-memory': ofMachine('Members were killed for memory that they had not used up', voids('fail')),
-  exit: ofSubject('A member exited by itself', FAILS, { ...CRASH, storedAs: ['agent-died', 'agent-last-words'] }),
-  'thread-crash': ofSubject('A thread crashed, and its member lived on', FAILS, { ...CRASH, predicate: 'had a thread crash' }),
-  flood: ofSubject('In a case, a member sent too many packets or bytes', FAILS),
-  growth: ofSubject('In a case, files, threads, queues or memory stayed far above their first level', FAILS),
+  exit: ofSubject('A member exited by itself', FAILS, { ...CRASH, storedAs: ['agent-died', 'agent-last-words'], hidesOthers: true }),
+  'thread-crash': ofSubject('A thread crashed, and its member lived on', FAILS, { ...CRASH, predicate: 'had a thread crash', hidesOthers: true, isReported: true }),
+  flood: ofSubject('In a case, a member sent too many packets or bytes', FAILS, { hidesOthers: true }),
+  growth: ofSubject('In a case, files, threads, queues or memory stayed far above their first level', FAILS, { hidesOthers: true }),
   'cpu-overload': ofSubject('The members’ own load made the machine short of CPU', isOrdinary('none', { check: 'weigh' })),
-  'logged-error': ofSubject('A member logged an error', isOrdinary('none', { compare: 'weigh', bisect: 'weigh', check: 'weigh' })),
+  'logged-error': ofSubject('A member logged an error', isOrdinary('none', { compare: 'weigh', bisect: 'weigh', check: 'weigh' }), { label: 'error' }),
   'short-of-cpu': ofMachine('Members or swimbench waited too long for a CPU', isInvalid('deny', { check: 'void', sweep: 'void' })),
   'peers-behind': ofSwimbench('Scripted peers answered late, or dropped a datagram', voids('deny')),
   'not-formed': ofSubject('The cluster did not form', FAILS_OUTSIDE_CASES, {
+    hidesOthers: true,
     storedAs: ['cluster-not-formed'],
     summary: 'the cluster did not form, so nothing was measured',
     predicate: 'did not start',
   }),
   'not-converged': ofSubject('Not every member saw every other', isInvalid('deny', { compare: 'fail', bisect: 'fail', check: 'none', sweep: 'void' }), {
+    hidesOthers: true,
     storedAs: ['partial-views'],
     summary: 'not every member saw every other one alive',
     predicate: 'failed to converge',
     isSetUp: true,
   }),
-  'peers-unknown': ofSubject('The member missed a scripted peer or its death', FAILS_OUTSIDE_CASES, { predicate: 'lost track of its peers' }),
+  'peers-unknown': ofSubject('The member missed a scripted peer or its death', FAILS_OUTSIDE_CASES, { predicate: 'lost track of its peers', hidesOthers: true }),
   unfinished: ofSwimbench('The run or its scenario failed', isInvalid('fail', { check: 'none' }), {
     storedAs: ['run-failed', 'scenario-failed'],
     summary: 'the run failed',
@@ -92,9 +99,10 @@ export const RUN_KINDS = {
     storedAs: ['run-interrupted', 'run-recovered', 'journal-full', 'end-left-out'],
     exitCodes: { always: interrupted },
   }),
-  incomplete: ofSubject('A case did not form its cluster or did not finish', isOrdinary('none', { check: 'weigh' })),
+  incomplete: ofSubject('A case did not form its cluster or did not finish', isOrdinary('none', { check: 'weigh' }), { label: 'error' }),
   'missed-expectation': ofSubject('An expectation of a case was not met', FAILS),
   hung: ofSubject('A member fell silent for 1.5 s and ten times its longest gap, without faults', FAILS_OUTSIDE_CASES, {
+    hidesOthers: true,
     storedAs: ['members-stalled'],
     predicate: 'hung',
   }),
@@ -102,11 +110,11 @@ export const RUN_KINDS = {
   'wrong-member-list': ofSubject('The member kept listing a scripted peer that had gone, or stopped listing a running one', FAILS, { predicate: 'kept a wrong member list' }),
   'fell-apart': ofSubject('Without faults, members were declared dead and stayed missing', counts('none'), { predicate: 'fell apart' }),
   'work-undone': ofSubject('The member of a cost run did not do the work of a phase', FAILS),
-  'exit-on-stop': ofSubject('A member crashed while it left or stopped', FAILS_ON_STOP, CRASH),
-  'thread-crash-on-stop': ofSubject('A thread crashed while its member left or stopped', FAILS_ON_STOP, { ...CRASH, predicate: 'had a thread crash when told to stop' }),
+  'exit-on-stop': ofSubject('A member crashed while it left or stopped', FAILS_ON_STOP, { ...CRASH, hidesOthers: true }),
+  'thread-crash-on-stop': ofSubject('A thread crashed while its member left or stopped', FAILS_ON_STOP, { ...CRASH, predicate: 'had a thread crash when told to stop', isReported: true }),
   'hung-on-stop': ofSubject('A member that was told to leave or stop had to be killed', FAILS_ON_STOP, { storedAs: ['hung-on-leave'], predicate: 'hung when told to stop' }),
-  race: ofSubject('A race detector reported a data race', FAILS_IF_REPORTED, { predicate: 'had a data race' }),
-  violation: ofSubject('A member reported that a call broke its contract', FAILS_IF_REPORTED, { predicate: 'had a violation' }),
+  race: ofSubject('A race detector reported a data race', FAILS_IF_REPORTED, { predicate: 'had a data race', isReported: true, label: 'race' }),
+  violation: ofSubject('A member reported that a call broke its contract', FAILS_IF_REPORTED, { predicate: 'had a violation', isReported: true, label: 'violation' }),
   'excused-exit': ofUser('A misconfigured member exited, or its host was lost', isMeasured('fail'), { storedAs: ['host-lost'] }),
   'probes-skipped': ofMachine('Most probes could not be sent in time', isMeasured('fail')),
   'crashes-missed': ofSubject('A survivor did not detect a crash', counts('fail'), { storedAs: ['crash-not-detected'], predicate: 'missed a crash' }),

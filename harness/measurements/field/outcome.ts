@@ -1,5 +1,6 @@
 /** The values from one attempt at a field run, and whether the run should be repeated. */
 
+import { isReported } from '../../../analysis/judgement/failures/failure.ts'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import {
   countedFailures,
@@ -10,7 +11,6 @@ import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { firstRemoval } from '../../../analysis/metrics/detection/member-lists.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'
-import type { FailureKind } from '../../../analysis/records/failures.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -19,9 +19,6 @@ import type { Attempt } from '../../experiment/trial.ts'
 import { publishable } from './entrants.ts'
 
 export type Outcome = Pick<FieldRun, 'values' | 'problem'>
-
-/** Failures that a member reports while it keeps running. */
-const SURVIVED: readonly FailureKind[] = ['thread-crash', 'race', 'violation']
 
 const EXITED = 'a member exited unexpectedly'
 const REMOVED = 'a running member was removed before any fault was injected'
@@ -44,7 +41,7 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   if (shortage !== undefined) return { values, problem: shortage }
   if (exit !== undefined) return { values, problem: EXITED }
   if (outcome === 'complete') {
-    const survived = countedFailures(record, 'field').find((one) => SURVIVED.includes(one.kind))
+    const survived = countedFailures(record, 'field').find(isReported)
     const noticed = survived?.signature ?? denyingIn(record, 'field')[0]?.summary
     const problem = noticed === undefined ? earlyRemovalOf(record, timeline) : publishable(noticed)
     return {
