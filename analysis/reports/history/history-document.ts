@@ -209,7 +209,7 @@ function seriesBlock({ points }: History, series: HistorySeries): Block {
   const measuredMedians = medians.filter((value) => value !== null)
   const extent = extentText(unit, Math.min(...measuredMedians), Math.max(...measuredMedians))
   const { line, marks } = sparkline(
-    clampOutliers(medians, strays),
+    clampOutliers(medians, series.departure ? [] : strays),
     steps.filter(isRelevant).map(({ to }) => to),
     SPARK_COLUMNS,
   )
