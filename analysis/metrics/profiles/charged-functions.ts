@@ -14,7 +14,8 @@ import { isAgent } from './hottest.ts'
 export type ChargedFunction = { readonly frame: Frame; readonly weight: number }
 type Threads = readonly Pick<ProfileThread, 'tree'>[]
 
-const NOT_OWN_SCRIPT = /^node_modules\/|^(?:wasm|evalmachine|data):/
+const NOT_OWN_SCRIPT =
+  /^node_modules\/|^(?:wasm|evalmachine|data|https?|[a-z]+-extension):|^native /
 
 /** By the names of their functions. A program that is built on one library may contain another, so the busiest counts. */
 const GOSSIP_LIBRARIES: Readonly<Record<string, RegExp>> = {

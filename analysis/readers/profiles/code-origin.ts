@@ -16,7 +16,7 @@ const SYSTEM_OBJECT =
   /^\[(?:vdso|vsyscall)\]$|^(?:ld|libc|libm|libdl|librt|libpthread|libresolv|libgcc_s|libstdc\+\+|libc\+\+(?:abi)?|libj(?:vm|ava|li|image)|libnio|libnet|libzip|libextnet)[-.]|^(?:lib)?python[\d.]*(?:\.so|$)|\.cpython-/
 const SHARED_OBJECT = /\.so(?:\.\d[\w.]*)?$|\.(?:node|dylib|dll)$/
 const SOURCE_FILE =
-  /[/\\]|\.(?:[chms]|cc|[ch]pp|[ch]xx|rs|go|rb|php|cs|lua|swift|zig|exs?|erl|hs|ml|jl)$/i
+  /[/\\:]|\.(?:[chms]|cc|[ch]pp|[ch]xx|rs|go|rb|php|cs|lua|swift|zig|exs?|erl|hs|ml|jl)$/i
 const DEPENDENCY_PATH =
   /@v\d|(?:^|\/)(?:vendor|third_party|gems|\.cargo\/(?:registry|git)|pkg\/mod)\/|^external\//
 /** The last alternative is Go's assembly, whose functions may have no package in their names. */
@@ -51,7 +51,8 @@ export function originOf(name: string, file: string): Origin | undefined {
   const namespaces = namespacesOf(name)
   if (namespaces !== undefined) return namespaceOrigin(namespaces, file)
   if (C_RUNTIME.test(name) || GO_ASSEMBLY.test(name)) return 'stdlib'
-  return /^[_{]/.test(name) ? undefined : 'own'
+  // These prefixes are those of reserved names, Rust's closures, and allocators.
+  return /^(?:[_{]|(?:je|tc|mi)_)/.test(name) ? undefined : 'own'
 }
 
 /** Undefined unless a source file's path shows that it is part of a dependency or of a standard library. */

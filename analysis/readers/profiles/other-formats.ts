@@ -17,6 +17,12 @@ const FORMATS: readonly (OtherFormat & { readonly start: RegExp })[] = [
     converter: 'jfr print --events jdk.ExecutionSample --stack-depth 2048 FILE',
   },
   {
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the header is the binary words 0, 3 and 0.
+    start: /^(?:\0{8}\x03\0{15}|\0{4}\x03\0{7})/,
+    name: 'a CPU profile of gperftools, which has addresses but no names',
+    converter: 'go tool pprof -proto PROGRAM FILE',
+  },
+  {
     start: /^v8-version,|^shared-library,|^code-creation,/,
     name: 'a log of node --prof',
     converter: 'node --prof-process --preprocess FILE',

@@ -252,9 +252,8 @@ export function namedFrame(
   }
   // Dependencies have a version in their paths, except in a GOPATH, where any package is below `src`.
   const isInModule = !path.includes(`/src/${inPackage}/`) && !path.startsWith('<')
-  const byName = goOrigin(inPackage, executable)
-  const byPath = byName === 'stdlib' || inPackage === 'main' ? undefined : originOfPath(path)
-  const layer = byPath ?? byName ?? (isInModule ? 'own' : 'native')
+  const layer =
+    goOrigin(inPackage, executable) ?? originOfPath(path) ?? (isInModule ? 'own' : 'native')
   return { name, file: `${inPackage}/${objectName(path)}`, line, layer }
 }
 

@@ -128,7 +128,7 @@ function viewPart(view: ProfileView): Part | undefined {
   const ownTitle =
     kind === 'goroutines'
       ? 'Innermost function outside the runtime'
-      : 'Own code, with its library and kernel calls'
+      : 'Own code, with its calls to other code'
   return part('answer', `time-${kind}`, title, [
     functionTable(view),
     part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [

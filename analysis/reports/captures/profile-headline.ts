@@ -32,7 +32,7 @@ export function residentText({ views, residentBytes }: Partial<ProfileReport>): 
   if (residentBytes === undefined) return ''
   if (residentBytes === null) return 'the resident memory is unknown, because Valgrind adds its own'
   const resident = `${formatBytes(residentBytes)} of resident memory`
-  if (heap === undefined) return `the graph explains an unknown part of the ${resident}`
+  if (heap === undefined) return `it is unknown which code holds the ${resident}`
   const size = formatBytes(heap.busy)
   return heap.busy > residentBytes
     ? `the graph shows ${size}, which is more than the ${resident}`

@@ -102,7 +102,7 @@ async function parseFile(
     return { profiles: readPprof(title, isGzip(bytes) ? gunzipped(title, bytes) : bytes) }
   }
   // A binary format cannot be decoded as text.
-  refuseOtherFormat(headBytes.toString('latin1', 0, 4), path)
+  refuseOtherFormat(headBytes.toString('latin1', 0, 24), path)
   const head = await collectText(
     path,
     textChunks(prepend(headBytes, []), { countUnrecognized }),

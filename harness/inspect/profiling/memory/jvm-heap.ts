@@ -18,6 +18,18 @@ const INTERVAL_BYTES = 32 * 1024
  * generation is limited to a quarter of that in samples, and live objects may take most of the rest.
  */
 const SAMPLES = { young: 256, liveMax: 700, liveWanted: 400 } as const
+/**
+ * HotSpot 17 samples without bias only with G1 and without allocation buffers. With buffers and a small young generation
+ * it overcounts by a third, and without them the serial collector's compiled code passes by the sampler. ZGC has no young
+ * generation to limit. Which objects are live does not depend on the collector.
+ * To check: leave out an option, and profile a member that keeps a known number of bytes.
+ */
+const FOR_SAMPLING = [
+  ...['Serial', 'Parallel', 'Z', 'Shenandoah'].map((name) => `-XX:-Use${name}GC`),
+  '-XX:+UseG1GC',
+  '-XX:-UseTLAB',
+]
+
 /** The objects that a JVM makes before it starts an agent. */
 const START_UP_BYTES = 1024 ** 2
 
@@ -35,19 +47,25 @@ export async function jvmProfiler(
 ): Promise<MemoryProfiler> {
   requireAvailable(await asyncProfiler.availability(thisMachine()))
   await asyncProfiler.prepare?.(note)
+  note('For exact samples, the JVM runs with G1 and a small young generation.')
   return samplingEvery(INTERVAL_BYTES, scratch)
 }
 
 function samplingEvery(intervalBytes: number, scratch: string): MemoryProfiler {
-  const options = [
-    // G1 ignores -XX:MaxNewSize unless it is on the command line.
+  const agent = `"-agentpath:${libraryPath()}=start,alloc=${intervalBytes},live,quiet,loglevel=error"`
+  // The JVM reads this variable after its command line, so these options win.
+  const _JAVA_OPTIONS = [
+    process.env['_JAVA_OPTIONS'] ?? [],
+    FOR_SAMPLING,
     `-Xmn${SAMPLES.young * intervalBytes}`,
-    `"-agentpath:${libraryPath()}=start,alloc=${intervalBytes},live,quiet,loglevel=error"`,
   ]
+    .flat()
+    .join(' ')
+  const environment = { ...jvmEnvironment([agent]), _JAVA_OPTIONS }
   return {
     name: 'async-profiler',
     version: VERSION,
-    launch: { environment: jvmEnvironment(options), leftovers: (pid) => [attachSocket(pid)] },
+    launch: { environment, leftovers: (pid) => [attachSocket(pid)] },
     watch: (target) =>
       watchReadings(target, (isLast) =>
         readJvm(target.pid, { intervalBytes, scratch, isLast }).catch((cause: unknown) => {
@@ -77,6 +95,7 @@ async function readJvm(pid: number, { intervalBytes, scratch, isLast }: Request)
     raw: [],
     warnings: [],
     intervalBytes,
+    mayCountGarbage: true,
     atMs: performance.now(),
   }
   if (!isLast) return reading

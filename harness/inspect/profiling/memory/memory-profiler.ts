@@ -34,6 +34,8 @@ export type MemoryProfiled = Profiled & {
   readonly coarser?: MemoryProfiler
   /** The runtime's own figure for the memory in use, against which the samples are checked. */
   readonly heapTotal?: HeapTotal | undefined
+  /** Set if a failed check also discredits the shares, because garbage can take the place of live samples. */
+  readonly mayCountGarbage?: boolean
 }
 
 /** `atMs` is when the allocations were read, by `performance.now`. The rest of a reading can take seconds. */

@@ -114,15 +114,17 @@ async function watchWith(
 
 /** Withholds the sizes of the memory in use if their sum is not the runtime's own total. */
 export function checkedAgainstTotal(seen: MemoryProfiled): MemoryProfiled {
-  const { profiles, heapTotal, intervalBytes } = seen
+  const { profiles, heapTotal, intervalBytes, mayCountGarbage } = seen
   const heap = profiles.find(({ kind }) => kind === 'heap')
   if (heap === undefined || heapTotal === undefined) return seen
   const { busy } = summarizeProfile(heap)
   if (agreesWithTotal(busy, heapTotal, intervalBytes)) return seen
-  const message = `the runtime has ${formatBytes(heapTotal.bytes)} in use, but the samples stand for ${formatBytes(busy)}, so their sizes are withheld and their shares may be wrong`
+  const message = `the runtime has ${formatBytes(heapTotal.bytes)} in use, but the samples stand for ${formatBytes(busy)}, so ${mayCountGarbage ? 'the memory in use is not shown' : 'their sizes are withheld and their shares may be wrong'}`
   return {
     ...seen,
-    profiles: profiles.map((one) => (one === heap ? withoutSizes(one) : one)),
+    profiles: profiles.flatMap((one) =>
+      one !== heap ? one : mayCountGarbage ? [] : withoutSizes(one),
+    ),
     warnings: [...seen.warnings, { code: 'sizes-withheld', message, advice: null }],
   }
 }

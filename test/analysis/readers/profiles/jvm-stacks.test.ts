@@ -44,12 +44,14 @@ test("perf's frames from a JVM, Python, vmlinux and a kernel module get their la
 \t7f10 py::Member.probe:/srv/member.py (/tmp/perf-7.map)
 \t7f20 int[] app.Member.hash(int, java.lang.String) (/tmp/perf-7.map)
 \t7f30 Interpreter (/tmp/perf-7.map)
+\t7f40 Ljava/lang/Thread;.run(Ljava/lang/String;)V (/tmp/perf-7.map)
 `,
     { title: '' },
   )
   assert.deepEqual(
     profile?.frames.map(({ name, layer }) => `${name} ${layer}`),
     [
+      'java.lang.Thread.run stdlib',
       'Interpreter stdlib',
       'app.Member.hash native',
       'Member.probe own',

@@ -62,6 +62,8 @@ const EXAMPLES: readonly (readonly [Layer, string, string])[] = [
   ['native', ' gossip::probe::run', ''],
   ['native', 'time.sleep', ''],
   ['native', 'main.py', ''],
+  ['native', 'dispatch', 'extensions::event_bindings'],
+  ['native', 'je_arena_ralloc', 'gossipd'],
   ['native', '_PyEval_EvalFrame', 'gossipd'],
   ['waiting', '(idle)', ''],
 ]

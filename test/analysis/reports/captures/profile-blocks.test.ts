@@ -191,14 +191,14 @@ const STATEMENTS: readonly Statement[] = [
   },
   {
     definition: "the graph's memory in use, as a part of the member's resident memory",
-    form: /^The graph (?:explains|shows) .* of resident memory|^The resident memory is unknown/,
+    form: /^The graph (?:explains|shows) .* of resident memory|^It is unknown which code holds|^The resident memory is unknown/,
     truths: [
       [
         heapSummary(8).slice(0, 1),
         'The graph explains 8.00 MiB of the 32.0 MiB of resident memory (25 %).',
       ],
       [heapSummary(8, 4 * MIB), /more than the 4\.00 MiB/],
-      [heapSummary(16), /an unknown part/],
+      [heapSummary(16), /unknown which code holds the 32/],
       [heapSummary(8, null), /Valgrind/],
     ],
     silent: [summaryOf(HEAP), summaryOf(PLAIN)],

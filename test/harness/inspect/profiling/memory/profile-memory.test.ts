@@ -5,6 +5,7 @@ import { foldedStacks, parseFolded } from '../../../../../analysis/readers/profi
 import { parseJvmAllocations } from '../../../../../analysis/readers/profiles/jvm-stacks.ts'
 import { watchReadings } from '../../../../../harness/inspect/profiling/memory/memory-profiler.ts'
 import { withBuiltInsCharged } from '../../../../../harness/inspect/profiling/memory/node-heap.ts'
+import { checkedAgainstTotal } from '../../../../../harness/inspect/profiling/memory/profile-memory.ts'
 import type { Target } from '../../../../../harness/inspect/target/target.ts'
 import { cliInProcess } from '../../../../support/cli-in-process.ts'
 
@@ -64,4 +65,22 @@ test('the flags of time profiles are refused', async () => {
     const { code, stderr } = await cliInProcess(['flamegraph', '--memory', ...flags])
     assert.deepEqual([code, stderr.includes(flags[0] ?? '')], [2, true], stderr)
   }
+})
+
+test("memory in use is kept, loses its sizes or is left out, by the runtime's own total", () => {
+  const options = { title: '', kind: 'heap', counts: 'bytes', hasThreads: false } as const
+  const profiles = [parseFolded('leak 10000000', options)]
+  const check = (bytes: number, unsampledBytes: number, mayCountGarbage = false) => {
+    const heapTotal = { bytes, unsampledBytes }
+    const seen = { profiles, raw: [], warnings: [], intervalBytes: 1, heapTotal, mayCountGarbage }
+    const checked = checkedAgainstTotal(seen)
+    return [
+      ...checked.profiles.map(({ unit }) => unit),
+      ...checked.warnings.map(({ code }) => code),
+    ]
+  }
+  assert.deepEqual(check(11e6, 0), ['bytes'])
+  assert.deepEqual(check(16e6, 6e6), ['bytes'])
+  assert.deepEqual(check(8e6, 6e6), ['unknown', 'sizes-withheld'])
+  assert.deepEqual(check(16e6, 0, true), ['sizes-withheld'])
 })
