@@ -14,7 +14,7 @@ import { stderrSummary } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
-import { requireLinux } from '../../machine/platform.ts'
+import { refuseOnWindows } from '../../machine/platform.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
@@ -36,7 +36,7 @@ export async function recordClinic(
   options: ClinicOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ClinicRecord>> {
-  requireLinux('profiling a process')
+  refuseOnWindows('profiling a process')
   const clinic = findClinic()
   const { tool, signal } = options
   const page = `${FILE_PREFIX}.clinic-${tool}.html`

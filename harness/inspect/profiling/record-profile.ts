@@ -15,7 +15,7 @@ import { isHandful } from '../../../analysis/reports/flamegraph/wording.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { requireLinux } from '../../machine/platform.ts'
+import { refuseOnWindows } from '../../machine/platform.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
@@ -97,7 +97,7 @@ export async function recordProfile(
   options: ProfileOptions,
   observer: CaptureObserver,
 ): Promise<Captured<ProfileRecord>> {
-  requireLinux('profiling a process')
+  refuseOnWindows('profiling a process')
   refusePeersOutside(options)
   if (options.isMemory) return await recordMemory(options, observer)
   try {

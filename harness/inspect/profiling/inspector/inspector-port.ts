@@ -47,7 +47,13 @@ export async function openInspector(
       wasOpen: true,
       wasLeftOpen: !isOurs && !opensAtStart,
     }
-  if (!opensOnSignal) {
+  // Only a process that we started may be put at risk.
+  if (opensOnSignal === undefined && !isOurs) {
+    throw new UserError(`without /proc, it is unknown whether SIGUSR1 would end process ${pid}`, {
+      suggestion: `If it is Node.js, open its inspector on port ${inspectorPort} yourself, and try again: kill -USR1 ${pid}`,
+    })
+  }
+  if (opensOnSignal === false) {
     throw new UserError(`process ${pid} does not open its inspector on a signal`, {
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })

@@ -33,8 +33,8 @@ export const inspector: Backend = {
   requireAttachable: requireNode,
 
   async availability(machine) {
-    if (machine.read('/proc/self/status') === undefined)
-      return unavailable('/proc is required to find the inspector port', 'Use Linux.')
+    if (machine.read('/proc/self/status') === undefined && !(await machine.run('lsof', ['-v'])))
+      return unavailable('finding the inspector port needs /proc or lsof', 'Install lsof.')
     return { ok: true, version: machine.nodeVersion.replace(/^v/, '') }
   },
 

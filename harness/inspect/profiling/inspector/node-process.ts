@@ -2,16 +2,20 @@
  * Checks that a running process is Node and will open its inspector on SIGUSR1. That signal kills any process that
  * does not handle it, so /proc is checked first.
  */
-import { readFileSync } from 'node:fs'
 import { UserError } from '../../../machine/errors.ts'
-import { executableOf, readCommandLine, readVariable } from '../../../machine/process-info.ts'
+import {
+  executableOf,
+  readCommandLine,
+  readText,
+  readVariable,
+} from '../../../machine/process-info.ts'
 import { isNode } from '../process-runtime.ts'
 
 export type NodeProcess = {
   /** The port of its inspector, according to its command line and NODE_OPTIONS. */
   readonly inspectorPort: number
-  /** It handles SIGUSR1, so the signal opens its inspector and does not end it. */
-  readonly opensOnSignal: boolean
+  /** It handles SIGUSR1, so the signal opens its inspector and does not end it. Undefined without /proc. */
+  readonly opensOnSignal: boolean | undefined
   /** It has an option that opens its inspector. */
   readonly opensAtStart: boolean
 }
@@ -35,7 +39,7 @@ export function requireNode(pid: number): NodeProcess {
       suggestion: USE_PERF,
     })
   }
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
+  const status = readText(`/proc/${pid}/status`)
   if (/^State:\s+[Tt]/m.test(status)) {
     throw new UserError(`process ${pid} is stopped and cannot answer`, {
       suggestion: `Resume it first: kill -CONT ${pid}`,
@@ -47,7 +51,7 @@ export function requireNode(pid: number): NodeProcess {
   const port = options.map((option) => PORT_OPTION.exec(option)?.[1]).findLast(Boolean)
   return {
     inspectorPort: port === undefined ? DEFAULT_PORT : Number(port),
-    opensOnSignal: (handledSignals & SIGUSR1_BIT) !== 0n,
+    opensOnSignal: status === '' ? undefined : (handledSignals & SIGUSR1_BIT) !== 0n,
     opensAtStart: options.some((option) => /^--inspect(?:-brk|-wait)?(?:=|$)/.test(option)),
   }
 }

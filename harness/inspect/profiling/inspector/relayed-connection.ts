@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url'
 import { runCommand, startCommand, stderrSummary } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { inNetworkOfProcess } from '../../../machine/namespaces.ts'
+import { hasProc } from '../../../machine/process-info.ts'
 import { onAbort } from '../../../machine/wait.ts'
 import { type Connection, messagesIn, type Receive } from './connection.ts'
 
@@ -17,7 +18,7 @@ const RELAY = fileURLToPath(new URL(`./relay-process${extname(import.meta.url)}`
 const CLOSE_MS_MAX = 15_000
 
 export function isInOtherNetwork(pid: number): boolean {
-  return isInOther('net', pid)
+  return hasProc() && isInOther('net', pid)
 }
 
 /** Throws unless this user may enter the network namespace of the process. */

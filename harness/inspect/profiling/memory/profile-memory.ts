@@ -84,7 +84,8 @@ async function watchWith(
         },
         stop() {
           // Reading a profile takes memory too, so this comes first.
-          if (!profiler.inflatesResident) residentBytes = readTreeUsage([target.pid]).rssBytes
+          if (!profiler.inflatesResident)
+            residentBytes = readTreeUsage([target.pid]).rssBytes || null
           return watch.stop()
         },
         [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
