@@ -10,6 +10,7 @@ import type {
 } from '../../../analysis/records/timeline.ts'
 import type { NetworkTraffic } from '../../../analysis/records/traffic.ts'
 import type { Cluster, MemberLife } from '../../cluster/members/cluster.ts'
+import { hasProc } from '../../machine/process-info.ts'
 import {
   DEFAULT_TICKS_PER_SECOND,
   ProcessSampler,
@@ -94,7 +95,7 @@ export class TimelineLog {
         const level = sampler.usageOf(process)?.resources?.[name].max
         if (typeof level === 'number') values[name] = level
       }
-      const usage = cluster.pids.includes(process.pid) && readTreeUsage([process.pid])
+      const usage = hasProc() && cluster.pids.includes(process.pid) && readTreeUsage([process.pid])
       this.#levels.push({ atS: this.nowS(), member, values, ...(usage && { usage }) })
     }
   }
