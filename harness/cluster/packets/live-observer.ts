@@ -70,7 +70,7 @@ export class LiveObserver {
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
-        if (this.#source === 'log') this.#packetRtt.take(ping)
+        if (this.#source === 'log' || this.#source === 'events') this.#packetRtt.take(ping)
         // Builds of our agent from other commits export no spans in a run, so their spans are derived from packets.
         if (this.#acceptSource('decoder') || isOurs) this.#export('decoder', ping, endedNs)
       })
@@ -100,12 +100,14 @@ export class LiveObserver {
     return this.#source === 'log' ? 1 : (this.#inference?.coverage ?? 1)
   }
 
-  /** The RTT of the packets, if the cycles come from the members' logs and the packets show cycles too. */
+  /** The RTT of the packets, if the members report their cycles and the packets show cycles too. Read it at the end. */
   get packetRtt(): RunRecord['packetRtt'] {
+    this.#packetRtt.inferKept(this.#memberAt)
     const { distribution } = this.#packetRtt
     const isPartial = (this.#inference?.coverage ?? 1) < COVERAGE_MIN
-    if (this.#source !== 'log' || distribution === undefined || isPartial) return undefined
-    return { ...distribution, source: this.#inference === undefined ? 'decoder' : 'inferred' }
+    const isReported = this.#source === 'log' || this.#source === 'events'
+    if (!isReported || distribution === undefined || isPartial) return undefined
+    return { ...distribution, source: this.#observer === undefined ? 'inferred' : 'decoder' }
   }
 
   /** Why there is no source, if inference was tried. */
@@ -137,21 +139,20 @@ export class LiveObserver {
   see(packet: SeenPacket): void {
     this.#countMessage(packet)
     this.#forward(this.#observer?.take(packet))
+    if (!this.readsPackets && this.#options.infers !== false) this.#packetRtt.keep(packet)
     if (this.#inference?.add(packet)) this.#infer(packet.sentNs)
   }
 
   /** Resolves once everything up to now has been reported. */
   async catchUp(): Promise<void> {
     if (this.#rhythms.size > 0) this.sendRhythms = new Map(this.#rhythms)
-    if (!this.readsPackets) return
     const atNs = nowNs()
+    this.#packetRtt.noteReport(atNs)
+    if (!this.readsPackets) return
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
     this.#forward(this.#observer?.report(atNs))
     // The first report is asked for when the warm-up ends.
-    if (!this.#hasCaughtUp) {
-      this.#inference?.restartCoverage(atNs)
-      this.#packetRtt.begin(atNs)
-    }
+    if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     this.#hasCaughtUp = true
     this.#infer(atNs)
   }

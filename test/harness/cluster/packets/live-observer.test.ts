@@ -149,3 +149,16 @@ test('withdraws cycles that could be inferred for only a small part of the run',
   assert.equal(observer.source, undefined)
   assert.equal(typeof observer.withheld, 'string')
 })
+
+test("measures the RTT of the packets beside the members' events, once the run is over", async () => {
+  const { transfers, cycles } = syntheticTraffic(1, { durationMs: 65_000 })
+  const { observer, events } = observed([], {}, (one) => one.admits(OWN))
+  await observer.catchUp()
+  for (const packet of packetsOf(transfers, nowNs())) observer.see(packet)
+  const { source, count, min } = observer.packetRtt
+  const rttsS = cycles.map(({ request, reply }) => (reply.arrivesNs - request.sentNs) / 1e9)
+  assert.deepEqual([observer.source, observer.coverage, events.length], ['events', 1, 0])
+  assert.deepEqual([source, observer.packetRtt.count], ['inferred', count])
+  assert.ok(count > 0.95 * rttsS.length && count <= rttsS.length, `${count} of ${rttsS.length}`)
+  assert.ok(rttsS.some((rttS) => Math.abs(rttS - min) < 1e-8))
+})
