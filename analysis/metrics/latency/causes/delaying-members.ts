@@ -1,6 +1,7 @@
 /** Finds the member that has more slow probes than chance explains. Any member takes part in some of them by chance. */
 import type { SlowCycle } from '../../../records/run-record.ts'
 import type { SlowCause } from '../../../records/slow-cause.ts'
+import { UNKNOWN_MEMBER } from '../../../records/traffic.ts'
 import { binomialTail } from '../../../statistics/binomial.ts'
 
 export type Delayed = SlowCycle & { readonly cause: SlowCause }
@@ -23,7 +24,8 @@ export function outstandingMember(
   const ofMembers = delayed.filter(({ cause }) => cause.kind !== 'network')
   const leastS = Math.min(...delayed.map((cycle) => lostS([cycle])))
   const outliers = ofMembers.filter((cycle) => lostS([cycle]) > OUTLIER_FACTOR * leastS)
-  const groups = [...new Set(ofMembers.flatMap(placesOf))].flatMap((member) => {
+  const members = new Set(ofMembers.flatMap(placesOf).filter((one) => one !== UNKNOWN_MEMBER))
+  const groups = [...members].flatMap((member) => {
     const unlikely = [ofMembers, outliers].flatMap((cycles) => beyondChance(member, cycles, size))
     return unlikely.length === 0 ? [] : { member, cycles: [...new Set(unlikely)] }
   })

@@ -71,6 +71,11 @@ test('probes of unknown cause name a member only if it has clearly more than cha
   )
 })
 
+test('a target that is not known is no member', () => {
+  const slowest = between('ab bb cb db ab bb cb db').map((one) => ({ ...one, target: 'unknown' }))
+  assert.doesNotMatch(causeSummary(slowest) ?? '', /chance/)
+})
+
 test('the only real member among scripted peers is not named for sending every probe', () => {
   const summary = summaryAmong(between('ab ac ad ae af ag ah ai aj ak'), { nodes: 1, peers: 100 })
   assert.doesNotMatch(summary ?? '', /chance/)
