@@ -69,6 +69,7 @@ export type StackCopies = {
 
 /** The most that the kernel copies. Programs often keep a datagram buffer of many KiB on the stack. */
 export const STACK_BYTES_MAX = 65_528
+const CAP_IPC_LOCK = 14n
 const STACK_BYTES_SMALL = 16_384
 /** Limits on perf's buffer size. The buffer must hold a burst of samples until perf is scheduled to read them. */
 const BUFFER_KIB = { perCpu: 64 * 1024, total: 512 * 1024, forLargeStacks: 8 * 1024 } as const
@@ -85,13 +86,21 @@ export async function perfStackCopies(
     machine.read('/proc/self/limits') ?? '',
   )?.[1]
   const allowedKiB =
-    machine.isRoot || lockableBytes === undefined ? BUFFER_KIB.total : Number(lockableBytes) / 1024
+    mayExceedLockLimit(machine) || lockableBytes === undefined
+      ? BUFFER_KIB.total
+      : Number(lockableBytes) / 1024
   const perCpuKiB = Math.min(BUFFER_KIB.perCpu, Math.min(allowedKiB, BUFFER_KIB.total) / cpuCount)
   // The kernel always allows 512 KiB per CPU, and needs a power of two.
   const bufferKiB = 2 ** Math.floor(Math.log2(Math.max(512, perCpuKiB)))
   const isCompressed = /zstd: \[ on/.test(buildOptions)
   const isLarge = isCompressed && !isOffCpu && bufferKiB >= BUFFER_KIB.forLargeStacks
   return { bytes: isLarge ? STACK_BYTES_MAX : STACK_BYTES_SMALL, bufferKiB, isCompressed }
+}
+
+/** Root may, but not in a default container, which lacks CAP_IPC_LOCK. */
+function mayExceedLockLimit({ isRoot, read }: Machine): boolean {
+  const [, capabilities] = /^CapEff:\s*([\da-f]+)$/m.exec(read('/proc/self/status') ?? '') ?? []
+  return isRoot && (!capabilities || ((BigInt(`0x${capabilities}`) >> CAP_IPC_LOCK) & 1n) === 1n)
 }
 
 /** The kernel refuses a higher sampling frequency. */
