@@ -199,7 +199,7 @@ export async function startCluster(
     ...spec,
     deadlineMs,
     cpu,
-    network: virtualNetwork,
+    network,
     networkLost: networkLost.signal,
   }
   const joined = scriptedPeers && (await joinPeers(cluster, scriptedPeers, forming))

@@ -11,6 +11,8 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['conformance', 'test/end-to-end/check-planted-bugs.test.ts'],
   // They compare CPU times, and other tests would slow a reader far more than the scan that it is compared with.
   ['timed', 'test/fuzzing/{growth,search}.test.ts'],
+  // It measures 400 µs to within 60 µs.
+  ['timed', 'test/end-to-end/loopback.test.ts'],
   ['end-to-end', 'test/end-to-end/**'],
   ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.

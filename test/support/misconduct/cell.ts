@@ -20,6 +20,8 @@ type Cell = CliResult & {
   readonly misdeeds: number
 }
 
+const FALLS_BACK = /^(?:run|compare|bisect|check|trace-syscalls|flamegraph|perf-stat|clinic) /
+
 type Table = AsyncDisposable & { run(mode: Mode, column: Column): Promise<Cell> }
 
 /** Until it is disposed of, this process runs on the virtual machine. */
@@ -46,7 +48,12 @@ export async function openTable(): Promise<Table> {
       }
       const execute = (line: string, acting = plot) =>
         machine.run(acting, () => cliInProcess(line.replaceAll('OUT', out).split(' '), options))
-      const withFlags = (line: string) => [line, MISCONDUCT[column]?.flags ?? []].flat().join(' ')
+      // Without the flag these commands fall back to loopback, which network-rows.test.ts covers.
+      const insists = (line: string) => column === 'no namespaces' && FALLS_BACK.test(line)
+      const withFlags = (line: string) =>
+        [line, insists(line) ? '--network virtual' : (MISCONDUCT[column]?.flags ?? [])]
+          .flat()
+          .join(' ')
       await mode.prepare?.(out, (line, isHealthy) =>
         execute(withFlags(line), isHealthy ? new CellPlot(machine, mode, 'healthy') : plot),
       )

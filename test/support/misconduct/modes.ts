@@ -198,13 +198,16 @@ export const MODES: Readonly<Record<string, Mode>> = {
     omitted: NO_NETWORK,
   },
   doctor: {
-    cells:   '✓0      ✗1     ✗1      ✗1      !0      ✗1      !0      .       ✗1      ✗1',
+    cells:   '✓0      ✗1     ✗1      ✗1      !0      ✗1      !0      .       ✗1      .',
     command: 'doctor .',
     // The others leave or are killed at once.
     isChosen: ({ network }) => network.running === 0,
     onsetMs: 500,
     markOf: worstFinding,
-    omitted: { 'one in three': 'It judges one cluster.' },
+    omitted: {
+      'one in three': 'It judges one cluster.',
+      'no namespaces': 'It falls back to loopback.',
+    },
   },
   'trace-syscalls': {
     cells:   '✓0      ✗0     ✗0      ✗0      !0      -1      !0      ✗0      -1      -1',

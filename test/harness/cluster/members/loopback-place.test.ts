@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { loopbackPlace } from '../../../../harness/cluster/members/loopback-place.ts'
 import { MemberDirectory } from '../../../../harness/cluster/members/member-directory.ts'
-import { hasProc } from '../../../../harness/machine/platform.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
+import { hasProc } from '../../../../harness/machine/process-info.ts'
 
 const programWith = (ports: readonly number[]) => ({
   program: { name: 'mine', ports: (index: number) => ports[index] },
