@@ -108,7 +108,7 @@ export const profileReport = z.object({
   probeCycles: count.nullable().optional(),
   /** Set if V8 was free to inline, so that a function's time may be that of a function that it calls. */
   mayIncludeCallees: z.boolean().optional(),
-  /** Only for memory: the member's resident memory at the end. Null if it ran under Valgrind. */
+  /** Only for memory: the member's resident memory at the end. Null if unknown, as under Valgrind. */
   residentBytes: weight.nullable().optional(),
   views: z.array(view),
 })

@@ -30,7 +30,7 @@ export function shownSamples(view: ProfileView): number {
 export function residentText({ views, residentBytes }: Partial<ProfileReport>): string {
   const heap = views?.find(({ kind, unit }) => kind === 'heap' && unit === 'bytes')
   if (residentBytes === undefined) return ''
-  if (residentBytes === null) return 'the resident memory is unknown, because Valgrind adds its own'
+  if (residentBytes === null) return "the member's own resident memory could not be measured"
   const resident = `${formatBytes(residentBytes)} of resident memory`
   if (heap === undefined) return `it is unknown which code holds the ${resident}`
   const size = formatBytes(heap.busy)

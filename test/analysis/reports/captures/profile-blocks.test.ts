@@ -191,7 +191,7 @@ const STATEMENTS: readonly Statement[] = [
   },
   {
     definition: "the graph's memory in use, as a part of the member's resident memory",
-    form: /^The graph (?:explains|shows) .* of resident memory|^It is unknown which code holds|^The resident memory is unknown/,
+    form: /^The graph (?:explains|shows) .* of resident memory|^It is unknown which code holds|^The member's own resident memory/,
     truths: [
       [
         heapSummary(8).slice(0, 1),
@@ -199,7 +199,7 @@ const STATEMENTS: readonly Statement[] = [
       ],
       [heapSummary(8, 4 * MIB), /more than the 4\.00 MiB/],
       [heapSummary(16), /unknown which code holds the 32/],
-      [heapSummary(8, null), /Valgrind/],
+      [heapSummary(8, null), /could not be measured/],
     ],
     silent: [summaryOf(HEAP), summaryOf(PLAIN)],
   },
