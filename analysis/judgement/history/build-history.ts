@@ -15,13 +15,15 @@ import {
 } from '../../metrics/comparison/metrics.ts'
 import { roughPercentile } from '../../metrics/latency/missing-percentile.ts'
 import { PERCENTILE_NAMES } from '../../metrics/latency/summarize-latency.ts'
+import { when } from '../../metrics/record-warnings.ts'
 import type { Side } from '../../records/comparison.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { runValues } from '../findings/run-values.ts'
 import type { History, HistoryRun, HistorySeries, LineCommit, OtherGroup } from './history.ts'
 import { historyWarnings } from './history-warnings.ts'
-import { isWithin, lineOf, type PointWithRuns, pointsOf, type Since } from './points.ts'
+import { isWithin, type Line, lineOf, type PointWithRuns, pointsOf, type Since } from './points.ts'
 import { findSteps } from './steps.ts'
 
 export type HistoryRequest = {
@@ -109,8 +111,35 @@ export function buildHistory({
       .map((group) => otherGroup(chosenGroup, group))
       // The sort is stable, so equally similar groups keep their order, with the most commits first.
       .sort((one, other) => one.differences.length - other.differences.length),
-    warnings: historyWarnings({ order, points, series, offLine }),
+    warnings: [
+      ...(like === undefined ? newerLeftOut(chosenGroup, runsInRange, line) : []),
+      ...historyWarnings({ order, points, series, offLine }),
+    ],
   }
+}
+
+/** After a change of machine or settings, the largest group is the old one, and says nothing about the newest commits. */
+function newerLeftOut(
+  shown: readonly HistoryRun[],
+  all: readonly HistoryRun[],
+  line: Line | undefined,
+): Finding[] {
+  const isAlike = ({ circumstances }: HistoryRun): boolean =>
+    ['implementation', 'scenario'].every(
+      (key) => circumstances[key] === shown[0]?.circumstances[key],
+    )
+  const clean = all.filter((run) => isAlike(run) && !run.commit?.dirty)
+  const newest = pointsOf(clean, line).at(-1)
+  const [run] = newest?.runs ?? []
+  const isShown = shown.some(
+    (one) => one === run || (one.commit && one.commit.sha === run?.commit?.sha),
+  )
+  return when(
+    run !== undefined && !isShown,
+    'newest-left-out',
+    `${newest?.point.label} is newer, but its runs had another machine or other settings, and are left out`,
+    `To see them: swimbench history --like ${run?.id}`,
+  )
 }
 
 /**

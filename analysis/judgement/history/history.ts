@@ -81,7 +81,7 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
   /** Set if the newest value does not fit the level since the last change point. */
-  readonly departure?: { readonly value: number; readonly level: number }
+  readonly departure?: { readonly index: number; readonly value: number; readonly level: number }
   /** If no point has a value: the median of the rough values of the newest point, for display only. */
   readonly rough?: number
 }

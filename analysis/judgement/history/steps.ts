@@ -58,7 +58,9 @@ export function findSteps(
     return stepOf(points, { before, after }, quantity, transform, { p, sizeMin })
   })
   const level = inliers.slice(edges.at(-2)).map(({ value }) => transform.toScale(value))
-  const departure = departureOf(spreads, level, transform, seriesNoise(scaled))
+  const [departure] = [considered.at(-1)?.index ?? 0, points.length - 1].flatMap(
+    (index) => departureOf(index, spreads, level, transform, seriesNoise(scaled)) ?? [],
+  )
   return {
     ...(departure && { departure }),
     considered: count,
@@ -69,20 +71,21 @@ export function findSteps(
 
 /**
  * A change needs several points before it is a change point, so the newest value is compared with the last level itself,
- * as an outlier would be. It may have uncommitted changes.
+ * as an outlier would be. That goes for the newest commit, and for uncommitted changes after it.
  */
 function departureOf(
+  index: number,
   spreads: readonly Spread[],
   level: readonly number[],
   transform: ScaleTransform,
   noise: number,
 ): HistorySeries['departure'] {
-  const newest = spreads.at(-1)?.median ?? null
+  const newest = spreads[index]?.median ?? null
   if (newest === null) return undefined
   const usual = median([...level])
   const distance = Math.abs(transform.toScale(newest) - usual)
   if (distance <= Math.max(transform.marginOnScale, Z_MAX * noise)) return undefined
-  return { value: newest, level: meanOnScale([usual], transform) ?? 0 }
+  return { index, value: newest, level: meanOnScale([usual], transform) ?? 0 }
 }
 
 type Sides = { readonly before: readonly UsablePoint[]; readonly after: readonly UsablePoint[] }

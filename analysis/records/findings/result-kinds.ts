@@ -94,6 +94,7 @@ export const RESULT_KINDS = {
   // Histories
   'got-worse': ofSubject('A metric has a change point for the worse'),
   'newest-departs': ofSubject('The newest value does not fit the level before it'),
+  'newest-left-out': ofUser('The newest commit has only runs with another machine or other settings'),
   'newest-failed': ofSubject('Runs of the newest commit failed'),
   strays: ofSubject('One or two outliers in a row were left out of the search for change points', METHOD_NOTE),
   'too-few-for-change-points': ofUser('A metric has too few points for change points', JUDGED_ELSEWHERE),

@@ -45,7 +45,7 @@ export function departureText(
 ): string | undefined {
   if (departure === undefined) return undefined
   const [value, level] = [departure.value, departure.level].map((one) => metricText(unit, one))
-  return `${id} is ${value} at ${points.at(-1)?.label}, against ${level} before; further runs will show whether that lasts.`
+  return `${id} is ${value} at ${points[departure.index]?.label}, against ${level} before; further runs will show whether that lasts.`
 }
 
 /** The first and the last value of a series. They are named as medians, because `compare` shows means. Undefined if it has none. */
