@@ -24,6 +24,7 @@ import { healingSentence, interruptionSentences } from './interruption-text.ts'
 
 /** So many error lines are mentioned. Many more deny the ✓. */
 const ERROR_LINES_OF_NOTE = 100
+const REPORTED_SHARE_MIN = 0.9
 
 export function runVerdict(record: RunRecord): VerdictBlock {
   const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
@@ -58,7 +59,7 @@ export function decideRun(record: RunRecord): Decision {
   }
   goodNews.push(...falsePositiveClauses(record))
   if (timedOut === 0 && sent !== null && sent > 0 && !findingOf(record, 'cycles-partial'))
-    goodNews.push('every probe answered')
+    goodNews.push(lacksProbes(record) ? 'every reported probe answered' : 'every probe answered')
 
   const interruptions = interruptionsOf(record)
   const healings =
@@ -82,6 +83,13 @@ export function decideRun(record: RunRecord): Decision {
     return `${asSentence(clauses.join('; ') || 'nothing was measured')}.`
   }
   return decide(runQuestion(record, found, findings.length + goodNews.length), sentence)
+}
+
+/** Whether members that do not count their probes reported clearly fewer than their interval gives. */
+function lacksProbes({ probes, implementation, config, durationS, faults }: RunRecord): boolean {
+  const intervalS = implementation.settings['probeIntervalS']
+  if (probes.intended !== null || typeof intervalS !== 'number' || faults.length > 0) return false
+  return (probes.sent ?? 0) < REPORTED_SHARE_MIN * config.nodes * (durationS / intervalS - 1)
 }
 
 /** Says no more than the run was long enough to show. */

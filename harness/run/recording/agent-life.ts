@@ -28,6 +28,8 @@ export class AgentLife {
    * would look like gaps in probing.
    */
   probeRhythm: Rhythm = NO_RHYTHM
+  /** That of its `probes` events, each of which may be a batch. */
+  reportRhythm: Rhythm = NO_RHYTHM
   ready: Ready | undefined
   /** Identities taken after `ready`; kept only for a timeline. */
   readonly renewals: IdentityEvent[] = []

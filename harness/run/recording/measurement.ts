@@ -213,6 +213,7 @@ export class Measurement {
 
   #takeProbes(life: AgentLife, event: ReceivedProbes): void {
     if (event.source === undefined) for (const row of event.rows) life.takeRow(row[3])
+    life.reportRhythm = withBatch(life.reportRhythm, [event.timeNs])
     if (event.source !== 'inferred')
       life.probeRhythm = withBatch(
         life.probeRhythm,

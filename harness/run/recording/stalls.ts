@@ -51,6 +51,19 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
     const symptom = symptomOf(life)
     return symptom === undefined ? [] : `${life.agent} ${symptom}`
   })
+  // A member that keeps gossiping has not hung. Its reports, in batches of whatever size, show that it stopped probing.
+  const [stopped] = lives.flatMap(({ agent, reportRhythm }) => {
+    const silence = cycles.source === 'events' && silenceOf(reportRhythm, COUNT_MIN.probes)
+    return silence ? `${agent} reported no probes in the last ${silence}` : []
+  })
+  if (symptoms.length === 0 && stopped !== undefined)
+    return [
+      {
+        code: 'members-not-probing',
+        message: stopped,
+        advice: 'Look for a timer that is not set again.',
+      },
+    ]
   return when(
     symptoms.length > 0,
     MEMBERS_STALLED,

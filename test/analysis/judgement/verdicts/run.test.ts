@@ -129,3 +129,19 @@ test('a member that hangs when told to stop or leave fails a run, unless a fault
   const foundIn = (code) => circumstances.map((more) => Number(isFound(code, more))).join('')
   assert.deepEqual([foundIn('hung-on-stop'), foundIn('hung-on-leave')], ['11110000', '11000000'])
 })
+
+test('every probe is said to be answered only if about as many were reported as the interval gives', () => {
+  const implementation = { ...FLAWLESS.implementation, settings: { probeIntervalS: 0.1 } }
+  const claimsAll = (sent, intended = null) =>
+    decideRun({
+      ...FLAWLESS,
+      implementation,
+      durationS: 10.1,
+      probes: { ...FLAWLESS.probes, intended, sent },
+    }).sentence.includes('every probe')
+  // Three members send 300.
+  assert.deepEqual(
+    [claimsAll(300), claimsAll(275), claimsAll(265), claimsAll(265, 265)],
+    [true, true, false, true],
+  )
+})

@@ -24,8 +24,10 @@ const batched = (timesS: number[], size: number) =>
     probes(A, batch.at(-1), B, ...batch.map((atS) => row(1, atS, 0.001))),
   )
 
-/** Whether the only member of a ten-second run hung. */
-function hangs(events, { record = {}, packetsS } = {}): boolean {
+const hangs = (events, more) => codeFor(events, more) === 'members-stalled'
+
+/** The finding about the only member of a ten-second run. */
+function codeFor(events, { record = {}, packetsS } = {}) {
   const [measurement, process] = [newMeasurement(), measuredProcess()]
   measurement.begin(ns(0))
   for (const event of events) measurement.take(process, event)
@@ -34,7 +36,7 @@ function hangs(events, { record = {}, packetsS } = {}): boolean {
     const rhythm = packetsS.reduce((before, atS) => withBatch(before, [ns(atS)]), NO_RHYTHM)
     measurement.sendRhythms = new Map([['127.0.0.1', rhythm]])
   }
-  return stallWarnings({ ...RECORD, ...record }, measurement).length > 0
+  return stallWarnings({ ...RECORD, ...record }, measurement)[0]?.code
 }
 
 test('a member hung if its final silence is far beyond its rhythm', () => {
@@ -80,4 +82,13 @@ test('without probes, packets show a hang, and a flurry while joining does not',
     false,
     false,
   ])
+})
+
+test('a member that keeps gossiping has stopped probing if its reports end, whatever their batches', () => {
+  const codeWith = (untilS, size) =>
+    codeFor(batched(every(0.05, untilS), size), { packetsS: every(0.05, 10) })
+  assert.deepEqual(
+    [codeWith(5, 1), codeWith(5, 4), codeWith(10, 1), codeWith(7.5, 30)],
+    ['members-not-probing', 'members-not-probing', undefined, undefined],
+  )
 })
