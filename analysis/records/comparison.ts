@@ -163,6 +163,7 @@ const comparisonFlaw = readonlyObject({
   message: z.string(),
   advice: z.string().nullable(),
   isUnmeasured: z.literal(true).optional(),
+  isNew: z.literal(true).optional(),
 })
 
 /** The sections that are judged from run records. `cost` follows them. */
@@ -238,6 +239,8 @@ const comparison = readonlyObject({
 export type SideFinding = Finding & {
   /** swimbench failed to measure a primary metric, so only a regression of another one is a verdict. */
   readonly isUnmeasured?: true
+  /** The candidate has it more often than chance explains, so `--fail-on any-regression` fails. */
+  readonly isNew?: true
 }
 
 export type Verdict = z.infer<typeof verdict>

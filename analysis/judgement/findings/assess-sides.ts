@@ -18,6 +18,7 @@ import {
   effectOf,
   type Finding,
   type FindingKind,
+  kindOf,
   kindsWith,
 } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -25,7 +26,7 @@ import type { Proportion } from '../../statistics/fisher.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
-import { assessRun, findingOf, type RunFinding, spoiledIn, spoils } from './assess-run.ts'
+import { assessRun, findingOf, spoiledIn, spoils } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
 import { denyingIn, FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
@@ -48,6 +49,8 @@ export type ComparisonDesign = {
 /** One-sided levels at which a side misses clearly more, and perhaps more. The test is repeated after every block. */
 const ALPHA = { clear: 0.001, suspected: 0.01 }
 const RUNS_MIN = 4
+/** So many runs of the candidate, and none of the base, deny a ✓ although they blame no commit. */
+const REPEATS_MIN = { failing: 2, other: 3 }
 /** The smallest difference that matters in the share of missed deliveries. */
 const MISSED_MARGIN = 0.001
 const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
@@ -80,14 +83,11 @@ export function outcomesOf(
 }
 
 /** Missed crashes, failures to recover and findings of updates that both sides have alike. They leave the timings comparable, so they fail neither side. */
-function sharedKinds({ base, candidate }: Sides<Runs>): FindingKind[] {
+function sharedKinds(sides: Sides<Runs>): FindingKind[] {
   return FULL_RUN_FAILURES.filter((kind) => {
-    const [before, after] = [base, candidate].map((runs) => ({
-      runs: runs.length,
-      failed: runs.filter((record) => findingOf(record, kind)).length,
-    })) as [Proportion, Proportion]
-    const { status } = attribute({ base: before, candidate: after, isRelative: true })
-    const isAlike = status === 'known' || (status === 'fixed' && after.failed > 0)
+    const rates = ratesOf(sides, { code: kind })
+    const { status } = attribute({ ...rates, isRelative: true })
+    const isAlike = status === 'known' || (status === 'fixed' && rates.candidate.failed > 0)
     return kind !== 'saturated' && isAlike
   })
 }
@@ -105,9 +105,14 @@ export function findingsOfSides(
       ),
       ...assessRun(record, shared),
     ])
-    return commonFindings(found, `the ${side}'s`).map((one) =>
-      isOfMetrics(one) ? { ...one, isUnmeasured: true } : one,
-    )
+    return commonFindings(found, `the ${side}'s`).map((one) => {
+      const isOfCommit = side === 'candidate' && declarationOf(one.code).fault === 'subject'
+      return {
+        ...one,
+        ...(isOfMetrics(one) && { isUnmeasured: true }),
+        ...(isOfCommit && isNew(ratesOf(sides, one)) && { isNew: true }),
+      }
+    })
   })
   findings.push(...newFindings(sides, command))
   if (!shared.includes('crashes-missed')) findings.push(...missedCrashes(sides.candidate, primary))
@@ -126,24 +131,50 @@ function missedCrashes(candidate: Runs, primary: readonly string[]): SideFinding
 }
 
 /**
- * The findings against the subject that a comparison does not judge by themselves, but that the candidate has more often
- * than chance explains. Whatever else is compared, such a commit is not as good as its base.
+ * The findings against the subject that a comparison does not judge by themselves, but that only the candidate repeats,
+ * or that it has more often than chance explains. Whatever else is compared, such a commit is not as good as its base.
  */
-function newFindings({ base, candidate }: Sides<Runs>, command: Command): Finding[] {
+function newFindings(sides: Sides<Runs>, command: Command): SideFinding[] {
   const kinds = kindsWith(command, 'none', 'weigh').filter(
     (kind) => declarationOf(kind).fault === 'subject' && effectOf(kind) !== 'none',
   )
-  const [before, after] = [base, candidate].map((runs) =>
-    runs.map((record) => assessRun(record, kinds)),
-  ) as [RunFinding[][], RunFinding[][]]
-  return commonFindings(after, "the candidate's").flatMap((finding) => {
-    const [ofBase, ofCandidate] = [before, after].map((runs) => ({
-      runs: runs.length,
-      failed: runs.flat().filter(({ code }) => code === finding.code).length,
-    })) as [Proportion, Proportion]
-    const { status } = attribute({ base: ofBase, candidate: ofCandidate, isRelative: true })
-    return status === 'new' ? { ...finding, advice: null } : []
+  return candidatesOwn(sides, kinds)
+}
+
+/** A run that its own load made short of CPU is discarded, so the runs that are left would flatter such a candidate. */
+export function findingsOfDiscarded({ base, candidate }: Sides<SideRuns>): SideFinding[] {
+  const isDiscarded = candidate.attempts.some(
+    (record) => !candidate.compared.includes(record) && findingOf(record, 'cpu-overload'),
+  )
+  return isDiscarded
+    ? candidatesOwn({ base: base.attempts, candidate: candidate.attempts }, ['cpu-overload'])
+    : []
+}
+
+function candidatesOwn(sides: Sides<Runs>, kinds: readonly FindingKind[]): SideFinding[] {
+  const found = sides.candidate.map((record) => assessRun(record, kinds))
+  return commonFindings(found, "the candidate's").flatMap((finding) => {
+    const rates = ratesOf(sides, finding)
+    const runsMin = effectOf(finding.code) === 'fail' ? REPEATS_MIN.failing : REPEATS_MIN.other
+    const isOwn = isNew(rates) || (rates.base.failed === 0 && rates.candidate.failed >= runsMin)
+    return isOwn ? { ...finding, advice: null, ...(isNew(rates) && { isNew: true }) } : []
   })
+}
+
+/** How many runs of each side have a finding of this kind. */
+function ratesOf(
+  { base, candidate }: Sides<Runs>,
+  { code }: Pick<Finding, 'code'>,
+): Sides<Proportion> {
+  const rateIn = (runs: Runs): Proportion => ({
+    runs: runs.length,
+    failed: runs.filter((record) => findingOf(record, kindOf(code))).length,
+  })
+  return { base: rateIn(base), candidate: rateIn(candidate) }
+}
+
+function isNew(rates: Sides<Proportion>): boolean {
+  return attribute({ ...rates, isRelative: true }).status === 'new'
 }
 
 /** Whether it means that we failed to measure certain metrics. */

@@ -155,6 +155,7 @@ export function rule(comparison: Comparison, sentence = ''): ComparisonDecision 
       isNotCompared && hasExits && 'not-done',
       isUnstartable ? 'never-starts' : isUndecided && 'inconclusive',
       changes.some((one) => one.verdict === 'regression') && 'secondary-regression',
+      comparison.flaws?.some(({ isNew }) => isNew) && 'secondary-regression',
       failures && 'failed-runs',
       caveatsOf(comparison).length > 0 && 'doubtful-runs',
     ],

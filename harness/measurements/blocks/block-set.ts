@@ -9,6 +9,7 @@ import type { FailureCounts } from '../../../analysis/judgement/failures/failed-
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
   defaultPrimary,
+  findingsOfDiscarded,
   outcomesOf,
   type SideRuns,
 } from '../../../analysis/judgement/findings/assess-sides.ts'
@@ -17,7 +18,7 @@ import { runValues } from '../../../analysis/judgement/findings/run-values.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { requiredMetrics, STAGES } from '../../../analysis/judgement/sections/checks.ts'
 import { errorShareOf } from '../../../analysis/judgement/sections/judge-sections.ts'
-import type { RunValues } from '../../../analysis/records/comparison.ts'
+import type { RunValues, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { executed } from '../../../analysis/records/executed.ts'
 import { type RunFailure, runFailure } from '../../../analysis/records/failures.ts'
@@ -130,6 +131,7 @@ export type MeasuredBlocks = Omit<BlockSet, 'blocks'> & {
   /** One entry for each attempt that counts in `failures`. */
   readonly outcomes: Readonly<Record<SideName, readonly (RunFailure | null)[]>>
   readonly failures: FailureCounts
+  readonly ofDiscarded?: readonly SideFinding[]
 }
 
 /** The usable runs of one side, each with its values and its place in the measurement. */
@@ -193,10 +195,12 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     attempts: [...runs].flatMap(([id, record]) => (id.split('-')[2] === side ? record : [])),
     compared: comparedRuns(blocks)[side],
   })
-  const ofBlocks = outcomesOf(
-    { base: runsOfSide('base'), candidate: runsOfSide('candidate') },
-    { command, primary: primaryMetrics(set, blocks), isPaired: true },
-  )
+  const sides = { base: runsOfSide('base'), candidate: runsOfSide('candidate') }
+  const ofBlocks = outcomesOf(sides, {
+    command,
+    primary: primaryMetrics(set, blocks),
+    isPaired: true,
+  })
   const withWarmUps = (side: SideName): (RunFailure | null)[] => [
     ...ofBlocks[side],
     ...(set.warmUps ?? []).flatMap((one) =>
@@ -210,6 +214,7 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     blocks,
     invalidRuns,
     outcomes,
+    ofDiscarded: findingsOfDiscarded(sides),
     failures: {
       base: countFailures(outcomes.base),
       candidate: countFailures(outcomes.candidate),

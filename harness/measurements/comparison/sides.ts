@@ -8,6 +8,7 @@ import {
   describeFailure,
 } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
+  findingsOfDiscarded,
   findingsOfPrograms,
   outcomesOf,
   type SideRuns,
@@ -109,19 +110,18 @@ export function recordedSides(
     attempts: withSameSettings(named, chosen[side]),
     compared: recordsOf(side),
   })
-  const outcomes = outcomesOf(
-    { base: runsOfSide('base', base), candidate: runsOfSide('candidate', candidate) },
-    {
-      command: 'compare',
-      primary: primary ?? usualMetricsOf(SIDES.flatMap(recordsOf)),
-      isPaired: false,
-    },
-  )
+  const runs = { base: runsOfSide('base', base), candidate: runsOfSide('candidate', candidate) }
+  const outcomes = outcomesOf(runs, {
+    command: 'compare',
+    primary: primary ?? usualMetricsOf(SIDES.flatMap(recordsOf)),
+    isPaired: false,
+  })
   return {
     base: runSide(base, chosen.base),
     candidate: runSide(candidate, chosen.candidate),
     design: 'recorded',
     facts: ['recorded runs, not interleaved'],
+    findings: findingsOfDiscarded(runs),
     warnings: [...chosen.warnings, ...brokenWarnings(base), ...brokenWarnings(candidate)],
     invalidRuns: countInvalid(
       [...base.runs, ...candidate.runs].map(({ record }) => useOfRun(record, 'compare').problem),
@@ -273,7 +273,10 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     warnings: [...failedRunWarnings(measured), ...shortageWarnings(measured), ...stopped],
     findings: isSelf
       ? []
-      : findingsOfPrograms(measured.executed?.base, measured.executed?.candidate),
+      : [
+          ...findingsOfPrograms(measured.executed?.base, measured.executed?.candidate),
+          ...(measured.ofDiscarded ?? []),
+        ],
     invalidRuns: measured.invalidRuns,
     failures: measured.failures,
     shortfall:
