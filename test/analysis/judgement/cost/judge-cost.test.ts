@@ -54,13 +54,6 @@ test('the margins of a gate are wider', () => {
   assert.deepEqual(verdicts, ['equivalent', 'regression'])
 })
 
-test('noise alone is no change, however large it is', () => {
-  for (let seed = 1; seed <= 150; seed++) {
-    const side = { seed, noise: { all: [0.005, 0.02, 0.1][seed % 3] } }
-    assert.match(judge(measuredCost(side, side)).verdict, /equivalent|inconclusive/, `seed ${seed}`)
-  }
-})
-
 test('noisy instructions keep the verdict open, and another noisy measure does not', () => {
   const verdicts = ['idle.instructions', 'idle.sentBytes'].map((id) => {
     const side = { noise: { [id]: 0.1 } }

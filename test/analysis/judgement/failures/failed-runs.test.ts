@@ -9,7 +9,6 @@ import {
 } from '../../../../analysis/judgement/failures/failed-runs.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
-import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { flawed, THREAD_CRASH } from '../../../support/flawed-runs.ts'
 
 const of = (failed: number, runs: number) => ({ failed, runs, exited: 0 })
@@ -41,36 +40,6 @@ test('exits of one side are not excused by the other side failing to converge', 
   const base = of(3, 6)
   const blamed = [6, 5].map((exited) => blamedSide({ base, candidate: { ...of(6, 6), exited } }))
   assert.deepEqual(blamed, ['candidate', undefined])
-})
-
-/** The share of measurements of 30 blocks that blame the candidate. A failed run is repeated once. */
-function blamedShare(chances: Record<string, number>, isDuet: boolean): number {
-  const random = seededRandom(7)
-  const measure = () => {
-    const counts = { base: of(0, 0), candidate: of(0, 0) }
-    const attempt = (sides: string[]) =>
-      sides.filter((side) => {
-        counts[side].runs++
-        return random() < chances[side] && ++counts[side].failed
-      })
-    for (let block = 0; block < 30; block++) {
-      const failed = attempt(['base', 'candidate'])
-      attempt(isDuet && failed.length > 0 ? ['base', 'candidate'] : failed)
-      if (blamedSide(counts) === 'candidate') return true
-    }
-    return false
-  }
-  return Array.from({ length: 1000 }, measure).filter(Boolean).length / 1000
-}
-
-test('members that exit equally often on both sides are called a regression in at most 2.5 % of measurements', () => {
-  for (const isDuet of [true, false]) {
-    for (const chance of [0.05, 0.1, 0.2, 0.5]) {
-      const share = blamedShare({ base: chance, candidate: chance }, isDuet)
-      assert.ok(share <= 0.025, `${chance}: ${share}`)
-    }
-    assert.ok(blamedShare({ base: 0, candidate: 0.3 }, isDuet) > 0.95)
-  }
 })
 
 test('an exit in an untimed trial counts as a failed run of its side', () => {

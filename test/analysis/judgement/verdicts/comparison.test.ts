@@ -22,6 +22,9 @@ type SidePlan = { kind: Kind | undefined; count: number; factor: number; cpu?: n
 const BLOCKS = 8
 const GATES = ['regression', 'any-regression', 'inconclusive']
 const PROGRAM_FLAWS = ['shared-file', 'identical-programs', 'adapters-differ']
+const UNUSABLE = new Set(
+  Object.keys(FLAWS).filter((kind) => useOfRun(flawed(kind), 'compare').problem),
+)
 
 /** Judges eight blocks as `compare` does. The first `count` runs of a side have its flaw. */
 function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string) {
@@ -33,9 +36,12 @@ function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string
       return { ...record, rtt, cpu: { perAgent: 0.01 * cpu * jitter } }
     }),
   ) as [never[], never[]]
-  const isUsable = (record: never) => !useOfRun(record, 'compare').problem
+  const isUsableIn =
+    ({ kind, count }: SidePlan) =>
+    (_: unknown, at: number) =>
+      !(kind && at < count && UNUSABLE.has(kind))
   const isComplete = (_: unknown, at: number) =>
-    [before, after].every((runs) => isUsable(runs[at] as never))
+    [base, candidate].every((plan) => isUsableIn(plan)(_, at))
   const runs = { base: before.filter(isComplete), candidate: after.filter(isComplete) }
   const primary = defaultPrimary(runs).filter((id) => /^(rtt.p50|cpu)/.test(id))
   const question = { command: 'compare', primary, isPaired: true } as const
@@ -71,7 +77,7 @@ function judged(base: SidePlan, candidate: SidePlan, noise = 0, program?: string
     findings: [
       ...(program ? [{ code: program, message: program, advice: null }] : []),
       ...findingsOfSides(
-        { base: before.filter(isUsable), candidate: after.filter(isUsable) },
+        { base: before.filter(isUsableIn(base)), candidate: after.filter(isUsableIn(candidate)) },
         question,
       ),
     ],
