@@ -49,3 +49,26 @@ test('higher is better for rates', () => {
   const { quantities } = sampleRuns('values', [{ name: 'a', samples: [5000] }], '/s')
   assert.deepEqual([quantities[0]?.unit, quantities[0]?.better], ['per-second', 'higher'])
 })
+
+test('each unit is converted to its base unit, in single values and in lists', () => {
+  for (const [name, value, unit] of [
+    ['ns', 2e-9, 'seconds'],
+    ['us', 2e-6, 'seconds'],
+    ['µs', 2e-6, 'seconds'],
+    ['s', 2, 'seconds'],
+    ['B', 2, 'bytes'],
+    ['KiB', 2048, 'bytes'],
+    ['MiB', 2_097_152, 'bytes'],
+    ['%', 0.02, 'share'],
+    ['furlongs', 2, 'number'],
+  ]) {
+    for (const shape of ['values', 'runs']) {
+      const { runs, quantities } = sampleRuns(shape, [{ name: 'a', samples: [2] }], name)
+      const [quantity] = quantities
+      assert.deepEqual(
+        [runs[0].values[quantity.id], quantity.unit, quantity.better],
+        [value, unit, 'lower'],
+      )
+    }
+  }
+})
