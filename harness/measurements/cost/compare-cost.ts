@@ -145,7 +145,7 @@ async function keepResult(
   }
 }
 
-function findingsOf(
+export function findingsOf(
   measurement: CostMeasurement,
   profiles: ProfileDiff | undefined,
   setup: CostSetup,

@@ -406,3 +406,9 @@ test('a sweep draws no trend from a lower bound, and has three sentences at most
   assert.match(verdict.text, /does not grow with the cluster \(× 1.00 from 100 to 1,000 peers/)
   assert.deepEqual([verdict.tone, verdict.text.split('. ').length], ['attention', 3])
 })
+
+test('a member list that is right for only a moment does not end the backlog', () => {
+  const { samples } = rollout({ busyS: 10, outdatedUntilS: 25 })
+  const flickering = samples.map((one) => (one.atS === 20 ? { ...one, outdated: 0 } : one))
+  assert.equal(backlogOf(flickering, 10, 3), 15)
+})
