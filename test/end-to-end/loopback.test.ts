@@ -24,7 +24,7 @@ test('a planted delay is measured within 15 % in every kind of network', {
     const medianUs = async (program: string): Promise<number> => {
       const options = { cwd: folder.path, under }
       const { stdout, stderr } = await cli(['run', `./${program} ${words}`, ...SHORT], options)
-      return 1e6 * (JSON.parse(stdout).rtt?.p50S ?? assert.fail(stdout + stderr))
+      return 1e6 * (JSON.parse(stdout).rtt?.p50 ?? assert.fail(stdout + stderr))
     }
     const [promptUs, delayedUs] = await Promise.all([medianUs('prompt'), medianUs('delayed')])
     const addedUs = delayedUs - promptUs
