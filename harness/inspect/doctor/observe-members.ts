@@ -15,7 +15,8 @@ import { UserError } from '../../machine/errors.ts'
 import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
 import { executableOf } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
-import { type Trial, TrialCluster, type TrialObserver } from './trial-cluster.ts'
+import { speaksContract } from '../../subjects/from-adapter.ts'
+import { isContractEvent, type Trial, TrialCluster, type TrialObserver } from './trial-cluster.ts'
 
 export type MemberFacts = {
   /** The trial in which the members reached each other, or in which that could not be seen. */
@@ -32,6 +33,8 @@ type Observation = Omit<MemberFacts, 'loopbackCause'> & {
   /** Set if the members did not reach each other. */
   readonly failure?: { readonly advice: string; readonly problem: NetworkProblem | undefined }
   readonly hasOwnHosts: boolean
+  /** Their events or their adapter tell what they see, so a later trial can judge them whatever they send. */
+  readonly reportsViews: boolean
 }
 
 /** The first is for the usual probe intervals, and leaves time to start the members within ten seconds. */
@@ -39,13 +42,18 @@ const PATIENCES_MS = [6500, 20_000]
 /** Members get less time on the loopback, so that a program that is merely slow never seems to need one. */
 const LOOPBACK_PATIENCE_SHARE = 0.9
 const JOINERS = 2
+const PEER_EVENT = /"event"\s*:\s*"members?"/
 const POLL_MS = 250
 
-/** Throws if the members fork into the background, or reach each other in no network. */
+/** Throws if the members fork into the background, or print plain logs and reach each other in no network. */
 export async function observeMembers(trial: Trial, observer: TrialObserver): Promise<MemberFacts> {
   let advice = ''
   for (const patienceMs of PATIENCES_MS) {
-    const { failure, hasOwnHosts, ...asGiven } = await observe(trial, patienceMs, observer)
+    const { failure, hasOwnHosts, reportsViews, ...asGiven } = await observe(
+      trial,
+      patienceMs,
+      observer,
+    )
     if (failure === undefined) return asGiven
     const { problem } = failure
     advice = failure.advice
@@ -53,13 +61,19 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
       const { program } = trial
       const { port = 0 } = problem
       // Only a quoted command with {index} leaves the first port to a guess.
-      if (program.typedCommand === undefined || program.ports?.(0) !== DEFAULT_BASE_PORT) break
+      const isGuess = program.typedCommand !== undefined && program.ports?.(0) === DEFAULT_BASE_PORT
+      if (!isGuess && reportsViews) return asGiven
+      if (!isGuess) break
       observer.note(`${problem.cause}. Trying ports from ${port} on.`)
       const ports = (index: number): number => port + index
       return observeMembers({ ...trial, program: { ...program, ports } }, observer)
     }
     const isLast = patienceMs === PATIENCES_MS.at(-1)
     if (problem === undefined || !hasOwnHosts) {
+      if (reportsViews) {
+        observer.note(advice)
+        return asGiven
+      }
       if (!isLast) observer.note(`${advice} Waiting longer, in case they are slow.`)
       continue
     }
@@ -74,6 +88,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
       const byPort = 'The members send only if their ports differ'
       return { ...shared, loopbackCause: problem.kind === 'silent' ? byPort : problem.cause }
     }
+    if (reportsViews) return asGiven
     if (problem.kind === 'silent') advice = shared.failure?.advice ?? advice
     if (!isLast) observer.note('That did not help. Waiting longer, in case they are slow.')
   }
@@ -93,7 +108,12 @@ async function observe(
   const isListening = await members.untilListening(members.seed)
   const executables = cluster.pids.flatMap(pidsOfTree).flatMap((pid) => executableOf(pid) ?? [])
   const { sockets, contacts } = await evidence()
-  const seen = { trial, executables, hasOwnHosts: !isLoopback(hostOf(members.seed)) }
+  const seen = {
+    trial,
+    executables,
+    hasOwnHosts: !isLoopback(hostOf(members.seed)),
+    reportsViews: false,
+  }
   const isUnreachable =
     seen.hasOwnHosts &&
     sockets.every(({ listening }) => listening.every(({ host }) => isLoopback(host)))
@@ -103,7 +123,9 @@ async function observe(
     const startedAtMs = performance.now()
     for (let count = 0; count < JOINERS; count++) await cluster.join({ seeds: [members.seed] })
     await members.untilListening(cluster.addresses.at(-1) ?? '')
-    if (await members.until(async () => doAllSend(await evidence()), patienceMs, POLL_MS))
+    const haveMet = async () =>
+      doAllSend(await evidence()) || members.lines.some(({ text }) => PEER_EVENT.test(text))
+    if (await members.until(haveMet, patienceMs, POLL_MS))
       return { ...seen, contactMs: performance.now() - startedAtMs }
   }
   trial.signal.throwIfAborted()
@@ -112,5 +134,9 @@ async function observe(
   if (!canSeePackets || members.isOver) return seen
   const problem = diagnoseNetwork(await evidence())
   const advice = await diagnoseCluster(cluster, forming)
-  return advice === undefined ? seen : { ...seen, failure: { advice, problem } }
+  const adapter = trial.program.adapted?.adapter
+  const reportsViews =
+    (adapter !== undefined && !speaksContract(adapter)) ||
+    members.lines.some(({ text }) => isContractEvent(text))
+  return advice === undefined ? seen : { ...seen, reportsViews, failure: { advice, problem } }
 }

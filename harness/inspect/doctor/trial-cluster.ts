@@ -98,7 +98,10 @@ export class TrialCluster implements AsyncDisposable {
         one.listening.map(({ port }) => port),
       )
     }
-    if (!(await this.until(async () => (await ports()).length > 0, this.startMs))) return false
+    const listens = async (): Promise<boolean> => (await ports()).length > 0
+    const isReady = (): boolean => this.linesOf(member).some(isContractEvent)
+    await this.until(async () => isReady() || listens(), this.startMs)
+    if (!(await listens())) return false
     await this.until(async () => (await ports()).includes(portOf(member)), OWN_PORT_MS)
     return !this.isOver
   }
