@@ -15,7 +15,7 @@ export async function listSockets(pid?: number): Promise<HeldSocket[]> {
 }
 
 /** Each line is a field, named by its first letter. `p` begins a process, and `f` one of its descriptors. */
-export function parseLsof(text: string): HeldSocket[] {
+function parseLsof(text: string): HeldSocket[] {
   return text.split(/^(?=p)/m).flatMap((ofProcess) => {
     const [head = '', ...descriptors] = ofProcess.split(/^(?=f)/m)
     const [pid, uid] = [Number(field(head, 'p')), Number(field(head, 'u'))]
