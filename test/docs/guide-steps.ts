@@ -45,7 +45,10 @@ export const STEPS: readonly (Step | Unrun)[] = [
 
   {
     command: /^doctor /,
-    swap: { './target/release/swim-rs {address} {seeds}': '{tutorial}' },
+    swap: {
+      'java -cp target/classes:target/dependency/* com.varun.swim.Server {port} {seeds}':
+        '{tutorial}',
+    },
     needs: ['project'],
     prints: /saved as swimbench\.adapter\.ts/,
   },
