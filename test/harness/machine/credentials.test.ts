@@ -253,8 +253,8 @@ test('settings that only have the length of a key stay in the logs', () => {
 test('a name in the environment is no key, although it has the length of one', () => {
   const environment = {
     SERVICE: 'gossip-directory',
-    ANY: 'ledger_directory',
-    OTHER: 'LedgerDirectory2',
+    COMPONENT: 'ledger_directory',
+    TEAM: 'LedgerDirectory2',
     APP_TITLE: 'Gossip Directory',
     CLUSTER: 'prod-gossip-ring',
     AWS_REGION: 'ap-southeast-12b',
@@ -271,6 +271,10 @@ test('a name in the environment is no key, although it has the length of one', (
 test('a key of words stays masked, and so does a generated one in a variable for names', () => {
   const environment = {
     GOSSIP_KEY: 'velvet-plinthers',
+    ENCRYPTION: 'change_me_please',
+    GOSSIP_AES: 'my_shared_gossip',
+    AES: 'hunter2-hunter22',
+    GOSSIP_CIPHER: 'CorrectHorseBatteryStapl',
     A: 'otter-mango-wolf',
     B: 'my-gossip-secret',
     C: 'YELLOW SUBMARINE',
@@ -282,6 +286,12 @@ test('a key of words stays masked, and so does a generated one in a variable for
   rememberSettings({ ...NO_SETTINGS, environment })
   for (const value of Object.values(environment))
     assert.equal(maskLog(`opened with ${value} today`), 'opened with *** today', value)
+})
+
+test('a long text of words in the environment is read quickly, and is no key', () => {
+  const text = `${'welcome to the ring '.repeat(50)}!`
+  rememberSettings({ ...NO_SETTINGS, environment: { MOTD: text, TITLE: text } })
+  assert.equal(maskLog(text), text)
 })
 
 test('a program may call itself by words that could be a key, but not by a named or generated key', () => {

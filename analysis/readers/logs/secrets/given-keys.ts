@@ -2,7 +2,7 @@
  * Finds the gossip keys that a member is given. A key may have any name, so only its length reveals it: 16, 24 or 32
  * bytes, as hexadecimal digits, as base64 or as they stand.
  */
-import { isWordToken, looksGenerated } from './appearance.ts'
+import { looksGenerated } from './appearance.ts'
 import { isSecretName } from './names.ts'
 import { isCommonValue } from './settings.ts'
 
@@ -28,12 +28,11 @@ const STRUCTURED = /^(?:-|[\w-]+(?:[.:/=,]+[\w-]+)+$)/
 const CLASS_NAME = /^(?:[A-Z]+[a-z]{2,}\d*)+$/
 /** Their values name modules, which stack traces name too. */
 const LOGGING_VARIABLE = /(?:^|_)(?:LOG|LOGGER|LEVEL|DEBUG)$/
-/** Words with separators or capitals between them, and perhaps numbers: `Gossip Directory`, `eu-west-1b`, `gossipServer2`. */
-const WORDS =
-  /^(?:[A-Za-z]+\d{0,4}[a-z]?|\d{1,5}[a-z]?)(?:[-_/ ]+(?:[A-Za-z]+\d{0,4}[a-z]?|\d{1,5}[a-z]?))*$/
+/** One of the words in `Gossip Directory`, `eu-west-1b` or `gossipServer2`. */
+const WORD_OR_NUMBER = /^(?:[A-Za-z]+(?:\d{1,4}[a-z]?)?|\d{1,5}[a-z]?)$/
 /** Their values say what a member is, or where it runs. */
 const NAMING_VARIABLE =
-  /(?:^|_)(?:\w*NAME|NAMESPACE|ID|SERVICE|APP|APPLICATION|CLUSTER|GROUP|ROLE|TITLE|LABEL|TAG|REGION|ZONE|DATACENTER|DC|ENV|ENVIRONMENT|PROFILE|MODE|VERSION)$/i
+  /(?:^|_)(?:\w*NAME|NAMESPACE|ID|SERVICE|APP|APPLICATION|CLUSTER|GROUP|ROLE|COMPONENT|TEAM|OWNER|PROJECT|PRODUCT|TENANT|TIER|STAGE|INSTANCE|DEPLOYMENT|RACK|SITE|TITLE|LABEL|TAG|REGION|ZONE|DATACENTER|DC|ENV|ENVIRONMENT|PROFILE|MODE|VERSION)$/i
 const ID_OPTION = /(?:\b|_)(?:id|name|cluster|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i
 
 /** The bytes that a key in hexadecimal or base64 stands for, one per character. */
@@ -72,7 +71,7 @@ export function readsAsWords(value: string): boolean {
   const hasWords = /[-_/ ]/.test(value)
     ? !isMixedCode(value)
     : !looksGenerated(value) || CLASS_NAME.test(value)
-  return WORDS.test(value) && hasWords
+  return hasWords && value.split(/[-_/ ]+/).every((part) => WORD_OR_NUMBER.test(part))
 }
 
 /** A part of base64 between its separators has capitals inside. */
@@ -80,12 +79,10 @@ function isMixedCode(value: string): boolean {
   return value.split(/[-_/ ]/).some((part) => /^.+[A-Z]/.test(part) && isMixed(part))
 }
 
-/** A passphrase such as `correct-horse-battery-go` is a key, unless its variable says that it is a name. */
+/** Words such as `change_me_please` can be a key, so only their variable can show that they are a name. */
 function isName(variable: string, value: string): boolean {
-  if (!readsAsWords(value) || isSecretName(variable)) return false
-  if (NAMING_VARIABLE.test(variable)) return true
-  const isIdentifier = IDENTIFIER.test(value) || CLASS_NAME.test(value)
-  return isIdentifier && !isWordToken(value) && !isSecretName(value)
+  const isNaming = NAMING_VARIABLE.test(variable) && !isSecretName(variable)
+  return isNaming && hasKeyLength(value) && readsAsWords(value)
 }
 
 /**
