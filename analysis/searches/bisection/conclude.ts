@@ -1,7 +1,7 @@
 /** Derives the outcome of a bisection from its steps: one culprit, a range of suspects, or no result. */
 import { isAmbiguous } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionCommit } from '../../records/bisection.ts'
-import { nextToConfirm } from './confirm.ts'
+import { certaintyOfUndoing, nextToConfirm } from './confirm.ts'
 import { BISECTION_ALPHA } from './decide.ts'
 import { CommitGraph, GOOD } from './graph.ts'
 import { type Location, locate } from './locate.ts'
@@ -64,6 +64,7 @@ export function conclude(search: Search): Conclusion {
     if (!shas.has(sha)) confidence += probability
     shas.add(sha)
   }
+  confidence *= certaintyOfUndoing(search)
   if (confidence < 1 - BISECTION_ALPHA) return withoutCulprit('undecided')
   const suspects = search.commits
     .filter(({ sha }) => shas.has(sha))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { conclude, locationOf } from '../../../../analysis/searches/bisection/conclude.ts'
 
-/** Each letter is a commit after GOOD: `x` crashes, and `.` does not. Returns the culprit and the commits measured. */
+/** Each letter is a commit after GOOD: `x` crashes, `.` does not, `?` only probably does not, and `!` does not build. Returns the culprit and the commits measured. */
 function bisect(history, hasStack, reverts = undefined) {
   const commits = [...history].map((_, index) => ({ sha: `${index}`, subject: '' }))
   const sought = [{ kind: 'exit', signature: 'exited: SIGSEGV', hasStack }]
@@ -10,7 +10,8 @@ function bisect(history, hasStack, reverts = undefined) {
   for (let sha = commits.at(-1).sha; sha !== undefined; sha = locationOf(search).next) {
     const fails = history[sha] === 'x'
     const caseRuns = { runs: 8, failed: fails ? 8 : 0 }
-    search.steps.push({ sha, verdict: fails ? 'bad' : 'good', caseRuns })
+    const verdict = history[sha] === '!' ? 'skipped' : fails ? 'bad' : 'good'
+    search.steps.push({ sha, verdict, caseRuns, confidence: history[sha] === '?' ? 0.99 : 0.9999 })
   }
   return [Number(conclude(search).culprit?.sha), search.steps.length]
 }
@@ -54,4 +55,16 @@ test('confirming a culprit takes at most four more commits, and does not change 
     assert.equal(found, culprit)
     assert.ok(steps <= usual + 4, `${usual} and ${steps}`)
   }
+})
+
+test('a neighbour stands in for a revert or a parent of BAD that does not build', () => {
+  assert.equal(bisect('..xxxxxxx!..xxxxxxx', true, { 2: ['9'] })[0], 12)
+  assert.equal(bisect('..xxxxxxx!!.xxxxxxx', true, { 2: ['9'] })[0], 12)
+  // The change came back in one of the last two commits, so the first is not named.
+  assert.equal(bisect('..xxxxxxxxxxxxxx.!x', true, {})[0], Number.NaN)
+})
+
+test('one doubtful good verdict among bad ones blames nobody', () => {
+  assert.equal(bisect('..xxxxxxxxxxxxxx?x', true, {})[0], Number.NaN)
+  assert.equal(bisect('..xxxxxxxxxxxxxx.x', true, {})[0], 17)
 })
