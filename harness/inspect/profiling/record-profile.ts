@@ -177,6 +177,8 @@ function recordMemory(
         intervalBytes: seen.intervalBytes,
         members: 1,
         residentBytes,
+        // Without inlining, V8 would allocate objects that it otherwise avoids.
+        ...(profiler.name === 'inspector' && { mayIncludeCallees: true }),
       },
     })
   })

@@ -182,14 +182,25 @@ async function keepsCollected({ main }: InspectorSession): Promise<boolean> {
   return main !== undefined && (await numberOf(main, 'parseInt(process.versions.node)')) >= 20
 }
 
-/** V8's own count of the heaps and buffers of all threads. Reading the samples has just collected the garbage. */
-async function totalOf({ threads }: InspectorSession): Promise<HeapTotal> {
-  const total = { bytes: 0, unsampledBytes: UNSAMPLED_BYTES * threads.size }
+const USED_BYTES = '((use) => use.heapUsed + use.arrayBuffers)(process.memoryUsage())'
+const YOUNG_BYTES = `(process.getBuiltinModule?.('node:v8') ?? require('node:v8')).getHeapSpaceStatistics()
+  .reduce((sum, space) => sum + (space.space_name.startsWith('new_') ? space.space_used_size : 0), 0)`
+
+/**
+ * V8's own count of the heaps and buffers of all threads. Reading the samples has collected the garbage, and what has
+ * arisen since then is in the young generation.
+ */
+async function totalOf({ threads }: InspectorSession): Promise<HeapTotal | undefined> {
+  const total = { bytes: 0, unsampledBytes: 0 }
   for (const thread of threads) {
-    total.bytes += await numberOf(
-      thread,
-      '((use) => use.heapUsed + use.arrayBuffers)(process.memoryUsage())',
-    )
+    const expression = `[${YOUNG_BYTES}, ${USED_BYTES}]`
+    const params = { expression, includeCommandLineAPI: true, returnByValue: true }
+    const { result } = (await thread.call('Runtime.evaluate', params)) as {
+      result: { value?: [number, number] }
+    }
+    if (!Array.isArray(result.value)) return undefined
+    total.unsampledBytes += UNSAMPLED_BYTES + result.value[0]
+    total.bytes += result.value[1]
   }
   return total
 }

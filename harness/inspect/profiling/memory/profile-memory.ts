@@ -57,11 +57,17 @@ export async function profileMemory(
     : nodeProfiler()
   const first = await watchWith(profiler, capture, options, scratch.path)
   const { coarser, intervalBytes } = first.seen
-  // A second cluster must not hide what went wrong in the first.
-  const { exits, crashes, violations } = capture.head
-  if (!coarser || first.outcome !== 'complete' || exits || crashes || violations) return first
+  if (!coarser || !mayRepeat(first.outcome, capture.head)) return first
   note(`The heap is too large for a sample every ${formatBytes(intervalBytes)}. Starting again.`)
   return await watchWith(coarser, capture, options, scratch.path)
+}
+
+/** A second cluster must not hide what went wrong in the first. */
+export function mayRepeat(
+  outcome: MemoryCapture['outcome'],
+  { exits, crashes, violations }: Pick<Capturing['head'], 'exits' | 'crashes' | 'violations'>,
+): boolean {
+  return outcome === 'complete' && !exits && !crashes && !violations
 }
 
 async function watchWith(

@@ -5,7 +5,10 @@ import { foldedStacks, parseFolded } from '../../../../../analysis/readers/profi
 import { parseJvmAllocations } from '../../../../../analysis/readers/profiles/jvm-stacks.ts'
 import { watchReadings } from '../../../../../harness/inspect/profiling/memory/memory-profiler.ts'
 import { withBuiltInsCharged } from '../../../../../harness/inspect/profiling/memory/node-heap.ts'
-import { checkedAgainstTotal } from '../../../../../harness/inspect/profiling/memory/profile-memory.ts'
+import {
+  checkedAgainstTotal,
+  mayRepeat,
+} from '../../../../../harness/inspect/profiling/memory/profile-memory.ts'
 import type { Target } from '../../../../../harness/inspect/target/target.ts'
 import { cliInProcess } from '../../../../support/cli-in-process.ts'
 
@@ -83,4 +86,10 @@ test("memory in use is kept, loses its sizes or is left out, by the runtime's ow
   assert.deepEqual(check(16e6, 6e6), ['bytes'])
   assert.deepEqual(check(8e6, 6e6), ['unknown', 'sizes-withheld'])
   assert.deepEqual(check(16e6, 0, true), ['sizes-withheld'])
+})
+
+test('a capture is repeated only if nothing went wrong in it', () => {
+  assert.deepEqual([mayRepeat('complete', {}), mayRepeat('interrupted', {})], [true, false])
+  for (const field of ['exits', 'crashes', 'violations'])
+    assert.equal(mayRepeat('complete', { [field]: [{}] }), false, field)
 })
