@@ -3,13 +3,12 @@
  * It is also its own test reporter, because only a reporter learns whether a test has failed.
  */
 import { globSync, readFileSync } from 'node:fs'
-import { registerHooks, syncBuiltinESMExports } from 'node:module'
+import { registerHooks } from 'node:module'
 import { join } from 'node:path'
 import nodeTest, { describe, type TestContext } from 'node:test'
 import type { TestEvent } from 'node:test/reporters'
 import { pathToFileURL } from 'node:url'
 import { fixDefaultSeeds } from '../../runner/default-seeds.ts'
-import { replaceProperty } from '../../support/replace-property.ts'
 
 export type Request = {
   readonly file: string
@@ -42,6 +41,10 @@ type Switches = {
 const switches: Switches = { isCovering: true, mutantCoverage: { static: {}, perTest: {} } }
 let report = (_hasPassed: boolean) => {}
 
+/** Test files import this module in place of `node:test`, so that a request can choose among their tests. */
+export let test: (name: string, ...rest: unknown[]) => void
+export * from 'node:test'
+
 export default async function* reporter(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   for await (const { type, data } of events)
     if ((type === 'test:pass' || type === 'test:fail') && data.nesting === 0)
@@ -61,6 +64,8 @@ Object.assign(globalThis, { __stryker__: switches })
 registerHooks({
   // A module is evaluated once for each URL, so a static mutant needs the sources under new ones.
   resolve(specifier, context, next) {
+    if (specifier === 'node:test' && context.parentURL?.includes('.test.ts?'))
+      return next(import.meta.url, context)
     const resolved = next(specifier, context)
     const [query = ''] = RELOAD.exec(context.parentURL ?? '') ?? []
     return sources.has(resolved.url) ? { ...resolved, url: resolved.url + query } : resolved
@@ -71,7 +76,6 @@ registerHooks({
   },
 })
 
-const { test } = nodeTest
 let requests = 0
 process.on('message', async (request: Request) => {
   if (requests++ === 0) await Promise.all([...sources.keys()].map((url) => import(url)))
@@ -87,11 +91,11 @@ async function run({ file, tests, mutant, isStatic }: Request): Promise<Reply> {
   const cpuS: number[] = []
   let failed: number | undefined
 
-  const declare = (name: string, ...rest: unknown[]): void => {
+  test = (name, ...rest) => {
     const position = cpuS.push(0) - 1
     if (tests?.includes(position) === false) return
     const body = rest.pop() as (context: TestContext) => unknown
-    test(name, rest[0] ?? {}, async (context) => {
+    nodeTest(name, rest[0] ?? {}, async (context) => {
       if (failed !== undefined) return
       switches.currentTestId = String(position)
       const before = process.cpuUsage()
@@ -102,8 +106,6 @@ async function run({ file, tests, mutant, isStatic }: Request): Promise<Reply> {
     })
   }
   using _seeds = fixDefaultSeeds()
-  using _test = replaceProperty(nodeTest, 'test', declare as typeof test)
-  syncBuiltinESMExports()
   const hasPassed = await new Promise<boolean>((resolve) => {
     report = resolve
     describe(file, async () => {
