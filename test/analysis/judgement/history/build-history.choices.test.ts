@@ -144,3 +144,25 @@ test('plain samples have no commits, circumstances or other groups, and all of t
     [['too-few-for-change-points', null]],
   )
 })
+
+test('a newer clean commit of the same subject and scenario that is left out is a warning', () => {
+  const usual = { implementation: 'a', scenario: 'steady', host: 'old' }
+  const warningWith = (changes, more, like) => {
+    const newer = run({ sha: shas[3], run: 7, circumstances: { ...usual, ...changes }, ...more })
+    const { warnings } = historyOf({ runs: [newer, ...group(usual, [1, 2])], like })
+    return warnings.find(({ code }) => code === 'newest-left-out')
+  }
+  const host = 'new'
+  const { message, advice } = warningWith({ host })
+  assert.match(`${message} ${advice}`, /^c0030000 is newer.* --like c003-7$/)
+  for (const given of [
+    [{}],
+    [{ implementation: 'b' }],
+    [{ scenario: 'crash' }],
+    [{ host }, { dirty: true }],
+    [{ host }, { sha: shas[0] }],
+    [{ host }, { sha: shas[2], startedAt: '2026-01-01' }],
+    [{ host }, {}, 'c001-0'],
+  ])
+    assert.equal(warningWith(...given), undefined, JSON.stringify(given))
+})
