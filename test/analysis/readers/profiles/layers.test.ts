@@ -54,7 +54,7 @@ const EXAMPLES: readonly (readonly [Layer, string, string])[] = [
   ['own', 'probe', '/srv/member.py'],
   ['own', 'Member.probe', '[jvm]'],
   ['library', 'aesni_gcm_encrypt', 'libcrypto.so.1.1.1w'],
-  ['library', 'poll', '/home/u/.cargo/registry/src/index/mio-1.0.2/src/poll.rs'],
+  ['library', 'poll', '/srv/.cargo/registry/src/index/mio-1.0.2/src/poll.rs'],
   ['library', 'Array#each', '/var/lib/gems/3.1.0/gems/rack/lib/rack.rb'],
   ['stdlib', 'indexbytebody', 'internal/bytealg/indexbyte_amd64.s'],
   ['native', 'merge', '/usr/src/any/merge.c'],
