@@ -56,6 +56,8 @@ const NOT_ONE_RTT =
   /(?<![a-z])(?:avg|average|mean|median|min|max|p\d\d|smoothed|timeout|timed out|interval|no|without|fail\w*|miss\w*|estimat\w*|simulat\w*|inject\w*|disk|fsync|sen(?:t|ding) (?:ack|pong|reply))(?![a-z])/i
 /** Between an ack and a duration, these words make it a time that is yet to pass. */
 const STILL_TO_COME = /(?<![a-z])(?:next|retry\w*|again|deadline|due)(?![a-z])/i
+/** It ends at a quote or comma. Otherwise each would scan all of a JSON line, and several together would take seconds. */
+const WILDCARD = '[^\\s",]+?'
 const MASKS = /(?:\*{3}|\[redacted\])+/
 
 export function patternsOf({ rtt, ...events }: Examples): Patterns {
@@ -224,7 +226,7 @@ function generalized(text: string): string {
 function withWildcards(text: string): string {
   return text
     .split(/([\w.:-]*\d[\w.:µ-]*|\s+)/)
-    .map((part) => (/\d/.test(part) ? '\\S+?' : /\s/.test(part) ? '\\s+' : escaped(part)))
+    .map((part) => (/\d/.test(part) ? WILDCARD : /\s/.test(part) ? '\\s+' : escaped(part)))
     .join('')
 }
 

@@ -110,7 +110,11 @@ export class TrialCluster implements AsyncDisposable {
   async until(condition: () => unknown, timeoutMs: number, pollMs = POLL_MS): Promise<boolean> {
     // Polls are counted instead of time, so that a stall of the machine is not taken for a member's silence.
     for (let leftMs = timeoutMs; !this.isOver; leftMs -= pollMs) {
-      if (await condition()) return true
+      const beganAtMs = performance.now()
+      const outcome = condition()
+      // The members go on while a long log is replayed, so that time counts too.
+      leftMs -= performance.now() - beganAtMs
+      if (await outcome) return true
       if (leftMs <= 0) break
       await waitFor(pollMs, this.#signal)
     }

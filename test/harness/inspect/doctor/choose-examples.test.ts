@@ -91,6 +91,11 @@ const PROGRAMS = {
     crash: ({ port }) => [`Marking node ${port} as SUSPECT`, `Marking node ${port} as FAILED`],
     peer: ({ port }) => ({ address: `:${port}` }),
   },
+  'JSON, whose message comes last': {
+    join: ({ host, port }) => `{"host":"${host}","port":${port},"inc":0,"msg":"member added"}`,
+    crash: ({ host, port }) => `{"host":"${host}","port":${port},"inc":2,"msg":"member dead"}`,
+    peer: ({ host }) => ({ address: host }),
+  },
   'probes instead of joins': {
     join: ({ address }) => `sending ping to ${address}`,
     crash: ({ address }) => [`ping to ${address} timed out`, `${address} is dead`],
