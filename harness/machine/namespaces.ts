@@ -3,11 +3,13 @@
  * them. So can other users, if the system allows them a user namespace, in which they have root's capabilities.
  */
 import { isConfined, lacksNetAdmin, NAMESPACE_CAPABILITIES_ADVICE } from './doctor/container.ts'
+import { requireLinux } from './platform.ts'
 
 export type CommandLine = { readonly file: string; readonly args: readonly string[] }
 
 /** Runs a program, without an intermediate process, with full privileges over the namespaces that it creates. */
 export function withOwnNetworks(isRoot: boolean, program: readonly string[]): CommandLine {
+  requireLinux('a virtual network')
   const userNamespaceArgs = isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']
   return { file: 'unshare', args: [...userNamespaceArgs, '--', ...program] }
 }

@@ -2,6 +2,7 @@
 
 import { namespaceAdvice, withOwnNetworks } from '../namespaces.ts'
 import { linuxAdvice } from '../platform.ts'
+import { hasProc } from '../process-info.ts'
 import { isConfined, lacksNetAdmin, PRIVILEGED_ADVICE } from './container.ts'
 import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
 import { isPerfRefused } from './perf-access.ts'
@@ -98,6 +99,7 @@ export async function virtualNetwork(machine: Machine): Promise<DoctorFinding> {
       'this kernel has no network namespaces',
       linuxAdvice(machine.platform),
     )
+  if (!hasProc()) return finding(name, 'missing', 'no /proc', 'mount -t proc proc /proc')
   const inNewNamespace = ['unshare', '--net', '--']
   const { file, args } = withOwnNetworks(machine.isRoot, [
     ...inNewNamespace,
