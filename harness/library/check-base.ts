@@ -1,12 +1,14 @@
-/** Builds a commit for conformance cases: the one that `check --against` names, or one that `bisect` visits. */
+/** Builds a commit for conformance cases: a side of `check --against`, or one that `bisect` visits. */
 import { basename, dirname } from 'node:path'
 import { CASE_MEMBERS } from '../../analysis/conformance/guarantees.ts'
+import { describeRelation, relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import type { CheckPlan } from '../check/plan.ts'
 import {
   openSimulated,
   type SimulatedSubject,
 } from '../cluster/simulation/library/simulated-subject.ts'
 import type { Context } from '../experiment/engine.ts'
+import { UserError } from '../machine/errors.ts'
 import { repositoryAt } from '../machine/git.ts'
 import { refuse } from '../machine/option.ts'
 import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
@@ -29,6 +31,8 @@ export type BuiltCommit = {
   readonly subject: Subject
   readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'>
 }
+
+type CheckedSubject = Subject & Pick<BuiltCommit, 'run'>
 
 export async function buildCommit(
   folder: string,
@@ -66,11 +70,9 @@ export async function openBase(
   const repository = await repositoryAt(folderOf(spec))
   const revision = await resolveRevision(repository, ref)
   const commit = { name: ref, sha: revision.commit.sha }
-  const isOurs = spec === undefined || spec === 'swimbench'
-  if (settings.simulate && isOurs) refuseSimulatedAgent()
+  if (settings.simulate && isOurAgent(spec)) refuseSimulatedAgent()
   try {
-    const building = { ...context, ...(!isOurs && { project: { start: spec } }) }
-    const built = await buildCommit('.', revision, settings, building)
+    const built = await buildCommit('.', revision, settings, buildingOf(spec, context))
     // If both sides ran one program, every new failure would count as known.
     const shared = sharedFile(built.build, repository)
     if (shared !== undefined)
@@ -80,6 +82,64 @@ export async function openBase(
     if (!(error instanceof UnmeasurableError) || context.signal.aborted) throw error
     return { ...commit, problem: error.message }
   }
+}
+
+/**
+ * The other side of `check --against`, once `inPlace` has been opened as for any check. A build in the working tree may
+ * keep an earlier commit's output, and a built-in name means an installed release, so the working tree is built from a
+ * fresh checkout, as the base is. Throws if the two sides would not each run their own code.
+ */
+export async function openWorkingTree(
+  spec: string | undefined,
+  inPlace: CheckedSubject,
+  { built: base, name }: OpenedBase,
+  settings: Parameters<typeof buildCommit>[2],
+  context: Context,
+): Promise<CheckedSubject> {
+  const repository = await repositoryAt(folderOf(spec))
+  const own = isBuiltFromContent(inPlace, repository)
+    ? undefined
+    : await buildWorkingTree(repository, settings, buildingOf(spec, context), base !== undefined)
+  // Either build may have replaced a file that the base runs.
+  await base?.build.confirm?.()
+  if (own === undefined) return inPlace
+  const { message, advice } =
+    describeRelation(relatePrograms(base?.build.executed, own.build.executed)) ?? {}
+  if (advice)
+    throw new UserError(`the working tree cannot be checked against ${name}: ${message}`, {
+      suggestion: advice,
+    })
+  return { ...own.subject, program: own.build.program, run: { ...inPlace.run, ...own.run } }
+}
+
+/** swimbench itself keeps these builds up to date with the files in the repository. */
+function isBuiltFromContent({ program, run }: CheckedSubject, repository: string): boolean {
+  if (program.isOurs) return import.meta.dirname.startsWith(`${repository}/`)
+  const isLibrary = program.isBuiltIn === true || run.simulator !== undefined
+  return isLibrary && program.checkout !== undefined
+}
+
+/** Undefined if neither side can be built from a checkout, as in a project whose program is built by hand. */
+async function buildWorkingTree(
+  repository: string,
+  settings: Parameters<typeof buildCommit>[2],
+  building: Parameters<typeof buildCommit>[3],
+  hasBase: boolean,
+): Promise<BuiltCommit | undefined> {
+  try {
+    return await buildCommit('.', await resolveRevision(repository, undefined), settings, building)
+  } catch (error) {
+    if (hasBase || !(error instanceof UnmeasurableError) || building.signal.aborted) throw error
+    return undefined
+  }
+}
+
+function isOurAgent(spec: string | undefined): spec is undefined | 'swimbench' {
+  return spec === undefined || spec === 'swimbench'
+}
+
+function buildingOf(spec: string | undefined, context: Context): Parameters<typeof buildCommit>[3] {
+  return { ...context, ...(!isOurAgent(spec) && { project: { start: spec } }) }
 }
 
 /** A file that is run in place of the commit's own version, or from the working tree although nothing of the commit is. */

@@ -133,19 +133,14 @@ async function openSides(
   Awaited<ReturnType<typeof openSubjectToCheck>> & { readonly base: OpenedBase | undefined }
 > {
   const { against, simulate } = given
-  const base =
-    against === undefined
-      ? undefined
-      : await (await import('./check-base.ts')).openBase(
-          spec,
-          against,
-          { ...settings, simulate },
-          context,
-        )
-  const opened = await openSubjectToCheck(spec, given, settings, session)
-  // The subject's build may have replaced a file that the base runs.
-  await base?.built?.build.confirm?.()
-  return { ...opened, base }
+  const openInPlace = () => openSubjectToCheck(spec, given, settings, session)
+  if (against === undefined) return { ...(await openInPlace()), base: undefined }
+  const { openBase, openWorkingTree } = await import('./check-base.ts')
+  const request = { ...settings, simulate }
+  const base = await openBase(spec, against, request, context)
+  const opened = await openInPlace()
+  const subject = await openWorkingTree(spec, opened.subject, base, request, context)
+  return { ...opened, subject, base }
 }
 
 /** The base's deadlines and exemptions apply to both sides, so that a commit cannot exempt itself. */
