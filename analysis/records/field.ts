@@ -53,6 +53,8 @@ const entry = z.object({
   notes: z.array(z.string()),
   /** Reasons, by conformance case. */
   notGuaranteed: z.record(z.string(), z.string()),
+  /** The `Causes` in a built-in implementation's adapter. They are looked up again when the file is read. */
+  causes: z.record(z.string(), z.string()).optional(),
   defaults: configuration,
   /**
    * `on-target`: the defaults already meet the target. `untunable`: no setting is known to reach it. `preset`: a preset

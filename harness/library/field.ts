@@ -26,6 +26,7 @@ import type { FieldOptions } from '../measurements/field/measure-field.ts'
 import { DESIGN, SIZES, USUAL_KINDS } from '../measurements/field/scenarios.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { FIELD_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
+import { KNOWN } from '../subjects/registry.ts'
 import { MeasurementHandle, type MeasurementKind } from './measurement.ts'
 import { jobs, out, resume } from './options/common.ts'
 import type { Session } from './session.ts'
@@ -33,19 +34,12 @@ import type { Session } from './session.ts'
 const DEFAULT_SIDES = [
   'swimbench',
   'swimbench:resilient',
-  'memberlist@v0.7.0',
-  'serf@v0.11.0',
-  'foca',
-  'chitchat',
-  'kinship',
-  'scalecube',
-  'consul',
-  'alertmanager',
-  'valkey',
-  'dskit',
+  ...KNOWN.map(({ name, facts }) => (facts?.fieldVersion ? `${name}@${facts.fieldVersion}` : name)),
 ]
-/** Under faults, a 16-member scalecube cluster uses two cores. A small machine cannot run it beside the others. */
-const SMALL_MACHINE = { coresMax: 3, nodesMax: new Map([['scalecube', 15]]) }
+const SMALL_MACHINE = {
+  coresMax: 3,
+  nodesMax: new Map(KNOWN.map(({ name, facts }) => [name, facts?.smallMachineNodesMax])),
+}
 const WEEK_MS = 7 * 86_400_000
 
 const size = integer('Members per cluster.', { min: 5, max: 32 })

@@ -29,7 +29,7 @@ const SAMPLE = {
 
 /** An adapter that `doctor` lists. */
 export type BuiltInAdapter = Adapter &
-  Pick<KnownImplementation, 'packages' | 'isIn' | 'examine'> & {
+  Pick<KnownImplementation, 'packages' | 'facts' | 'isIn' | 'examine'> & {
     /** Builds nothing. Undefined if it cannot be run here. */
     findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
     readonly simulator?: LibrarySimulator
@@ -38,13 +38,15 @@ export type BuiltInAdapter = Adapter &
   }
 
 export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementation {
-  const { packages, isIn, examine, simulator } = adapter
+  const { facts, packages, isIn, examine, simulator } = adapter
   const implementation = fromAdapter(adapter, at)
   return {
     ...implementation,
+    facts,
     open: async (...request) => ({
       ...(await implementation.open(...request)),
       isBuiltIn: true,
+      facts,
       isServer: adapter.isServer,
     }),
     ...(packages && { packages }),

@@ -9,12 +9,14 @@ import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
 import type { DoctorFinding, Machine } from '../machine/doctor/finding.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
 import type { Adapter, Features, Member, OwnSettings, Setting, Traits } from './adapter.ts'
+import type { Facts } from './facts.ts'
 import type { LibrarySimulator } from './simulator.ts'
 
 export type { Setting }
 
 export interface Implementation extends Traits {
   readonly name: string
+  readonly facts?: Facts | undefined
   /** The presets that it supports, its default first. Empty if it has only its own settings. */
   readonly presets: readonly PresetName[]
   /** The protocol settings that can be changed individually. */
@@ -76,6 +78,7 @@ export interface MemberProgram extends Traits {
   readonly files?: readonly string[]
   /** Its adapter is built into swimbench, so the program is known to print events, whatever else it logs. */
   readonly isBuiltIn?: boolean
+  readonly facts?: Facts | undefined
   /** The command that the user typed as the subject, with its placeholders. */
   readonly typedCommand?: string
   /** Its members get the addresses of all others, so they must start one at a time. */

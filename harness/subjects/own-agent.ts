@@ -73,6 +73,19 @@ export const swimbench: Implementation = {
   name: 'swimbench',
   presets: Object.keys(PRESETS) as PresetName[],
   knobs: ALL_SETTINGS,
+  facts: {
+    causes: {
+      slowMembers: 'a slow member does not extend its suspicions',
+      memory: 'includes Node.js',
+    },
+    presetCauses: {
+      resilient: {
+        kills: 'takes a refused connection as evidence',
+        hangs: 'waits longer while connections are accepted',
+        memory: 'includes Node.js',
+      },
+    },
+  },
   open: async () => ownAgent(),
 }
 

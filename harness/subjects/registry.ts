@@ -22,7 +22,7 @@ export type SubjectSpec = string | Adapter | Implementation
 /** The built-in implementations besides our agent. */
 export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, alertmanager, valkey]
 
-const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
+export const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
 /** Characters that occur in commands but never in a name. */
 const COMMAND_CHARACTER = /[\s{]|^\.{0,2}\//
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */

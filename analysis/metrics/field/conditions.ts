@@ -48,68 +48,26 @@ export function conditionsOf(design: Design, { key }: Metric): string {
   return texts[key] ?? ''
 }
 
-type Cause = {
-  readonly names: readonly string[]
-  readonly keys: readonly Key[]
-  readonly text: string
-  /** The cause applies to default settings only, because tuning changes the setting that it names. */
-  readonly isDefaultsOnly?: true
-}
-
 const DETECTIONS = ['detectionS', 'silentDetectionS', 'hungDetectionS'] as const
 
-/** Properties of the built-in implementations that put them at one end of a ranking. */
-const CAUSES: readonly Cause[] = [
-  {
-    names: ['scalecube'],
-    keys: DETECTIONS,
-    text: 'suspects for about 5 s × log2 of the size',
-    isDefaultsOnly: true,
-  },
-  { names: ['valkey'], keys: DETECTIONS, text: 'has a node timeout of 15 s', isDefaultsOnly: true },
-  { names: ['dskit'], keys: DETECTIONS, text: 'probes every 5 s' },
-  {
-    names: ['swimbench:resilient'],
-    keys: ['detectionS'],
-    text: 'takes a refused connection as evidence',
-  },
-  {
-    names: ['swimbench:resilient'],
-    keys: ['hungDetectionS', 'pauseDeaths'],
-    text: 'waits longer while connections are accepted',
-  },
-  {
-    names: ['scalecube', 'valkey', 'dskit'],
-    keys: ['lossDeaths', 'lossDetectionS'],
-    text: 'TCP only, so loss becomes delay',
-  },
-  {
-    names: ['memberlist', 'serf', 'consul', 'alertmanager'],
-    keys: ['lossDeaths'],
-    text: 'the retransmit limit doubles at 10 members',
-  },
-  {
-    names: ['swimbench'],
-    keys: ['slowDeaths'],
-    text: 'a slow member does not extend its suspicions',
-  },
-  { names: ['foca', 'chitchat'], keys: ['slowDeaths'], text: 'no local health awareness' },
-  { names: ['memberlist'], keys: ['recoveryS'], text: 'leaves rejoining to the application' },
-  { names: ['dskit'], keys: ['recoveryS'], text: 'rejoin_interval is off by default' },
-  { names: ['valkey'], keys: ['bytesPerS'], text: 'every message has a 2 KiB slot bitmap' },
-  {
-    names: ['dskit'],
-    keys: ['bytesPerS', 'packetsPerS'],
-    text: 'a TCP connection per message, and ring heartbeats',
-  },
-  { names: ['swimbench', 'swimbench:resilient'], keys: ['rssBytes'], text: 'includes Node.js' },
-  { names: ['scalecube'], keys: ['rssBytes', 'cpuCores'], text: 'includes the JVM' },
-  {
-    names: ['consul', 'alertmanager', 'valkey'],
-    keys: ['rssBytes', 'cpuCores'],
-    text: 'whole servers',
-  },
-]
+/** The metrics that each kind of cause explains. */
+const EXPLAINED = {
+  defaultDetection: DETECTIONS,
+  detection: DETECTIONS,
+  kills: ['detectionS'],
+  hangs: ['hungDetectionS', 'pauseDeaths'],
+  loss: ['lossDeaths', 'lossDetectionS'],
+  lossDeaths: ['lossDeaths'],
+  slowMembers: ['slowDeaths'],
+  recovery: ['recoveryS'],
+  bytes: ['bytesPerS'],
+  traffic: ['bytesPerS', 'packetsPerS'],
+  memory: ['rssBytes'],
+  resources: ['rssBytes', 'cpuCores'],
+} satisfies Record<string, readonly Key[]>
+
+/** Properties of an implementation that put it at one end of a ranking. */
+export type Causes = Partial<Record<keyof typeof EXPLAINED, string>>
 
 /** Lines such as `memberlist: leaves rejoining to the application`. */
 export function causesOf(field: Field, variant: Variant, metric: Metric): string[] {
@@ -117,16 +75,15 @@ export function causesOf(field: Field, variant: Variant, metric: Metric): string
   const measuredEntries = field.entries.filter((entry) =>
     sizes.some((size) => estimateOf(field, entry, size, metric)),
   )
-  const builtInCauses = CAUSES.flatMap(({ names, keys, text, isDefaultsOnly }) => {
-    const entries = measuredEntries.filter(
-      (entry) =>
-        // Only built-in implementations have no fingerprint.
-        entry.fingerprint === null &&
-        names.includes(entry.name) &&
-        (!isDefaultsOnly || variant === 'defaults' || keepsDefaults(entry)),
+  const builtInCauses = Object.entries(EXPLAINED).flatMap(([topic, keys]) => {
+    if (!keys.some((key) => key === metric.key)) return []
+    // Tuning changes the setting that such a cause names.
+    const applies = (entry: Entry): boolean =>
+      topic !== 'defaultDetection' || variant === 'defaults' || keepsDefaults(entry)
+    const byText = Map.groupBy(measuredEntries.filter(applies), ({ causes }) => causes?.[topic])
+    return [...byText].flatMap(([text, entries]) =>
+      text === undefined ? [] : `${entries.map(({ name }) => name).join(', ')}: ${text}`,
     )
-    if (!keys.includes(metric.key) || entries.length === 0) return []
-    return `${entries.map(({ name }) => name).join(', ')}: ${text}`
   })
   const declaredCauses = measuredEntries.flatMap(({ name, fingerprint, notGuaranteed }) => {
     const reason = notGuaranteed['long-partition']

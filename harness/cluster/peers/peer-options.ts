@@ -2,7 +2,6 @@
 
 import { needs } from '../../../analysis/metrics/comparison/metrics.ts'
 import { integer, refuse } from '../../machine/option.ts'
-import { framesBroadcasts } from '../../subjects/foca/foca.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { FormatName } from './formats/registry.ts'
 
@@ -57,10 +56,9 @@ export function restToRest(
 
 /** Throws if scripted peers cannot talk to this program. */
 export function peerFormatOf(program: MemberProgram): FormatName {
-  const { name, isOurs, isBuiltIn, adapted } = program
+  const { name, isOurs, isBuiltIn, adapted, facts } = program
   if (isOurs) return 'swimbench'
-  if (isBuiltIn && name === 'dskit') return name
-  if (isBuiltIn && name === 'foca') return framesBroadcasts(program) ? name : 'foca-unframed'
+  if (facts?.peerFormat) return facts.peerFormat(program)
   // An adapter around our agent chooses a cluster name that the peers cannot know.
   const decoder = adapted?.adapter.decoder
   if (decoder === 'memberlist') return decoder

@@ -15,7 +15,7 @@ import type { RunOptions } from '../../run/run-options.ts'
 import type { Setting } from '../../subjects/adapter.ts'
 import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Implementation } from '../../subjects/implementation.ts'
-import { findImplementation } from '../../subjects/registry.ts'
+import { ALL_BUILT_IN, findImplementation } from '../../subjects/registry.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
 
 export type Setup = Pick<RunOptions, 'preset' | 'protocol' | 'program'>
@@ -131,7 +131,15 @@ async function openEntrant(
     defaults: await setUp('defaults', {}),
     tuned: typeof tuning === 'string' ? tuning : await setUp('tuned', tuning),
   }
-  return { entry, setups, files: await subject.fingerprint() }
+  return { entry: withCauses(entry), setups, files: await subject.fingerprint() }
+}
+
+/** Only built-in implementations have no fingerprint. */
+export function withCauses(entry: Entry): Entry {
+  const [name, preset] = entry.name.split(':')
+  const { facts } = ALL_BUILT_IN.find((one) => one.name === name) ?? {}
+  const causes = preset ? facts?.presetCauses?.[preset as PresetName] : facts?.causes
+  return causes && entry.fingerprint === null ? { ...entry, causes } : entry
 }
 
 function versionOf({ commit, version }: Subject['program']): string | null {

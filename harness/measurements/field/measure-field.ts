@@ -35,7 +35,7 @@ import { readJson, writeStored } from '../../records/store/json-files.ts'
 import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { markdownOf, writeResultPage } from '../../records/write-report.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
-import { type Entrant, openEntrants } from './entrants.ts'
+import { type Entrant, openEntrants, withCauses } from './entrants.ts'
 import {
   betterOf,
   failureIn,
@@ -53,7 +53,7 @@ export type FieldOptions = Context & {
   /** Cluster sizes besides that of the design. */
   readonly moreSizes?: readonly number[]
   /** By entrant: the largest of `moreSizes` at which it is measured. */
-  readonly nodesMax?: ReadonlyMap<string, number>
+  readonly nodesMax?: ReadonlyMap<string, number | undefined>
   readonly kinds?: readonly RunKind[]
   readonly variants?: readonly Variant[]
   readonly rounds: number
@@ -259,7 +259,8 @@ function roundsOf(kind: RunKind, rounds: number): number {
 
 export async function readField(path: string): Promise<Field> {
   const advice = { suggestion: `Expected a ${FIELD_FILE} written by swimbench field.`, exitCode: 2 }
-  return (await readJson(path, parseField, 'field result', advice)).value
+  const { value } = await readJson(path, parseField, 'field result', advice)
+  return { ...value, entries: value.entries.map(withCauses) }
 }
 
 function saveField(folder: string, field: Field): Promise<void> {

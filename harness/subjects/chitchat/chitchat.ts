@@ -42,6 +42,7 @@ export const chitchatCrate = crateLibrary({
 
 export const chitchat = builtIn({
   ...libraryAdapter(chitchatCrate),
+  facts: { causes: { slowMembers: 'no local health awareness' } },
   command,
   overridable: ['name', 'advertise'],
   settings: ['gossipIntervalMs', 'suspicionMs', 'reapMs'],

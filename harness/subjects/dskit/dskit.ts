@@ -32,6 +32,16 @@ export const library: Library = {
 export const dskit: KnownImplementation = builtIn({
   ...libraryAdapter(library),
   ...GO_PROFILES,
+  facts: {
+    causes: {
+      detection: 'probes every 5 s',
+      loss: 'TCP only, so loss becomes delay',
+      recovery: 'rejoin_interval is off by default',
+      traffic: 'a TCP connection per message, and ring heartbeats',
+    },
+    peerFormat: () => 'dskit',
+    isBusyAmongPeers: true,
+  },
   command: ({ program, version = '', host, port, advertise, name, seeds, protocol, ...member }) => [
     ...program,
     `-version=${version}`,

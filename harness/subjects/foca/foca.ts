@@ -128,11 +128,18 @@ const simulator: LibrarySimulator = {
 }
 
 const library = libraryAdapter(focaCrate)
-/** The executables that `framesBroadcasts` is false for. A commit's checkout is removed after its build, so it cannot be read later. */
+/**
+ * The executables that write no length before a custom broadcast. Their messages do not tell, scripted peers must know, and
+ * a commit's checkout is removed after its build.
+ */
 const unframedBuilds = new Set<string | undefined>()
 
 export const foca = builtIn({
   ...library,
+  facts: {
+    causes: { slowMembers: 'no local health awareness' },
+    peerFormat: ({ files }) => (unframedBuilds.has(files?.[0]) ? 'foca-unframed' : 'foca'),
+  },
   async prepare(request) {
     const prepared = await library.prepare(request)
     if (!hasFramedApi(prepared)) unframedBuilds.add(prepared.files?.[0])
@@ -180,11 +187,6 @@ export const foca = builtIn({
   guarantees,
   simulator,
 })
-
-/** Whether a build writes the length before each custom broadcast. Its messages do not tell, and scripted peers must know. */
-export function framesBroadcasts({ files }: Pick<Prepared, 'files'>): boolean {
-  return !unframedBuilds.has(files?.[0])
-}
 
 export function hasFramedApi({
   version,

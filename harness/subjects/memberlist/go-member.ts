@@ -9,6 +9,9 @@ import {
   ownFields,
 } from './settings.ts'
 
+/** Of every program that is built on memberlist. */
+export const RETRANSMIT_STEP = 'the retransmit limit doubles at 10 members'
+
 export const JOIN_NOTE =
   'The first join is retried every second until a seed answers. The adapter never joins again.'
 

@@ -6,7 +6,7 @@ import type { KnownImplementation } from '../implementation.ts'
 import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
 import { memberlistDeadlines } from './deadlines.ts'
 import { MEMBERLIST_FEATURES } from './features.ts'
-import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
+import { GO_MEMBER, JOIN_NOTE, RETRANSMIT_STEP } from './go-member.ts'
 import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
 import { simulator } from './simulator.ts'
 
@@ -34,6 +34,10 @@ export const memberlist: KnownImplementation = builtIn({
     return libraryAdapter(installed).prepare(request)
   },
   notes: [JOIN_NOTE],
+  facts: {
+    fieldVersion: library.pinned,
+    causes: { lossDeaths: RETRANSMIT_STEP, recovery: 'leaves rejoining to the application' },
+  },
   updates: {
     delivery: 'each',
     repairMs: 0,

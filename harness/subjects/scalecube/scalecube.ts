@@ -57,6 +57,15 @@ export const scalecube: KnownImplementation = builtIn({
   reportsSettings: true,
   // Its transport listens on every interface, and reads Java serialization.
   isServer: true,
+  facts: {
+    causes: {
+      defaultDetection: 'suspects for about 5 s × log2 of the size',
+      loss: 'TCP only, so loss becomes delay',
+      resources: 'includes the JVM',
+    },
+    // Under faults, 16 members use two cores.
+    smallMachineNodesMax: 15,
+  },
   configure,
   command({ program, version, name, port, advertise, seeds, preset, protocol, changed }) {
     const options = {

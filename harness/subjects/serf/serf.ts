@@ -3,7 +3,7 @@ import { findProgram } from '../../machine/command.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { type BuiltInAdapter, builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
-import { GO_MEMBER, JOIN_NOTE } from '../memberlist/go-member.ts'
+import { GO_MEMBER, JOIN_NOTE, RETRANSMIT_STEP } from '../memberlist/go-member.ts'
 import { serfAgent } from './agent.ts'
 import { SERF_FEATURES } from './features.ts'
 import { serfGuarantees, USER_EVENTS } from './guarantees.ts'
@@ -32,5 +32,6 @@ const serfLibrary: BuiltInAdapter = {
 
 export const serf: KnownImplementation = {
   ...builtIn(findProgram('serf') === undefined ? serfLibrary : serfAgent),
+  facts: { fieldVersion: library.pinned, causes: { lossDeaths: RETRANSMIT_STEP } },
   at: (versionOrPath) => builtIn(serfLibrary, versionOrPath),
 }

@@ -1,5 +1,6 @@
 /** Prometheus Alertmanager in high-availability mode: memberlist, with a new random name at every start. */
 import { builtIn } from '../from-adapter.ts'
+import { RETRANSMIT_STEP } from '../memberlist/go-member.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { swimDetection } from '../swim-detection.ts'
 import { swimGuarantees } from '../swim-guarantees.ts'
@@ -15,6 +16,7 @@ export const alertmanager = builtIn({
     version: /alertmanager, version (\S+)/,
     install: 'apt-get install prometheus-alertmanager',
   }),
+  facts: { causes: { lossDeaths: RETRANSMIT_STEP, resources: 'whole servers' } },
   files: () => ({ 'alertmanager.yml': 'route:\n  receiver: none\nreceivers:\n  - name: none\n' }),
   command: ({ program, address, advertise, seeds, dataDir, protocol }) => [
     ...program,

@@ -4,6 +4,7 @@ import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Member } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
+import { RETRANSMIT_STEP } from '../memberlist/go-member.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { serfGuarantees } from '../serf/guarantees.ts'
 import { swimDetection } from '../swim-detection.ts'
@@ -25,6 +26,7 @@ export const consul = builtIn({
     version: /^Consul v?(\d\S*)/m,
     install: 'conda install -c conda-forge consul',
   }),
+  facts: { causes: { lossDeaths: RETRANSMIT_STEP, resources: 'whole servers' } },
   command: (member) => [
     ...member.program,
     'agent',

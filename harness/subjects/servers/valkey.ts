@@ -15,6 +15,14 @@ export const valkey = builtIn({
     version: /server v=(\S+)/i,
     install: 'conda install -c conda-forge valkey-server',
   }),
+  facts: {
+    causes: {
+      defaultDetection: 'has a node timeout of 15 s',
+      loss: 'TCP only, so loss becomes delay',
+      bytes: 'every message has a 2 KiB slot bitmap',
+      resources: 'whole servers',
+    },
+  },
   command: (member) => [
     ...member.program,
     ...['--bind', member.host, '--port', String(member.port), '--protected-mode', 'no'],

@@ -8,6 +8,7 @@ import { bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 import { performRunSweep } from '../../../../harness/library/run-sweep.ts'
 import { refuseUndecidable } from '../../../../harness/run/refuse-undecidable.ts'
 import { plannedScenario } from '../../../../harness/run/scenarios/planned-scenario.ts'
+import { dskit } from '../../../../harness/subjects/dskit/dskit.ts'
 import { hasFramedApi } from '../../../../harness/subjects/foca/foca.ts'
 import { plannedRun } from '../../../support/planned-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -93,7 +94,7 @@ test("foca's framing follows a release's version, and a checkout's source", asyn
 test("only the built-in dskit member gets dskit's transport and ring", () => {
   const program = { name: 'dskit', adapted: { adapter: { decoder: 'memberlist' } } }
   assert.deepEqual(
-    [peerFormatOf({ ...program, isBuiltIn: true }), peerFormatOf(program)],
+    [peerFormatOf({ ...program, facts: dskit.facts }), peerFormatOf(program)],
     ['dskit', 'memberlist'],
   )
 })

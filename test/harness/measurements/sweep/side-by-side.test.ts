@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { formingInTurn } from '../../../../harness/experiment/executors.ts'
 import { fitSideBySide } from '../../../../harness/measurements/sweep/side-by-side.ts'
 import { rendezvous } from '../../../../harness/run/rendezvous.ts'
+import { dskit } from '../../../../harness/subjects/dskit/dskit.ts'
 
 test('only a few light runs among peers share the machine', () => {
   const light = {
@@ -17,7 +18,7 @@ test('only a few light runs among peers share the machine', () => {
     { peers: undefined },
     { nodes: 3 },
     { updates: {} },
-    { program: { name: 'dskit' } },
+    { program: { facts: dskit.facts } },
   ]
   assert.deepEqual(others.map(fits), [true, false, false, false, false])
 })

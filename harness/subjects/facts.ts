@@ -1,0 +1,17 @@
+/** What swimbench knows about a built-in implementation, beyond what an adapter can say. */
+import type { PresetName } from '../../agent/protocol/presets.ts'
+import type { Causes } from '../../analysis/metrics/field/conditions.ts'
+import type { Prepared } from './adapter.ts'
+
+export type Facts = {
+  /** The release that `field` measures, if the bare name may mean an installed copy. */
+  readonly fieldVersion?: string
+  /** The largest cluster that a small machine can run beside the others of `field`. */
+  readonly smallMachineNodesMax?: number
+  readonly causes?: Causes
+  readonly presetCauses?: Partial<Record<PresetName, Causes>>
+  /** The format that scripted peers speak, if the decoder does not tell. */
+  peerFormat?(build: Pick<Prepared, 'files'>): 'dskit' | 'foca' | 'foca-unframed'
+  /** A member among scripted peers needs much CPU even at rest. */
+  readonly isBusyAmongPeers?: boolean
+}
