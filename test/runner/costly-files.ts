@@ -24,7 +24,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/compatibility/live-page.test.ts',
   'test/compatibility/scenario-options.test.ts',
   'test/docs/help-examples.test.ts',
-  'test/harness/check/against.own-code.test.ts',
+  'test/harness/check/against.builds.test.ts',
   'test/harness/check/against.test.ts',
   'test/harness/check/bisect-case.test.ts',
   'test/harness/check/budget.test.ts',
