@@ -10,7 +10,7 @@ const STACKS = [
   'main-11;\u001b[31mred (node:internal/timers:5) 4',
 ].join('\n')
 
-export function sampleProfileReport(stacks = STACKS): ProfileReport {
+function sampleProfileReport(stacks = STACKS): ProfileReport {
   const options = { title: 'agent', kind: 'wall', counts: 'samples', hasThreads: true } as const
   return reportProfiles([parseFolded(stacks, { ...options, frequencyHz: 1000 })], 1000)
 }

@@ -74,7 +74,7 @@ export const RESULT_KINDS = {
   'trial-failed': ofSwimbench('An untimed trial failed', JUDGED_ELSEWHERE, { storedAs: ['trial-exited'] }),
   'shared-cpu-shortage': ofMachine('Both sides were short of CPU in some blocks', MACHINE_NOTE),
   'noisy-blocks': ofMachine('RTT varied widely on both sides in some blocks', MACHINE_NOTE),
-  outliers: ofMachine('A run’s value is an outlier, and was kept', MACHINE_NOTE),
+  outliers: ofMachine('A run’s value is an outlier, and was kept', METHOD_NOTE),
   drift: ofMachine('A metric drifted on both sides during the measurement', MACHINE_NOTE),
 
   // Checks and bisections

@@ -111,7 +111,7 @@ describe('a record has a warning', () => {
     [
       'busy-machine',
       { environment: { ...environment, loadAverage1m: 2.4 } },
-      /load 2\.4 on 2 cores/,
+      /load was 2\.4 on 2 cores/,
     ],
     ['cpu-stolen', { machineCpu: { usedS: 1.9, stolenS: 0.1 } }, /100 ms \(5\.00 %/],
     [
@@ -146,7 +146,7 @@ describe('a record has a warning', () => {
     [
       'telemetry-delayed',
       { runtime: { ...runtime, telemetryDelay: long(runtime.telemetryDelay, 0.15) } },
-      /up to 150 ms late; RTTs are not affected/,
+      /up to 150 ms late, which does not affect RTTs/,
     ],
   )
   for (const [code, change, message] of cases) {

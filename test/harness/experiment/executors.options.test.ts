@@ -4,7 +4,7 @@ import { clusterExecutor, type Jobs } from '../../../harness/experiment/executor
 import { RunQueue } from '../../../harness/run/pool/run-queue.ts'
 import { shortRun } from '../../support/short-run.ts'
 
-const OPTIONS = { ...shortRun('.', { network: 'loopback', bareRtt: true, spans: true }), name: 'a' }
+const OPTIONS = { ...shortRun('.', { bareRtt: true, spans: true }), network: undefined, name: 'a' }
 
 /** Returns what one attempt asked of the queue and of the cluster. */
 async function attempt(t, jobs: Jobs | undefined, rejected?: object) {
@@ -20,7 +20,7 @@ async function attempt(t, jobs: Jobs | undefined, rejected?: object) {
 
 test('parallel runs are monitored and have virtual hosts, but no baseline RTT or spans', async (t) => {
   const [serial, parallel] = [await attempt(t, undefined), await attempt(t, 'auto')]
-  assert.deepEqual([serial.options, serial.clustersMax], [['loopback', true, true], 1])
+  assert.deepEqual([serial.options, serial.clustersMax], [[undefined, true, true], 1])
   assert.deepEqual([parallel.options, parallel.clustersMax], [['virtual', false, false], 32])
   assert.deepEqual([parallel.isRepeat, parallel.monitor !== undefined], [false, true])
 })

@@ -11,7 +11,7 @@ const CUT_SHARE_MIN = 0.02
  * at one function of the program, they lack only the start-up code that they all share.
  */
 const MAIN_LOOP_SHARE_MIN = 0.9
-const PROGRAM_LAYERS: readonly Layer[] = ['own', 'library']
+const PROGRAM_LAYERS: readonly Layer[] = ['own', 'library', 'native']
 const UNNAMED_SHARE_MIN = 0.1
 /** Entry functions of threads. Go's stacks begin in its runtime, whose scheduler has its own stack. */
 const THREAD_START =

@@ -1,4 +1,5 @@
 /** Every statement in the summary of `run`: its definition, a planted truth, and a run in which it is absent. */
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { figuresOf } from '../../../../analysis/metrics/latency/cycle-figures.ts'
@@ -6,6 +7,7 @@ import { ProbeTableBuilder } from '../../../../analysis/records/probe-table-buil
 import type { RunRecord } from '../../../../analysis/records/run-record.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
 import { faultOf } from '../../../support/fault-of.ts'
+import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { numberIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 import { measurePlanted } from '../../../support/planted-cluster.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
@@ -141,7 +143,11 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     ],
   },
   {
-    changes: { rtt: rttsUpTo(1000), packetRtt: rttsUpTo(100) },
+    changes: {
+      rtt: rttsUpTo(1000),
+      packetRtt: rttsUpTo(100),
+      measuredUnder: { ...FLAWLESS.measuredUnder, rttSource: 'log' },
+    },
     adds: [['Packet RTT p50', 'our own median, beside the RTT that members log', /^50\.0 µs/]],
   },
   {

@@ -211,14 +211,17 @@ test('runs that did not do their work give no tick', async () => {
   assert.deepEqual([ignored.code, ended.code, ended.result.cases[0].random.judged], [3, 1, 0])
 })
 
-test('a base that forms no cluster fails the check, and a skipped step denies the tick', async () => {
+test('a base that forms no cluster denies the tick, and so does a skipped step', async () => {
   await using project = await history('broken', 'fine')
   const unformed = { ...PASSES, marks: [], convergenceS: null }
   const against = await project.run(
     ['check', '.', '--case', 'random', '--against', 'HEAD~1', ...LONG_BUDGET],
     endingAfter(30, ({ program }) => (builtBy(program).startsWith('broken') ? unformed : PASSES)),
   )
-  assert.deepEqual([against.code, against.result.cases[0].random.base.usable], [1, 0])
+  assert.deepEqual(
+    [against.code, against.result.decision.outcome, against.result.cases[0].random.base.usable],
+    [0, 'unproven', 0],
+  )
   assert.match(against.result.cases[0].random.caveat, /base formed no cluster/)
   project.write('pause.json', JSON.stringify(scheduleOf([stepOf('pause')])))
   const skipped = { name: skippedMark(0, 'member 2 is not running'), atS: 1, members: [] }

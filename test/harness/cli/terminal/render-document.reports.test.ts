@@ -86,7 +86,9 @@ describe('every report in a terminal', () => {
 })
 
 test('the summary of a run fits a small terminal without scrolling', () => {
-  const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
+  const warnings = [
+    { code: 'telemetry-dropped', message: 'some spans were lost', advice: 'Wait a moment.' },
+  ]
   const report = { label: 'report', path: 'results/latest/report.html' }
   const { record } = sampleRun({ agents: 5, durationS: 60, crashes: 3 })
   const text = renderDocument(shortForm(runDocument({ ...record, warnings }), [report]), {
@@ -97,12 +99,14 @@ test('the summary of a run fits a small terminal without scrolling', () => {
     text,
     /^5 swimbench agents, crash, .*\n✓ All 3 crashes detected .*\n\n {2}First suspicion time /,
   )
-  assert.match(text, /\n {2}! the machine was busy\n\n {2}report {2}results\/latest\/report\.html$/)
+  assert.match(text, /\n {2}! some spans were lost\n\n {2}report {2}results\/latest\/report\.html$/)
   assert.ok(text.split('\n').length <= 12, text)
 })
 
 test("a run's report has its results, their reliability and its files", () => {
-  const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
+  const warnings = [
+    { code: 'telemetry-dropped', message: 'some spans were lost', advice: 'Wait a moment.' },
+  ]
   const path = 'results/20261122-193301-steady-3x-ab12/report.html'
   const document = withFiles(runDocument(shownRun({ warnings })), [{ label: 'report', path }])
   assert.equal(
@@ -126,7 +130,7 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
                         whole path.
   Idle CPU     0.26 %   of one core, per member
 
-  ! the machine was busy
+  ! some spans were lost
     → Wait a moment.
 
 Round-trip time

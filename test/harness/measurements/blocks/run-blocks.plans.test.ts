@@ -158,7 +158,7 @@ test('both sides of a block share its seed and network, and only a sized duet pr
   assert.deepEqual(options('seed'), [11, 11, 12, 12])
   assert.deepEqual(options('network'), Array(4).fill(undefined))
   assert.deepEqual(
-    options('network', {}, { ...BUILDS, candidate: build('b', false) }),
+    options('network', { hosts: {} }, { ...BUILDS, candidate: build('b', false) }),
     Array(4).fill('virtual'),
   )
   assert.deepEqual(options('phasePosition', { isSized: true, isDuet: true }), [0, 1, 0, 1])

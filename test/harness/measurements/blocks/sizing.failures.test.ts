@@ -22,7 +22,7 @@ async function sized(candidate: (object | ((stop: AbortController) => void))[], 
   const context = mockContext(({ name, partner, nodes }) => {
     const one = name.includes('base') ? {} : candidate[runs.length]
     if (name.includes('candidate')) runs.push(nodes === 16 ? 'large' : partner ? 'duet' : 'serial')
-    const rtt = { count: isDuet ? 1000 : 1 }
+    const rtt = { count: isDuet ? 1000 : 1, min: 1e-4, max: 1e-3, intervals: {} }
     return { rtt, cpu: {}, ...(typeof one === 'function' ? one(context.stop) : one) } as never
   })
   const runOptions = { ...shortRun(folder.path, { nodes: 4 }), isDuet }

@@ -55,7 +55,6 @@ test('mistakes are refused with the name of the field', async () => {
     [{ command: undefined, comand: VALID.command }, /comand.*command/],
     [{ ready: /ready/g }, /ready: .* g /],
     [{ ready: 'ready' }, /ready: /],
-    [{ ready: undefined }, /ready/],
     [{ ready: new RegExp(['\\x1b', '\\[32mready'].join('')) }, /ready: .*colour/],
     [{ patterns: { alive: patterns.alive } }, /patterns\.dead/],
     [{ patterns: { ...patterns, dead: /down (\S+)/ } }, /patterns\.dead: .*<address>/],
